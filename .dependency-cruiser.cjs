@@ -103,7 +103,7 @@ module.exports = {
       comment: "machines, the inspector's page and their dependencies import no Node module",
       severity: 'error',
       from: {
-        path: '^((machines|packages/(protocol|statechart|clocks|quorum|compiler))/src|inspector/src/pure|packages/files/src/text)/',
+        path: '^((machines|packages/(protocol|statechart|clocks|quorum|compiler))/src|inspector/src/model|packages/files/src/text)/',
         pathNot: '/test/',
       },
       to: { dependencyTypes: ['core'] },
@@ -133,10 +133,17 @@ module.exports = {
     },
     {
       name: 'page-code-is-pure',
-      comment: "the inspector's pure code runs in the page, so it does not import the server",
+      comment: "the inspector's model runs in the page, so it does not import the server",
       severity: 'error',
-      from: { path: '^inspector/src/pure/' },
-      to: { path: '^inspector/src/(?!pure/)' },
+      from: { path: '^inspector/src/model/' },
+      to: { path: '^inspector/src/(?!model/)' },
+    },
+    {
+      name: 'page-and-elements-share-widgets',
+      comment: "the inspector's page and its elements share DOM code only through widgets/",
+      severity: 'error',
+      from: { path: '^inspector/(src|widgets|page|elements)/' },
+      to: { path: '^inspector/(page|elements)/', pathNot: '^inspector/$1/' },
     },
     {
       name: 'resolved',

@@ -13,6 +13,7 @@ const MIN_NODE = [20, 19];
 const PAGE_SOURCES = [
   'inspector/page',
   'inspector/src',
+  'inspector/widgets',
   ...['protocol', 'statechart', 'files', 'trace'].map((name) => `packages/${name}/src`),
 ];
 const STAMPS = join(root, 'node_modules/.synod');
@@ -94,7 +95,7 @@ export async function whenPackageIsStale(work) {
   const folders = await packages();
   const inputs = [
     ...folders.flatMap((folder) => [`${folder}/src`, `${folder}/package.json`]),
-    ...['inspector/page', 'inspector/elements', '.scripts', 'pnpm-workspace.yaml'],
+    ...['inspector/page', 'inspector/widgets', 'inspector/elements', '.scripts', 'pnpm-workspace.yaml'],
   ];
   await withLock('package.lock', async () =>
     whenStale('package', await sources(inputs), ['.package/cli/dist/main.js'], 'building the package', work),

@@ -12,7 +12,7 @@ const COMMON = /^(xstate|valibot|#platform)$/;
 
 /** Modules that count as entries, so that `synod check` loads them without the rest of their packages. */
 const LOADED_ALONE =
-  /\/(inspector\/src\/apps\/predicate-reads|testgen\/src\/(findings\/findings|saved\/(file|run-secrets)))\.ts$/;
+  /\/(inspector\/src\/record\/predicate-reads|testgen\/src\/(findings\/findings|saved\/(file|run-secrets)))\.ts$/;
 
 /**
  * Whether a module reads its own path. A chunk may hold only one such module, so that it can be written to that

@@ -1,8 +1,9 @@
 /// <reference types="vite/client" />
-import chartCss from '../page/style/chart-live.css?raw';
-import spacetimeCss from '../page/style/spacetime.css?raw';
-import themeCss from '../page/style/theme.css?raw';
-import drawingCss from '../src/pure/chart/drawing.css?raw';
+
+import drawingCss from '../src/model/chart/drawing.css?raw';
+import chartCss from '../widgets/chart/chart-live.css?raw';
+import spacetimeCss from '../widgets/spacetime/spacetime.css?raw';
+import themeCss from '../widgets/theme.css?raw';
 import ownCss from './elements.css?raw';
 
 let cached: CSSStyleSheet | undefined;

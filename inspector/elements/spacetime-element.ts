@@ -1,18 +1,18 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
+import { messageLegendOf } from '../src/model/spacetime/legend.ts';
+import { cssColourOf } from '../src/model/spacetime/pen.ts';
+import { type DiagramSettings, defaultSettings } from '../src/model/spacetime/settings.ts';
+import type { DrawStats } from '../src/model/spacetime/spacetime.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { TraceLineError } from '../src/model/system/read.ts';
 import {
   CanvasDiagram,
   type DiagramInput,
   type DiagramTooltip,
   tooltipPosition,
-} from '../page/views/spacetime/diagram.ts';
-import { causalityNotes, diagramLabel, omissionNotes } from '../page/views/spacetime/footer-notes.ts';
-import { recordTooltipLines } from '../page/views/spacetime/record-lines.ts';
-import { messageLegendOf } from '../src/pure/spacetime/legend.ts';
-import { cssColourOf } from '../src/pure/spacetime/pen.ts';
-import { type DiagramSettings, defaultSettings } from '../src/pure/spacetime/settings.ts';
-import type { DrawStats } from '../src/pure/spacetime/spacetime.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { TraceLineError } from '../src/pure/system/read.ts';
+} from '../widgets/spacetime/diagram.ts';
+import { causalityNotes, diagramLabel, omissionNotes } from '../widgets/spacetime/footer-notes.ts';
+import { recordTooltipLines } from '../widgets/spacetime/record-lines.ts';
 import { createElement, knownValueOrFirst, SynodElement } from './element.ts';
 import { fetchTrace } from './fetch-trace.ts';
 import type { SynodSpaceTimeElement } from './types.ts';
@@ -227,7 +227,7 @@ export class SpaceTimeElement extends SynodElement implements SynodSpaceTimeElem
     this.#isLoading = true;
     try {
       // Loaded on demand: pages that pass records directly do not need the file reader.
-      const { streamRunFile } = await import('../page/open/read-run.ts');
+      const { streamRunFile } = await import('../widgets/read-run.ts');
       const file = await fetchTrace(src, signal);
       for await (const { head, lines } of streamRunFile(file)) {
         if (signal.aborted) return;

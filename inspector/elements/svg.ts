@@ -1,4 +1,4 @@
-import type { SvgNode } from '../src/pure/chart/picture.ts';
+import type { SvgNode } from '../src/model/chart/picture.ts';
 
 const SVG = 'http://www.w3.org/2000/svg';
 

@@ -1,6 +1,6 @@
-import { MIN_LEGIBLE_SCALE } from '../page/views/charts/fitting.ts';
-import type { Drawing } from '../src/pure/chart/drawing.ts';
-import { CHART_MARGIN } from '../src/pure/chart/picture.ts';
+import type { Drawing } from '../src/model/chart/drawing.ts';
+import { CHART_MARGIN } from '../src/model/chart/picture.ts';
+import { MIN_LEGIBLE_SCALE } from '../widgets/chart/fitting.ts';
 
 /** Keeps a chart's text at 11 pixels or more, however small its container is. */
 export function keepChartLegible(host: HTMLElement, { width, height }: Drawing): void {

@@ -1,13 +1,5 @@
 // Released names of `synod/inspector` that are not public. They keep working for existing programs.
 
-export {
-  /** @deprecated Internal. */
-  recordApp,
-} from './apps/offline.ts';
-export {
-  /** @deprecated Internal. */
-  valuesReadBy,
-} from './apps/predicate-reads.ts';
 export type {
   /** @deprecated Internal. */
   NarratedStory,
@@ -15,11 +7,11 @@ export type {
   NarratedStory as ToldStory,
   /** @deprecated Internal. */
   StoryLine,
-} from './pure/narrator/text.ts';
+} from './model/narrator/text.ts';
 export {
   /** @deprecated Internal. */
   skewSchema,
-} from './pure/system/control-frame.ts';
+} from './model/system/control-frame.ts';
 export type {
   /** @deprecated Internal. */
   Control,
@@ -39,7 +31,7 @@ export type {
   PartitionGroups,
   /** @deprecated Internal. */
   PartitionGroups as Groups,
-} from './pure/system/controls.ts';
+} from './model/system/controls.ts';
 export {
   /** @deprecated Internal. */
   type LabAbilities,
@@ -55,13 +47,13 @@ export {
   type LabState,
   /** @deprecated Internal. */
   MAX_STEPS,
-} from './pure/system/lab.ts';
+} from './model/system/lab.ts';
 export type {
   /** @deprecated Internal. */
   SeenMember,
   /** @deprecated Internal. */
   SeenMembers,
-} from './pure/system/members.ts';
+} from './model/system/members.ts';
 export {
   /** @deprecated Internal. */
   NODE_GONE,
@@ -77,13 +69,13 @@ export {
   type TracedNode,
   /** @deprecated Internal. */
   type TracedNode as NodeView,
-} from './pure/system/state.ts';
+} from './model/system/state.ts';
 export type {
   /** @deprecated Internal. */
   TourAction,
   /** @deprecated Internal. */
   TourStep,
-} from './pure/system/tours.ts';
+} from './model/system/tours.ts';
 export {
   /** @deprecated Internal. */
   type ClientHistory,
@@ -113,7 +105,15 @@ export {
   type RecordRange as Span,
   /** @deprecated Internal. */
   type Verdicts,
-} from './pure/system/verdicts.ts';
+} from './model/system/verdicts.ts';
+export {
+  /** @deprecated Internal. */
+  recordApp,
+} from './record/offline.ts';
+export {
+  /** @deprecated Internal. */
+  valuesReadBy,
+} from './record/predicate-reads.ts';
 export type {
   /** @deprecated Internal. */
   Permission,

@@ -1,4 +1,4 @@
 export * from './deprecated.ts';
-export { Storyteller } from './pure/narrator/text.ts';
+export { Storyteller } from './model/narrator/text.ts';
 export type { InspectorOptions, InspectorServer, Tour, TourStage } from './server/options.ts';
 export { startInspector } from './server/server.ts';

@@ -2,8 +2,8 @@
 
 import { type Chart, chartOf, type TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
-import { HEAT_LEVELS, heatLevel, transitionCount } from '../src/pure/system/activity.ts';
-import { applyConnection, applyRecord, emptySystem, NODE_GONE, type TracedActor } from '../src/pure/system/state.ts';
+import { HEAT_LEVELS, heatLevel, transitionCount } from '../src/model/system/activity.ts';
+import { applyConnection, applyRecord, emptySystem, NODE_GONE, type TracedActor } from '../src/model/system/state.ts';
 import { raftLike } from './support/machines.ts';
 
 const chart = chartOf(raftLike);

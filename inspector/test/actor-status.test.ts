@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import { type AnyActorLogic, createMachine, fromPromise, stopChild } from 'xstate';
 import { actorStatusText } from '../page/state/actor-status.ts';
-import { applyRecords, emptySystem } from '../src/pure/system/state.ts';
+import { applyRecords, emptySystem } from '../src/model/system/state.ts';
 import { observeApp } from './support/observed-app.ts';
 
 // The page's store needs a browser.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { actorTree } from '../page/state/actor-tree.ts';
-import type { TracedActor } from '../src/pure/system/state.ts';
+import type { TracedActor } from '../src/model/system/state.ts';
 
 const actor = (address: string, parent?: string, phase: TracedActor['phase'] = 'running'): TracedActor =>
   ({ address, phase, ...(parent !== undefined && { parent }) }) as TracedActor;

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { createActor, createMachine, type InspectionEvent, type Observer } from 'xstate';
-import { attachByDefault, claimSystem } from '../src/apps/all-actors.ts';
+import { attachByDefault, claimSystem } from '../src/record/all-actors.ts';
 
 /** Attaches to an actor whose `system.inspect` ignores functions and returns nothing, as that of XState 5.13 does. */
 function attachToEarlyActor(unreported?: InspectionEvent['type']) {

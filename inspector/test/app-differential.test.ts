@@ -7,7 +7,7 @@ import { few } from '@synod/test-support/few';
 import { EVENTS, type Outside } from '@synod/test-support/random-machine';
 import { expect, it, vi } from 'vitest';
 import { Actor, createActor, type InspectionEvent, StateMachine, StateNode } from 'xstate';
-import { AppObserver } from '../src/apps/observer.ts';
+import { AppObserver } from '../src/record/observer.ts';
 import { spiedMachine, spiedValues } from './support/spied-machine.ts';
 
 // Random machines run with and without the inspector, and must do the same. SEEDS=2000 runs more of them.

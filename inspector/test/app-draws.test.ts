@@ -13,11 +13,11 @@ import {
   setup,
   spawnChild,
 } from 'xstate';
-import { MACHINE_REGISTRY } from '../src/apps/machine-registry.ts';
-import type { RecordingOptions } from '../src/apps/options.ts';
-import { outerNamesOf } from '../src/apps/outer-names.ts';
-import { outcomeOf } from '../src/pure/app/outcome.ts';
-import { replayTest } from '../src/pure/app/replay-test.ts';
+import { outcomeOf } from '../src/model/app/outcome.ts';
+import { replayTest } from '../src/model/app/replay-test.ts';
+import { MACHINE_REGISTRY } from '../src/record/machine-registry.ts';
+import type { RecordingOptions } from '../src/record/options.ts';
+import { outerNamesOf } from '../src/record/outer-names.ts';
 import { listedEvents } from './support/app-log.ts';
 import { appDirectory, expectCopiedTestsToPass } from './support/copied-tests.ts';
 import { observeApp } from './support/observed-app.ts';

@@ -5,8 +5,8 @@ import { useBrowser } from '@synod/test-support/browser';
 import type { Locator } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 
 const open = useBrowser();
 const lists = (locator: Locator) => expect.poll(() => locator.allTextContents());

@@ -16,8 +16,8 @@ import {
   setup,
   stopChild,
 } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 
 const open = useBrowser();
 const reads = (locator: Locator) => expect.poll(() => locator.textContent());

@@ -11,11 +11,11 @@ import {
   sendTo,
   stopChild,
 } from 'xstate';
-import { decodeValue } from '../src/apps/decode-value.ts';
-import { recordApp } from '../src/apps/offline.ts';
-import type { RecordingOptions } from '../src/apps/options.ts';
-import { firstAppPosition } from '../src/apps/stack.ts';
-import { Storyteller } from '../src/pure/narrator/text.ts';
+import { Storyteller } from '../src/model/narrator/text.ts';
+import { decodeValue } from '../src/record/decode-value.ts';
+import { recordApp } from '../src/record/offline.ts';
+import type { RecordingOptions } from '../src/record/options.ts';
+import { firstAppPosition } from '../src/record/stack.ts';
 import { recordingLines } from '../src/server/recording.ts';
 import { observeApp } from './support/observed-app.ts';
 

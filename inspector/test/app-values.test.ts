@@ -8,7 +8,7 @@ import * as svelte from 'svelte/internal/client';
 import { describe, expect, it, vi } from 'vitest';
 import { computed, reactive, readonly, ref, watchSyncEffect } from 'vue';
 import { assign, createMachine, fromPromise } from 'xstate';
-import { replayTest } from '../src/pure/app/replay-test.ts';
+import { replayTest } from '../src/model/app/replay-test.ts';
 import { observeApp } from './support/observed-app.ts';
 
 const keeper = createMachine({ on: { KEEP: { actions: assign({ data: ({ event }) => event.data }) } } });

@@ -10,8 +10,8 @@ import { few } from '@synod/test-support/few';
 import { build, type Rolldown } from 'vite';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { createActor } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorServer, startInspector } from '../src/index.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 import { shopMachine } from './support/apps.ts';
 
 const open = useBrowser();

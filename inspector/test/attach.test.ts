@@ -7,9 +7,9 @@ import type { TraceRecord } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { describe, expect, it } from 'vitest';
 import { type AnyActorRef, assign, createActor, createMachine, type InspectionEvent, sendTo, spawnChild } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
-import { AppObserver } from '../src/apps/observer.ts';
-import type { RecordingOptions } from '../src/apps/options.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
+import { AppObserver } from '../src/record/observer.ts';
+import type { RecordingOptions } from '../src/record/options.ts';
 import { startInspector } from '../src/server/server.ts';
 
 function watch() {

@@ -7,9 +7,9 @@ import { useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
 import { publishTrace } from '../src/publisher/publisher.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 import { drill, order, player, settings, store } from './support/app-shapes.ts';
 
 const open = useBrowser();

@@ -4,7 +4,7 @@ import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
 import { drawChart, svgOf } from '../src/chart/index.ts';
-import { fitName, truncateName, truncateToFit } from '../src/pure/chart/text.ts';
+import { fitName, truncateName, truncateToFit } from '../src/model/chart/text.ts';
 
 it.for([
   ['short', 'short'],

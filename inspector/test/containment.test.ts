@@ -1,10 +1,10 @@
 import { collectRecords, summariseRecord } from '@synod/test-support/inspector';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createActor, createMachine, type InspectionEvent } from 'xstate';
-import { createSynodInspector, type SynodInspectorOptions } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
 import { publish } from '../src/publisher/connection.ts';
 import type { PublisherSocket } from '../src/publisher/stream.ts';
+import { createSynodInspector, type SynodInspectorOptions } from '../src/record/inspector.ts';
 import { useCleanup } from './support/cleanup.ts';
 
 const later = useCleanup();

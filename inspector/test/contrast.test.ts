@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { MESSAGE_HUES, MORE_MESSAGE_HUES, messageHue } from '../src/pure/spacetime/hues.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
+import { MESSAGE_HUES, MORE_MESSAGE_HUES, messageHue } from '../src/model/spacetime/hues.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
 
-const css = readFileSync(new URL('../page/style/theme.css', import.meta.url), 'utf8');
+const css = readFileSync(new URL('../widgets/theme.css', import.meta.url), 'utf8');
 
 /** The colours of a theme, by the name of their custom property. */
 function coloursOf(theme: string): ReadonlyMap<string, string> {

@@ -1,8 +1,8 @@
 import { specification } from '@synod/machines/chandy-lamport';
 import { simulate } from '@synod/simulator';
 import { expect, it } from 'vitest';
-import { spacetimeSvg } from '../src/pure/spacetime/picture.ts';
-import { SpaceTime } from '../src/pure/spacetime/spacetime.ts';
+import { spacetimeSvg } from '../src/model/spacetime/picture.ts';
+import { SpaceTime } from '../src/model/spacetime/spacetime.ts';
 import { storeOf } from './support/runs.ts';
 
 it('the space–time diagram draws a global snapshot as a line across the processes', () => {

@@ -1,11 +1,11 @@
 import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { headlineOf } from '../src/pure/dashboard/headline.ts';
-import { countOf } from '../src/pure/dashboard/words.ts';
-import type { EntityCounts } from '../src/pure/system/entity-scans.ts';
-import { InternalActors } from '../src/pure/system/internal-actors.ts';
-import { connectionRecord } from '../src/pure/system/state.ts';
+import { headlineOf } from '../src/model/dashboard/headline.ts';
+import { countOf } from '../src/model/dashboard/words.ts';
+import type { EntityCounts } from '../src/model/system/entity-scans.ts';
+import { InternalActors } from '../src/model/system/internal-actors.ts';
+import { connectionRecord } from '../src/model/system/state.ts';
 
 const chart = chartOf(
   createMachine({ initial: 'paying', states: { paying: { initial: 'card', states: { card: {} } } } }),

@@ -8,9 +8,9 @@ import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { assign, createActor, createMachine } from 'xstate';
-import { DeltaReader, DeltaWriter } from '../src/apps/deltas.ts';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
+import { DeltaReader, DeltaWriter } from '../src/record/deltas.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 
 const paragraphs = Array.from({ length: 90 }, (_, at) => ({ text: `Absatz ${at} über 🫖. `.repeat(25) }));
 const recordOf = (actor: number) => ({ type: 'stop', actor: `a${actor}@app` }) as unknown as TraceRecord;

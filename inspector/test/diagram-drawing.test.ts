@@ -1,9 +1,9 @@
 import type { TraceRecord } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import type { DiagramSelection } from '../src/pure/spacetime/frame.ts';
-import { spacetimeSvg } from '../src/pure/spacetime/picture.ts';
-import { type DiagramSettings, defaultSettings } from '../src/pure/spacetime/settings.ts';
-import { SpaceTime } from '../src/pure/spacetime/spacetime.ts';
+import type { DiagramSelection } from '../src/model/spacetime/frame.ts';
+import { spacetimeSvg } from '../src/model/spacetime/picture.ts';
+import { type DiagramSettings, defaultSettings } from '../src/model/spacetime/settings.ts';
+import { SpaceTime } from '../src/model/spacetime/spacetime.ts';
 import { runOf, storeOf } from './support/runs.ts';
 
 const NODES = [0, 1, 2, 3, 4];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { LabelPlacer } from '../src/pure/spacetime/labels.ts';
+import { LabelPlacer } from '../src/model/spacetime/labels.ts';
 
 it('a label covers only arrows of its own type, and no other label', () => {
   const labels = new LabelPlacer();

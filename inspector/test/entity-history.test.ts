@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { and, createMachine, type MachineContext, not } from 'xstate';
-import { explainEntity, foldFailures } from '../src/pure/app/entity-status.ts';
-import type { EntityRow } from '../src/pure/system/one-entity.ts';
+import { explainEntity, foldFailures } from '../src/model/app/entity-status.ts';
+import type { EntityRow } from '../src/model/system/one-entity.ts';
 import { Shop } from './support/shop.ts';
 
 const id = '17';

@@ -3,9 +3,9 @@
 import { plainJson } from '@synod/protocol/internal/trace';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise } from 'xstate';
+import { explainEntity } from '../src/model/app/entity-status.ts';
+import { waitingText } from '../src/model/dashboard/words.ts';
 import { EntityPublisher } from '../src/publisher/entities.ts';
-import { explainEntity } from '../src/pure/app/entity-status.ts';
-import { waitingText } from '../src/pure/dashboard/words.ts';
 import { Shop } from './support/shop.ts';
 
 it.each([

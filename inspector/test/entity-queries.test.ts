@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { WebSocket } from 'ws';
+import { ENTITY_QUERY_TIMEOUT_MS } from '../src/model/system/entities.ts';
 import { EntityPublisher } from '../src/publisher/entities.ts';
-import { ENTITY_QUERY_TIMEOUT_MS } from '../src/pure/system/entities.ts';
 import { EntityQueries } from '../src/server/entity-queries.ts';
 
 it('each entity query gets exactly one reply, which is a valid answer from the queried node or an error', () => {

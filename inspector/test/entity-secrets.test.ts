@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type EntitySource, encodeFields, shownText } from '../src/apps/entities/source.ts';
+import { type EntitySource, encodeFields, shownText } from '../src/record/entities/source.ts';
 
 test("an entity's live values follow the names and paths of its history", () => {
   const source = { redact: ['iban', 'user.ssn'] } as unknown as EntitySource;

@@ -3,7 +3,7 @@
 import { withCaller } from '@synod/entities';
 import { expect, it, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, forwardTo, fromCallback, fromPromise } from 'xstate';
-import { replayMachine } from '../src/apps/replay.ts';
+import { replayMachine } from '../src/record/replay.ts';
 import { Shop } from './support/shop.ts';
 
 /** Runs a copied test with exactly the names that it imports. */

@@ -13,7 +13,7 @@ import {
   trace,
 } from '../page/state/store.ts';
 import { verdicts } from '../page/state/verdicts.ts';
-import type { JudgedProperty } from '../src/pure/system/verdicts.ts';
+import type { JudgedProperty } from '../src/model/system/verdicts.ts';
 
 const RECORDS = 10;
 /** The indexes of the transition records. */

@@ -1,8 +1,8 @@
 import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { MIN_LEGIBLE_SCALE, roundedAspectRatio } from '../page/views/charts/fitting.ts';
-import { actorChartPlan, type ChartVariant, firstThatFits } from '../src/pure/chart/fit.ts';
+import { actorChartPlan, type ChartVariant, firstThatFits } from '../src/model/chart/fit.ts';
+import { MIN_LEGIBLE_SCALE, roundedAspectRatio } from '../widgets/chart/fitting.ts';
 
 const group = (...keys: string[]) => ({
   initial: keys[0] as string,

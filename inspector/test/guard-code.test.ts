@@ -1,9 +1,9 @@
 import { chartOf, type TraceRecord } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { and, createActor, createMachine, not, stateIn } from 'xstate';
-import { AppObserver } from '../src/apps/observer.ts';
-import type { RecordingOptions } from '../src/apps/options.ts';
-import { withGuardCode } from '../src/pure/chart/guard-code.ts';
+import { withGuardCode } from '../src/model/chart/guard-code.ts';
+import { AppObserver } from '../src/record/observer.ts';
+import type { RecordingOptions } from '../src/record/options.ts';
 import { Shop } from './support/shop.ts';
 
 /** A guard with exactly this source, which the test runner does not transform. */

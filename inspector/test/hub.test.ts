@@ -3,7 +3,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { fakeNote, fakeSpawn, fakeStep, frameIn } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
-import { applyRecords, type SystemState } from '../src/pure/system/state.ts';
+import { applyRecords, type SystemState } from '../src/model/system/state.ts';
 import { type PageConnection, TraceHub } from '../src/server/hub.ts';
 
 const tell = (hub: TraceHub, ...records: TraceRecord[]): void =>

@@ -2,11 +2,11 @@ import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { IN_DOUBT_NOTE, traceHeader } from '@synod/protocol/internal/trace';
 import { fakeNote } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
+import { Narrator } from '../src/model/narrator/narrator.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { readLine } from '../src/model/system/read.ts';
+import { applyRecords, connectionRecord, emptySystem } from '../src/model/system/state.ts';
 import { LineStream } from '../src/publisher/stream.ts';
-import { Narrator } from '../src/pure/narrator/narrator.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { readLine } from '../src/pure/system/read.ts';
-import { applyRecords, connectionRecord, emptySystem } from '../src/pure/system/state.ts';
 
 const PART = { id: 't', protocol: 'two-phase', chart: 0, state: 'prepared', since: 0 };
 const report = (text: string, parts: unknown[], charts: unknown[] = []) =>

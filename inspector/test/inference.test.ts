@@ -10,9 +10,9 @@ import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, createActor, SimulatedClock } from 'xstate';
-import { AppObserver } from '../src/apps/observer.ts';
-import { readStatelyFrame } from '../src/apps/stately/frames.ts';
-import { StatelyTranslator } from '../src/apps/stately/translator.ts';
+import { AppObserver } from '../src/record/observer.ts';
+import { readStatelyFrame } from '../src/record/stately/frames.ts';
+import { StatelyTranslator } from '../src/record/stately/translator.ts';
 import { shopMachine } from './support/apps.ts';
 
 interface Case {

@@ -1,7 +1,7 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { fakeNote } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
-import type { LabServerFrame } from '../src/pure/system/lab.ts';
+import type { LabServerFrame } from '../src/model/system/lab.ts';
 import type { Lab, LabRun } from '../src/server/lab.ts';
 import { LabSession } from '../src/server/lab-session.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { LabelPlacer } from '../src/pure/spacetime/labels.ts';
-import { createSvgSurface } from '../src/pure/spacetime/svg-pen.ts';
+import { LabelPlacer } from '../src/model/spacetime/labels.ts';
+import { createSvgSurface } from '../src/model/spacetime/svg-pen.ts';
 
 it('a diagram label takes its first free position, or is omitted', () => {
   const labels = new LabelPlacer();

@@ -7,7 +7,7 @@ import {
   timeWindowTicks,
   zoomTimeWindow,
 } from '../page/views/verdicts/lanes.ts';
-import type { ClientOperation } from '../src/pure/system/verdicts.ts';
+import type { ClientOperation } from '../src/model/system/verdicts.ts';
 
 const operation = (client: string, invokedAt: number, returnedAt?: number, more = {}): ClientOperation => ({
   client,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { choiceCountText, filterChoices } from '../page/views/lab/filter.ts';
 import { adjacentState, layoutGraph } from '../page/views/lab/layers.ts';
-import type { LabGraph } from '../src/pure/system/lab.ts';
+import type { LabGraph } from '../src/model/system/lab.ts';
 
 const state = (depth: number) => ({ depth, broken: [], outside: false });
 const edge = (from: number, to: number, text = 'a') => ({ from, to, text });

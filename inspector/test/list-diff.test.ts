@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { changeText, contextChanges } from '../src/pure/app/changes.ts';
-import { type TreeFocus, treeRows } from '../src/pure/values/tree.ts';
+import { changeText, contextChanges } from '../src/model/app/changes.ts';
+import { type TreeFocus, treeRows } from '../src/model/values/tree.ts';
 
 const rowsOf = (before: unknown, now: unknown, focus?: TreeFocus) =>
   treeRows(now, { value: before }, { open: new Set(), closed: new Set() }, focus).filter(({ depth }) => depth === 0);

@@ -5,10 +5,10 @@ import type { ProtocolView } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { quorumProgressOf } from '../page/state/quorums.ts';
 import { logTables } from '../page/views/logs/logs.ts';
-import { readTraceList } from '../src/pure/lists.ts';
-import { type FaultState, noFaults } from '../src/pure/system/controls.ts';
-import { noMembers } from '../src/pure/system/members.ts';
-import type { SystemState } from '../src/pure/system/state.ts';
+import { readTraceList } from '../src/model/lists.ts';
+import { type FaultState, noFaults } from '../src/model/system/controls.ts';
+import { noMembers } from '../src/model/system/members.ts';
+import type { SystemState } from '../src/model/system/state.ts';
 
 const VIEW: ProtocolView = {
   log: { field: 'log', group: 'term', marks: ['commitIndex'] },

@@ -11,8 +11,8 @@ import {
   observersOf,
   summarizeMembers,
 } from '../page/state/matrix.ts';
-import { MAX_SEEN_MEMBERS, type SeenMembers } from '../src/pure/system/members.ts';
-import { applyConnection, applyRecord, emptySystem, type SystemState } from '../src/pure/system/state.ts';
+import { MAX_SEEN_MEMBERS, type SeenMembers } from '../src/model/system/members.ts';
+import { applyConnection, applyRecord, emptySystem, type SystemState } from '../src/model/system/state.ts';
 
 const reported = (...records: TraceRecord[]): SystemState => records.reduce(applyRecord, emptySystem);
 const membersOf = (system: SystemState, node: string) => ({ ...system[node]?.actors[`light@${node}`]?.members });

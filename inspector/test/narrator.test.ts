@@ -6,10 +6,10 @@ import type { ProtocolView } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { Storyteller } from '../src/index.ts';
-import { narratedSentenceOf } from '../src/pure/narrator/lines.ts';
-import { Narrator } from '../src/pure/narrator/narrator.ts';
-import { fillStoryTemplate } from '../src/pure/narrator/phrases.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
+import { narratedSentenceOf } from '../src/model/narrator/lines.ts';
+import { Narrator } from '../src/model/narrator/narrator.ts';
+import { fillStoryTemplate } from '../src/model/narrator/phrases.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
 
 const machine = createMachine({
   id: 'crew',

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
-import { streamRunFile } from '../page/open/read-run.ts';
+import { streamRunFile } from '../widgets/read-run.ts';
 
 const note = { seq: 0, at: 1, node: 'n1', clock: {}, type: 'note', text: 'größer' };
 const trace = [traceHeader({ seed: 7 }), note].map((line) => JSON.stringify(line)).join('\n');

@@ -11,8 +11,8 @@ import {
   type MachineContext,
   raise,
 } from 'xstate';
-import { actionsOf } from '../src/pure/app/actions.ts';
-import { outcomeOf } from '../src/pure/app/outcome.ts';
+import { actionsOf } from '../src/model/app/actions.ts';
+import { outcomeOf } from '../src/model/app/outcome.ts';
 import { listedEvents } from './support/app-log.ts';
 import { observeApp } from './support/observed-app.ts';
 

@@ -14,8 +14,8 @@ import {
   sendTo,
   stateIn,
 } from 'xstate';
-import { guardVerdict } from '../src/pure/app/guard-results.ts';
-import { didNothing, outcomeOf, unseenWritesOf } from '../src/pure/app/outcome.ts';
+import { guardVerdict } from '../src/model/app/guard-results.ts';
+import { didNothing, outcomeOf, unseenWritesOf } from '../src/model/app/outcome.ts';
 import { listedEvents } from './support/app-log.ts';
 import { observeApp } from './support/observed-app.ts';
 

@@ -7,11 +7,11 @@ import { placeArrowLabels, routeArrows } from '../page/views/overview/arrows.ts'
 import { layoutChips } from '../page/views/overview/chip-layout.ts';
 import { type ChartOutline, mainTransition, outlinesOf, shortTriggerLabel } from '../page/views/overview/outline.ts';
 import { layoutTiles, minGridHeight } from '../page/views/overview/tiles.ts';
-import { stateHue } from '../src/pure/chart/active.ts';
-import { rectsOverlap } from '../src/pure/chart/defects.ts';
-import type { Point, Rect } from '../src/pure/chart/drawing.ts';
-import { estimateTextWidth } from '../src/pure/chart/text.ts';
-import { topStateValue } from '../src/pure/spacetime/hues.ts';
+import { stateHue } from '../src/model/chart/active.ts';
+import { rectsOverlap } from '../src/model/chart/defects.ts';
+import type { Point, Rect } from '../src/model/chart/drawing.ts';
+import { estimateTextWidth } from '../src/model/chart/text.ts';
+import { topStateValue } from '../src/model/spacetime/hues.ts';
 import { allCharts } from './support/all-charts.ts';
 
 const charts = await allCharts();

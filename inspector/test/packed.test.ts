@@ -1,7 +1,7 @@
 import { fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
-import { packSystem, unpackSystem } from '../src/pure/system/packed.ts';
-import { applyRecords, emptySystem, type SystemState } from '../src/pure/system/state.ts';
+import { packSystem, unpackSystem } from '../src/model/system/packed.ts';
+import { applyRecords, emptySystem, type SystemState } from '../src/model/system/state.ts';
 
 const system = applyRecords(emptySystem, [
   fakeSpawn('n1'),

@@ -6,8 +6,8 @@ import { showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/
 import type { Locator } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, createMachine } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { startInspector } from '../src/index.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 import { traces } from './export/traces.ts';
 import { lab } from './support/labs.ts';
 

@@ -9,9 +9,9 @@ import { regexProblem } from '../page/query/expression.ts';
 import { QUERY_FIELDS } from '../page/query/fields.ts';
 import { parseQuery } from '../page/query/parse.ts';
 import { QueryError, type RecordQuery, type SearchPattern } from '../page/query/query.ts';
-import { formatStateValue } from '../src/pure/chart/active.ts';
-import { recordText, shortEventName } from '../src/pure/store/record-text.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
+import { formatStateValue } from '../src/model/chart/active.ts';
+import { recordText, shortEventName } from '../src/model/store/record-text.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
 
 const words = (field: string, ...texts: string[]): RecordQuery => ({
   kind: 'field',

@@ -2,8 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { withAxisTime } from '../src/pure/system/lines.ts';
-import { readLine, skimLine, TraceLineError } from '../src/pure/system/read.ts';
+import { withAxisTime } from '../src/model/system/lines.ts';
+import { readLine, skimLine, TraceLineError } from '../src/model/system/read.ts';
 
 // Ordinary names, and names that resemble the surrounding JSON.
 const name = fc.oneof(

@@ -18,8 +18,8 @@ import { createWebSocketReceiver, type ParsedReceiverEvent } from '@xstate/inspe
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
-import { createSynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorOptions, type InspectorServer, startInspector } from '../src/index.ts';
+import { createSynodInspector } from '../src/record/inspector.ts';
 import { shopMachine } from './support/apps.ts';
 import { useCleanup } from './support/cleanup.ts';
 

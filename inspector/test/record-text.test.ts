@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { shortEventName } from '../src/pure/store/record-text.ts';
+import { shortEventName } from '../src/model/store/record-text.ts';
 
 it.each([
   ['AppendEntries', 'AppendEntries'],

@@ -3,9 +3,9 @@
 import { runInThisContext } from 'node:vm';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as xstate from 'xstate';
-import * as replay from '../src/apps/replay.ts';
-import { replayTest } from '../src/pure/app/replay-test.ts';
-import { previewOf } from '../src/pure/values/shape.ts';
+import { replayTest } from '../src/model/app/replay-test.ts';
+import { previewOf } from '../src/model/values/shape.ts';
+import * as replay from '../src/record/replay.ts';
 import { observeApp } from './support/observed-app.ts';
 
 const evaluate = (code: string, names: object) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createActor, createMachine } from 'xstate';
-import { decodeValue } from '../src/apps/decode-value.ts';
-import { resendObstacleOf } from '../src/pure/app/resend.ts';
+import { resendObstacleOf } from '../src/model/app/resend.ts';
+import { decodeValue } from '../src/record/decode-value.ts';
 import { observeApp } from './support/observed-app.ts';
 
 function received(data: unknown) {

@@ -9,7 +9,7 @@ import {
   ringLookupOf,
   ringModelOf,
 } from '../page/views/ring/ring.ts';
-import { applyRecords, emptySystem } from '../src/pure/system/state.ts';
+import { applyRecords, emptySystem } from '../src/model/system/state.ts';
 import { figure4 } from './support/rings.ts';
 
 const records = figure4();

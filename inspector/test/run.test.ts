@@ -4,8 +4,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { downloadRecording } from '../page/state/download.ts';
 import { appendLinesWithGaps, beginRecording } from '../page/state/run.ts';
 import { loading, storedRecordRange, trace } from '../page/state/store.ts';
-import { packSystem } from '../src/pure/system/packed.ts';
-import { applyRecord, emptySystem } from '../src/pure/system/state.ts';
+import { packSystem } from '../src/model/system/packed.ts';
+import { applyRecord, emptySystem } from '../src/model/system/state.ts';
 
 const records = [
   fakeSpawn('n1'),

@@ -1,7 +1,7 @@
 import type { Address } from '@synod/protocol';
 import { fakeSpawn } from '@synod/test-support/inspector';
 import { expect, it } from 'vitest';
-import { applyConnection, applyRecord, emptySystem, isNodeRunning } from '../src/pure/system/state.ts';
+import { applyConnection, applyRecord, emptySystem, isNodeRunning } from '../src/model/system/state.ts';
 
 it('a node does not count as running after a crash, a stop or a disconnection', () => {
   const connected = applyConnection(emptySystem, 'n1', true);

@@ -3,10 +3,10 @@ import { fakeNote, fakeSpawn } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../src/chart/index.ts';
 import { svgSpacetime } from '../src/export/index.ts';
-import { initialFaultSpans } from '../src/pure/spacetime/fault-scan.ts';
-import { faultsAt } from '../src/pure/spacetime/faults-at.ts';
-import { FaultHistory } from '../src/pure/spacetime/spans.ts';
-import { type FaultState, noFaults } from '../src/pure/system/controls.ts';
+import { initialFaultSpans } from '../src/model/spacetime/fault-scan.ts';
+import { faultsAt } from '../src/model/spacetime/faults-at.ts';
+import { FaultHistory } from '../src/model/spacetime/spans.ts';
+import { type FaultState, noFaults } from '../src/model/system/controls.ts';
 
 type Reports = readonly (readonly [node: string, event: FaultEvent])[];
 

@@ -7,10 +7,10 @@ import { fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FieldHistory, lastStepOf, pendingTimers, recentRecords } from '../page/views/state/history.ts';
-import { formatStateValue, shortenStateText, statePaths } from '../src/pure/chart/active.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { previewOf } from '../src/pure/values/shape.ts';
-import { isJsonEqual, type TreeRow, treeRows } from '../src/pure/values/tree.ts';
+import { formatStateValue, shortenStateText, statePaths } from '../src/model/chart/active.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { previewOf } from '../src/model/values/shape.ts';
+import { isJsonEqual, type TreeRow, treeRows } from '../src/model/values/tree.ts';
 
 const closed = { open: new Set<string>(), closed: new Set<string>() };
 const marks = (rows: readonly TreeRow[]) => rows.map(({ path, change }) => [path, change]);

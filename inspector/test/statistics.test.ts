@@ -5,11 +5,11 @@ import { fakeEmit, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/ins
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { coverageOf } from '../page/views/statistics/coverage.ts';
-import { Histogram } from '../src/pure/store/histogram.ts';
-import { RateBuckets } from '../src/pure/store/rates.ts';
-import { TraceStatistics } from '../src/pure/store/statistics.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { RECORD_KINDS } from '../src/pure/system/read.ts';
+import { Histogram } from '../src/model/store/histogram.ts';
+import { RateBuckets } from '../src/model/store/rates.ts';
+import { TraceStatistics } from '../src/model/store/statistics.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { RECORD_KINDS } from '../src/model/system/read.ts';
 
 const storeOf = (records: readonly TraceRecord[]): TraceStore => {
   const trace = new TraceStore();

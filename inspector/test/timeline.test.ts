@@ -6,11 +6,11 @@ import { describe, expect, it } from 'vitest';
 import { jumpPredicate, nextJumpTarget } from '../page/timeline/jump.ts';
 import { laneSegments, namedStates } from '../page/timeline/segments.ts';
 import { rangeAround, withoutOverlaps } from '../page/timeline/time-range.ts';
-import { STATE_DOWN } from '../src/pure/spacetime/state-history.ts';
-import { TopStateScan } from '../src/pure/spacetime/top-state-scan.ts';
-import { BLOCK_SIZE } from '../src/pure/store/block.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { formatDuration, formatExactTime, formatTime } from '../src/pure/time-text.ts';
+import { STATE_DOWN } from '../src/model/spacetime/state-history.ts';
+import { TopStateScan } from '../src/model/spacetime/top-state-scan.ts';
+import { BLOCK_SIZE } from '../src/model/store/block.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { formatDuration, formatExactTime, formatTime } from '../src/model/time-text.ts';
 
 const lines = (records: readonly object[]): string[] => records.map((record) => JSON.stringify(record));
 

@@ -3,7 +3,7 @@ import { mutex as tokenRing } from '@synod/machines/token-ring';
 import { chartOf } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { tokenPathOf, tokenPathText } from '../page/views/topology/token-path.ts';
-import type { SystemState } from '../src/pure/system/state.ts';
+import type { SystemState } from '../src/model/system/state.ts';
 
 /** A system state with one actor per node, in these states. */
 const system = (

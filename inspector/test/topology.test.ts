@@ -4,7 +4,7 @@ import { placeLinkLabels } from '../page/views/topology/link-labels.ts';
 import { faultsLabel, latencyClass, linkSummary, trafficText } from '../page/views/topology/link-text.ts';
 import { displayedStroke, partitionSides } from '../page/views/topology/partition-stroke.ts';
 import { type MessageColumns, trafficOf } from '../page/views/topology/traffic.ts';
-import { noFaults } from '../src/pure/system/controls.ts';
+import { noFaults } from '../src/model/system/controls.ts';
 
 interface Row {
   readonly at: number;

@@ -4,12 +4,12 @@ import type { TraceRecord } from '@synod/protocol';
 import { fakeEmit, fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { BLOCK_SIZE } from '../src/pure/store/block.ts';
-import { FilteredRecords } from '../src/pure/store/filter.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { withAxisTime } from '../src/pure/system/lines.ts';
-import { TraceLineError } from '../src/pure/system/read.ts';
-import { applyRecord, emptySystem } from '../src/pure/system/state.ts';
+import { BLOCK_SIZE } from '../src/model/store/block.ts';
+import { FilteredRecords } from '../src/model/store/filter.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { withAxisTime } from '../src/model/system/lines.ts';
+import { TraceLineError } from '../src/model/system/read.ts';
+import { applyRecord, emptySystem } from '../src/model/system/state.ts';
 
 const lines = (records: readonly TraceRecord[]): string[] => records.map((record) => JSON.stringify(record));
 

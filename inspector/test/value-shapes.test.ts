@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { missingParts, withLoadedParts } from '../page/values/omitted.ts';
-import { contextChanges } from '../src/pure/app/changes.ts';
-import { encodeFieldName } from '../src/pure/app/values.ts';
-import { previewOf } from '../src/pure/values/shape.ts';
-import { treeRows } from '../src/pure/values/tree.ts';
+import { contextChanges } from '../src/model/app/changes.ts';
+import { encodeFieldName } from '../src/model/app/values.ts';
+import { previewOf } from '../src/model/values/shape.ts';
+import { treeRows } from '../src/model/values/tree.ts';
 
 const closed = { open: new Set<string>(), closed: new Set<string>() };
 const more = (id: string, count?: number) => ({ $: 'more', id, count });

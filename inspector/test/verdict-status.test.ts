@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { adjacentStepEnd, propertySegments, propertyStatusAt, stepAt } from '../page/views/verdicts/status.ts';
-import type { DescribedStep, JudgedProperty } from '../src/pure/system/verdicts.ts';
+import type { DescribedStep, JudgedProperty } from '../src/model/system/verdicts.ts';
 
 const property = (more: Partial<JudgedProperty>): JudgedProperty => ({
   name: 'Agreement',

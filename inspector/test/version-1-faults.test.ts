@@ -1,10 +1,10 @@
 import { faultsOfNotes } from '@synod/protocol/internal/trace';
 import { describe, expect, it } from 'vitest';
-import { initialFaultSpans } from '../src/pure/spacetime/fault-scan.ts';
-import { faultsAt } from '../src/pure/spacetime/faults-at.ts';
-import { FaultHistory } from '../src/pure/spacetime/spans.ts';
-import { TraceStore } from '../src/pure/store/trace-store.ts';
-import { type FaultState, noFaults } from '../src/pure/system/controls.ts';
+import { initialFaultSpans } from '../src/model/spacetime/fault-scan.ts';
+import { faultsAt } from '../src/model/spacetime/faults-at.ts';
+import { FaultHistory } from '../src/model/spacetime/spans.ts';
+import { TraceStore } from '../src/model/store/trace-store.ts';
+import { type FaultState, noFaults } from '../src/model/system/controls.ts';
 
 // Version 1 traces recorded faults as notes. They must still be displayed.
 

@@ -13,7 +13,7 @@ import { useBrowser } from '@synod/test-support/browser';
 import { httpGet, openTestSocket } from '@synod/test-support/inspector';
 import { build, createServer, type InlineConfig, preview } from 'vite';
 import { expect, it, onTestFinished } from 'vitest';
-import { replayTest } from '../src/pure/app/replay-test.ts';
+import { replayTest } from '../src/model/app/replay-test.ts';
 import { synod } from '../src/vite/plugin.ts';
 import { appDirectory, INSPECTOR } from './support/copied-tests.ts';
 

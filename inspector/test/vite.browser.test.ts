@@ -11,7 +11,7 @@ import { httpGet, openTestSocket, summariseRecord } from '@synod/test-support/in
 import type { Page } from 'playwright-core';
 import { build, createServer, type Rolldown } from 'vite';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { applyRecords, emptySystem } from '../src/pure/system/state.ts';
+import { applyRecords, emptySystem } from '../src/model/system/state.ts';
 import { appDirectory, expectCopiedTestsToPass, INSPECTOR } from './support/copied-tests.ts';
 
 const open = useBrowser();

@@ -3,7 +3,7 @@ import { collectRecords, connectPage, connectPublisher, fakeSpawn } from '@synod
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { Storyteller, startInspector } from '../src/index.ts';
-import { failedWriteNote, sentWriteNote } from '../src/pure/narrator/writes.ts';
+import { failedWriteNote, sentWriteNote } from '../src/model/narrator/writes.ts';
 import type { Controls } from '../src/server/controls.ts';
 
 const view = {

@@ -6,8 +6,8 @@ import { chartOf } from '@synod/protocol';
 import { collectRecords, connectPublisher, summariseRecord } from '@synod/test-support/inspector';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createActor, createMachine, fromCallback, fromPromise, type InspectionEvent, setup } from 'xstate';
-import { createSynodInspector, type SynodInspector } from '../src/apps/inspector.ts';
 import { type InspectorServer, startInspector } from '../src/index.ts';
+import { createSynodInspector, type SynodInspector } from '../src/record/inspector.ts';
 import { shopMachine } from './support/apps.ts';
 import { useCleanup } from './support/cleanup.ts';
 

@@ -1,9 +1,9 @@
 import { signal } from '@preact/signals';
 import { isSynodError } from '@synod/protocol';
+import { streamRunFile } from '../../widgets/read-run.ts';
 import { connectToServer, disconnectFromServer } from '../state/connection.ts';
 import { appendLines, beginRecording, createEventLoopYielder } from '../state/run.ts';
 import { loading, notice, notifyTraceChanged } from '../state/store.ts';
-import { streamRunFile } from './read-run.ts';
 import { isStandalone, openEmbeddedRun } from './standalone.ts';
 
 /** The open file's name, and the fraction of it read so far. */

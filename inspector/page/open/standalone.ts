@@ -4,13 +4,13 @@ import {
   type EmbeddedRunHeader,
   type PackedGap,
   RUN_ELEMENT_ID,
-} from '../../src/pure/saved-page.ts';
-import { unpackSystem } from '../../src/pure/system/packed.ts';
-import { elkWorkerSource } from '../chart/worker-url.ts';
+} from '../../src/model/saved-page.ts';
+import { unpackSystem } from '../../src/model/system/packed.ts';
+import { streamLines } from '../../widgets/read-run.ts';
 import { appendLinesWithGaps, beginRecording, chartCache, createEventLoopYielder, endRecording } from '../state/run.ts';
 import { notice, recording, storedRecordRange, trace } from '../state/store.ts';
 import { verdicts } from '../state/verdicts.ts';
-import { streamLines } from './read-run.ts';
+import { elkWorkerSource } from '../views/charts/worker-url.ts';
 import { saveBlob } from './save.ts';
 
 /** The run embedded in a saved page. */

@@ -1,7 +1,7 @@
 // Saved images do not use html-to-image, which inlines every element's computed style: that is slow and makes large
 // files.
 
-import { replaceInvalidXml } from '../../src/pure/xml-text.ts';
+import { replaceInvalidXml } from '../../src/model/xml-text.ts';
 import { saveBlob } from '../open/save.ts';
 import { theme } from '../state/theme.ts';
 import { staticClone } from './static-clone.ts';

@@ -1,7 +1,7 @@
-import type { RecordColumn } from '../../src/pure/store/block.ts';
-import type { RecordPredicate } from '../../src/pure/store/filter.ts';
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
-import { RECORD_KINDS, type RecordKind } from '../../src/pure/system/read.ts';
+import type { RecordColumn } from '../../src/model/store/block.ts';
+import type { RecordPredicate } from '../../src/model/store/filter.ts';
+import type { TraceStore } from '../../src/model/store/trace-store.ts';
+import { RECORD_KINDS, type RecordKind } from '../../src/model/system/read.ts';
 import { isQueryField, QUERY_FIELDS, type QueryFieldSpec } from './fields.ts';
 import { createTextMatcher, type TextMatcher } from './matcher.ts';
 import type { ComparisonOperator, RecordQuery, SearchPattern } from './query.ts';

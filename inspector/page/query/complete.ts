@@ -1,7 +1,7 @@
-import { shortEventName } from '../../src/pure/store/record-text.ts';
-import type { TraceStatistics } from '../../src/pure/store/statistics.ts';
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
-import { RECORD_KINDS } from '../../src/pure/system/read.ts';
+import { shortEventName } from '../../src/model/store/record-text.ts';
+import type { TraceStatistics } from '../../src/model/store/statistics.ts';
+import type { TraceStore } from '../../src/model/store/trace-store.ts';
+import { RECORD_KINDS } from '../../src/model/system/read.ts';
 import { isQueryField, QUERY_FIELDS, type QueryFieldName } from './fields.ts';
 
 /** A completion for the text being typed. */

@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { RecordColumn } from '../../src/pure/store/block.ts';
-import { isInferred, recordText, shortEventName } from '../../src/pure/store/record-text.ts';
-import type { RecordKind } from '../../src/pure/system/read.ts';
+import type { RecordColumn } from '../../src/model/store/block.ts';
+import { isInferred, recordText, shortEventName } from '../../src/model/store/record-text.ts';
+import type { RecordKind } from '../../src/model/system/read.ts';
 
 /** A searchable field of a record. */
 export type QueryFieldSpec = {

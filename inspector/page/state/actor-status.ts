@@ -1,6 +1,6 @@
-import { formatStateValue, stateHue, topLevelStateText } from '../../src/pure/chart/active.ts';
-import { endStatusOf } from '../../src/pure/system/end-status.ts';
-import type { TracedActor } from '../../src/pure/system/state.ts';
+import { formatStateValue, stateHue, topLevelStateText } from '../../src/model/chart/active.ts';
+import { endStatusOf } from '../../src/model/system/end-status.ts';
+import type { TracedActor } from '../../src/model/system/state.ts';
 import { nodesByEntityType } from './entities.ts';
 import { leaderWarningOf } from './leader-warnings.ts';
 

@@ -1,4 +1,4 @@
-import type { TracedActor } from '../../src/pure/system/state.ts';
+import type { TracedActor } from '../../src/model/system/state.ts';
 
 /** An actor and its depth in the actor tree. */
 export interface ActorTreeRow {

@@ -1,8 +1,15 @@
 import { batch, computed, signal } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal/observer';
-import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/pure/app/log.ts';
-import { actorName, didNothing, eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
-import { narrateAppEntry } from '../../src/pure/app/story.ts';
+import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/model/app/log.ts';
+import {
+  actorName,
+  didNothing,
+  eventLabel,
+  hadEffect,
+  OUTCOME_LABELS,
+  outcomeOf,
+} from '../../src/model/app/outcome.ts';
+import { narrateAppEntry } from '../../src/model/app/story.ts';
 import { appRuns, isRunConnected, shownRun } from './app-runs.ts';
 import { hiddenEvents } from './filter.ts';
 import {

@@ -1,6 +1,6 @@
 import { batch, computed, effect, signal, untracked } from '@preact/signals';
-import { AppLog, type LoggedRun } from '../../src/pure/app/log.ts';
-import { hasOnlyApps } from '../../src/pure/app/story.ts';
+import { AppLog, type LoggedRun } from '../../src/model/app/log.ts';
+import { hasOnlyApps } from '../../src/model/app/story.ts';
 import { runInSlices } from './slices.ts';
 import {
   cursor,

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
-import { type ControlRequest, controlOf, type KeyRequest } from '../../src/pure/system/controls.ts';
+import { type ControlRequest, controlOf, type KeyRequest } from '../../src/model/system/controls.ts';
 import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';
 import { discardFrames, queueFrame, setAckSender } from './frames.ts';

@@ -1,4 +1,4 @@
-import { streamLines } from '../open/read-run.ts';
+import { streamLines } from '../../widgets/read-run.ts';
 import { appendLines, createEventLoopYielder, endRecording } from './run.ts';
 import { notice } from './store.ts';
 

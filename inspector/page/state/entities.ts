@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import { byName } from '../../src/pure/system/by-name.ts';
+import { byName } from '../../src/model/system/by-name.ts';
 import {
   ENTITY_QUERY_TIMEOUT_MS,
   type EntityAnswer,
@@ -9,8 +9,8 @@ import {
   type EntityQuery,
   permissionAdvice,
   READ_ONLY_ADVICE,
-} from '../../src/pure/system/entities.ts';
-import { InternalActors } from '../../src/pure/system/internal-actors.ts';
+} from '../../src/model/system/entities.ts';
+import { InternalActors } from '../../src/model/system/internal-actors.ts';
 import { canPerformActions, recording, storedRecordRange } from './store.ts';
 
 /** The pause between an answer and the next query, in milliseconds. */

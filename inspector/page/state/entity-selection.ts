@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
-import { type EntityFilter, MAX_SEARCHED_FIELDS } from '../../src/pure/system/entity-scans.ts';
-import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../src/pure/system/one-entity.ts';
+import { type EntityFilter, MAX_SEARCHED_FIELDS } from '../../src/model/system/entity-scans.ts';
+import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../src/model/system/one-entity.ts';
 import { nodesByEntityType } from './entities.ts';
 
 interface EntitySelection {

@@ -1,6 +1,6 @@
-import { isRecordObject, readTraceList } from '../../src/pure/lists.ts';
-import { fillStoryTemplate } from '../../src/pure/narrator/phrases.ts';
-import type { TracedActor } from '../../src/pure/system/state.ts';
+import { isRecordObject, readTraceList } from '../../src/model/lists.ts';
+import { fillStoryTemplate } from '../../src/model/narrator/phrases.ts';
+import type { TracedActor } from '../../src/model/system/state.ts';
 
 /** Maximum number of context values ("facts") on a node's card in the node list. */
 const MAX_FACTS = 4;

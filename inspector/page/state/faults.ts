@@ -1,7 +1,7 @@
 import { computed, signal } from '@preact/signals';
-import { FaultScan } from '../../src/pure/spacetime/fault-scan.ts';
-import { faultsAt } from '../../src/pure/spacetime/faults-at.ts';
-import { type FaultState, noFaults } from '../../src/pure/system/controls.ts';
+import { FaultScan } from '../../src/model/spacetime/fault-scan.ts';
+import { faultsAt } from '../../src/model/spacetime/faults-at.ts';
+import { type FaultState, noFaults } from '../../src/model/system/controls.ts';
 import { runInSlices } from './slices.ts';
 import { cursor, following, nodeNames, recording, trace } from './store.ts';
 

@@ -1,6 +1,6 @@
 import { batch, computed, signal } from '@preact/signals';
-import { FilteredRecords, type RecordPredicate } from '../../src/pure/store/filter.ts';
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
+import { FilteredRecords, type RecordPredicate } from '../../src/model/store/filter.ts';
+import type { TraceStore } from '../../src/model/store/trace-store.ts';
 import { compileQuery } from '../query/compile.ts';
 import { SlowQueryError } from '../query/matcher.ts';
 import { parseQuery } from '../query/parse.ts';

@@ -1,6 +1,6 @@
 import { effect } from '@preact/signals';
-import { mainViolation } from '../../src/pure/system/verdicts.ts';
-import type { RecordingHeader } from '../../src/pure/system/wire.ts';
+import { mainViolation } from '../../src/model/system/verdicts.ts';
+import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { showsApp } from './app-runs.ts';
 import { following, goToRecord, goToStep, loading, recording, selectedRecord, storedRecordRange } from './store.ts';
 import { verdicts } from './verdicts.ts';

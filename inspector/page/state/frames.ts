@@ -1,8 +1,8 @@
 import { batch } from '@preact/signals';
-import { MAX_LIVE_BYTES } from '../../src/pure/store/trace-store.ts';
-import { readFrame } from '../../src/pure/system/lines.ts';
-import { type PackedSystem, unpackSystem } from '../../src/pure/system/packed.ts';
-import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/pure/system/wire.ts';
+import { MAX_LIVE_BYTES } from '../../src/model/store/trace-store.ts';
+import { readFrame } from '../../src/model/system/lines.ts';
+import { type PackedSystem, unpackSystem } from '../../src/model/system/packed.ts';
+import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/model/system/wire.ts';
 import { cancelDownload, downloadRecording } from './download.ts';
 import { handleEntityAnswer, internalActors, showsInternalActors } from './entities.ts';
 import { liveFaults } from './faults.ts';

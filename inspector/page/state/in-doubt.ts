@@ -1,8 +1,8 @@
 import { computed } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
 import type { InDoubtReport, PartInDoubt } from '@synod/protocol/internal/trace';
-import { countOf } from '../../src/pure/dashboard/words.ts';
-import { isNodeRunning } from '../../src/pure/system/state.ts';
+import { countOf } from '../../src/model/dashboard/words.ts';
+import { isNodeRunning } from '../../src/model/system/state.ts';
 import { finalSystem, system } from './store.ts';
 
 /** One node's part in a transaction. */

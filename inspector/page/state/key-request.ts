@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
-import type { ResultFrame } from '../../src/pure/system/wire.ts';
+import type { TraceStore } from '../../src/model/store/trace-store.ts';
+import type { ResultFrame } from '../../src/model/system/wire.ts';
 
 /** A read or write that this page has sent. */
 export interface SentKeyRequest {

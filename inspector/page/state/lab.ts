@@ -6,7 +6,7 @@ import type {
   LabInfo,
   LabRequest,
   LabServerFrame,
-} from '../../src/pure/system/lab.ts';
+} from '../../src/model/system/lab.ts';
 
 /** The capabilities of the lab, in which the user chooses a run's next step. Undefined if the server has no lab. */
 export const lab = signal<LabInfo | undefined>(undefined);

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
-import { topLevelStateText } from '../../src/pure/chart/active.ts';
-import { isRecordObject } from '../../src/pure/lists.ts';
-import type { SystemState, TracedActor } from '../../src/pure/system/state.ts';
+import { topLevelStateText } from '../../src/model/chart/active.ts';
+import { isRecordObject } from '../../src/model/lists.ts';
+import type { SystemState, TracedActor } from '../../src/model/system/state.ts';
 import { faults } from './faults.ts';
 import { type QuorumProgress, quorumProgressOf } from './quorums.ts';
 import { system } from './store.ts';

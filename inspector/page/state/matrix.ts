@@ -1,7 +1,7 @@
 import type { MemberStatus } from '@synod/protocol/internal/host';
-import { byName } from '../../src/pure/system/by-name.ts';
-import type { SeenMember, SeenMembers } from '../../src/pure/system/members.ts';
-import type { SystemState } from '../../src/pure/system/state.ts';
+import { byName } from '../../src/model/system/by-name.ts';
+import type { SeenMember, SeenMembers } from '../../src/model/system/members.ts';
+import type { SystemState } from '../../src/model/system/state.ts';
 
 /** A member's status as seen by one observer. */
 export type ObservedStatus = MemberStatus | 'unknown';

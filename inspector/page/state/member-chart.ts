@@ -1,10 +1,10 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState } from '@synod/statechart/internal';
-import { isRecordObject } from '../../src/pure/lists.ts';
-import { noTimers, noTransitionCounts } from '../../src/pure/system/activity.ts';
-import type { SeenMember } from '../../src/pure/system/members.ts';
-import { isChart } from '../../src/pure/system/read.ts';
-import type { TracedActor } from '../../src/pure/system/state.ts';
+import { isRecordObject } from '../../src/model/lists.ts';
+import { noTimers, noTransitionCounts } from '../../src/model/system/activity.ts';
+import type { SeenMember } from '../../src/model/system/members.ts';
+import { isChart } from '../../src/model/system/read.ts';
+import type { TracedActor } from '../../src/model/system/state.ts';
 import { findSeenMember } from './matrix.ts';
 
 /** The chart that an actor runs for each member, if its trace has a valid one. */

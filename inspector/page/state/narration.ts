@@ -1,10 +1,10 @@
 import { batch, computed, effect, signal } from '@preact/signals';
-import type { TimelineFlag } from '../../src/pure/narrator/faults.ts';
-import type { HealthOutage, HealthTracker } from '../../src/pure/narrator/health.ts';
-import type { NarratedLine } from '../../src/pure/narrator/lines.ts';
-import { Narrator } from '../../src/pure/narrator/narrator.ts';
-import { linesWithMutations, reportViolation } from '../../src/pure/narrator/report.ts';
-import { partitionPoint } from '../../src/pure/partition-point.ts';
+import type { TimelineFlag } from '../../src/model/narrator/faults.ts';
+import type { HealthOutage, HealthTracker } from '../../src/model/narrator/health.ts';
+import type { NarratedLine } from '../../src/model/narrator/lines.ts';
+import { Narrator } from '../../src/model/narrator/narrator.ts';
+import { linesWithMutations, reportViolation } from '../../src/model/narrator/report.ts';
+import { partitionPoint } from '../../src/model/partition-point.ts';
 import { adjacentEntryPosition, appStoryLines, currentEntryPosition, selectAppEntry } from './app-events.ts';
 import { showsApp } from './app-runs.ts';
 import { runInSlices } from './slices.ts';

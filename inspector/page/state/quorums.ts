@@ -1,10 +1,10 @@
 import { affectsLink, isPartitioned } from '@synod/protocol/internal/host';
 import type { QuorumView } from '@synod/statechart/internal';
-import { topLevelStateText } from '../../src/pure/chart/active.ts';
-import { isRecordObject, readTraceList, stringsOf } from '../../src/pure/lists.ts';
-import { byName } from '../../src/pure/system/by-name.ts';
-import { type FaultState, noFaults } from '../../src/pure/system/controls.ts';
-import type { SystemState, TracedActor } from '../../src/pure/system/state.ts';
+import { topLevelStateText } from '../../src/model/chart/active.ts';
+import { isRecordObject, readTraceList, stringsOf } from '../../src/model/lists.ts';
+import { byName } from '../../src/model/system/by-name.ts';
+import { type FaultState, noFaults } from '../../src/model/system/controls.ts';
+import type { SystemState, TracedActor } from '../../src/model/system/state.ts';
 
 /** An actor's progress towards a quorum. */
 export interface QuorumProgress {

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import type { RecordingHeader } from '../../src/pure/system/wire.ts';
+import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { singleNode } from './single-node.ts';
 import { controls, recording } from './store.ts';
 

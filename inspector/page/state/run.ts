@@ -1,10 +1,10 @@
 import { batch } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import type { PackedGap } from '../../src/pure/saved-page.ts';
-import { unpackSystem } from '../../src/pure/system/packed.ts';
-import { TraceLineError } from '../../src/pure/system/read.ts';
-import { emptySystem, type SystemState } from '../../src/pure/system/state.ts';
-import type { RecordingHeader } from '../../src/pure/system/wire.ts';
+import type { PackedGap } from '../../src/model/saved-page.ts';
+import { unpackSystem } from '../../src/model/system/packed.ts';
+import { TraceLineError } from '../../src/model/system/read.ts';
+import { emptySystem, type SystemState } from '../../src/model/system/state.ts';
+import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { nextTask } from './next-task.ts';
 import { beginTrace, loading, notice, notifyTraceChanged, recording, trace } from './store.ts';
 import { verdicts } from './verdicts.ts';

@@ -1,5 +1,5 @@
 import { effect, type ReadonlySignal, signal } from '@preact/signals';
-import type { IncrementalTask } from '../../src/pure/store/scan.ts';
+import type { IncrementalTask } from '../../src/model/store/scan.ts';
 import { storedRecordRange } from './store.ts';
 
 /** Length of a time slice. */

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { TopStateScan } from '../../src/pure/spacetime/top-state-scan.ts';
+import { TopStateScan } from '../../src/model/spacetime/top-state-scan.ts';
 import { showsApp } from './app-runs.ts';
 import { runInSlices } from './slices.ts';
 import { trace } from './store.ts';

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals';
-import { TraceStatistics } from '../../src/pure/store/statistics.ts';
+import { TraceStatistics } from '../../src/model/store/statistics.ts';
 import { runInSlices } from './slices.ts';
 import { cursor, trace } from './store.ts';
 

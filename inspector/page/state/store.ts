@@ -1,9 +1,9 @@
 import { batch, computed, signal } from '@preact/signals';
-import { MAX_LIVE_BYTES, TraceStore, type TraceStoreOptions } from '../../src/pure/store/trace-store.ts';
-import { byName } from '../../src/pure/system/by-name.ts';
-import type { Control } from '../../src/pure/system/controls.ts';
-import { emptySystem, type SystemState, type TracedActor, type TracedNode } from '../../src/pure/system/state.ts';
-import type { RecordingHeader } from '../../src/pure/system/wire.ts';
+import { MAX_LIVE_BYTES, TraceStore, type TraceStoreOptions } from '../../src/model/store/trace-store.ts';
+import { byName } from '../../src/model/system/by-name.ts';
+import type { Control } from '../../src/model/system/controls.ts';
+import { emptySystem, type SystemState, type TracedActor, type TracedNode } from '../../src/model/system/state.ts';
+import type { RecordingHeader } from '../../src/model/system/wire.ts';
 
 // State shared by all views: the records, the cursor and the selection.
 

@@ -1,5 +1,5 @@
 import { effect, signal } from '@preact/signals';
-import type { Theme } from '../../src/pure/theme.ts';
+import type { Theme } from '../../src/model/theme.ts';
 import { readPreference, storePreference } from './preferences.ts';
 
 const stored = readPreference('theme');

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import type { TourInfo } from '../../src/pure/system/tours.ts';
+import type { TourInfo } from '../../src/model/system/tours.ts';
 
 /** The tours that the server offers. */
 export const tours = signal<readonly TourInfo[]>([]);

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { Verdicts } from '../../src/pure/system/verdicts.ts';
+import type { Verdicts } from '../../src/model/system/verdicts.ts';
 
 /** The check results for the current run, if any. */
 export const verdicts = signal<Verdicts | undefined>(undefined);

@@ -1,6 +1,6 @@
-import type { AppEvent } from '../../src/pure/app/log.ts';
-import { eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/pure/app/outcome.ts';
-import { formatTime } from '../../src/pure/time-text.ts';
+import type { AppEvent } from '../../src/model/app/log.ts';
+import { eventLabel, hadEffect, OUTCOME_LABELS, outcomeOf } from '../../src/model/app/outcome.ts';
+import { formatTime } from '../../src/model/time-text.ts';
 import { currentEvent, listedEvents, selectAppEntry } from '../state/app-events.ts';
 import { timeOrigin } from '../state/app-runs.ts';
 import { timeUnit } from '../state/narration.ts';

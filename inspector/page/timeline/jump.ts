@@ -1,5 +1,5 @@
-import type { TraceStore } from '../../src/pure/store/trace-store.ts';
-import type { RecordKind } from '../../src/pure/system/read.ts';
+import type { TraceStore } from '../../src/model/store/trace-store.ts';
+import type { RecordKind } from '../../src/model/system/read.ts';
 
 /** The options of the "Step to" menu. */
 export const JUMP_TARGETS = {

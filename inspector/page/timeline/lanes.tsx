@@ -1,11 +1,11 @@
 import { computed, effect } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import { useEffect, useRef } from 'preact/hooks';
-import { stateHue } from '../../src/pure/chart/active.ts';
-import { FONT_FAMILY } from '../../src/pure/spacetime/pen.ts';
-import { STATE_DOWN, STATE_STOPPED, type StateChanges } from '../../src/pure/spacetime/state-history.ts';
-import { byName } from '../../src/pure/system/by-name.ts';
-import type { TracedNode } from '../../src/pure/system/state.ts';
+import { stateHue } from '../../src/model/chart/active.ts';
+import { FONT_FAMILY } from '../../src/model/spacetime/pen.ts';
+import { STATE_DOWN, STATE_STOPPED, type StateChanges } from '../../src/model/spacetime/state-history.ts';
+import { byName } from '../../src/model/system/by-name.ts';
+import type { TracedNode } from '../../src/model/system/state.ts';
 import { shownRunEnd, showsApp } from '../state/app-runs.ts';
 import { shortAddress, showsActorsAsNodes, singleNode } from '../state/single-node.ts';
 import { stateHistory } from '../state/state-history.ts';

@@ -1,6 +1,6 @@
-import { estimateTextWidth } from '../../src/pure/chart/text.ts';
-import { axisTicks } from '../../src/pure/spacetime/ticks.ts';
-import { formatDuration, formatTime } from '../../src/pure/time-text.ts';
+import { estimateTextWidth } from '../../src/model/chart/text.ts';
+import { axisTicks } from '../../src/model/spacetime/ticks.ts';
+import { formatDuration, formatTime } from '../../src/model/time-text.ts';
 import { timeOrigin } from '../state/app-runs.ts';
 import { outages, timelineFlags } from '../state/narration.ts';
 import { goToRecord, recording, storedRecordRange, trace } from '../state/store.ts';

@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../src/pure/partition-point.ts';
-import type { StateChanges } from '../../src/pure/spacetime/state-history.ts';
+import { partitionPoint } from '../../src/model/partition-point.ts';
+import type { StateChanges } from '../../src/model/spacetime/state-history.ts';
 import { fractionOfRange, type TimeRange } from './time-range.ts';
 
 /** A part of a lane in one state, in pixels. */

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 import { useRef } from 'preact/hooks';
-import { formatExactTime } from '../../src/pure/time-text.ts';
+import { formatExactTime } from '../../src/model/time-text.ts';
 import { captureElement } from '../pictures/picture.ts';
 import { appEvents, currentEvent } from '../state/app-events.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';

@@ -1,6 +1,6 @@
 import { type Signal, useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
-import { formatDuration, formatExactTime, formatTime } from '../../src/pure/time-text.ts';
+import { formatDuration, formatExactTime, formatTime } from '../../src/model/time-text.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
 import { cursor, cursorTime, recording, seek, storedRecordRange } from '../state/store.ts';
 import { useElementSize } from '../ui/element-size.ts';

@@ -1,6 +1,6 @@
 import { batch } from '@preact/signals';
-import { noFaults } from '../../src/pure/system/controls.ts';
-import type { TourAction } from '../../src/pure/system/tours.ts';
+import { noFaults } from '../../src/model/system/controls.ts';
+import type { TourAction } from '../../src/model/system/tours.ts';
 import { connectToServer, disconnectFromServer, requestControl, sendEvent } from '../state/connection.ts';
 import { liveFaults } from '../state/faults.ts';
 import { openAtFirstViolation } from '../state/first-violation.ts';

@@ -1,5 +1,5 @@
 import { useEffect } from 'preact/hooks';
-import type { TourInfo } from '../../src/pure/system/tours.ts';
+import type { TourInfo } from '../../src/model/system/tours.ts';
 import { outages } from '../state/narration.ts';
 import { chosenViews } from '../state/panes.ts';
 import { tourStep, wantsStartPage } from '../state/tours.ts';

@@ -1,7 +1,7 @@
 import { memo } from 'preact/compat';
 import { useMemo } from 'preact/hooks';
-import { statePaths } from '../../src/pure/chart/active.ts';
-import type { TracedActor, TracedNode } from '../../src/pure/system/state.ts';
+import { statePaths } from '../../src/model/chart/active.ts';
+import type { TracedActor, TracedNode } from '../../src/model/system/state.ts';
 import { actorHue, actorStatusText } from '../state/actor-status.ts';
 import { type ActorTreeRow, actorTree } from '../state/actor-tree.ts';
 import { shortAddress } from '../state/single-node.ts';

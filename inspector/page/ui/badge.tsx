@@ -1,5 +1,5 @@
-import { estimateTextWidth } from '../../src/pure/chart/text.ts';
-import type { TracedActor } from '../../src/pure/system/state.ts';
+import { estimateTextWidth } from '../../src/model/chart/text.ts';
+import type { TracedActor } from '../../src/model/system/state.ts';
 import { actorBadgeOf } from '../state/facts.ts';
 
 /** An actor's badge: a label above a value, or only the value if the circle is small. */

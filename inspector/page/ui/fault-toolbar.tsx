@@ -1,6 +1,6 @@
 import { describeLinkFault, type LinkFault } from '@synod/protocol/internal/host';
-import { byName } from '../../src/pure/system/by-name.ts';
-import type { ControlRequest, NodeControl } from '../../src/pure/system/controls.ts';
+import { byName } from '../../src/model/system/by-name.ts';
+import type { ControlRequest, NodeControl } from '../../src/model/system/controls.ts';
 import { requestControl } from '../state/connection.ts';
 import { ACTIONS_DISABLED_TEXT, faults, isShowingLive, liveFaults } from '../state/faults.ts';
 import { abbreviateNodes } from '../state/matrix.ts';

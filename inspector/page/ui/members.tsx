@@ -1,7 +1,7 @@
 import { membershipActorNames, membershipMatrix, selectMatrix, shownMembershipActorName } from '../state/membership.ts';
+import { MemberChart } from '../views/charts/member-chart.tsx';
 import { MembershipLegend } from './legend.tsx';
 import { MatrixTable } from './matrix-table.tsx';
-import { MemberChart } from './member-chart.tsx';
 import { HoveredCellText, MembershipSummary } from './summary.tsx';
 
 /** The Members view: how each node sees every member. */

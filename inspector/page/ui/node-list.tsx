@@ -1,8 +1,8 @@
 import { computed } from '@preact/signals';
 import { memo } from 'preact/compat';
-import { formatStateValue, shortenStateText, shortStateLabel } from '../../src/pure/chart/active.ts';
-import type { NodeControl } from '../../src/pure/system/controls.ts';
-import type { TracedNode } from '../../src/pure/system/state.ts';
+import { formatStateValue, shortenStateText, shortStateLabel } from '../../src/model/chart/active.ts';
+import type { NodeControl } from '../../src/model/system/controls.ts';
+import type { TracedNode } from '../../src/model/system/state.ts';
 import { actorHue, actorStatusText } from '../state/actor-status.ts';
 import { requestControl } from '../state/connection.ts';
 import { nodeCardFacts } from '../state/facts.ts';

@@ -1,4 +1,4 @@
-import type { RecordKind } from '../../src/pure/system/read.ts';
+import type { RecordKind } from '../../src/model/system/read.ts';
 
 const CLOCK = 'M6 1.5a4.5 4.5 0 1 0 .01 0';
 

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { isNodeRunning } from '../../src/pure/system/state.ts';
+import { isNodeRunning } from '../../src/model/system/state.ts';
 import { openedFile } from '../open/open-file.ts';
 import { isStandalone } from '../open/standalone.ts';
 import { appActors, appEvents, ineffectiveEvents } from '../state/app-events.ts';

@@ -1,4 +1,4 @@
-import type { RecordingHeader } from '../../src/pure/system/wire.ts';
+import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { OpenButton } from '../open/drop-zone.tsx';
 import { closeOpenedFile, openedFile } from '../open/open-file.ts';
 import { isStandalone, savePage } from '../open/standalone.ts';

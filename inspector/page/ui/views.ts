@@ -13,6 +13,7 @@ import { verdicts } from '../state/verdicts.ts';
 import { AppChart } from '../views/app/app-chart.tsx';
 import { AppEventList } from '../views/app/event-list.tsx';
 import { CallsView, hasCalls } from '../views/calls/calls.tsx';
+import { ChartsView } from '../views/charts/charts.tsx';
 import { chartPicture } from '../views/charts/picture.ts';
 import { EntitiesView, hasEntities } from '../views/entities/entities-view.tsx';
 import { EventLog } from '../views/events/event-log.tsx';
@@ -28,7 +29,6 @@ import { TopologyView } from '../views/topology/topology.tsx';
 import { TransactionsView } from '../views/transactions/transactions.tsx';
 import { ClientsView, VerdictsView } from '../views/verdicts/verdicts.tsx';
 import { WhyView } from '../views/why/why-view.tsx';
-import { ChartsView } from './charts.tsx';
 import { MembersView } from './members.tsx';
 
 /** A view of a pane, such as Charts or Events. All views share the selection and the cursor. */

@@ -1,7 +1,7 @@
 import { isObject } from '@synod/protocol/internal/values';
-import { OMITTED_FIELDS_KEY, type OmittedValue } from '../../src/pure/app/values.ts';
-import { isGetter } from '../../src/pure/values/markers.ts';
-import { isOmitted, MAX_VALUE_DEPTH } from '../../src/pure/values/shape.ts';
+import { OMITTED_FIELDS_KEY, type OmittedValue } from '../../src/model/app/values.ts';
+import { isGetter } from '../../src/model/values/markers.ts';
+import { isOmitted, MAX_VALUE_DEPTH } from '../../src/model/values/shape.ts';
 
 /** The omitted parts that were fetched from an app, by id. */
 export type LoadedParts = ReadonlyMap<string, unknown>;

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { describeError } from '@synod/statechart/internal';
-import { type OmittedValue, omittedValueUrl } from '../../src/pure/app/values.ts';
+import { type OmittedValue, omittedValueUrl } from '../../src/model/app/values.ts';
 import { notice, recording } from '../state/store.ts';
 import { type LoadedParts, missingParts, withLoadedParts } from './omitted.ts';
 

@@ -5,24 +5,24 @@ export {
   activeStates,
   /** @deprecated Use `formatStateValue`. */
   formatStateValue as stateWords,
-} from '../pure/chart/active.ts';
+} from '../model/chart/active.ts';
 export type {
   /** @deprecated Internal. */
   ChartDetail,
   /** @deprecated Internal. */
   ChartDetail as Detail,
-} from '../pure/chart/drawing.ts';
+} from '../model/chart/drawing.ts';
 export {
   /** @deprecated Use `chartHighlightsOf`. */
   chartHighlightsOf as marksOf,
-} from '../pure/chart/marks.ts';
+} from '../model/chart/marks.ts';
 export type {
   /** @deprecated Internal. */
   ChartHighlights,
   /** @deprecated Internal. */
   ChartHighlights as Marks,
-} from '../pure/chart/picture.ts';
+} from '../model/chart/picture.ts';
 export type {
   /** @deprecated Use `ChartSvgOptions`. */
   ChartSvgOptions as Look,
-} from '../pure/chart/svg.ts';
+} from '../model/chart/svg.ts';

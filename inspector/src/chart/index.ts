@@ -2,20 +2,20 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Chart } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
-import type { Drawing } from '../pure/chart/drawing.ts';
-import type { Elk } from '../pure/chart/elk.ts';
-import { type ChartLayoutOptions, layoutChart } from '../pure/chart/layout.ts';
-import { estimateTextWidth } from '../pure/chart/text.ts';
+import type { Drawing } from '../model/chart/drawing.ts';
+import type { Elk } from '../model/chart/elk.ts';
+import { type ChartLayoutOptions, layoutChart } from '../model/chart/layout.ts';
+import { estimateTextWidth } from '../model/chart/text.ts';
 
-export { formatStateValue } from '../pure/chart/active.ts';
-export type { Drawing } from '../pure/chart/drawing.ts';
-export { chartHighlightsOf } from '../pure/chart/marks.ts';
-export { type ChartSvgOptions, svgOf } from '../pure/chart/svg.ts';
+export { formatStateValue } from '../model/chart/active.ts';
+export type { Drawing } from '../model/chart/drawing.ts';
+export { chartHighlightsOf } from '../model/chart/marks.ts';
+export { type ChartSvgOptions, svgOf } from '../model/chart/svg.ts';
 export * from './deprecated.ts';
 
 /** The page's style sheets, for `svgOf`. */
 export async function chartStyles(): Promise<string> {
-  const files = ['../../page/style/theme.css', '../../src/pure/chart/drawing.css'];
+  const files = ['../../widgets/theme.css', '../../src/model/chart/drawing.css'];
   return (await Promise.all(files.map((file) => readFile(new URL(file, import.meta.url), 'utf8')))).join('\n');
 }
 

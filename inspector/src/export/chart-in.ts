@@ -1,6 +1,6 @@
 import { type Chart, SynodError, type TraceRecord } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
-import { applyRecords, emptySystem, type TracedActor } from '../pure/system/state.ts';
+import { applyRecords, emptySystem, type TracedActor } from '../model/system/state.ts';
 import { type Records, recordsUntil, type TracePosition, unknownNameError } from './records.ts';
 
 /** Selects a chart in a trace. */

@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import { type ChartState, type ChartTransition, checkOptions } from '@synod/statechart/internal';
-import { withActorNames } from '../pure/chart/actor-names.ts';
+import { withActorNames } from '../model/chart/actor-names.ts';
 import { descendantsOf, historyKind, invokesOf } from './chart-parts.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { triggerText } from './text.ts';

@@ -1,7 +1,7 @@
 import { SynodError, type TraceRecord } from '@synod/protocol';
 import { describeFault, describeState, truncateText } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
-import { NODE_UP } from '../pure/system/state.ts';
+import { NODE_UP } from '../model/system/state.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { eventName, eventWithFields, lostMessageText } from './text.ts';
 

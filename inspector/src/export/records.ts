@@ -1,6 +1,6 @@
 import { assert, SynodError, type TraceRecord } from '@synod/protocol';
-import { isChart } from '../pure/system/read.ts';
-import { applyRecord, emptySystem, type SystemState } from '../pure/system/state.ts';
+import { isChart } from '../model/system/read.ts';
+import { applyRecord, emptySystem, type SystemState } from '../model/system/state.ts';
 import { actorOfRecord } from './text.ts';
 
 /** Records that can be iterated more than once, such as an array but not a generator. */

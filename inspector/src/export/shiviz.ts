@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
-import { partitionPoint } from '../pure/partition-point.ts';
+import { partitionPoint } from '../model/partition-point.ts';
 import { assertReiterable, type Records } from './records.ts';
 import { recordSentence } from './text.ts';
 

@@ -1,14 +1,14 @@
 import { assert, SynodError, type TraceRecord } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
-import type { EventIndex } from '../pure/spacetime/event-index.ts';
-import { laneGeometry } from '../pure/spacetime/frame.ts';
-import type { Palette } from '../pure/spacetime/pen.ts';
-import { spacetimeSvg } from '../pure/spacetime/picture.ts';
-import { type DiagramSettings, defaultSettings } from '../pure/spacetime/settings.ts';
-import { SpaceTime } from '../pure/spacetime/spacetime.ts';
-import { VIEWPORT_MARGIN } from '../pure/spacetime/viewport.ts';
-import { TraceStore } from '../pure/store/trace-store.ts';
-import { type Theme, themeValues } from '../pure/theme.ts';
+import type { EventIndex } from '../model/spacetime/event-index.ts';
+import { laneGeometry } from '../model/spacetime/frame.ts';
+import type { Palette } from '../model/spacetime/pen.ts';
+import { spacetimeSvg } from '../model/spacetime/picture.ts';
+import { type DiagramSettings, defaultSettings } from '../model/spacetime/settings.ts';
+import { SpaceTime } from '../model/spacetime/spacetime.ts';
+import { VIEWPORT_MARGIN } from '../model/spacetime/viewport.ts';
+import { TraceStore } from '../model/store/trace-store.ts';
+import { type Theme, themeValues } from '../model/theme.ts';
 
 export interface SvgSpacetimeOptions {
   readonly theme: Theme;

@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describeEvent, describeFault, describeState } from '@synod/protocol/internal/trace';
 import type { ChartTransition } from '@synod/statechart/internal';
-import { eventLabel } from '../pure/chart/rows.ts';
-import { shortEventName } from '../pure/store/record-text.ts';
+import { eventLabel } from '../model/chart/rows.ts';
+import { shortEventName } from '../model/store/record-text.ts';
 
 // Text formatting shared by all export formats.
 

@@ -1,4 +1,4 @@
-import { escapeXmlAttribute, replaceInvalidXml } from '../pure/xml-text.ts';
+import { escapeXmlAttribute, replaceInvalidXml } from '../model/xml-text.ts';
 
 /** Formats text as an XML comment, which must not contain `--`. */
 export const xmlComment = (text: string): string =>

@@ -1,7 +1,7 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import type { TraceHeader } from '@synod/protocol/internal/trace';
-import { readWatchFrame } from '../apps/back-channel.ts';
-import { DELTAS_FRAME } from '../apps/deltas.ts';
+import { readWatchFrame } from '../record/back-channel.ts';
+import { DELTAS_FRAME } from '../record/deltas.ts';
 import { ContainedSocket } from './contained-socket.ts';
 import { LineStream, MAX_WAITING_CHARACTERS, type PublisherSocket } from './stream.ts';
 

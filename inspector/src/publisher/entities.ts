@@ -2,9 +2,8 @@ import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protoco
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { EntityDebugger } from '../apps/entities/debugger.ts';
 import { tryParseJson } from '../json.ts';
-import { withGuardCode } from '../pure/chart/guard-code.ts';
+import { withGuardCode } from '../model/chart/guard-code.ts';
 import {
   type EntityPermission,
   type EntityQuery,
@@ -12,9 +11,10 @@ import {
   entityQueryFrame,
   PERMISSION_OF_QUERY,
   permissionAdvice,
-} from '../pure/system/entities.ts';
-import { entityTypeOfAddress } from '../pure/system/entity-address.ts';
-import { isDebuggerQuery } from '../pure/system/one-entity.ts';
+} from '../model/system/entities.ts';
+import { entityTypeOfAddress } from '../model/system/entity-address.ts';
+import { isDebuggerQuery } from '../model/system/one-entity.ts';
+import { EntityDebugger } from '../record/entities/debugger.ts';
 import type { TraceSource } from './connection.ts';
 import { EntityRedactor, type EntitySecrets } from './entity-redactor.ts';
 

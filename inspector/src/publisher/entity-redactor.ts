@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { APP_DATA_FIELDS, BEFORE_ENCODING, entitiesOfAddress, QuotableValues } from '@synod/protocol/internal/trace';
-import type { EntitySource } from '../apps/entities/source.ts';
-import { entityTypeOfAddress } from '../pure/system/entity-address.ts';
+import { entityTypeOfAddress } from '../model/system/entity-address.ts';
+import type { EntitySource } from '../record/entities/source.ts';
 
 export interface EntitySecrets {
   /** Hides the secrets of `value`, and its quotations of the secrets within `quoted`. */

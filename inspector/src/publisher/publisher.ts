@@ -1,7 +1,7 @@
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
 import { WebSocket } from 'ws';
-import { ON_DEMAND_FIELD } from '../apps/back-channel.ts';
+import { ON_DEMAND_FIELD } from '../record/back-channel.ts';
 import { type Publisher, publish, type TraceSource } from './connection.ts';
 import { EntityPublisher } from './entities.ts';
 import type { PublisherSocket } from './stream.ts';

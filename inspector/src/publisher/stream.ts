@@ -1,6 +1,6 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
-import { DeltaWriter } from '../apps/deltas.ts';
+import { DeltaWriter } from '../record/deltas.ts';
 
 /** The subset of the WebSocket API that a publisher needs, in browsers and Node. */
 export interface PublisherSocket {

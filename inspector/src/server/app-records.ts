@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
-import type { AppRun } from '../pure/app/run.ts';
+import type { AppRun } from '../model/app/run.ts';
 
 /** What a dev server knows about an app's source files. */
 export interface AppSources {

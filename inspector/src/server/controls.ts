@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import type { LinkFault } from '@synod/protocol/internal/host';
 import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal/trace';
-import type { ControlFrame } from '../pure/system/control-frame.ts';
+import type { ControlFrame } from '../model/system/control-frame.ts';
 import {
   CONTROLS,
   type Control,
@@ -11,8 +11,8 @@ import {
   type NodeControl,
   type PartitionGroups,
   type SentCommand,
-} from '../pure/system/controls.ts';
-import type { SystemState } from '../pure/system/state.ts';
+} from '../model/system/controls.ts';
+import type { SystemState } from '../model/system/state.ts';
 
 /** Applies one kind of link fault. */
 type ApplyLinkFault = (fault: LinkFault) => Promise<void>;

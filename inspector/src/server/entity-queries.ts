@@ -9,7 +9,7 @@ import {
   entityAnswerFrame,
   PERMISSION_OF_QUERY,
   READ_ONLY_ADVICE,
-} from '../pure/system/entities.ts';
+} from '../model/system/entities.ts';
 
 /** Maximum number of unanswered queries, across all pages. */
 const MAX_PENDING = 1_000;

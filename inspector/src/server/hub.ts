@@ -1,10 +1,10 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
-import { type Control, type FaultState, noFaults } from '../pure/system/controls.ts';
-import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../pure/system/lines.ts';
-import { packSystem } from '../pure/system/packed.ts';
-import { applyRecords, connectionRecord, emptySystem, type SystemState } from '../pure/system/state.ts';
-import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../pure/system/wire.ts';
+import { type Control, type FaultState, noFaults } from '../model/system/controls.ts';
+import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../model/system/lines.ts';
+import { packSystem } from '../model/system/packed.ts';
+import { applyRecords, connectionRecord, emptySystem, type SystemState } from '../model/system/state.ts';
+import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../model/system/wire.ts';
 import { NodeClocks } from './node-clocks.ts';
 
 /** The hub's connection to a page. */

@@ -1,8 +1,8 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
-import { failedWriteNote, sentWriteNote } from '../pure/narrator/writes.ts';
-import type { KeyFrame } from '../pure/system/control-frame.ts';
+import { failedWriteNote, sentWriteNote } from '../model/narrator/writes.ts';
+import type { KeyFrame } from '../model/system/control-frame.ts';
 import type { Controls } from './controls.ts';
 import { inspectorRecord, type TraceHub } from './hub.ts';
 

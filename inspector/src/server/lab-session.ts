@@ -8,7 +8,7 @@ import {
   type LabServerFrame,
   labFrame,
   MAX_GRAPH_STATES,
-} from '../pure/system/lab.ts';
+} from '../model/system/lab.ts';
 import type { Lab, LabRun } from './lab.ts';
 
 /** Maximum number of branches per session. */

@@ -1,6 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { LabAbilities, LabChoicePoint, LabGraph } from '../pure/system/lab.ts';
-import type { Verdicts } from '../pure/system/verdicts.ts';
+import type { LabAbilities, LabChoicePoint, LabGraph } from '../model/system/lab.ts';
+import type { Verdicts } from '../model/system/verdicts.ts';
 
 /** An immutable run, from which any number of branches can continue. */
 export interface LabRun {

@@ -8,7 +8,7 @@ import {
   type MachinePageState,
   type MachineRequest,
   machineRequestSchema,
-} from '../pure/system/machine-page.ts';
+} from '../model/system/machine-page.ts';
 import type { InspectorServer } from './options.ts';
 import { readPageFiles } from './page-files.ts';
 import { Inspector } from './server.ts';

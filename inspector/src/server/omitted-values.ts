@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
-import { valueAnswerFrame, type valueRequestFrame } from '../apps/back-channel.ts';
 import { tryParseJson } from '../json.ts';
+import { valueAnswerFrame, type valueRequestFrame } from '../record/back-channel.ts';
 
 /** How long to wait for an app's answer. An app that is paused in a debugger gives none. */
 const TIMEOUT_MS = 5_000;

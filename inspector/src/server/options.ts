@@ -1,7 +1,7 @@
 import type { FaultEvent } from '@synod/protocol/internal/trace';
-import type { FaultState } from '../pure/system/controls.ts';
-import type { SystemState } from '../pure/system/state.ts';
-import type { TourInfo } from '../pure/system/tours.ts';
+import type { FaultState } from '../model/system/controls.ts';
+import type { SystemState } from '../model/system/state.ts';
+import type { TourInfo } from '../model/system/tours.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';

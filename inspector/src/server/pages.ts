@@ -11,9 +11,9 @@ import {
   keyFrame,
   type SendEventFrame,
   sendEventFrame,
-} from '../pure/system/control-frame.ts';
-import { entityQueryFrame } from '../pure/system/entities.ts';
-import type { ServerFrame } from '../pure/system/wire.ts';
+} from '../model/system/control-frame.ts';
+import { entityQueryFrame } from '../model/system/entities.ts';
+import type { ServerFrame } from '../model/system/wire.ts';
 import { type Controls, prepareControl } from './controls.ts';
 import type { EntityQueries } from './entity-queries.ts';
 import { inspectorRecord, type PageConnection, type TraceHub } from './hub.ts';

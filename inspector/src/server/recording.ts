@@ -1,9 +1,9 @@
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { tryParseJson } from '../json.ts';
-import { isAppStart } from '../pure/app/run.ts';
-import type { Verdicts } from '../pure/system/verdicts.ts';
-import type { RecordingHeader } from '../pure/system/wire.ts';
+import { isAppStart } from '../model/app/run.ts';
+import type { Verdicts } from '../model/system/verdicts.ts';
+import type { RecordingHeader } from '../model/system/wire.ts';
 
 /** A finished run to display. */
 export interface Recording {

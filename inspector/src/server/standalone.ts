@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import { buildStandaloneHtml } from '../pure/saved-page.ts';
-import { emptySystem } from '../pure/system/state.ts';
+import { buildStandaloneHtml } from '../model/saved-page.ts';
+import { emptySystem } from '../model/system/state.ts';
 import { readPageFiles } from './page-files.ts';
 import { type Recording, recordingLines } from './recording.ts';
 

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import { isName } from '@synod/protocol/internal/define';
 import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
-import { readStatelyFrame } from '../apps/stately/frames.ts';
-import { StatelyTranslator } from '../apps/stately/translator.ts';
+import { readStatelyFrame } from '../record/stately/frames.ts';
+import { StatelyTranslator } from '../record/stately/translator.ts';
 import type { TraceHub } from './hub.ts';
 
 /** An app that publishes with `@statelyai/inspect`. */

@@ -1,7 +1,7 @@
 import { describeError } from '@synod/statechart/internal';
 import type { WebSocket } from 'ws';
-import { encodeTextFrame } from '../pure/system/lines.ts';
-import type { TourInfo } from '../pure/system/tours.ts';
+import { encodeTextFrame } from '../model/system/lines.ts';
+import type { TourInfo } from '../model/system/tours.ts';
 import type { InspectorServer, Tour, TourStage } from './options.ts';
 
 /** A tour's private inspector. Its page connects through the main server. */

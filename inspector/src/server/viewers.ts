@@ -1,8 +1,8 @@
 import { describeError } from '@synod/statechart/internal';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';
-import { encodeTextFrame } from '../pure/system/lines.ts';
-import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../pure/system/wire.ts';
+import { encodeTextFrame } from '../model/system/lines.ts';
+import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../model/system/wire.ts';
 import type { Lab } from './lab.ts';
 import { LabSession } from './lab-session.ts';
 import { type Recording, recordingMetadata } from './recording.ts';

@@ -1,6 +1,6 @@
 import { describeError, hasActorOfXState6, hookActorConstructor, xstate6Error } from '@synod/statechart/internal';
 import type { Plugin } from 'vite';
-import { ATTACH } from '../apps/all-actors.ts';
+import { ATTACH } from '../record/all-actors.ts';
 
 const MODULE = 'virtual:synod-inspect-all';
 const KEY = `Symbol.for('${ATTACH}')`;

@@ -2,7 +2,7 @@ import { assert } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions } from '@synod/statechart/internal';
 import type { Plugin } from 'vite';
-import { assertAppOptions } from '../apps/options.ts';
+import { assertAppOptions } from '../record/options.ts';
 import { CLIENT, CONNECTED, clientPlugins, isDevelopment } from './client.ts';
 import { inspectAllPlugin } from './inspect-all.ts';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';

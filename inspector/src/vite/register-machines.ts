@@ -1,5 +1,5 @@
 import type { ESTree } from 'vite';
-import { MACHINE_REGISTRY } from '../apps/machine-registry.ts';
+import { MACHINE_REGISTRY } from '../record/machine-registry.ts';
 import { DRAWING_FILES } from './watch-load.ts';
 
 /**

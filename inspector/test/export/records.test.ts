@@ -3,7 +3,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { chartIn, mermaidSequence, select } from '../../src/export/index.ts';
-import { connectionRecord } from '../../src/pure/system/state.ts';
+import { connectionRecord } from '../../src/model/system/state.ts';
 import { traces } from './traces.ts';
 
 const raft = traces.raft ?? [];

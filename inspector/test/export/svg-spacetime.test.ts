@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { chartStyles } from '../../src/chart/index.ts';
 import { select, svgSpacetime } from '../../src/export/index.ts';
 import type { SvgSpacetimeOptions } from '../../src/export/svg-spacetime.ts';
-import { themeValues } from '../../src/pure/theme.ts';
+import { themeValues } from '../../src/model/theme.ts';
 import { NAMES, traceOfNames, traces } from './traces.ts';
 
 const css = await chartStyles();

@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import { type AppEvent, AppLog, isAppEvent } from '../../src/pure/app/log.ts';
-import { TraceStore } from '../../src/pure/store/trace-store.ts';
-import { NODE_UP } from '../../src/pure/system/state.ts';
+import { type AppEvent, AppLog, isAppEvent } from '../../src/model/app/log.ts';
+import { TraceStore } from '../../src/model/store/trace-store.ts';
+import { NODE_UP } from '../../src/model/system/state.ts';
 
 /** The events that the page lists for the records of the node `app`. */
 export function listedEvents(records: readonly TraceRecord[]): readonly AppEvent[] {

@@ -1,6 +1,6 @@
 import { createWebSocketReceiver } from '@xstate/inspect';
 import { createActor, createMachine } from 'xstate';
-import { createSynodInspector } from '../../src/apps/inspector.ts';
+import { createSynodInspector } from '../../src/record/inspector.ts';
 
 // A browser app and an @xstate/inspect receiver. Their server addresses come from the page's query string.
 

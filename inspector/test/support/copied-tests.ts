@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { TraceRecord } from '@synod/protocol';
 import { expect, onTestFinished } from 'vitest';
-import { replayTest } from '../../src/pure/app/replay-test.ts';
+import { replayTest } from '../../src/model/app/replay-test.ts';
 
 export const INSPECTOR = fileURLToPath(new URL('../..', import.meta.url));
 

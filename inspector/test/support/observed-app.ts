@@ -1,8 +1,8 @@
 import { decodeTrace, type TraceRecord } from '@synod/protocol';
 import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { type ActorOptions, type AnyActorRef, type AnyStateMachine, createActor } from 'xstate';
-import { AppObserver } from '../../src/apps/observer.ts';
-import type { RecordingOptions } from '../../src/apps/options.ts';
+import { AppObserver } from '../../src/record/observer.ts';
+import type { RecordingOptions } from '../../src/record/options.ts';
 
 /** Starts a machine and collects its records, as they are after a trip through a trace file. */
 export function observeApp(

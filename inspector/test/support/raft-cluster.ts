@@ -12,8 +12,8 @@ import {
 import { onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
 import { type InspectorServer, startInspector } from '../../src/index.ts';
+import type { PartitionGroups } from '../../src/model/system/controls.ts';
 import { publishTrace } from '../../src/publisher/publisher.ts';
-import type { PartitionGroups } from '../../src/pure/system/controls.ts';
 import type { Controls } from '../../src/server/controls.ts';
 
 /** A Raft cluster in this process, over real sockets, that accepts faults from the inspector's page. */

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { TraceStore } from '../../src/pure/store/trace-store.ts';
+import { TraceStore } from '../../src/model/store/trace-store.ts';
 
 // Synthetic cluster runs: nodes send, receive and lose messages, with correct vector clocks.
 

@@ -4,8 +4,8 @@ import { VirtualTime } from '@synod/test-support/virtual-time';
 import * as v from 'valibot';
 import { onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, raise, sendParent, setup } from 'xstate';
+import { ENTITY_ANSWER_SCHEMAS, type EntityAnswer, type EntityQuery } from '../../src/model/system/entities.ts';
 import { EntityPublisher } from '../../src/publisher/entities.ts';
-import { ENTITY_ANSWER_SCHEMAS, type EntityAnswer, type EntityQuery } from '../../src/pure/system/entities.ts';
 
 export const stockMachine = createMachine({
   id: 'stock',

@@ -5,9 +5,9 @@ import { type Chart, encodeTrace, type TraceRecord } from '@synod/protocol';
 import type { MemberStatus } from '@synod/protocol/internal/host';
 import { traceHeader } from '@synod/protocol/internal/trace';
 import { WebSocket } from 'ws';
-import { readFrame, splitAxisTimePrefix } from '../../../inspector/src/pure/system/lines.ts';
-import { type PackedSystem, unpackSystem } from '../../../inspector/src/pure/system/packed.ts';
-import { NODE_UP } from '../../../inspector/src/pure/system/state.ts';
+import { readFrame, splitAxisTimePrefix } from '../../../inspector/src/model/system/lines.ts';
+import { type PackedSystem, unpackSystem } from '../../../inspector/src/model/system/packed.ts';
+import { NODE_UP } from '../../../inspector/src/model/system/state.ts';
 
 const chart: Chart = {
   id: 'light',

@@ -1,7 +1,7 @@
 // Functions that the tests of one package need from another, which does not export them.
 
-export { replayTest } from '../../../inspector/src/pure/app/replay-test.ts';
-export { decompressEmbedded } from '../../../inspector/src/pure/saved-page.ts';
+export { replayTest } from '../../../inspector/src/model/app/replay-test.ts';
+export { decompressEmbedded } from '../../../inspector/src/model/saved-page.ts';
 export {
   EntryApplier,
   emptySessions,

@@ -1,10 +1,10 @@
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { outcomeOf } from '../../../src/pure/app/outcome.ts';
+import { outcomeOf } from '../../../src/model/app/outcome.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';
-import type { ChartStep } from '../../ui/chart-view.tsx';
+import type { ChartStep } from '../charts/chart-view.tsx';
 import { ChartOptions, InteractiveChart } from '../charts/detailed-chart.tsx';
 
 const showsActions = signal(false);

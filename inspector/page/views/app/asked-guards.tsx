@@ -1,8 +1,8 @@
 import type { TracedGuard } from '@synod/protocol/internal/trace';
-import { valuePathText } from '../../../src/pure/app/changes.ts';
-import { guardVerdict } from '../../../src/pure/app/guard-results.ts';
-import { guardLabel } from '../../../src/pure/app/outcome.ts';
-import { previewOf } from '../../../src/pure/values/shape.ts';
+import { valuePathText } from '../../../src/model/app/changes.ts';
+import { guardVerdict } from '../../../src/model/app/guard-results.ts';
+import { guardLabel } from '../../../src/model/app/outcome.ts';
+import { previewOf } from '../../../src/model/values/shape.ts';
 import { Wrapped } from '../../ui/name.tsx';
 import { CodeLink } from './code-link.tsx';
 

@@ -1,10 +1,10 @@
 import { signal } from '@preact/signals';
 import type { TraceRecord } from '@synod/protocol';
-import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
-import { replayTest } from '../../../src/pure/app/replay-test.ts';
-import { resendObstacleOf } from '../../../src/pure/app/resend.ts';
-import { ACCEPTS_EVENTS_FIELD } from '../../../src/pure/system/facts.ts';
-import { mainViolation } from '../../../src/pure/system/verdicts.ts';
+import type { AppEvent, LoggedRun } from '../../../src/model/app/log.ts';
+import { replayTest } from '../../../src/model/app/replay-test.ts';
+import { resendObstacleOf } from '../../../src/model/app/resend.ts';
+import { ACCEPTS_EVENTS_FIELD } from '../../../src/model/system/facts.ts';
+import { mainViolation } from '../../../src/model/system/verdicts.ts';
 import { isRunConnected } from '../../state/app-runs.ts';
 import { sendEvent } from '../../state/connection.ts';
 import { canPerformActions, finalSystem, follow, notice, recording, trace } from '../../state/store.ts';

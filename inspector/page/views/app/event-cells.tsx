@@ -1,5 +1,5 @@
-import { type EventOutcome, OUTCOME_LABELS } from '../../../src/pure/app/outcome.ts';
-import { fitName, truncateToFit } from '../../../src/pure/chart/text.ts';
+import { type EventOutcome, OUTCOME_LABELS } from '../../../src/model/app/outcome.ts';
+import { fitName, truncateToFit } from '../../../src/model/chart/text.ts';
 import { useFittedText } from '../../ui/fitted-text.ts';
 
 interface NameCellProps {

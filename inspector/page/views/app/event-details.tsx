@@ -1,10 +1,10 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
-import { actionsOf } from '../../../src/pure/app/actions.ts';
-import { valuePathText } from '../../../src/pure/app/changes.ts';
-import { guardsOf } from '../../../src/pure/app/guard-results.ts';
-import type { AppEvent, LoggedRun } from '../../../src/pure/app/log.ts';
+import { actionsOf } from '../../../src/model/app/actions.ts';
+import { valuePathText } from '../../../src/model/app/changes.ts';
+import { guardsOf } from '../../../src/model/app/guard-results.ts';
+import type { AppEvent, LoggedRun } from '../../../src/model/app/log.ts';
 import {
   actorName,
   assignmentsOf,
@@ -14,11 +14,11 @@ import {
   OUTCOME_LABELS,
   outcomeOf,
   unseenWritesOf,
-} from '../../../src/pure/app/outcome.ts';
-import { decodeFieldName } from '../../../src/pure/app/values.ts';
-import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/pure/chart/lookup.ts';
-import { isInferred } from '../../../src/pure/store/record-text.ts';
-import { formatTime } from '../../../src/pure/time-text.ts';
+} from '../../../src/model/app/outcome.ts';
+import { decodeFieldName } from '../../../src/model/app/values.ts';
+import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/model/chart/lookup.ts';
+import { isInferred } from '../../../src/model/store/record-text.ts';
+import { formatTime } from '../../../src/model/time-text.ts';
 import { appEvents, currentEvent, selectAppEntry } from '../../state/app-events.ts';
 import { appRuns, isRunConnected, shownRun } from '../../state/app-runs.ts';
 import { timeUnit } from '../../state/narration.ts';

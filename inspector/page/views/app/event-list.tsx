@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
-import type { AppEvent } from '../../../src/pure/app/log.ts';
-import { actorName, eventLabel, outcomeOf } from '../../../src/pure/app/outcome.ts';
-import { formatTime } from '../../../src/pure/time-text.ts';
+import type { AppEvent } from '../../../src/model/app/log.ts';
+import { actorName, eventLabel, outcomeOf } from '../../../src/model/app/outcome.ts';
+import { formatTime } from '../../../src/model/time-text.ts';
 import {
   appEvents,
   clearAppLog,

@@ -1,4 +1,4 @@
-import type { OutcomeKind } from '../../../src/pure/app/outcome.ts';
+import type { OutcomeKind } from '../../../src/model/app/outcome.ts';
 
 /** SVG paths within a circle of 16 × 16. */
 const ICONS: Readonly<Record<OutcomeKind, string>> = {

@@ -1,4 +1,4 @@
-import type { LoggedRun } from '../../../src/pure/app/log.ts';
+import type { LoggedRun } from '../../../src/model/app/log.ts';
 import { appRuns, shownRun, showRun } from '../../state/app-runs.ts';
 
 /** The name of the shown app. With several apps, browser tabs or page loads, it is a menu of their runs. */

@@ -1,5 +1,5 @@
-import { actorName } from '../../../src/pure/app/outcome.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
+import { actorName } from '../../../src/model/app/outcome.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { actorTree } from '../../state/actor-tree.ts';
 import { appActors, currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';

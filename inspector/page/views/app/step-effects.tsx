@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { ComponentChildren } from 'preact';
-import type { AppEvent } from '../../../src/pure/app/log.ts';
-import { beginsStepOf, recordedEffects } from '../../../src/pure/app/step-effects.ts';
-import { formatDelay } from '../../../src/pure/time-text.ts';
+import type { AppEvent } from '../../../src/model/app/log.ts';
+import { beginsStepOf, recordedEffects } from '../../../src/model/app/step-effects.ts';
+import { formatDelay } from '../../../src/model/time-text.ts';
 import { trace } from '../../state/store.ts';
 import { ContextTree } from '../state/context-tree.tsx';
 

@@ -1,8 +1,8 @@
 import type { CallView } from '@synod/statechart/internal';
-import { isRecordObject } from '../../../src/pure/lists.ts';
-import { TraceScan } from '../../../src/pure/store/scan.ts';
-import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
-import type { SystemState } from '../../../src/pure/system/state.ts';
+import { isRecordObject } from '../../../src/model/lists.ts';
+import { TraceScan } from '../../../src/model/store/scan.ts';
+import type { TraceStore } from '../../../src/model/store/trace-store.ts';
+import type { SystemState } from '../../../src/model/system/state.ts';
 
 /** Maximum number of records kept per call, which limits long streams. */
 export const MAX_CALL_RECORDS = 2_000;

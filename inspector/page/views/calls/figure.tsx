@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { recording } from '../../state/store.ts';
 import { CALL_PHASES, type CallMessage, type CallTimeline } from './timeline.ts';
 

@@ -1,4 +1,4 @@
-import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
+import type { TraceStore } from '../../../src/model/store/trace-store.ts';
 import { type IndexedCall, recordPayload } from './call-index.ts';
 
 /** The phases of a call. If two overlap, the time counts for the one listed first. */

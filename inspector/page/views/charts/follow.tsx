@@ -1,8 +1,8 @@
 import { signal } from '@preact/signals';
 import type { ChartState } from '@synod/statechart/internal';
 import { useRef } from 'preact/hooks';
-import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../../src/pure/chart/lookup.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
+import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../../src/model/chart/lookup.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { chartSize } from './options.ts';
 
 /** Whether a chart scrolls to each state that its actor enters. */

@@ -1,4 +1,4 @@
-import { HEAT_CLASSES } from './live-chart.ts';
+import { HEAT_CLASSES } from '../../../widgets/chart/live-chart.ts';
 import { isHeatMapShown } from './options.ts';
 
 /** The toggle and legend of the transition heat map. */

@@ -1,4 +1,4 @@
-import type { Drawing, Point, Rect, StateBox } from '../../../src/pure/chart/drawing.ts';
+import type { Drawing, Point, Rect, StateBox } from '../../../src/model/chart/drawing.ts';
 
 /** Whether a box is drawn around other states. */
 export const isParentBox = ({ depth, folds, folded }: StateBox): boolean =>

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { Drawing, Point, Rect } from '../../../src/pure/chart/drawing.ts';
+import type { Drawing, Point, Rect } from '../../../src/model/chart/drawing.ts';
 import { areasOf, freeCorner, isParentBox } from './minimap-corner.ts';
 
 /** The limits of the overview's sides, in pixels. */

@@ -1,4 +1,4 @@
-import type { TracedActor } from '../../../src/pure/system/state.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { following, recording, system } from '../../state/store.ts';
 
 /** When the page first saw each actor snapshot. */

@@ -1,7 +1,7 @@
 import { effect, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
-import type { ChartFolding } from '../../../src/pure/chart/fit.ts';
-import { foldedByDefault, statesIn } from '../../../src/pure/chart/states.ts';
+import type { ChartFolding } from '../../../src/model/chart/fit.ts';
+import { foldedByDefault, statesIn } from '../../../src/model/chart/states.ts';
 
 const HEAT = 'synod-heat';
 const FOLDED = 'synod-folded';

@@ -1,16 +1,16 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
-import { activeStates } from '../../../src/pure/chart/active.ts';
-import drawingCss from '../../../src/pure/chart/drawing.css?raw';
-import { chartHighlightsOf } from '../../../src/pure/chart/marks.ts';
-import { svgOf } from '../../../src/pure/chart/svg.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { cachedChartLayout } from '../../chart/layouts.ts';
+import { activeStates } from '../../../src/model/chart/active.ts';
+import drawingCss from '../../../src/model/chart/drawing.css?raw';
+import { chartHighlightsOf } from '../../../src/model/chart/marks.ts';
+import { svgOf } from '../../../src/model/chart/svg.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
+import themeCss from '../../../widgets/theme.css?raw';
 import type { SavableImage } from '../../pictures/picture.ts';
 import { shownAppActor } from '../../state/app-events.ts';
 import { singleNode } from '../../state/single-node.ts';
 import { selectedActor, selectedNode, system } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
-import themeCss from '../../style/theme.css?raw';
+import { cachedChartLayout } from './layouts.ts';
 import { foldingOf, isHeatMapShown } from './options.ts';
 
 /** The actor of a node that the detailed chart shows. */

@@ -1,8 +1,8 @@
 import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/statechart/internal';
-import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
-import { transitionCount } from '../../../src/pure/system/activity.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { delayLabel, formatDelay } from '../../../src/pure/time-text.ts';
+import { transitionsByRef } from '../../../src/model/chart/lookup.ts';
+import { transitionCount } from '../../../src/model/system/activity.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
+import { delayLabel, formatDelay } from '../../../src/model/time-text.ts';
 
 /** Details of the hovered transition: its target, how often it was taken, and its guard's result. */
 export function TransitionNote({

@@ -1,8 +1,8 @@
-import { headlineOf, strandedVersions } from '../../../src/pure/dashboard/headline.ts';
-import { leafPaths, unchartedStates } from '../../../src/pure/dashboard/states.ts';
-import { asOf, countOf, formatCount, pluralOf, shortError } from '../../../src/pure/dashboard/words.ts';
-import type { EntityCounts, EntityFilter } from '../../../src/pure/system/entity-scans.ts';
-import { formatAge } from '../../../src/pure/time-text.ts';
+import { headlineOf, strandedVersions } from '../../../src/model/dashboard/headline.ts';
+import { leafPaths, unchartedStates } from '../../../src/model/dashboard/states.ts';
+import { asOf, countOf, formatCount, pluralOf, shortError } from '../../../src/model/dashboard/words.ts';
+import type { EntityCounts, EntityFilter } from '../../../src/model/system/entity-scans.ts';
+import { formatAge } from '../../../src/model/time-text.ts';
 import { whyForbidden } from '../../state/entities.ts';
 import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
 import { type DashboardProps, scanTime } from './summaries.ts';

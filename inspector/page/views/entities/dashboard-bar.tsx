@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { countOf, formatCount } from '../../../src/pure/dashboard/words.ts';
+import { countOf, formatCount } from '../../../src/model/dashboard/words.ts';
 import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
 import { changeEntitySelection, shownEntityType } from '../../state/entity-selection.ts';
 import { chosenViews } from '../../state/panes.ts';

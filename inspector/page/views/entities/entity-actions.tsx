@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
-import { noTimers, noTransitionCounts } from '../../../src/pure/system/activity.ts';
-import { noMembers } from '../../../src/pure/system/members.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
+import { noTimers, noTransitionCounts } from '../../../src/model/system/activity.ts';
+import { noMembers } from '../../../src/model/system/members.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { askEntities, whyForbidden } from '../../state/entities.ts';
 import { notice } from '../../state/store.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';

@@ -1,8 +1,8 @@
 import { describeState } from '@synod/protocol/internal/trace';
 import { useEffect, useState } from 'preact/hooks';
-import { explainEntity } from '../../../src/pure/app/entity-status.ts';
-import type { EntityRow, StoredEntity } from '../../../src/pure/system/one-entity.ts';
-import { isStranded } from '../../../src/pure/system/stranded.ts';
+import { explainEntity } from '../../../src/model/app/entity-status.ts';
+import type { EntityRow, StoredEntity } from '../../../src/model/system/one-entity.ts';
+import { isStranded } from '../../../src/model/system/stranded.ts';
 import { nodesByEntityType, useEntityQuery, whyForbidden } from '../../state/entities.ts';
 import { finalSystem } from '../../state/store.ts';
 import { ContextTree } from '../state/context-tree.tsx';

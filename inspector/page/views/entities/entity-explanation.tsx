@@ -1,5 +1,5 @@
-import { type EntityExplanation, stateText } from '../../../src/pure/app/entity-status.ts';
-import type { StoredEntity } from '../../../src/pure/system/one-entity.ts';
+import { type EntityExplanation, stateText } from '../../../src/model/app/entity-status.ts';
+import type { StoredEntity } from '../../../src/model/system/one-entity.ts';
 import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
 import { EntityLink } from './entity-link.tsx';
 import { type StepSource, useRecord } from './use-history.ts';

@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks';
-import { leafPaths } from '../../../src/pure/dashboard/states.ts';
-import { pluralOf, waitingText } from '../../../src/pure/dashboard/words.ts';
-import type { EntityFilter, FoundEntity } from '../../../src/pure/system/entity-scans.ts';
-import { isStranded } from '../../../src/pure/system/stranded.ts';
-import { formatAge } from '../../../src/pure/time-text.ts';
+import { leafPaths } from '../../../src/model/dashboard/states.ts';
+import { pluralOf, waitingText } from '../../../src/model/dashboard/words.ts';
+import type { EntityFilter, FoundEntity } from '../../../src/model/system/entity-scans.ts';
+import { isStranded } from '../../../src/model/system/stranded.ts';
+import { formatAge } from '../../../src/model/time-text.ts';
 import { useEntityQuery } from '../../state/entities.ts';
 import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
 import { ListFilters } from './list-filters.tsx';

@@ -1,7 +1,7 @@
 import { describeState } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
-import type { EntityRecord, EntityRow } from '../../../src/pure/system/one-entity.ts';
-import { isJsonEqual } from '../../../src/pure/values/tree.ts';
+import type { EntityRecord, EntityRow } from '../../../src/model/system/one-entity.ts';
+import { isJsonEqual } from '../../../src/model/values/tree.ts';
 import { AskedGuards } from '../app/asked-guards.tsx';
 import { Fact } from '../app/step-effects.tsx';
 import { ContextTree } from '../state/context-tree.tsx';

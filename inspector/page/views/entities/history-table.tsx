@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { type FoldedRow, foldFailures } from '../../../src/pure/app/entity-status.ts';
-import type { EntityRow } from '../../../src/pure/system/one-entity.ts';
+import { type FoldedRow, foldFailures } from '../../../src/model/app/entity-status.ts';
+import type { EntityRow } from '../../../src/model/system/one-entity.ts';
 import { EntityLink } from './entity-link.tsx';
 
 interface TableProps {

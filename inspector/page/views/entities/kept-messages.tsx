@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { formatAge } from '../../../src/pure/time-text.ts';
+import { formatAge } from '../../../src/model/time-text.ts';
 import { askEntities, useEntityQuery, whyForbidden } from '../../state/entities.ts';
 import type { EntitiesProps } from './selection.ts';
 

@@ -1,6 +1,6 @@
-import { shortError } from '../../../src/pure/dashboard/words.ts';
-import { type EntityFilter, MAX_SEARCHED_FIELDS } from '../../../src/pure/system/entity-scans.ts';
-import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../../src/pure/system/one-entity.ts';
+import { shortError } from '../../../src/model/dashboard/words.ts';
+import { type EntityFilter, MAX_SEARCHED_FIELDS } from '../../../src/model/system/entity-scans.ts';
+import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../../src/model/system/one-entity.ts';
 import { askEntities } from '../../state/entities.ts';
 import { changeEntityFilter, changeEntitySelection, parseFieldCondition } from '../../state/entity-selection.ts';
 import type { DashboardProps } from './summaries.ts';

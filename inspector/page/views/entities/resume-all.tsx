@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { countOf, formatCount, pluralOf } from '../../../src/pure/dashboard/words.ts';
-import type { EntityAnswer } from '../../../src/pure/system/entities.ts';
-import type { EntityCounts, EntityFilter } from '../../../src/pure/system/entity-scans.ts';
+import { countOf, formatCount, pluralOf } from '../../../src/model/dashboard/words.ts';
+import type { EntityAnswer } from '../../../src/model/system/entities.ts';
+import type { EntityCounts, EntityFilter } from '../../../src/model/system/entity-scans.ts';
 import { askEntities, useEntityQuery, whyForbidden } from '../../state/entities.ts';
 import { conditionsOf } from './list-filters.tsx';
 import type { DashboardProps } from './summaries.ts';

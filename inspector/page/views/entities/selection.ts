@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
-import type { EntityAnswer } from '../../../src/pure/system/entities.ts';
+import type { EntityAnswer } from '../../../src/model/system/entities.ts';
 
 export { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
 

@@ -1,4 +1,4 @@
-import { byName } from '../../../src/pure/system/by-name.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
 import { useEntityQuery } from '../../state/entities.ts';
 import { type EntitiesProps, entitySelection } from './selection.ts';
 

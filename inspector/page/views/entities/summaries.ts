@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import type { EntityAnswer } from '../../../src/pure/system/entities.ts';
+import type { EntityAnswer } from '../../../src/model/system/entities.ts';
 import type { EntitiesProps } from './selection.ts';
 
 interface EntitySummary {

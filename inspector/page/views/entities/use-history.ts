@@ -1,11 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { EntityAnswer } from '../../../src/pure/system/entities.ts';
+import type { EntityAnswer } from '../../../src/model/system/entities.ts';
 import {
   ENTITY_HISTORY_PAGE,
   type EntityRecord,
   type EntityRow,
   type StoredEntity,
-} from '../../../src/pure/system/one-entity.ts';
+} from '../../../src/model/system/one-entity.ts';
 import { askEntities } from '../../state/entities.ts';
 
 /** The place from which an entity's steps are read. */

@@ -1,12 +1,12 @@
 import { type Signal, useSignal } from '@preact/signals';
 import type { TraceRecord } from '@synod/protocol';
 import { useRef } from 'preact/hooks';
-import { formatStateValue, shortenStateText } from '../../../src/pure/chart/active.ts';
-import type { FilteredRecords } from '../../../src/pure/store/filter.ts';
-import { isInferred, type RecordFormatters, recordText, shortEventName } from '../../../src/pure/store/record-text.ts';
-import { RECORD_KINDS } from '../../../src/pure/system/read.ts';
-import { NODE_DOWN, NODE_UP } from '../../../src/pure/system/state.ts';
-import { formatDuration, formatExactTime } from '../../../src/pure/time-text.ts';
+import { formatStateValue, shortenStateText } from '../../../src/model/chart/active.ts';
+import type { FilteredRecords } from '../../../src/model/store/filter.ts';
+import { isInferred, type RecordFormatters, recordText, shortEventName } from '../../../src/model/store/record-text.ts';
+import { RECORD_KINDS } from '../../../src/model/system/read.ts';
+import { NODE_DOWN, NODE_UP } from '../../../src/model/system/state.ts';
+import { formatDuration, formatExactTime } from '../../../src/model/time-text.ts';
 import { recordTime, showsApp } from '../../state/app-runs.ts';
 import { filteredEvents, filterProgress, hideableName, toggleHiddenEvent } from '../../state/filter.ts';
 import { narrator } from '../../state/narration.ts';

@@ -1,6 +1,6 @@
 import { type Signal, signal, useSignal } from '@preact/signals';
 import { useEffect, useId } from 'preact/hooks';
-import { shortEventName } from '../../../src/pure/store/record-text.ts';
+import { shortEventName } from '../../../src/model/store/record-text.ts';
 import {
   detailLevel,
   type EventDetailLevel,

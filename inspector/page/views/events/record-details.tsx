@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import { guardsOf } from '../../../src/pure/app/guard-results.ts';
-import { jsonText } from '../../../src/pure/store/record-text.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { guardsOf } from '../../../src/model/app/guard-results.ts';
+import { jsonText } from '../../../src/model/store/record-text.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { recording, selectedRecord, selectRecord, trace } from '../../state/store.ts';
 import { GuardTable } from './guards.tsx';
 

@@ -1,5 +1,5 @@
-import { shortenTimerNames } from '../../../src/pure/store/record-text.ts';
-import type { LabBranch } from '../../../src/pure/system/lab.ts';
+import { shortenTimerNames } from '../../../src/model/store/record-text.ts';
+import type { LabBranch } from '../../../src/model/system/lab.ts';
 import { lab, labBranches, pendingLabRequests, sendLabRequest, shownBranchId } from '../../state/lab.ts';
 import { goToRecord } from '../../state/store.ts';
 

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
-import { shortenTimerNames } from '../../../src/pure/store/record-text.ts';
-import type { LabChoice, LabChoicePoint } from '../../../src/pure/system/lab.ts';
+import { shortenTimerNames } from '../../../src/model/store/record-text.ts';
+import type { LabChoice, LabChoicePoint } from '../../../src/model/system/lab.ts';
 import { pendingLabRequests, sendLabRequest } from '../../state/lab.ts';
 import { seek } from '../../state/store.ts';
 import { choiceCountText, filterChoices, groupChoices } from './filter.ts';

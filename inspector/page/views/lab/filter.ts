@@ -1,4 +1,4 @@
-import type { LabChoice } from '../../../src/pure/system/lab.ts';
+import type { LabChoice } from '../../../src/model/system/lab.ts';
 
 /** The choices whose kind, node, text or subject contain every word of the query. */
 export function filterChoices(choices: readonly LabChoice[], query: string): readonly LabChoice[] {

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { LabGraph, LabState } from '../../../src/pure/system/lab.ts';
+import type { LabGraph, LabState } from '../../../src/model/system/lab.ts';
 import { sendLabRequest } from '../../state/lab.ts';
 import { adjacentState, type GraphLayout, layoutGraph, type PlacedState } from './layers.ts';
 

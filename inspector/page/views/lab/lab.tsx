@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { MAX_STEPS } from '../../../src/pure/system/lab.ts';
+import { MAX_STEPS } from '../../../src/model/system/lab.ts';
 import {
   lab,
   labBranches,

@@ -1,4 +1,4 @@
-import type { LabGraph } from '../../../src/pure/system/lab.ts';
+import type { LabGraph } from '../../../src/model/system/lab.ts';
 
 // Layered layout of a state graph. A state's layer is its distance from the initial state.
 

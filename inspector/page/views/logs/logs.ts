@@ -1,8 +1,8 @@
 import { formatCompact } from '@synod/protocol/internal/trace';
 import type { LogView } from '@synod/statechart/internal';
-import { isRecordObject, readTraceList } from '../../../src/pure/lists.ts';
-import { byName } from '../../../src/pure/system/by-name.ts';
-import type { SystemState, TracedActor } from '../../../src/pure/system/state.ts';
+import { isRecordObject, readTraceList } from '../../../src/model/lists.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
+import type { SystemState, TracedActor } from '../../../src/model/system/state.ts';
 
 /** An entry in one replica's log. */
 export interface LogCell {

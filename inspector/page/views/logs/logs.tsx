@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { isRecordObject } from '../../../src/pure/lists.ts';
+import { isRecordObject } from '../../../src/model/lists.ts';
 import { leaderWarningOf, quorums } from '../../state/leader-warnings.ts';
 import type { QuorumProgress } from '../../state/quorums.ts';
 import { selectedNode, selectNode, system } from '../../state/store.ts';

@@ -1,5 +1,5 @@
-import { pluralize } from '../../../src/pure/narrator/phrases.ts';
-import type { MachineCheck, MachineFinding, MachinePageState } from '../../../src/pure/system/machine-page.ts';
+import { pluralize } from '../../../src/model/narrator/phrases.ts';
+import type { MachineCheck, MachineFinding, MachinePageState } from '../../../src/model/system/machine-page.ts';
 import { CodeLink } from '../app/code-link.tsx';
 import { request } from './connection.ts';
 

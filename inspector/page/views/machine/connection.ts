@@ -6,7 +6,7 @@ import type {
   MachinePageState,
   MachineRequest,
   ValueSample,
-} from '../../../src/pure/system/machine-page.ts';
+} from '../../../src/model/system/machine-page.ts';
 import { connected, notice } from '../../state/store.ts';
 
 const RETRY_MS = 1_000;

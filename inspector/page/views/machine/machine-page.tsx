@@ -1,6 +1,6 @@
-import { activeLeaves, shortStateName } from '../../../src/pure/chart/lookup.ts';
-import { joinWithAnd, pluralize } from '../../../src/pure/narrator/phrases.ts';
-import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src/pure/system/machine-page.ts';
+import { activeLeaves, shortStateName } from '../../../src/model/chart/lookup.ts';
+import { joinWithAnd, pluralize } from '../../../src/model/narrator/phrases.ts';
+import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src/model/system/machine-page.ts';
 import { connected } from '../../state/store.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { Logo, ThemeButton } from '../../ui/top-bar.tsx';

@@ -1,6 +1,11 @@
 // Marks a drawn chart with the possible steps and the findings of the check.
-import { pathToState } from '../../../src/pure/chart/lookup.ts';
-import type { MachineChoice, MachineFinding, ShownMachine, StepSample } from '../../../src/pure/system/machine-page.ts';
+import { pathToState } from '../../../src/model/chart/lookup.ts';
+import type {
+  MachineChoice,
+  MachineFinding,
+  ShownMachine,
+  StepSample,
+} from '../../../src/model/system/machine-page.ts';
 
 const SVG = 'http://www.w3.org/2000/svg';
 const BADGE_RADIUS = 9;

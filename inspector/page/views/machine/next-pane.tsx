@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import type { MachineChoice, MachinePageState, ValueSample } from '../../../src/pure/system/machine-page.ts';
+import type { MachineChoice, MachinePageState, ValueSample } from '../../../src/model/system/machine-page.ts';
 import { drafts, request, take } from './connection.ts';
 
 /** Lists every possible step, including those whose transitions the chart does not draw. */

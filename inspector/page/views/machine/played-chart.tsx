@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import type { MachinePageState, ShownMachine } from '../../../src/pure/system/machine-page.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { chartKey } from '../../chart/layouts.ts';
+import type { MachinePageState, ShownMachine } from '../../../src/model/system/machine-page.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { ChartSizeSelect, InteractiveChart } from '../charts/detailed-chart.tsx';
+import { chartKey } from '../charts/layouts.ts';
 import { chosenMachine, take } from './connection.ts';
 import { markFindings, markOffers, offerFor, refsOf } from './marks.ts';
 

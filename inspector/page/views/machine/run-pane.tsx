@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { STEP_OUTCOME_LABELS } from '../../../src/pure/app/outcome.ts';
-import type { MachinePageState, ShownMachine, ShownStep } from '../../../src/pure/system/machine-page.ts';
+import { STEP_OUTCOME_LABELS } from '../../../src/model/app/outcome.ts';
+import type { MachinePageState, ShownMachine, ShownStep } from '../../../src/model/system/machine-page.ts';
 import { notice } from '../../state/store.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 import { request, requestTest } from './connection.ts';

@@ -1,5 +1,5 @@
-import { rectsOverlap } from '../../../src/pure/chart/defects.ts';
-import type { Point, Rect } from '../../../src/pure/chart/drawing.ts';
+import { rectsOverlap } from '../../../src/model/chart/defects.ts';
+import type { Point, Rect } from '../../../src/model/chart/drawing.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
 import type { OutlineEdge } from './outline.ts';
 

@@ -1,11 +1,11 @@
 import type { ChartState } from '@synod/statechart/internal';
 import { memo } from 'preact/compat';
 import { useMemo, useRef } from 'preact/hooks';
-import { isHealthy, leafStateText, stateHue } from '../../../src/pure/chart/active.ts';
-import type { Rect } from '../../../src/pure/chart/drawing.ts';
-import { arrowheadPath } from '../../../src/pure/chart/picture.ts';
-import { truncateToFit } from '../../../src/pure/chart/text.ts';
-import { isRecordObject } from '../../../src/pure/lists.ts';
+import { isHealthy, leafStateText, stateHue } from '../../../src/model/chart/active.ts';
+import type { Rect } from '../../../src/model/chart/drawing.ts';
+import { arrowheadPath } from '../../../src/model/chart/picture.ts';
+import { truncateToFit } from '../../../src/model/chart/text.ts';
+import { isRecordObject } from '../../../src/model/lists.ts';
 import { hasVisibleState } from '../../state/actor-status.ts';
 import { actorBadgeOf } from '../../state/facts.ts';
 import { faults } from '../../state/faults.ts';

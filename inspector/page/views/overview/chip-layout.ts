@@ -1,4 +1,4 @@
-import type { Point, Rect } from '../../../src/pure/chart/drawing.ts';
+import type { Point, Rect } from '../../../src/model/chart/drawing.ts';
 
 /** The size of the chips in a tile, in pixels. */
 export interface ChipSize {

@@ -1,10 +1,10 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { Point } from '../../../src/pure/chart/drawing.ts';
+import type { Point } from '../../../src/model/chart/drawing.ts';
+import { onEachAnimationFrame } from '../../../widgets/chart/frames.ts';
 import { actorHue, actorStatusText } from '../../state/actor-status.ts';
 import { faults, isShowingLive } from '../../state/faults.ts';
 import { partitionLetter } from '../../state/membership.ts';
 import { isMotionReduced } from '../../ui/motion.ts';
-import { onEachAnimationFrame } from '../charts/frames.ts';
 import { actorClockTime } from '../charts/now.ts';
 import { CAPTION_HEIGHT, type ChipSize, TIMER_RING_GAP } from './chip-layout.ts';
 import type { OutlineEdge } from './outline.ts';

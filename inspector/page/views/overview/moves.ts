@@ -1,5 +1,5 @@
-import { partitionPoint } from '../../../src/pure/partition-point.ts';
-import { topStateKey } from '../../../src/pure/spacetime/hues.ts';
+import { partitionPoint } from '../../../src/model/partition-point.ts';
+import { topStateKey } from '../../../src/model/spacetime/hues.ts';
 import { stateHistory } from '../../state/state-history.ts';
 import { cursor, cursorTime, recording, trace } from '../../state/store.ts';
 import type { RoleMember } from './roles.ts';

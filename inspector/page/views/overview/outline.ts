@@ -1,8 +1,8 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
-import { eventLabel } from '../../../src/pure/chart/rows.ts';
-import { statesIn } from '../../../src/pure/chart/states.ts';
-import { truncateName } from '../../../src/pure/chart/text.ts';
+import { eventLabel } from '../../../src/model/chart/rows.ts';
+import { statesIn } from '../../../src/model/chart/states.ts';
+import { truncateName } from '../../../src/model/chart/text.ts';
 
 // A chart's outline: its top-level states, with one edge for all transitions from one to another.
 

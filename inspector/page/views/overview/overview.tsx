@@ -1,5 +1,5 @@
 import { useRef } from 'preact/hooks';
-import { formatTime } from '../../../src/pure/time-text.ts';
+import { formatTime } from '../../../src/model/time-text.ts';
 import { actorStatusText, hasVisibleState } from '../../state/actor-status.ts';
 import { requestControl } from '../../state/connection.ts';
 import { isShowingLive } from '../../state/faults.ts';

@@ -1,9 +1,9 @@
 import { computed, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
 import { isStatusChart } from '@synod/protocol/internal/observer';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
-import { chartKey } from '../../chart/layouts.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { nodeNames, system } from '../../state/store.ts';
+import { chartKey } from '../charts/layouts.ts';
 import { type ChartOutline, outlinesOf } from './outline.ts';
 
 /** One of the actors in a `MachineRole`. */

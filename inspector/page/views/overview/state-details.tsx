@@ -1,8 +1,8 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { activeStates } from '../../../src/pure/chart/active.ts';
-import { statesIn } from '../../../src/pure/chart/states.ts';
+import { activeStates } from '../../../src/model/chart/active.ts';
+import { statesIn } from '../../../src/model/chart/states.ts';
 import { hasVisibleState } from '../../state/actor-status.ts';
 import { abbreviateNodes } from '../../state/matrix.ts';
 import { SourceLink, triggerLabel } from '../charts/transition-note.tsx';

@@ -1,5 +1,5 @@
-import { CHART_FONTS, type ChartFont, type MeasureText, truncateToFit } from '../../../src/pure/chart/text.ts';
-import { measureByCanvas } from '../../chart/measure.ts';
+import { CHART_FONTS, type ChartFont, type MeasureText, truncateToFit } from '../../../src/model/chart/text.ts';
+import { measureByCanvas } from '../../../widgets/chart/measure.ts';
 
 let measure: MeasureText | undefined;
 const widths = new Map<string, number>();

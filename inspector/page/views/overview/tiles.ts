@@ -1,4 +1,4 @@
-import type { Rect } from '../../../src/pure/chart/drawing.ts';
+import type { Rect } from '../../../src/model/chart/drawing.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
 import type { ChartOutline } from './outline.ts';
 

@@ -1,7 +1,7 @@
 import type { LogView, RequestView } from '@synod/statechart/internal';
-import { TraceScan } from '../../../src/pure/store/scan.ts';
-import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
-import type { SystemState } from '../../../src/pure/system/state.ts';
+import { TraceScan } from '../../../src/model/store/scan.ts';
+import type { TraceStore } from '../../../src/model/store/trace-store.ts';
+import type { SystemState } from '../../../src/model/system/state.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,4 +1,4 @@
-import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
+import type { TraceStore } from '../../../src/model/store/trace-store.ts';
 import { firstSendOf, type RequestIndex, replicaGroupOf, type TracedCommand } from './request-index.ts';
 
 export const REQUEST_STAGES = [

@@ -1,4 +1,4 @@
-import { shortStateLabel } from '../../../src/pure/chart/active.ts';
+import { shortStateLabel } from '../../../src/model/chart/active.ts';
 import { actorHue, actorStatusText } from '../../state/actor-status.ts';
 import { selectedNode, selectNode } from '../../state/store.ts';
 import { ActorBadge } from '../../ui/badge.tsx';

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { useRef } from 'preact/hooks';
-import { FilteredRecords } from '../../../src/pure/store/filter.ts';
-import { formatExactTime } from '../../../src/pure/time-text.ts';
+import { FilteredRecords } from '../../../src/model/store/filter.ts';
+import { formatExactTime } from '../../../src/model/time-text.ts';
 import { runInSlices } from '../../state/slices.ts';
 import { cursor, goToRecord, recording, selectedActor, selectedNode, system, trace } from '../../state/store.ts';
 import { useElementSize } from '../../ui/element-size.ts';

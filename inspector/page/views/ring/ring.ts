@@ -1,7 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
-import { topLevelStateText } from '../../../src/pure/chart/active.ts';
-import { isRecordObject, readTraceList, stringsOf } from '../../../src/pure/lists.ts';
-import type { SystemState, TracedActor } from '../../../src/pure/system/state.ts';
+import { topLevelStateText } from '../../../src/model/chart/active.ts';
+import { isRecordObject, readTraceList, stringsOf } from '../../../src/model/lists.ts';
+import type { SystemState, TracedActor } from '../../../src/model/system/state.ts';
 import { nodeName } from '../../state/facts.ts';
 
 // The model of the Ring view. A `place` is a fraction of the identifier circle, clockwise from the top.

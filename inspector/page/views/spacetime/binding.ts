@@ -1,6 +1,12 @@
 import { effect, signal } from '@preact/signals';
-import type { EventIndex } from '../../../src/pure/spacetime/event-index.ts';
-import type { DrawStats } from '../../../src/pure/spacetime/spacetime.ts';
+import type { EventIndex } from '../../../src/model/spacetime/event-index.ts';
+import type { DrawStats } from '../../../src/model/spacetime/spacetime.ts';
+import {
+  CanvasDiagram,
+  type DiagramHost,
+  type DiagramInput,
+  type DiagramTooltip,
+} from '../../../widgets/spacetime/diagram.ts';
 import { timeOrigin } from '../../state/app-runs.ts';
 import { decidingRecords, highlightedRecords, outageRecoveryRecords, shownExplanation } from '../../state/narration.ts';
 import { isPresenting } from '../../state/panes.ts';
@@ -20,7 +26,6 @@ import {
   trace,
 } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
-import { CanvasDiagram, type DiagramHost, type DiagramInput, type DiagramTooltip } from './diagram.ts';
 import { diagramSettings } from './settings.ts';
 
 /** Connects a diagram to the page's records, cursor, selection and theme. */

@@ -1,8 +1,13 @@
-import { messageLegendOf } from '../../../src/pure/spacetime/legend.ts';
-import { cssColourOf } from '../../../src/pure/spacetime/pen.ts';
+import { messageLegendOf } from '../../../src/model/spacetime/legend.ts';
+import { cssColourOf } from '../../../src/model/spacetime/pen.ts';
+import {
+  causalityNotes,
+  type FooterNote,
+  lineStyleNotes,
+  omissionNotes,
+} from '../../../widgets/spacetime/footer-notes.ts';
 import { recording } from '../../state/store.ts';
 import type { DiagramBinding } from './binding.ts';
-import { causalityNotes, type FooterNote, lineStyleNotes, omissionNotes } from './footer-notes.ts';
 
 /**
  * The diagram's footer: legend, omissions and causal counts.

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import { type DiagramSettings, defaultSettings } from '../../../src/pure/spacetime/settings.ts';
+import { type DiagramSettings, defaultSettings } from '../../../src/model/spacetime/settings.ts';
 import { shownRun } from '../../state/app-runs.ts';
 import { showsActorsAsNodes } from '../../state/single-node.ts';
 

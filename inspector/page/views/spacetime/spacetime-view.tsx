@@ -1,12 +1,12 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { tooltipPosition } from '../../../widgets/spacetime/diagram.ts';
+import { diagramLabel } from '../../../widgets/spacetime/footer-notes.ts';
+import { recordTooltipLines } from '../../../widgets/spacetime/record-lines.ts';
 import type { SavableImage } from '../../pictures/picture.ts';
 import { selectedRecord, storedRecordRange } from '../../state/store.ts';
 import { DiagramBinding } from './binding.ts';
-import { tooltipPosition } from './diagram.ts';
 import { SpaceTimeFooter } from './footer.tsx';
-import { diagramLabel } from './footer-notes.ts';
-import { recordTooltipLines } from './record-lines.ts';
 import { SpaceTimeTools } from './tools.tsx';
 
 /** The mounted diagram. There is at most one. */

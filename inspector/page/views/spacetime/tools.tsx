@@ -1,5 +1,5 @@
 import { useSignal } from '@preact/signals';
-import type { DiagramSettings } from '../../../src/pure/spacetime/settings.ts';
+import type { DiagramSettings } from '../../../src/model/spacetime/settings.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { recording } from '../../state/store.ts';
 import type { DiagramBinding } from './binding.ts';

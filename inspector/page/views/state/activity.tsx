@@ -1,5 +1,5 @@
-import { recordText, shortEventName } from '../../../src/pure/store/record-text.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { recordText, shortEventName } from '../../../src/model/store/record-text.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { cursor, cursorTime, recording, selectRecord, trace } from '../../state/store.ts';
 import { pendingTimers, recentRecords, takeFirst } from './history.ts';
 import { RecordLink } from './record-link.tsx';

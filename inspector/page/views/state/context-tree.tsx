@@ -1,8 +1,8 @@
 import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
-import type { OmittedValue } from '../../../src/pure/app/values.ts';
-import { fullTextOf, isOmitted, previewOf } from '../../../src/pure/values/shape.ts';
-import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/pure/values/tree.ts';
+import type { OmittedValue } from '../../../src/model/app/values.ts';
+import { fullTextOf, isOmitted, previewOf } from '../../../src/model/values/shape.ts';
+import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/model/values/tree.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 import { Name } from '../../ui/name.tsx';
 import { SearchField } from '../../ui/search-field.tsx';

@@ -1,6 +1,6 @@
 import { computed, type ReadonlySignal, signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { previewOf } from '../../../src/pure/values/shape.ts';
+import { previewOf } from '../../../src/model/values/shape.ts';
 import { runInSlices } from '../../state/slices.ts';
 import { trace } from '../../state/store.ts';
 import { FieldHistory } from './history.ts';

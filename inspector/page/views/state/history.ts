@@ -1,8 +1,8 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { IncrementalTask } from '../../../src/pure/store/scan.ts';
-import type { TraceStore } from '../../../src/pure/store/trace-store.ts';
-import { RECORD_KIND_CODES, type RecordKind } from '../../../src/pure/system/read.ts';
-import { isJsonEqual } from '../../../src/pure/values/tree.ts';
+import type { IncrementalTask } from '../../../src/model/store/scan.ts';
+import type { TraceStore } from '../../../src/model/store/trace-store.ts';
+import { RECORD_KIND_CODES, type RecordKind } from '../../../src/model/system/read.ts';
+import { isJsonEqual } from '../../../src/model/values/tree.ts';
 
 /** Maximum number of records searched for an actor's recent activity. */
 const MAX_LOOKED = 200_000;

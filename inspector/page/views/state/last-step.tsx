@@ -1,8 +1,8 @@
 import type { ChartTransition } from '@synod/statechart/internal';
-import { guardsOf } from '../../../src/pure/app/guard-results.ts';
-import { transitionsByRef } from '../../../src/pure/chart/lookup.ts';
-import { shortEventName } from '../../../src/pure/store/record-text.ts';
-import { formatExactTime } from '../../../src/pure/time-text.ts';
+import { guardsOf } from '../../../src/model/app/guard-results.ts';
+import { transitionsByRef } from '../../../src/model/chart/lookup.ts';
+import { shortEventName } from '../../../src/model/store/record-text.ts';
+import { formatExactTime } from '../../../src/model/time-text.ts';
 import { recordTime } from '../../state/app-runs.ts';
 import { recording, trace } from '../../state/store.ts';
 import { GuardTable } from '../events/guards.tsx';

@@ -1,4 +1,4 @@
-import { formatExactTime } from '../../../src/pure/time-text.ts';
+import { formatExactTime } from '../../../src/model/time-text.ts';
 import { recordTime } from '../../state/app-runs.ts';
 import { recording, selectRecord } from '../../state/store.ts';
 

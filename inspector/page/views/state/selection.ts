@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import type { SystemState, TracedActor } from '../../../src/pure/system/state.ts';
+import type { SystemState, TracedActor } from '../../../src/model/system/state.ts';
 import { shownAppActor } from '../../state/app-events.ts';
 import { singleNode } from '../../state/single-node.ts';
 import {

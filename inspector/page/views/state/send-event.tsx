@@ -1,8 +1,8 @@
 import { useSignal } from '@preact/signals';
 import { type Address, nodeOf } from '@synod/protocol';
 import { useId } from 'preact/hooks';
-import { eventTypesOf } from '../../../src/pure/chart/lookup.ts';
-import { ACCEPTS_EVENTS_FIELD } from '../../../src/pure/system/facts.ts';
+import { eventTypesOf } from '../../../src/model/chart/lookup.ts';
+import { ACCEPTS_EVENTS_FIELD } from '../../../src/model/system/facts.ts';
 import { sendEvent } from '../../state/connection.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from '../../state/faults.ts';
 import { canPerformActions, hostDeliversEvents, recording, system } from '../../state/store.ts';

@@ -1,6 +1,6 @@
 import { useSignal } from '@preact/signals';
 import { type Address, nodeOf } from '@synod/protocol';
-import { formatStateValue, statePaths } from '../../../src/pure/chart/active.ts';
+import { formatStateValue, statePaths } from '../../../src/model/chart/active.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { shortAddress } from '../../state/single-node.ts';
 import { cursor, selectActor, selectedRecord, storedRecordRange, system, trace } from '../../state/store.ts';

@@ -1,5 +1,5 @@
-import { shortEventName } from '../../../src/pure/store/record-text.ts';
-import { delayLabel } from '../../../src/pure/time-text.ts';
+import { shortEventName } from '../../../src/model/store/record-text.ts';
+import { delayLabel } from '../../../src/model/time-text.ts';
 import { quoteQueryValue } from '../../query/complete.ts';
 import { Wrapped } from '../../ui/name.tsx';
 import type { MachineCoverage } from './coverage.ts';

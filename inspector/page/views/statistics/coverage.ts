@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
-import type { TraceStatistics } from '../../../src/pure/store/statistics.ts';
+import type { TraceStatistics } from '../../../src/model/store/statistics.ts';
 
 /** How often each transition of a machine was taken. */
 export interface MachineCoverage {

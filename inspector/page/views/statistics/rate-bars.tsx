@@ -1,5 +1,5 @@
-import type { RateBuckets } from '../../../src/pure/store/rates.ts';
-import { formatDuration, formatTime } from '../../../src/pure/time-text.ts';
+import type { RateBuckets } from '../../../src/model/store/rates.ts';
+import { formatDuration, formatTime } from '../../../src/model/time-text.ts';
 
 type Name = 'records' | 'messages' | 'losses';
 const NAMES: readonly Name[] = ['records', 'messages', 'losses'];

@@ -1,9 +1,9 @@
 import type { Chart } from '@synod/protocol';
 import { useEffect } from 'preact/hooks';
-import { shortEventName } from '../../../src/pure/store/record-text.ts';
-import type { TraceStatistics } from '../../../src/pure/store/statistics.ts';
-import { RECORD_KINDS } from '../../../src/pure/system/read.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { shortEventName } from '../../../src/model/store/record-text.ts';
+import type { TraceStatistics } from '../../../src/model/store/statistics.ts';
+import { RECORD_KINDS } from '../../../src/model/system/read.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { quoteQueryValue } from '../../query/complete.ts';
 import { shortAddress } from '../../state/single-node.ts';
 import {

@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
-import { failedWriteText, WRITE_STAGES } from '../../../src/pure/narrator/writes.ts';
-import { MAX_KEY_LENGTH, MAX_VALUE_LENGTH } from '../../../src/pure/system/controls.ts';
+import { failedWriteText, WRITE_STAGES } from '../../../src/model/narrator/writes.ts';
+import { MAX_KEY_LENGTH, MAX_VALUE_LENGTH } from '../../../src/model/system/controls.ts';
 import { requestKey } from '../../state/connection.ts';
 import { keyRequest, type SentKeyRequest } from '../../state/key-request.ts';
 import { narrator, storyLines } from '../../state/narration.ts';

@@ -1,6 +1,6 @@
 import { computed } from '@preact/signals';
-import { causeText, type NarratedLine } from '../../../src/pure/narrator/lines.ts';
-import { formatTime } from '../../../src/pure/time-text.ts';
+import { causeText, type NarratedLine } from '../../../src/model/narrator/lines.ts';
+import { formatTime } from '../../../src/model/time-text.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { requestControl } from '../../state/connection.ts';
 import { isShowingLive } from '../../state/faults.ts';
@@ -19,11 +19,11 @@ import {
 import { isPresenting } from '../../state/panes.ts';
 import { runKind } from '../../state/run-kind.ts';
 import { controls, cursor, loading, trace } from '../../state/store.ts';
-import { isPlayingStory, toggleStoryPlayback } from '../../state/story-playback.ts';
 import { currentTourStep, tourId } from '../../state/tours.ts';
 import { Menu, type MenuItem } from '../../ui/menu.tsx';
 import { showsWhy } from '../../ui/views.ts';
 import { Citations, StorySentence } from './sentence.tsx';
+import { isPlayingStory, toggleStoryPlayback } from './story-playback.ts';
 
 // Separate computed signals keep the bar from rendering on every record.
 const line = computed(() => storyLines.value[currentStoryLineIndex.value]);

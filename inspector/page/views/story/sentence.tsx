@@ -1,4 +1,4 @@
-import { type NarratedLine, sentenceWithoutSubject } from '../../../src/pure/narrator/lines.ts';
+import { type NarratedLine, sentenceWithoutSubject } from '../../../src/model/narrator/lines.ts';
 
 /** The sentence of a line, with its actor in bold. */
 export function StorySentence({ line }: { line: NarratedLine }) {

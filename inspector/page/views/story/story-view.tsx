@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { causeText, lineTimeText, type NarratedLine, narratedSentenceOf } from '../../../src/pure/narrator/lines.ts';
-import { formatDuration, formatTime } from '../../../src/pure/time-text.ts';
+import { causeText, lineTimeText, type NarratedLine, narratedSentenceOf } from '../../../src/model/narrator/lines.ts';
+import { formatDuration, formatTime } from '../../../src/model/time-text.ts';
 import {
   currentStoryLineIndex,
   explanation,

@@ -1,7 +1,7 @@
 import { memo } from 'preact/compat';
-import { estimateTextWidth } from '../../../src/pure/chart/text.ts';
-import { byName } from '../../../src/pure/system/by-name.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { estimateTextWidth } from '../../../src/model/chart/text.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { faults } from '../../state/faults.ts';
 import { nodeBounds } from './diagram-node.tsx';
 import { curveBetween, curvePath, type NodeLayout } from './geometry.ts';

@@ -1,9 +1,9 @@
 import { effect } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
-import { truncateName } from '../../../src/pure/chart/text.ts';
-import { messageHue } from '../../../src/pure/spacetime/hues.ts';
-import { cssColourOf } from '../../../src/pure/spacetime/pen.ts';
-import { shortEventName } from '../../../src/pure/store/record-text.ts';
+import { truncateName } from '../../../src/model/chart/text.ts';
+import { messageHue } from '../../../src/model/spacetime/hues.ts';
+import { cssColourOf } from '../../../src/model/spacetime/pen.ts';
+import { shortEventName } from '../../../src/model/store/record-text.ts';
 import { isShowingLive } from '../../state/faults.ts';
 import { showsActorsAsNodes } from '../../state/single-node.ts';
 import { cursor, trace } from '../../state/store.ts';

@@ -1,6 +1,6 @@
-import { shortStateLabel } from '../../../src/pure/chart/active.ts';
-import { estimateTextWidth } from '../../../src/pure/chart/text.ts';
-import type { TracedActor } from '../../../src/pure/system/state.ts';
+import { shortStateLabel } from '../../../src/model/chart/active.ts';
+import { estimateTextWidth } from '../../../src/model/chart/text.ts';
+import type { TracedActor } from '../../../src/model/system/state.ts';
 import { actorHue, actorStatusText } from '../../state/actor-status.ts';
 import { faults } from '../../state/faults.ts';
 import { canMarkNodes, markedNodes, partitionLetter, toggleNodeMark } from '../../state/membership.ts';

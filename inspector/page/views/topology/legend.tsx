@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { LATENCY_BOUNDS } from './link-text.ts';
 import { trafficWindowUnit } from './state.ts';
 

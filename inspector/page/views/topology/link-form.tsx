@@ -1,6 +1,6 @@
 import type { LinkFault } from '@synod/protocol/internal/host';
 import { useState } from 'preact/hooks';
-import type { ControlRequest, LinkControl } from '../../../src/pure/system/controls.ts';
+import type { ControlRequest, LinkControl } from '../../../src/model/system/controls.ts';
 import { requestControl } from '../../state/connection.ts';
 import { faults, liveFaults } from '../../state/faults.ts';
 import { shortAddress, showsActorsAsNodes } from '../../state/single-node.ts';

@@ -1,6 +1,6 @@
 import { affectsLink, isPartitioned, type LinkFault } from '@synod/protocol/internal/host';
-import type { FaultState } from '../../../src/pure/system/controls.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import type { FaultState } from '../../../src/model/system/controls.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import type { LinkTraffic } from './traffic.ts';
 
 // Text and latency classes for links.

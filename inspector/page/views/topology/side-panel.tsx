@@ -1,5 +1,5 @@
-import { byName } from '../../../src/pure/system/by-name.ts';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { faults, isShowingLive, liveFaults } from '../../state/faults.ts';
 import { shortAddress, showsActorsAsNodes } from '../../state/single-node.ts';
 import { controls, selectedNode } from '../../state/store.ts';

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from '@preact/signals';
-import { byName } from '../../../src/pure/system/by-name.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
 import { actorTree } from '../../state/actor-tree.ts';
 import { requestControl } from '../../state/connection.ts';
 import { faults, isShowingLive } from '../../state/faults.ts';

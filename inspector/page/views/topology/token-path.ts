@@ -1,6 +1,6 @@
-import { formatStateValue } from '../../../src/pure/chart/active.ts';
-import { isRecordObject, stringsOf } from '../../../src/pure/lists.ts';
-import type { SystemState } from '../../../src/pure/system/state.ts';
+import { formatStateValue } from '../../../src/model/chart/active.ts';
+import { isRecordObject, stringsOf } from '../../../src/model/lists.ts';
+import type { SystemState } from '../../../src/model/system/state.ts';
 
 // Tracks a token that passes between actors, as declared by `holds` in a protocol's view.
 

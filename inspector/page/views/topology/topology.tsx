@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { formatDuration } from '../../../src/pure/time-text.ts';
+import { formatDuration } from '../../../src/model/time-text.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { faults } from '../../state/faults.ts';
 import { abbreviateNodes } from '../../state/matrix.ts';

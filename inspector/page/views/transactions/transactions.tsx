@@ -1,8 +1,8 @@
 import { useSignal } from '@preact/signals';
-import { countOf } from '../../../src/pure/dashboard/words.ts';
-import { joinWithAnd } from '../../../src/pure/narrator/phrases.ts';
-import { byName } from '../../../src/pure/system/by-name.ts';
-import { formatAge } from '../../../src/pure/time-text.ts';
+import { countOf } from '../../../src/model/dashboard/words.ts';
+import { joinWithAnd } from '../../../src/model/narrator/phrases.ts';
+import { byName } from '../../../src/model/system/by-name.ts';
+import { formatAge } from '../../../src/model/time-text.ts';
 import { inDoubtHeadline, type RowInDoubt, reportsInDoubt, transactionsInDoubt } from '../../state/in-doubt.ts';
 import { NO_STEPS } from '../../state/member-chart.ts';
 import { chosenViews } from '../../state/panes.ts';

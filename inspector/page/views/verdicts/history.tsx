@@ -1,8 +1,8 @@
 import { useSignal } from '@preact/signals';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import type { ClientHistory, ClientOperation } from '../../../src/pure/system/verdicts.ts';
-import { formatExactTime } from '../../../src/pure/time-text.ts';
+import type { ClientHistory, ClientOperation } from '../../../src/model/system/verdicts.ts';
+import { formatExactTime } from '../../../src/model/time-text.ts';
 import { timeUnit } from '../../state/narration.ts';
 import { goToRecord, cursorTime as now } from '../../state/store.ts';
 import { VerdictIcon } from './icon.tsx';

@@ -1,4 +1,4 @@
-import type { JudgedProperty } from '../../../src/pure/system/verdicts.ts';
+import type { JudgedProperty } from '../../../src/model/system/verdicts.ts';
 
 const PATHS = {
   holds: 'M3 8.5 6.5 12 13 4.5',

@@ -1,4 +1,4 @@
-import type { ClientOperation } from '../../../src/pure/system/verdicts.ts';
+import type { ClientOperation } from '../../../src/model/system/verdicts.ts';
 
 // Layout of client operations: assigns them to rows and computes time windows.
 

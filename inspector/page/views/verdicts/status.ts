@@ -1,4 +1,4 @@
-import type { DescribedStep, JudgedProperty } from '../../../src/pure/system/verdicts.ts';
+import type { DescribedStep, JudgedProperty } from '../../../src/model/system/verdicts.ts';
 
 /** A property's status at the cursor. */
 export type PropertyStatus = 'holds' | 'broken' | 'notYet' | 'cameAbout' | 'unknown';

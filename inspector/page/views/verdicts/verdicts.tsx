@@ -1,5 +1,5 @@
-import { shortenTimerNames } from '../../../src/pure/store/record-text.ts';
-import type { DescribedStep, JudgedProperty, Verdicts } from '../../../src/pure/system/verdicts.ts';
+import { shortenTimerNames } from '../../../src/model/store/record-text.ts';
+import type { DescribedStep, JudgedProperty, Verdicts } from '../../../src/model/system/verdicts.ts';
 import { cursor, goToStep, storedRecordRange } from '../../state/store.ts';
 import { verdicts } from '../../state/verdicts.ts';
 import { HistoryView, wordsOfOperation } from './history.tsx';

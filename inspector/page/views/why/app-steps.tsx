@@ -1,9 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { type AppLogEntry, isAppEvent } from '../../../src/pure/app/log.ts';
-import { hadEffect } from '../../../src/pure/app/outcome.ts';
-import { narrateAppEntry } from '../../../src/pure/app/story.ts';
-import type { ViolationReport } from '../../../src/pure/narrator/report.ts';
-import { formatTime } from '../../../src/pure/time-text.ts';
+import { type AppLogEntry, isAppEvent } from '../../../src/model/app/log.ts';
+import { hadEffect } from '../../../src/model/app/outcome.ts';
+import { narrateAppEntry } from '../../../src/model/app/story.ts';
+import type { ViolationReport } from '../../../src/model/narrator/report.ts';
+import { formatTime } from '../../../src/model/time-text.ts';
 import { currentEvent, selectAppEntry } from '../../state/app-events.ts';
 import { appRuns } from '../../state/app-runs.ts';
 import { timeUnit } from '../../state/narration.ts';

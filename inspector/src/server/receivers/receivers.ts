@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { tryParseJson } from '../../json.ts';
-import type { TracedActor } from '../../pure/system/state.ts';
+import type { TracedActor } from '../../model/system/state.ts';
 import type { TraceHub } from '../hub.ts';
 import type { DeliverEvent } from './deliver.ts';
 import { fromV4Event, toV4Envelope, toV4Event, toV4Machine, toV4State } from './version4.ts';

@@ -15,7 +15,7 @@ const CODE = /^[A-Z][A-Z0-9]*(_[A-Z0-9]+)+$|^[A-Z]{5,}$/;
  * message types.
  */
 const NO_CODE = /^(SIG[A-Z]+|ENOSPC|EAI_AGAIN|FAULT_OVER|(WS_)?ERR_\w+|HPE_\w+|SYNOD_\w+|KRB_(\w+_RE[PQ]|ERROR))$/;
-const NO_CODES_IN = /^(packages\/(docs|examples|bench\/src\/testgen)|inspector\/(example|src\/pure\/chart))\//;
+const NO_CODES_IN = /^(packages\/(docs|examples|bench\/src\/testgen)|inspector\/(example|src\/model\/chart))\//;
 
 /**
  * Finds the error codes in the source: uppercase string literals. A literal without `_` counts only where it is passed

@@ -13,7 +13,7 @@ import { decodeStored } from '../values/values.ts';
 import { countCauses, createCauseFinder } from './causes.ts';
 import { type InspectedEntities, shownValue } from './inspected.ts';
 
-// The scans behind the inspector's dashboard. `inspector/src/pure/system/entity-scans.ts` describes their results.
+// The scans behind the inspector's dashboard. `inspector/src/model/system/entity-scans.ts` describes their results.
 
 export interface DashboardFilter extends Pick<RowFilter, 'state' | 'status' | 'version'> {
   readonly cause?: string;

@@ -19,7 +19,7 @@ import { type Counts, contradictsCounts, type SeenRow } from './stale-counts.ts'
 
 /**
  * The property of `system.trace$` in which `publishTrace` finds a reader for each name. Neither package imports the
- * other; `inspector/src/pure/system/entities.ts` has the schemas of the queries and answers.
+ * other; `inspector/src/model/system/entities.ts` has the schemas of the queries and answers.
  */
 const READERS = Symbol.for('synod.entityReaders');
 

@@ -1,9 +1,9 @@
 import { assert, encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
-import { Narrator } from '../../../../inspector/src/pure/narrator/narrator.ts';
-import { reportViolation, type ViolationReport } from '../../../../inspector/src/pure/narrator/report.ts';
-import { TraceStore } from '../../../../inspector/src/pure/store/trace-store.ts';
-import type { Verdicts } from '../../../../inspector/src/pure/system/verdicts.ts';
+import { Narrator } from '../../../../inspector/src/model/narrator/narrator.ts';
+import { reportViolation, type ViolationReport } from '../../../../inspector/src/model/narrator/report.ts';
+import { TraceStore } from '../../../../inspector/src/model/store/trace-store.ts';
+import type { Verdicts } from '../../../../inspector/src/model/system/verdicts.ts';
 import { judgeReport } from './oracle.ts';
 import { TracedRun } from './traced-run.ts';
 

@@ -1,0 +1,107 @@
+import type { ContextChange } from '@synod/protocol/internal/observer';
+import { isObject, isPlain } from '@synod/protocol/internal/values';
+import * as xstate from 'xstate';
+import { SNAPSHOT_FIELDS } from '../model/app/values.ts';
+import { encodeLeafObject } from './leaf-values.ts';
+import { INSTANCE_LEVELS, limitsOf, type RecordingOptions, untracked, type ValueLimits } from './options.ts';
+import { GETTER, isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
+
+interface Field {
+  readonly value: unknown;
+  /** The sizes, keys and primitive values within the value, as far as the limits reach. */
+  readonly content: readonly unknown[];
+}
+
+const isSameList = (a: readonly unknown[], b: readonly unknown[]): boolean =>
+  a.length === b.length && a.every((item, at) => Object.is(item, b[at]));
+
+/** Finds the fields of one actor's context that were replaced or mutated. */
+export class ContextChanges {
+  readonly #limits: Required<ValueLimits>;
+  readonly #isUntracked: boolean;
+  readonly #options: RecordingOptions;
+  /** The objects that enclose the current one. */
+  readonly #around: object[] = [];
+  #context: object = {};
+  #fields = new Map<string, Field>();
+  #left = 0;
+
+  constructor(context: unknown, options: RecordingOptions) {
+    this.#options = options;
+    this.#limits = limitsOf(options);
+    this.#isUntracked = options.untrack !== undefined;
+    this.next(context);
+  }
+
+  /** Returns the changes since the previous call. */
+  next(context: unknown): ContextChange {
+    return untracked(this.#options, () => this.#compare(context));
+  }
+
+  #compare(given: unknown): ContextChange {
+    const context = readable(Object(given), this.#isUntracked) ?? {};
+    const fields = new Map<string, Field>();
+    const keys = Object.keys(context);
+    const changed: Record<string, unknown> = keys.includes('__proto__') ? Object.create(null) : {};
+    const inPlace: string[] = [];
+    for (const key of keys) {
+      const [value, old] = [ownValue(context, key), this.#fields.get(key)];
+      if (value === GETTER) continue;
+      const content: unknown[] = [];
+      this.#left = this.#limits.values;
+      this.#list(value, 1, content);
+      fields.set(key, { value, content });
+      const isKept = old !== undefined && Object.is(old.value, value);
+      if (isKept && isSameList(old.content, content)) continue;
+      changed[key] = value;
+      // `context.count++` writes to the previous context.
+      if (isKept || (Object.hasOwn(this.#context, key) && Object.is(ownValue(this.#context, key), value)))
+        inPlace.push(key);
+    }
+    this.#context = context;
+    this.#fields = fields;
+    return inPlace.length > 0 ? { changed, inPlace } : { changed };
+  }
+
+  #list(given: unknown, depth: number, content: unknown[]): void {
+    if (--this.#left < 0) return;
+    if (!isObject(given)) return void content.push(given);
+    const value = depth <= this.#limits.depth && readable(given, this.#isUntracked);
+    if (!value || this.#around.includes(value)) return;
+    this.#around.push(value);
+    try {
+      if (isPlain(value) || ArrayBuffer.isView(value)) this.#listFields(value, depth, content);
+      else this.#listInstance(value, depth, content);
+    } catch {
+      // An unreadable part, such as a revoked proxy, has no content.
+    }
+    this.#around.pop();
+  }
+
+  #listInstance(value: object, depth: number, content: unknown[]): void {
+    if (isVueRef(value)) return this.#list(vueRefValue(value), depth, content);
+    const leaf = encodeLeafObject(value);
+    // The attributes of a DOM node are not the machine's data.
+    if (leaf) return void content.push(leaf.$ === 'date' || leaf.$ === 'url' ? leaf.text : value);
+    const isMap = value instanceof Map;
+    if (!isMap && !(value instanceof Set)) return this.#listFields(value, depth + INSTANCE_LEVELS - 1, content);
+    content.push(Reflect.get((isMap ? Map : Set).prototype, 'size', value));
+    let count = 0;
+    for (const item of itemsOf(value)) {
+      if (count++ >= this.#limits.items) return;
+      for (const part of isMap ? (item as unknown[]) : [item]) this.#list(part, depth + 1, content);
+    }
+  }
+
+  #listFields(value: object, depth: number, content: unknown[]): void {
+    const isList = Array.isArray(value) || ArrayBuffer.isView(value);
+    const keys = isList ? undefined : xstate.isMachineSnapshot(value) ? SNAPSHOT_FIELDS : Object.keys(value);
+    const { length } = keys ?? (value as ArrayLike<unknown>);
+    content.push(isList, length);
+    for (let at = 0; at < length && at < this.#limits.items && this.#left > 0; at++) {
+      const key = keys?.[at] ?? at;
+      content.push(key);
+      this.#list(ownValue(value, key), depth + 1, content);
+    }
+  }
+}

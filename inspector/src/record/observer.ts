@@ -1,0 +1,282 @@
+import type { TraceRecord } from '@synod/protocol';
+import {
+  type ActorLike,
+  ActorObserver,
+  describeLogic,
+  type Held,
+  holdWeakly,
+  preferredActorName,
+  recordedContextOf,
+  reportingSystemOf,
+  type XStateInspectionEvent,
+} from '@synod/protocol/internal/observer';
+import type { TraceEvent } from '@synod/protocol/internal/trace';
+import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
+import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import { withGuardCode } from '../model/chart/guard-code.ts';
+import { currentTimeZone } from './clock.ts';
+import { isSecretWord } from './code-secrets.ts';
+import { ContextChanges } from './context-changes.ts';
+import { withTap } from './draw-tap.ts';
+import { explainGuard } from './guard-reads.ts';
+import { markInexact } from './inexact-events.ts';
+import { KeptValues } from './kept-values.ts';
+import { machineExportOf, namedActionsOf } from './machine-registry.ts';
+import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
+import { type RecordingOptions, untracked } from './options.ts';
+import { outerNamesOf } from './outer-names.ts';
+import { withPassedValue } from './passed-values.ts';
+import { withoutCopiedSecrets } from './record-encoder.ts';
+import { RecordFilter } from './record-filter.ts';
+import { AppRecorder } from './recorder.ts';
+import { callerOf } from './stack.ts';
+import { afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
+import { StepRecords } from './step-records.ts';
+
+interface Settings {
+  readonly options: RecordingOptions;
+  readonly filter: RecordFilter | undefined;
+}
+
+/** React Native has no `crypto`. */
+const newRunId = (): string =>
+  globalThis.crypto?.getRandomValues?.(new Uint32Array(1)).join() ?? `${Math.random()}`.slice(2, 12);
+
+/** Turns an app's inspection events into a trace for one subscriber at a time. */
+export class AppObserver {
+  /** Identifies this page load or process. */
+  readonly run: string;
+  readonly #actors: ActorObserver;
+  readonly #recorder: AppRecorder;
+  readonly #bySystem = new WeakMap<object, Settings>();
+  readonly #omitted: KeptValues;
+  readonly #changes = new WeakMap<ActorLike, ContextChanges>();
+  readonly #received = new WeakMap<ActorLike, EventObject>();
+  /** Settings can refer to actors, so only their system keeps them alive. */
+  readonly #byAddress = new Map<string | undefined, Held<Settings> | undefined>();
+  readonly #actorAt = new Map<string, Held<ActorLike>>();
+  /** The latest event of each system. It arrives twice if the app subscribes twice, as after a hot update. */
+  readonly #latest = new WeakMap<object, XStateInspectionEvent>();
+  /** The logic of XState 6 that has been reported. */
+  readonly #refused = new WeakSet<object>();
+  #listener: ((record: TraceRecord) => void) | undefined;
+  #pending = new StepRecords();
+  #isInspecting = false;
+  /** Whether a promise has resolved. Its records wait for its parent's step, which may hide the result. */
+  #awaitsParent = false;
+
+  constructor(node: string, run = newRunId()) {
+    this.run = run;
+    this.#omitted = new KeptValues(run);
+    const isWatched = () => this.#listener !== undefined;
+    this.#recorder = new AppRecorder(node, (record) => this.#listener?.(record));
+    this.#actors = new ActorObserver(node, {
+      get watched() {
+        return isWatched();
+      },
+      record: (event) => this.#record(event),
+      messageId: () => this.#recorder.messageId(),
+      app: {
+        describeActor: (actor, address, isRunning) => {
+          const settings = this.#bySystem.get(actor.system);
+          this.#byAddress.set(address, settings && holdWeakly(settings));
+          this.#actorAt.set(address, holdWeakly(actor));
+          const options = settings?.options ?? {};
+          const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
+          this.#changes.set(actor, new ContextChanges(context, options));
+          watchActions(actor as AnyActor);
+          return { ...describeActor(actor, isRunning, options), ...describeGuards(actor, options) };
+        },
+        describeSender,
+        isActionMissing,
+        contextChange: (actor, context) => this.#changes.get(actor)?.next(context),
+        guardExplainer: ({ system }) => this.#bySystem.get(system)?.options.guards !== false && explainGuard,
+      },
+    });
+  }
+
+  /** Reports the running actors to `next`, then every new record. */
+  subscribe(next: (record: TraceRecord) => void): { unsubscribe(): void } {
+    this.#flush();
+    this.#listener = next;
+    for (const event of this.#actors.present()) this.#record(event);
+    return {
+      unsubscribe: () => {
+        if (this.#listener === next) this.#listener = undefined;
+      },
+    };
+  }
+
+  /** Records an inspection event. A root actor and its descendants keep their first options. Never throws. */
+  next(inspection: XStateInspectionEvent, options: RecordingOptions = {}): void {
+    try {
+      const system = reportingSystemOf(inspection);
+      if (isXState6(inspection.actorRef.logic)) return this.#refuse(inspection.actorRef);
+      if (this.#latest.get(system) === inspection) return;
+      this.#latest.set(system, inspection);
+      if (!this.#bySystem.has(system))
+        this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
+      if (inspection.type === '@xstate.actor')
+        watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
+      this.#isInspecting = true;
+      withTap(undefined, () => this.#actors.next(inspection));
+    } catch (error) {
+      this.#actors.fail(error);
+    } finally {
+      this.#isInspecting = false;
+      this.#flushAfterStep();
+    }
+  }
+
+  /** Forgets a system and its options, and records the reason as a note. */
+  release(system: object, reason = "the app's own inspector records this actor and its children from here on"): void {
+    this.#actors.release(system, reason);
+    this.#bySystem.delete(system);
+  }
+
+  /** Sends an external event to a running actor. `read` returns the event; its error becomes a note. */
+  deliver(to: string, read: () => EventObject): void {
+    try {
+      this.#actors.deliver(to, read());
+    } catch (error) {
+      this.#actors.fail(error);
+    }
+  }
+
+  /** Encodes a part of a value that a record omitted. Undefined if it is no longer kept or readable. */
+  omitted(id: string): unknown {
+    try {
+      return this.#omitted.load(id);
+    } catch {
+      return undefined;
+    }
+  }
+
+  #refuse({ logic }: ActorLike): void {
+    if (this.#refused.has(logic as object)) return;
+    this.#refused.add(logic as object);
+    const { code, message } = xstate6Error(`The actor "${Object(logic).id}" is not recorded. It`);
+    this.#record({ type: 'note', code, text: message });
+  }
+
+  #record(event: TraceEvent): void {
+    const settings = this.#byAddress
+      .get('actor' in event ? event.actor : 'to' in event ? event.to : undefined)
+      ?.deref();
+    try {
+      const options = settings?.options ?? {};
+      const drawn = this.#withDraws(event);
+      const encode = () => {
+        const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
+        const whole = actor
+          ? withoutCopiedSecrets(
+              withPassedValue(drawn, actor as AnyActor, options),
+              actor as AnyActor,
+              this.#received.get(actor),
+              options,
+            )
+          : drawn;
+        if (actor && event.type === 'receive') this.#received.set(actor, event.event);
+        if (['receive', 'send', 'emit'].includes(event.type)) this.#pending.noteContexts(actor as AnyActor, options);
+        for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
+          const encoded = this.#pending.encode(markInexact(kept, options), options, this.#omitted.keep);
+          this.#pending.publishers.push(() => this.#publish(encoded, options, kept.type));
+        }
+      };
+      withTap(undefined, () => untracked(options, encode));
+    } catch (error) {
+      if (event.type !== 'note') this.#actors.fail(error);
+    }
+    if (event.type === 'receive') {
+      this.#awaitsParent = event.event.type === 'xstate.promise.resolve';
+      // The parent may have stopped.
+      if (this.#awaitsParent) void Promise.resolve().then(() => this.#flush());
+    }
+    if (!this.#isInspecting) this.#flushAfterStep();
+  }
+
+  /** The draws and the hidden texts of a step are known only at its end. */
+  #flushAfterStep(): void {
+    if (!this.#awaitsParent && this.#pending.publishers.length > 0) afterSteps(() => this.#flush());
+  }
+
+  #flush(): void {
+    const { publishers } = this.#pending;
+    [this.#pending, this.#awaitsParent] = [new StepRecords(), false];
+    for (const publish of publishers) publish();
+  }
+
+  #withDraws(event: TraceEvent): TraceEvent {
+    if (event.type === 'transition') noteOutput('context', event.changed);
+    if (event.type === 'emit') noteOutput('event', event.event);
+    if (event.type !== 'receive' && event.type !== 'spawn') return event;
+    const actor = this.#actorAt.get(event.actor)?.deref();
+    const step = actor && latestDraws(actor);
+    const isKnown = event.type === 'receive' || !event.resumed;
+    return step && isKnown ? Object.assign({}, event, { step }) : event;
+  }
+
+  #publish(encoded: () => TraceEvent & { step?: StepDraws }, options: RecordingOptions, type: string): void {
+    try {
+      const { step, ...event } = encoded();
+      untracked(options, () => {
+        const draws = step?.encode(options) ?? {};
+        this.#recorder.record({ ...event, ...(Object.keys(draws).length > 0 && { draws }) });
+      });
+    } catch (error) {
+      if (type !== 'note') this.#actors.fail(error);
+    }
+  }
+}
+
+const watchMachine = (actor: ActorLike, options: RecordingOptions): boolean =>
+  watchDraws(actor as AnyActor, options, describeLogic(actor).machine !== undefined);
+
+function describeActor(
+  actor: ActorLike,
+  isRunning: boolean,
+  recording: RecordingOptions,
+): Partial<TraceEvent & { type: 'spawn' }> {
+  const { id, src, options } = actor as AnyActor;
+  const { systemId } = options;
+  const { machine } = describeLogic(actor);
+  const exported = machine && machineExportOf(machine);
+  const identity = {
+    id,
+    name: preferredActorName(actor),
+    ...(typeof src === 'string' && { src }),
+    ...(systemId && { systemId }),
+  };
+  const missingActions = machine ? missingActionsOf(machine) : [];
+  const hasStart = isRunning || options.snapshot || latestDraws(actor);
+  const outer = machine ? outerNamesOf(machine) : [];
+  const timeZone = !options.parent && currentTimeZone();
+  const described = {
+    identity,
+    ...(watchMachine(actor, recording) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
+    ...(machine && machine !== actor.logic && { simulated: true as const }),
+    ...(outer.length > 0 && { outer }),
+    ...(timeZone && { timeZone }),
+    ...(missingActions.length > 0 && { missingActions }),
+    ...(exported && { exported, namedActions: namedActionsOf(machine, recording) }),
+  };
+  if (!isRunning && !options.snapshot) return { ...described, ...(!options.parent && { startedWith: options.input }) };
+  const remembered = Object.entries((actor.getSnapshot() as AnyMachineSnapshot).historyValue ?? {});
+  const history = Object.fromEntries(remembered.map(([state, nodes]) => [state, nodes.map((node) => node.id)]));
+  return { ...described, resumed: true, history };
+}
+
+/** Replaces an actor's chart with one that shows the source of inline guards. */
+function describeGuards(actor: ActorLike, options: RecordingOptions) {
+  const { chart, machine } = describeLogic(actor);
+  const isHidden = (word: string, eventType: string) => isSecretWord(word, eventType, options);
+  return machine && options.guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
+}
+
+function describeSender(target: ActorLike, source: ActorLike | undefined) {
+  if (source && describeLogic(source).machine) return source === target ? ({ fromSelf: true } as const) : {};
+  // A callback actor calls `sendBack`, which calls the system's relay. A library may wrap `send`.
+  const callee = source ? relayFunctionOf(source.system) : Object.getPrototypeOf(target).send;
+  const sentFrom = source !== target && (callerOf(callee, 1) ?? callerOf(callee, source ? 2 : 4));
+  return sentFrom ? { sentFrom } : {};
+}
