@@ -10,7 +10,6 @@ import { chartSvgTree } from '../src/model/chart/picture.ts';
 import { transitionIndexes } from '../src/model/system/activity.ts';
 import { isChart } from '../src/model/system/read.ts';
 import { foldTargetOf, makeChartAccessible } from '../widgets/chart/accessibility.ts';
-import { roundedAspectRatio } from '../widgets/chart/fitting.ts';
 import { onEachAnimationFrame } from '../widgets/chart/frames.ts';
 import { HIGHLIGHT_MS, LiveChart } from '../widgets/chart/live-chart.ts';
 import { measureByCanvas } from '../widgets/chart/measure.ts';
@@ -53,8 +52,6 @@ export class ChartElement extends SynodElement implements SynodChartElement {
   #folded: ReadonlySet<string> = new Set();
   #layout: LayoutInput | undefined;
   #live: LiveChart | undefined;
-  /** The container's aspect ratio, measured before the first drawing. */
-  #shape: { readonly ratio?: number } = {};
   /** The state most recently scrolled into view. */
   #revealed: string | undefined;
   #counting = (): void => {};
@@ -200,10 +197,7 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     if (!isChart(chart))
       throw new SynodError('CHART_INVALID', 'This is not a chart. Use chartOf(machine) to create one.');
     const { elk, failure } = await loadLayoutEngine(workerUrl);
-    const bounds = this.#host.getBoundingClientRect();
-    // Measure only while empty: an element without a fixed height grows with its content.
-    if (!this.#live) this.#shape = bounds.width > 0 && bounds.height > 0 ? { ratio: roundedAspectRatio(bounds) } : {};
-    const drawing = layoutChart(chart, { elk, measure: measureByCanvas(this.body), detail, folded, ...this.#shape });
+    const drawing = layoutChart(chart, { elk, measure: measureByCanvas(this.body), detail, folded });
     return Promise.race([drawing, failure]);
   }
 

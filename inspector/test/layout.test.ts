@@ -8,7 +8,6 @@ import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { layoutDefects } from '../src/model/chart/defects.ts';
 import type { ChartDetail, Drawing, Point, Rect } from '../src/model/chart/drawing.ts';
-import { actorChartPlan, firstThatFits, scaleToFit } from '../src/model/chart/fit.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
 import { edgeRoutesOf } from '../src/model/chart/routes.ts';
 import { foldedByDefault, statesIn } from '../src/model/chart/states.ts';
@@ -190,91 +189,6 @@ it('a compact label shows the guards of an event, unless the event also has an u
     'VOTE [isLast] or [isAlone]',
     'always [hasMajority]',
   ]);
-});
-
-describe('a chart for a pane', () => {
-  const inPane = (chart: Chart, folded: readonly string[] = []) =>
-    layoutChart(chart, {
-      elk,
-      measure: estimateTextWidth,
-      detail: 'compact',
-      ratio: 1.5,
-      paneWidth: 900,
-      folded: new Set(folded),
-    });
-  const ring = (length: number, on = {}, prefix = 'step') => ({
-    initial: `${prefix}0`,
-    states: Object.fromEntries(
-      Array.from({ length }, (_, at) => [`${prefix}${at}`, { on: { NEXT: `${prefix}${(at + 1) % length}`, ...on } }]),
-    ),
-  });
-
-  it.each([8, 12, 20])('turns a ring of %i states, and each edge reaches its ends', async (length) => {
-    const chart = chartOf(createMachine(ring(length)));
-    const drawing = await inPane(chart);
-    expectSound(chart, drawing);
-    expect(scaleToFit({ width: 900, height: 600 }, drawing)).toBeGreaterThan(0.96);
-  });
-
-  it('lists an event that leads from many states to the same target', async () => {
-    const { boxes, edges } = await inPane(chartOf(createMachine(ring(6, { RESET: 'step0' }))));
-    expect(edges.filter(({ refs }) => refs.some((ref) => ref.includes('RESET')))).toHaveLength(1);
-    const listing = boxes.filter(({ rows }) => rows.some(({ spans }) => spans.at(-1)?.text === '→ step0'));
-    expect(listing.map(({ key }) => key)).toEqual(['step1', 'step2', 'step3', 'step4']);
-  });
-
-  it('labels every transition of compound states whose borders edges cross', async () => {
-    const out = ring(4, {}, 'out');
-    const states = {
-      out: { ...out, states: { ...out.states, last: { on: { ENTER: '#m.in' } } }, on: { FINISH: '.last' } },
-      in: { ...ring(2, {}, 'in'), on: { LOCK: 'locked', LOGOUT: 'out' } },
-      locked: { on: { UNLOCK: 'in.in1', LOGOUT: 'out' } },
-    };
-    const chart = chartOf(createMachine({ id: 'm', initial: 'out', states }));
-    const active = ['m', 'm.out', 'm.out.out0'];
-    const { drawing } = await firstThatFits(
-      chart,
-      actorChartPlan(chart, { shown: active, active, folded: [], marked: [] }),
-      {
-        bounds: { width: 900, height: 560 },
-        least: 0.96,
-        draw: ({ detail, folded, listed, isDense, isSealed }) =>
-          layoutChart(chart, {
-            elk,
-            measure: estimateTextWidth,
-            detail,
-            ratio: 1.6,
-            paneWidth: isDense ? 900 : undefined,
-            folded: new Set(folded),
-            listed: new Set(listed),
-            isSealed,
-          }),
-      },
-    );
-    expect(layoutDefects(drawing)).toEqual([]);
-    expect(drawing.boxes.filter(({ folded, hidden }) => folded || hidden.length > 0)).toEqual([]);
-    expect(drawing.edges.filter(({ kind, label }) => kind === 'transition' && !label)).toEqual([]);
-    expect(drawnRefs(drawing).size).toBe(12);
-    const unlock = drawing.edges.find(({ refs }) => refs.includes('m.locked#UNLOCK[0]'));
-    expect([unlock?.to, unlock?.label?.rows[0]?.spans.at(-1)?.text]).toEqual(['m.in', '→ in1']);
-  });
-
-  it('folds inner states before the state that contains them', async () => {
-    const work = {
-      initial: 'first',
-      states: { first: { ...ring(40), on: { GO: 'second' } }, second: ring(2, {}, 'half') },
-    };
-    const chart = chartOf(createMachine({ id: 'm', initial: 'idle', states: { idle: { on: { GO: 'work' } }, work } }));
-    const plan = actorChartPlan(chart, { shown: ['m.idle'], active: ['m.idle'], folded: [], marked: [] });
-    const pane = { bounds: { width: 900, height: 600 }, least: 0.96 };
-    const variants = plan.variants.filter(({ isDense }) => isDense);
-    const { drawing } = await firstThatFits(
-      chart,
-      { ...plan, variants },
-      { ...pane, draw: ({ folded }) => inPane(chart, folded) },
-    );
-    expect(drawing.boxes.filter(({ folded }) => folded).map(({ id }) => id)).toEqual(['m.work.first']);
-  });
 });
 
 describe('when ELK fails', () => {

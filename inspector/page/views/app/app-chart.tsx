@@ -1,13 +1,11 @@
-import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { outcomeOf } from '../../../src/model/app/outcome.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';
 import type { ChartStep } from '../charts/chart-view.tsx';
-import { ChartOptions, InteractiveChart } from '../charts/detailed-chart.tsx';
-
-const showsActions = signal(false);
+import { InteractiveChart } from '../charts/detailed-chart.tsx';
+import { HeatLegend } from '../charts/heat-legend.tsx';
 
 /** The chart of an app's selected actor, with the current event marked in it. */
 export function AppChart() {
@@ -28,17 +26,9 @@ export function AppChart() {
         data-actor={actor.address}
         aria-label={`Chart of ${actor.address}`}
       >
-        <InteractiveChart key={actor.address} actor={actor} highlighted isDetailed={showsActions.value} step={step} />
+        <InteractiveChart key={actor.address} actor={actor} highlighted step={step} />
         <div class="log-options">
-          <button
-            type="button"
-            data-unpictured
-            aria-pressed={showsActions.value}
-            onClick={() => (showsActions.value = !showsActions.value)}
-          >
-            Show actions
-          </button>
-          <ChartOptions />
+          <HeatLegend />
         </div>
       </section>
     </div>

@@ -1,18 +1,15 @@
 import { memo } from 'preact/compat';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { activeStates } from '../../../src/model/chart/active.ts';
-import type { ChartDetail, Drawing } from '../../../src/model/chart/drawing.ts';
-import { actorChartPlan } from '../../../src/model/chart/fit.ts';
+import type { Drawing } from '../../../src/model/chart/drawing.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
-import { MIN_LEGIBLE_SCALE } from '../../../widgets/chart/fitting.ts';
 import { onEachAnimationFrame } from '../../../widgets/chart/frames.ts';
 import { HIGHLIGHT_MS, LiveChart } from '../../../widgets/chart/live-chart.ts';
 import { recording } from '../../state/store.ts';
-import type { ElementSize } from '../../ui/element-size.ts';
 import { ChartSvg } from './chart-svg.tsx';
-import { useFittedChart } from './fitted.ts';
+import { useDrawing } from './layouts.ts';
 import { actorClockTime } from './now.ts';
-import { chartSize, foldingOf, isHeatMapShown } from './options.ts';
+import { foldedStatesOf, isHeatMapShown } from './options.ts';
 
 const NONE: readonly string[] = [];
 
@@ -27,11 +24,6 @@ export interface ChartStep {
 interface ChartViewProps {
   readonly step?: ChartStep | undefined;
   readonly actor: TracedActor;
-  readonly bounds: ElementSize;
-  /** Whether to draw the full chart even if it then needs scrolling. */
-  readonly isDetailed: boolean;
-  /** Whether to write the transitions of the active states even if the chart then needs scrolling. */
-  readonly keepsNext: boolean;
   /** Whether to highlight the actor's active states and latest transitions. */
   readonly highlighted: boolean;
   /** Called after the chart is drawn. */
@@ -39,13 +31,9 @@ interface ChartViewProps {
 }
 
 /** A chart that is rendered once. Updates only change CSS classes. */
-export function ChartView({ actor, bounds, isDetailed, keepsNext, highlighted, step, onDrawn }: ChartViewProps) {
+export function ChartView({ actor, highlighted, step, onDrawn }: ChartViewProps) {
   const { chart } = actor;
-  const active = activeStates(chart, actor.state);
-  const marked = step ? [...step.taken, ...step.refused] : NONE;
-  const wishes = { isDetailed, keepsNext, isWhole: chartSize.value !== 'legible' };
-  const plan = actorChartPlan(chart, { ...foldingOf(chart, active), active, marked }, wishes);
-  const { drawing, detail = 'full', isOutdated } = useFittedChart(chart, plan, bounds, MIN_LEGIBLE_SCALE) ?? {};
+  const drawing = useDrawing(chart, foldedStatesOf(chart));
   const host = useRef<HTMLSpanElement>(null);
   const live = useRef<LiveChart | undefined>(undefined);
   useLayoutEffect(() => {
@@ -53,9 +41,9 @@ export function ChartView({ actor, bounds, isDetailed, keepsNext, highlighted, s
     live.current = new LiveChart(host.current);
     onDrawn?.(host.current, drawing);
   }, [drawing]);
-  useMarks(live, drawing, actor, highlighted, detail, step);
+  useMarks(live, drawing, actor, highlighted, step);
   return (
-    <span class={`chart ${detail}`} ref={host} aria-busy={isOutdated}>
+    <span class="chart full" ref={host}>
       {drawing ? (
         <StaticChart drawing={drawing} label={`Statechart of ${actor.protocol}`} />
       ) : (
@@ -73,7 +61,6 @@ function useMarks(
   drawing: Drawing | undefined,
   actor: TracedActor,
   highlighted: boolean,
-  detail: ChartDetail,
   step: ChartStep | undefined,
 ): void {
   useLayoutEffect(
@@ -90,7 +77,7 @@ function useMarks(
   const heat = isHeatMapShown.value;
   useEffect(() => live.current?.showHeat(actor.chart, heat ? actor.counts : undefined), [drawing, actor.counts, heat]);
   useEffect(() => {
-    if (detail === 'full') live.current?.showGuards(actor.lastGuards);
+    live.current?.showGuards(actor.lastGuards);
   }, [drawing, actor.lastGuards]);
   const { value: isRecording } = recording;
   useEffect(() => {

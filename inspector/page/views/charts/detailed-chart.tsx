@@ -9,13 +9,13 @@ import { foldTargetOf, makeChartAccessible } from '../../../widgets/chart/access
 import { MIN_LEGIBLE_SCALE } from '../../../widgets/chart/fitting.ts';
 import { actorHue, actorStatusText, hasVisibleState } from '../../state/actor-status.ts';
 import { shortAddress } from '../../state/single-node.ts';
-import { selectActor, selectedNode, system } from '../../state/store.ts';
+import { selectActor, system } from '../../state/store.ts';
 import { useElementSize } from '../../ui/element-size.ts';
 import { type ChartStep, ChartView } from './chart-view.tsx';
 import { ChartBreadcrumb, followsActiveState, scrollToState, useFollowedPath } from './follow.tsx';
 import { HeatLegend } from './heat-legend.tsx';
 import { ChartMinimap } from './minimap.tsx';
-import { CHART_SIZES, type ChartSize, chartSize, chooseFold } from './options.ts';
+import { foldedStatesOf, setFoldedStates } from './options.ts';
 import { detailedChartActor } from './picture.ts';
 import { TransitionNote } from './transition-note.tsx';
 
@@ -51,41 +51,12 @@ export function DetailedChart({ node }: { node: string }) {
         <span class="words" title={words}>
           {shortenStateText(words, 48)}
         </span>
-        {selectedNode.value === undefined && (
-          <button type="button" data-unpictured onClick={() => selectActor(actor.address)}>
-            Show actions
-          </button>
-        )}
-        <ChartOptions />
+        <HeatLegend />
       </div>
       <InteractiveChart key={actor.address} actor={actor} highlighted={highlighted} />
     </section>
   );
 }
-
-/** The controls for the heat map and the size. */
-export const ChartOptions = () => (
-  <>
-    <HeatLegend />
-    <ChartSizeSelect />
-  </>
-);
-
-export const ChartSizeSelect = () => (
-  <select
-    aria-label="Size"
-    value={chartSize.value}
-    onChange={(event) => {
-      chartSize.value = event.currentTarget.value as ChartSize;
-    }}
-  >
-    {Object.entries(CHART_SIZES).map(([name, words]) => (
-      <option key={name} value={name}>
-        {words}
-      </option>
-    ))}
-  </select>
-);
 
 /** Maximum scale for a small chart in a large container. */
 const MAX_SCALE = 1.7;
@@ -100,13 +71,9 @@ function keepLegible(host: HTMLElement, { width, height }: Drawing): void {
 const foldedIn = (drawing: Drawing | undefined): string[] =>
   drawing?.boxes.flatMap(({ id, folded }) => (folded === undefined ? [] : id)) ?? [];
 
-const omittedIn = (drawing: Drawing | undefined): number =>
-  drawing?.boxes.flatMap(({ hidden, folded }) => (folded === undefined ? hidden : [])).length ?? 0;
-
 interface InteractiveChartProps {
   readonly actor: TracedActor;
   readonly highlighted: boolean;
-  readonly isDetailed?: boolean;
   /** Whether the trace records the chart's transitions and guards. Default true. */
   readonly hasSteps?: boolean;
   readonly step?: ChartStep | undefined;
@@ -114,7 +81,7 @@ interface InteractiveChartProps {
 
 /** An interactive chart: hover over a transition for details, or click a compound state to fold it. */
 export function InteractiveChart(props: InteractiveChartProps) {
-  const { actor, highlighted, step, hasSteps = true, isDetailed = selectedNode.value !== undefined } = props;
+  const { actor, highlighted, step, hasSteps = true } = props;
   const pointed = useSignal<TransitionRef | undefined>(undefined);
   const around = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(around);
@@ -124,14 +91,14 @@ export function InteractiveChart(props: InteractiveChartProps) {
   const follows = followsActiveState.value;
   useEffect(() => {
     if (follows) scrollToState(frame.current, path);
-  }, [follows, path.at(-1)?.id, step?.refused[0], shown, chartSize.value, bounds?.width]);
+  }, [follows, path.at(-1)?.id, step?.refused[0], shown, bounds?.width]);
   const refocus = useRef<string | undefined>(undefined);
   const fold = (target: EventTarget | null): boolean => {
     const state = foldTargetOf(target);
     if (state === undefined) return false;
     refocus.current = state;
-    const isActive = activeStates(actor.chart, actor.state).includes(state);
-    chooseFold(actor.chart, state, foldedIn(shown).includes(state) ? 'open' : isActive ? 'closed' : 'folded');
+    const ids = foldedStatesOf(actor.chart);
+    setFoldedStates(actor.chart, ids.includes(state) ? ids.filter((id) => id !== state) : [...ids, state]);
     return true;
   };
   const point = ({ target }: Event): void => {
@@ -148,16 +115,12 @@ export function InteractiveChart(props: InteractiveChartProps) {
   };
   return (
     <>
-      <ChartBreadcrumb
-        path={path}
-        omitted={omittedIn(shown)}
-        onChoose={(chosen) => scrollToState(frame.current, chosen)}
-      />
+      <ChartBreadcrumb path={path} onChoose={(chosen) => scrollToState(frame.current, chosen)} />
       <div class="chart-area" ref={around}>
         {/* biome-ignore lint/a11y/noStaticElementInteractions: it takes the events of what can be reached inside */}
         <div
           ref={frame}
-          class={`explained ${chartSize.value}`}
+          class="explained legible"
           onClick={({ target }) => void fold(target)}
           onKeyDown={(event) => {
             if ((event.key === 'Enter' || event.key === ' ') && fold(event.target)) event.preventDefault();
@@ -165,9 +128,7 @@ export function InteractiveChart(props: InteractiveChartProps) {
           onPointerOver={point}
           onFocusIn={point}
         >
-          {bounds && (
-            <ChartView {...{ actor, bounds, highlighted, isDetailed, step }} keepsNext={!hasSteps} onDrawn={drawn} />
-          )}
+          {bounds && <ChartView {...{ actor, highlighted, step }} onDrawn={drawn} />}
         </div>
         {shown && frame.current && (
           <ChartMinimap

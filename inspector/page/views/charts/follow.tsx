@@ -3,7 +3,6 @@ import type { ChartState } from '@synod/statechart/internal';
 import { useRef } from 'preact/hooks';
 import { activeLeaves, nearestActiveLeaves, nearestActiveState, pathToState } from '../../../src/model/chart/lookup.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
-import { chartSize } from './options.ts';
 
 /** Whether a chart scrolls to each state that its actor enters. */
 export const followsActiveState = signal(true);
@@ -39,13 +38,11 @@ export function scrollToState(frame: Element | null, path: readonly ChartState[]
 
 interface BreadcrumbProps {
   readonly path: readonly ChartState[];
-  /** The number of transitions of visible states that are not drawn. */
-  readonly omitted: number;
   readonly onChoose: (path: readonly ChartState[]) => void;
 }
 
 /** The followed state and its ancestors, and the switch for following. */
-export const ChartBreadcrumb = ({ path, omitted, onChoose }: BreadcrumbProps) => (
+export const ChartBreadcrumb = ({ path, onChoose }: BreadcrumbProps) => (
   <div class="breadcrumb log-options">
     <ol aria-label="Active state">
       {path.map(({ id, key }, at) => (
@@ -56,11 +53,6 @@ export const ChartBreadcrumb = ({ path, omitted, onChoose }: BreadcrumbProps) =>
         </li>
       ))}
     </ol>
-    {omitted > 0 && (
-      <button type="button" title="Scroll through the whole chart" onClick={() => (chartSize.value = 'actual')}>
-        Show {omitted} more {omitted === 1 ? 'transition' : 'transitions'}
-      </button>
-    )}
     <button
       type="button"
       data-unpictured

@@ -1,7 +1,7 @@
 import { knownMember, memberAsActor, memberChartOf } from '../../state/member-chart.ts';
 import { chosenObserver, membershipMatrix, shownMembershipActorName } from '../../state/membership.ts';
 import { selectedNode, system } from '../../state/store.ts';
-import { ChartSizeSelect, InteractiveChart } from './detailed-chart.tsx';
+import { InteractiveChart } from './detailed-chart.tsx';
 
 /** The status chart of the selected member, as one node sees it. Empty if its protocol declares no such chart. */
 export function MemberChart() {
@@ -35,14 +35,8 @@ export function MemberChart() {
         <output>
           {!row.up ? `${row.node} is down` : seen ? `${seen.status}, incarnation ${seen.incarnation}` : 'unknown'}
         </output>
-        <ChartSizeSelect />
       </header>
-      <InteractiveChart
-        actor={memberAsActor(observer, chart, seen)}
-        highlighted={row.up}
-        isDetailed={false}
-        hasSteps={false}
-      />
+      <InteractiveChart actor={memberAsActor(observer, chart, seen)} highlighted={row.up} hasSteps={false} />
     </section>
   );
 }

@@ -1,5 +1,4 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
-import { activeStates } from '../../../src/model/chart/active.ts';
 import drawingCss from '../../../src/model/chart/drawing.css?raw';
 import { chartHighlightsOf } from '../../../src/model/chart/marks.ts';
 import { svgOf } from '../../../src/model/chart/svg.ts';
@@ -11,7 +10,7 @@ import { singleNode } from '../../state/single-node.ts';
 import { selectedActor, selectedNode, system } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
 import { cachedChartLayout } from './layouts.ts';
-import { foldingOf, isHeatMapShown } from './options.ts';
+import { foldedStatesOf, isHeatMapShown } from './options.ts';
 
 /** The actor of a node that the detailed chart shows. */
 export function detailedChartActor(node: string): TracedActor | undefined {
@@ -32,8 +31,7 @@ export function chartPicture(): SavableImage | undefined {
 }
 
 async function svgOfChart(actor: TracedActor): Promise<string> {
-  const { folded } = foldingOf(actor.chart, activeStates(actor.chart, actor.state));
-  const drawing = await cachedChartLayout(actor.chart, { detail: 'full', folded });
+  const drawing = await cachedChartLayout(actor.chart, foldedStatesOf(actor.chart));
   return svgOf(drawing, {
     theme: theme.value,
     css: `${themeCss}\n${drawingCss}`,

@@ -1,9 +1,7 @@
-import type { Chart } from '@synod/protocol';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { FIGURES_HEIGHT } from '../../../src/model/chart/boxes.ts';
 import type { StateBox } from '../../../src/model/chart/drawing.ts';
-import { type ChartPlan, foldedVariants, scaleToFit } from '../../../src/model/chart/fit.ts';
 import { chartSvgTree } from '../../../src/model/chart/picture.ts';
 import { statesByPath } from '../../../src/model/dashboard/states.ts';
 import { asOf, formatCount, isOldCount, pluralOf } from '../../../src/model/dashboard/words.ts';
@@ -14,20 +12,9 @@ import { changeEntitySelection, entitySelection } from '../../state/entity-selec
 import { type ElementSize, useElementSize } from '../../ui/element-size.ts';
 import { SavePicture } from '../../ui/save-picture.tsx';
 import { SvgPart } from '../charts/chart-svg.tsx';
-import { useFittedChart } from '../charts/fitted.ts';
+import { useDrawing } from '../charts/layouts.ts';
 import { chartOverride } from './selection.ts';
 import { type DashboardProps, scanTime } from './summaries.ts';
-
-/** Below the least scale, a chart that must fit omits more. */
-const SCALE = { least: 0.75, most: 1.3 };
-
-/** Folds empty states, then omits the labels, then the arrows. The states `shown` are never folded away. */
-function planOf(chart: Chart, shown: readonly string[], fits: boolean): ChartPlan {
-  const whole = { detail: 'compact', folded: [], isDense: true } as const;
-  const details = fits ? (['compact', 'outline', 'names'] as const) : [];
-  const variants = details.flatMap((detail) => foldedVariants(chart, detail, { shown, folded: [] }));
-  return { variants, fallback: variants.at(-1) ?? whole };
-}
 
 /** The chart of an entity type, with the number of entities in each state. */
 export function ChartCard(props: DashboardProps) {
@@ -77,10 +64,7 @@ function CountsChart({
 }: DashboardProps & { bounds: ElementSize; fits: boolean }) {
   const states = statesByPath(chart);
   const selected = states.get(entitySelection.value.filter.state ?? '')?.id;
-  // Until the first count, any state may be occupied.
-  const occupied = counts?.result?.states.flatMap(({ path, count }) => (count > 0 ? path : [])) ?? [...states.keys()];
-  const shown = [...occupied.map((path) => states.get(path)?.id), selected].filter((id) => id !== undefined);
-  const drawing = useFittedChart(chart, planOf(chart, shown, fits), bounds, SCALE.least, true)?.drawing;
+  const drawing = useDrawing(chart, [], true);
   const drawn = useMemo(() => {
     if (!drawing) return undefined;
     // The buttons of the states show their names.
@@ -95,7 +79,7 @@ function CountsChart({
   );
   if (!drawing || !drawn) return <p class="empty">Drawing …</p>;
   const { viewBox, width, height } = drawn.attributes;
-  const scale = Math.min(SCALE.most, Math.max(fits ? 0 : 1, 0.99 * scaleToFit(bounds, drawing)));
+  const scale = fits ? Math.min(1, bounds.width / Number(width), bounds.height / Number(height)) : 1;
   return (
     <div ref={host} class={`chart counts-chart ${chart.root.transitions.length > 0 ? '' : 'frameless'}`}>
       {/* biome-ignore lint/a11y/useSemanticElements: SVG has no fieldset */}

@@ -1,8 +1,7 @@
-import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import type { MachinePageState, ShownMachine } from '../../../src/model/system/machine-page.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
-import { ChartSizeSelect, InteractiveChart } from '../charts/detailed-chart.tsx';
+import { InteractiveChart } from '../charts/detailed-chart.tsx';
 import { chartKey } from '../charts/layouts.ts';
 import { chosenMachine, take } from './connection.ts';
 import { markFindings, markOffers, offerFor, refsOf } from './marks.ts';
@@ -17,7 +16,6 @@ interface ChartProps {
 
 /** The pane with the chart of the root or of a child. */
 export function ChartPane({ state, machine }: ChartProps) {
-  const showsActions = useSignal(false);
   const machines = state.view?.machines ?? [];
   return (
     <section class="machine-pane machine-chart" aria-label="Chart">
@@ -37,26 +35,18 @@ export function ChartPane({ state, machine }: ChartProps) {
           </select>
         )}
         <span class="empty space">Promises and effects do not run here.</span>
-        <button
-          type="button"
-          aria-pressed={showsActions.value}
-          onClick={() => (showsActions.value = !showsActions.value)}
-        >
-          Show actions
-        </button>
-        <ChartSizeSelect />
       </header>
-      <MarkedChart key={chartKey(machine.chart)} {...{ state, machine }} isDetailed={showsActions.value} />
+      <MarkedChart key={machine.id} {...{ state, machine }} />
     </section>
   );
 }
 
-function MarkedChart({ state, machine, isDetailed }: ChartProps & { readonly isDetailed: boolean }) {
+function MarkedChart({ state, machine }: ChartProps) {
   const host = useRef<HTMLDivElement>(null);
   const choices = state.view?.choices ?? [];
-  // Each frame has a copy of the chart, and the key of this component changes with its content.
-  const chart = useMemo(() => machine.chart, []);
-  const actor = useMemo(() => actorOf({ ...machine, chart }), [machine.id, JSON.stringify(machine.state)]);
+  // Each frame has a copy of the chart. A save must not remount the map, which holds the user's place.
+  const chart = useMemo(() => machine.chart, [chartKey(machine.chart)]);
+  const actor = useMemo(() => actorOf({ ...machine, chart }), [chart, JSON.stringify(machine.state)]);
   useLayoutEffect(() => {
     const element = host.current as HTMLElement;
     const mark = () => {
@@ -91,7 +81,7 @@ function MarkedChart({ state, machine, isDetailed }: ChartProps & { readonly isD
       onKeyDown={(event) => (event.key === 'Enter' || event.key === ' ') && activate(event)}
     >
       <div class="large">
-        <InteractiveChart actor={actor} highlighted={machine.state !== null} hasSteps={false} isDetailed={isDetailed} />
+        <InteractiveChart actor={actor} highlighted={machine.state !== null} hasSteps={false} />
       </div>
     </div>
   );

@@ -6,7 +6,7 @@ import { formatAge } from '../../../src/model/time-text.ts';
 import { inDoubtHeadline, type RowInDoubt, reportsInDoubt, transactionsInDoubt } from '../../state/in-doubt.ts';
 import { NO_STEPS } from '../../state/member-chart.ts';
 import { chosenViews } from '../../state/panes.ts';
-import { ChartSizeSelect, InteractiveChart } from '../charts/detailed-chart.tsx';
+import { InteractiveChart } from '../charts/detailed-chart.tsx';
 
 const COLUMNS = ['Transaction', 'Part', 'State', 'Open for', 'Waits for'];
 
@@ -98,13 +98,11 @@ function PartChart({ row }: { row: RowInDoubt }) {
           {protocol} commit, open since {new Date(since).toLocaleString()}
           {decision && `, decided to ${decision}`}
         </output>
-        <ChartSizeSelect />
       </header>
       <InteractiveChart
         key={`${protocol} ${chart.id}`}
         actor={{ ...NO_STEPS, address, protocol, chart, state, context: {}, phase: 'running', at: 0, members: {} }}
         highlighted
-        isDetailed={false}
         hasSteps={false}
       />
     </section>
