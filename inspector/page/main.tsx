@@ -40,6 +40,7 @@ import './ui/names.css';
 import './ui/resizer.css';
 import './views/machine/machine.css';
 import './views/machine/machine-marks.css';
+import './views/machine/machine-steps.css';
 import { render } from 'preact';
 import { isStandalone, openEmbeddedRun } from './open/standalone.ts';
 import { connectToServer } from './state/connection.ts';

@@ -3,9 +3,9 @@ import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';
 import {
-  type CopiedTest,
   type MachineFrame,
   type MachinePageState,
+  type MachineReply,
   type MachineRequest,
   machineRequestSchema,
 } from '../model/system/machine-page.ts';
@@ -17,7 +17,7 @@ import { Inspector } from './server.ts';
 export interface MachineHost {
   /** Calls `listener` now and after each change. Returns a function that stops doing so. */
   subscribe(listener: (state: MachinePageState) => void): () => void;
-  handle(request: MachineRequest): Promise<CopiedTest | undefined>;
+  handle(request: MachineRequest): Promise<MachineReply>;
 }
 
 /** Starts an inspector whose page plays a machine. @throws SynodError as `startInspector`. */
@@ -39,7 +39,7 @@ function accept(socket: WebSocket, mayAct: boolean, host: MachineHost): void {
     const { success, output: request } = v.safeParse(machineRequestSchema, tryParseJson(data.toString()));
     if (!success || !mayAct) return socket.close(4400, 'FRAME_INVALID: this page cannot send this frame.');
     host.handle(request).then(
-      (test) => test && send({ type: 'test', test }),
+      (reply) => reply && send('code' in reply ? { type: 'test', test: reply } : reply),
       (error) => send({ type: 'refused', request: request.type, text: describeError(error) }),
     );
   });

@@ -60,13 +60,13 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   await shows('.machine-run li', /Refused by a guard: hasItems was false \(context.items.length is 0\)/);
   const payload = page.getByLabel('Value for ADD');
   await payload.fill('{"sku":');
-  await payload.press('Enter');
+  await payload.press('Control+Enter');
   await shows('.machine-headline', /not valid JSON/);
   await payload.fill('{"sku": "<b>mug</b>"}');
-  await payload.press('Enter');
+  await payload.press('Control+Enter');
   await shows('.machine-context', /items: \['<b>mug<\/b>'\]/);
   await transition('PAY').press('Enter');
-  await transition('charge done').click();
+  await page.locator('.row[data-offer][data-refs*="xstate.done"]').click();
   await shows('.machine-headline', /is in paid/);
   const passing = await copyTest(/checkout.run.test.ts. It compares/);
 
@@ -133,11 +133,11 @@ it('plays a child, fakes and deployed machines with --dom, and copies tests that
   const { page, complaints, save, shows, copyTest, runTests } = await inspect(context, 'order.js', ORDER, '--dom');
   const take = (name: string) => page.locator('.machine-next').getByRole('button', { name, exact: true }).click();
   await shows('.machine-context', /title: 'Shop'/);
-  await page.getByLabel('Actor').selectOption('bell');
+  await page.getByLabel('Actors').getByText('bell').click();
   await page.locator('.row[data-offer]', { hasText: '50' }).click();
   await shows('.machine-headline', /bell is in on/);
   await page.locator('.active[data-state="bell.on"]').waitFor();
-  await page.getByLabel('Actor').selectOption('order');
+  await page.getByLabel('Actors').getByText('order').click();
   await take('PAY');
   await shows('.machine-run li', /cart → paying.*Not run: track/);
   save('a.test.js', await copyTest(/It compares/));
@@ -258,4 +258,65 @@ it('marks the findings of a child on the first chart, and copies tests that noti
   }
   save('a.test.js', passing);
   expect(await runTests()).toEqual(['passed', ...failing.map(() => 'failed')]);
+});
+
+const LOAN = `import { createMachine } from 'xstate';
+const clerk = createMachine({ id: 'clerk', initial: 'reading', states: { reading: {} } });
+export const loan = createMachine({
+  id: 'loan',
+  initial: 'start',
+  output: { rate: 3 },
+  states: {
+    start: { on: { QUIT: 'granted', BEGIN: 'form' } },
+    form: {
+      on: {
+        APPLY: [
+          { guard: ({ event }) => event.amount < 0, target: 'start' },
+          { guard: ({ event }) => event.amount >= 1000, target: 'review' },
+          { target: 'granted' },
+        ],
+      },
+    },
+    review: { invoke: { id: 'clerk', src: clerk }, on: { ACCEPT: 'granted' } },
+    granted: { type: 'final' },
+  },
+});
+export const cases = { events: { APPLY: [{ amount: 1000 }, { amount: 1 }] } };`;
+
+it('plays by keyboard, previews a payload, takes the clicked arrow, and goes back', async (context) => {
+  const { page, complaints, save, shows } = await inspect(context, 'loan.js', LOAN);
+  const row = (ref: string) => page.locator(`.machine-chart .row[data-refs*="${ref}"]`);
+  await row('ACCEPT').press('Enter');
+  await shows('.machine-headline', /review is not active/);
+  for (const key of ['n', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
+  await shows('.next-step :focus', /^APPLY$/);
+  await shows('.next-step > :first-child', /APPLY +leads to review\nAPPLY with { amount: 1 } +leads to granted/);
+  await row('APPLY[0]').press('Enter');
+  await shows('.machine-headline', /cannot be taken now.*event.amount is 1000/);
+
+  const editor = page.getByLabel('Value for APPLY');
+  await editor.fill('{');
+  await shows('.value-editor', /not valid JSON/);
+  await editor.fill('{\n"amount": -5\n}');
+  await shows('.forecast', /^leads to start/);
+  expect(await row('APPLY[0]').getAttribute('data-offer')).toBe('taken');
+  await row('APPLY[1]').press('Enter');
+  await shows('.machine-headline', /is in review/);
+  for (const key of ['n', 'Enter']) await page.keyboard.press(key);
+  await shows('.machine-output', /rate: 3/);
+  expect(await page.locator('.row[data-run]').count()).toBe(3);
+
+  await page.locator('.machine-run li').first().click();
+  await shows('.machine-headline', /is in form/);
+  expect(await page.locator('.row[data-run]').count()).toBe(1);
+  await page.getByRole('button', { name: 'Undo' }).click();
+  await shows('.machine-headline', /has ended in granted/);
+
+  const chart = await page.locator('.machine-chart .chart').first().elementHandle();
+  save('loan.js', LOAN.replace('QUIT', 'LEAVE'));
+  await row('LEAVE').waitFor();
+  expect(await chart?.evaluate((element) => element.isConnected)).toBe(true);
+  await page.getByLabel('Actors').getByText('clerk').click();
+  await page.locator('.state[data-state="clerk.reading"]').waitFor();
+  expect(complaints).toEqual([]);
 });

@@ -16,6 +16,7 @@ export {
 } from './app/describe.ts';
 export { effectNotesOf } from './app/effects.ts';
 export type { AppSnapshot } from './app/options.ts';
+export { playableSteps } from './app/playable.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';

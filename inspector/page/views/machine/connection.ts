@@ -8,6 +8,7 @@ import type {
   ValueSample,
 } from '../../../src/model/system/machine-page.ts';
 import { connected, notice } from '../../state/store.ts';
+import { drafts, notePreview, revision } from './drafts.ts';
 
 const RETRY_MS = 1_000;
 /** The server closes the connection after a larger frame. */
@@ -20,9 +21,9 @@ export const shownMachine = computed(() => {
   const machines = pageState.value?.view?.machines;
   return machines?.find(({ id }) => id === chosenMachine.value) ?? machines?.[0];
 });
-/** The payloads that the user has edited, by the id of their choice. */
-export const drafts = signal<ReadonlyMap<string, ValueSample>>(new Map());
 
+/** The run and the save that `revision` stands for. */
+let revised = '';
 let socket: WebSocket | undefined;
 let awaitedTest: { resolve(test: CopiedTest): void; reject(error: Error): void } | undefined;
 
@@ -42,26 +43,49 @@ export function connectToMachine(): void {
 
 function receive(frame: MachineFrame): void {
   if (frame.type === 'test') awaitedTest?.resolve(frame.test);
-  else if (frame.type === 'state') {
-    if (frame.state.selected.id !== pageState.value?.selected.id) drafts.value = new Map();
-    if (frame.state.savedAt !== pageState.value?.savedAt) notice.value = undefined;
-    pageState.value = frame.state;
-  } else if (frame.request === 'test') awaitedTest?.reject(new Error(frame.text));
+  else if (frame.type === 'preview') notePreview(frame);
+  else if (frame.type === 'state') show(frame.state);
+  else if (frame.request === 'test') awaitedTest?.reject(new Error(frame.text));
   else notice.value = { ok: false, text: frame.text.replace(/^USAGE: /, '') };
 }
 
-export function request(frame: MachineRequest): void {
-  const text = JSON.stringify(frame);
-  notice.value = undefined;
-  if (!connected.value) notice.value = { ok: false, text: 'The page is not connected. Run "synod inspect" again.' };
-  else if (new Blob([text]).size > MAX_FRAME_BYTES)
-    notice.value = { ok: false, text: 'The value is too long to edit here; export it in "cases".' };
-  else socket?.send(text);
+function show(state: MachinePageState): void {
+  const { selected, savedAt, input, view, isLoading } = state;
+  const isOther = selected.id !== pageState.value?.selected.id;
+  const wasRunning = shownMachine.value?.state !== null;
+  if (isOther) drafts.value = new Map();
+  if (savedAt !== pageState.value?.savedAt) notice.value = undefined;
+  pageState.value = state;
+  // When the shown child stops, the run goes on in the root's chart.
+  if (isOther || (wasRunning && shownMachine.value?.state === null)) chosenMachine.value = undefined;
+  const current = JSON.stringify([selected.id, savedAt, input, view?.steps]);
+  if (isLoading || current === revised) return;
+  revised = current;
+  revision.value++;
 }
 
-/** Takes a step with the edited payload, or else with `sample`. */
-export function take({ id, samples }: MachineChoice, sample: ValueSample | undefined = samples[0]): void {
-  request({ type: 'take', choice: id, value: (drafts.value.get(id) ?? sample)?.value });
+/** Returns the reason if the frame cannot be sent. */
+function send(frame: MachineRequest): string | undefined {
+  const text = JSON.stringify(frame);
+  if (!connected.value) return 'The page is not connected. Run "synod inspect" again.';
+  if (new Blob([text]).size > MAX_FRAME_BYTES) return 'The value is too long to edit here; export it in "cases".';
+  socket?.send(text);
+  return undefined;
+}
+
+export function request(frame: MachineRequest): void {
+  const problem = send(frame);
+  notice.value = problem === undefined ? undefined : { ok: false, text: problem };
+}
+
+export function requestPreview(choice: string, value: ValueSample['value']): void {
+  const frame = { type: 'preview', choice, value, revision: revision.value } as const;
+  const problem = send(frame);
+  if (problem !== undefined) notePreview({ ...frame, problem });
+}
+
+export function take({ id }: MachineChoice, sample: ValueSample | undefined): void {
+  request({ type: 'take', choice: id, value: sample?.value });
 }
 
 export const requestTest = (): Promise<CopiedTest> =>

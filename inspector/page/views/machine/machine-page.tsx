@@ -6,9 +6,10 @@ import { Notice } from '../../ui/notice.tsx';
 import { Logo, ThemeButton } from '../../ui/top-bar.tsx';
 import { CheckPane } from './check-pane.tsx';
 import { pageState, request, shownMachine } from './connection.ts';
+import { focusNextSteps, usePlayKeys } from './keyboard.ts';
 import { NextPane } from './next-pane.tsx';
 import { ChartPane } from './played-chart.tsx';
-import { ContextPane, RunPane } from './run-pane.tsx';
+import { ContextPane, OutputPane, RunPane } from './run-pane.tsx';
 
 /** More machines are listed in a menu. */
 const MAX_TABS = 5;
@@ -16,9 +17,13 @@ const MAX_TABS = 5;
 /** The page of `synod inspect MODULE`, on which the user plays a machine. */
 export function MachinePage() {
   const [state, machine] = [pageState.value, shownMachine.value];
+  usePlayKeys();
   return (
     <div class="machine-page">
       <header class="top-bar">
+        <button type="button" class="skip-to-steps" onClick={focusNextSteps}>
+          Skip to the steps
+        </button>
         <Logo />
         {state && <MachinePicker state={state} />}
         {state && <FileStatus state={state} />}
@@ -37,6 +42,7 @@ export function MachinePage() {
             {machine && <ChartPane {...{ state, machine }} />}
           </main>
           <aside>
+            <OutputPane machine={machine} />
             <NextPane state={state} />
             <CheckPane state={state} />
             <RunPane state={state} />
@@ -95,7 +101,8 @@ function Headline({ state, machine }: { state: MachinePageState; machine: ShownM
   const where = machine && joinWithAnd(leaves.map((id) => shortStateName(machine.chart, id, Infinity)));
   let title = where ? `${name} ${machine.isDone ? 'has ended' : 'is'} in ${where}.` : `${name} is running.`;
   if (!machine) title = state.isLoading ? `Loading ${name} …` : `${name} cannot be loaded.`;
-  else if (machine.state === null) title = `${name} has not started.`;
+  else if (machine.state === null) title = `${name} is not running.`;
+  else if (machine.isDone && !where) title = `${name} has ended.`;
   const [advice, isBad] = adviceOf(state);
   return (
     <section class="machine-headline" aria-live="polite">
@@ -117,8 +124,11 @@ function adviceOf({ view, problem }: MachinePageState): readonly [text: string, 
   if (view.error !== undefined)
     return [`${view.taken === 0 ? 'The start' : `Step ${view.taken}`} failed. ${view.error}`, true];
   if (misfit) return [`Step ${view.taken + 1}, ${misfit.label}, no longer fits. ${misfit.summary}`, true];
-  if (view.choices.length === 0) return ['Nothing can happen next.', false];
-  const count = view.choices.filter(({ samples }) => !samples[0]?.isRefused).length;
-  if (count === 0) return ['Guards refuse the sample of each possible step. Click one to see why.', false];
-  return [`${pluralize(count, 'thing')} can happen next. Click one on the chart or in the list.`, false];
+  if (view.choices.length === 0)
+    return [view.machines[0]?.isDone ? 'The run is over.' : 'No active state handles an event.', false];
+  const count = view.choices.flatMap((choice) =>
+    choice.samples[0]?.isRefused ? [] : [choice, ...choice.branches],
+  ).length;
+  if (count === 0) return ['Guards refuse the sample of each possible step. Next shows why.', false];
+  return [`${pluralize(count, 'thing')} can happen next. Click one, or click any state to go there.`, false];
 }

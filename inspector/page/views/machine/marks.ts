@@ -1,33 +1,24 @@
-// Marks a drawn chart with the possible steps and the findings of the check.
+// Marks a drawn chart with the run, the possible steps and the findings of the check.
 import { pathToState } from '../../../src/model/chart/lookup.ts';
-import type {
-  MachineChoice,
-  MachineFinding,
-  ShownMachine,
-  StepSample,
-} from '../../../src/model/system/machine-page.ts';
+import type { MachineFinding, ShownMachine } from '../../../src/model/system/machine-page.ts';
+import { type Offer, offerFor } from './offers.ts';
 
 const SVG = 'http://www.w3.org/2000/svg';
 const BADGE_RADIUS = 9;
 
-export interface Offer {
-  readonly choice: MachineChoice;
-  readonly sample: StepSample;
-}
-
 export const refsOf = (element: Element): readonly string[] => element.getAttribute('data-refs')?.split('\n') ?? [];
 
-/** Finds a step that takes one of the transitions, or else one that their guards refuse. */
-export function offerFor(refs: readonly string[], { id }: ShownMachine, choices: readonly MachineChoice[]) {
-  const offers = choices
-    .flatMap((choice) => choice.samples.map((sample): Offer => ({ choice, sample })))
-    .filter(({ sample }) => sample.actor === id && sample.transitions.some((ref) => refs.includes(ref)));
-  return offers.find(({ sample }) => !sample.isRefused) ?? offers[0];
+export function markRun(host: Element, { visited, taken }: ShownMachine): void {
+  for (const element of host.querySelectorAll('.state, .row, .edge, [data-run]')) {
+    const state = element.getAttribute('data-state');
+    const isPassed = state === null ? refsOf(element).some((ref) => taken.includes(ref)) : visited.includes(state);
+    element.toggleAttribute('data-run', isPassed);
+  }
 }
 
-export function markOffers(host: Element, machine: ShownMachine, choices: readonly MachineChoice[]): void {
+export function markOffers(host: Element, machine: ShownMachine, offers: readonly Offer[]): void {
   for (const element of host.querySelectorAll(':is(.row, .edge)[data-refs], [data-offer]')) {
-    const offer = offerFor(refsOf(element), machine, choices);
+    const offer = offerFor(refsOf(element), machine, offers);
     if (offer) element.setAttribute('data-offer', offer.sample.isRefused ? 'refused' : 'taken');
     else element.removeAttribute('data-offer');
     if (element.matches('.row[data-refs]')) element.setAttribute('role', offer ? 'button' : 'img');

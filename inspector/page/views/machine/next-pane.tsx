@@ -1,84 +1,143 @@
 import { useSignal } from '@preact/signals';
+import type { ComponentChildren } from 'preact';
+import { useEffect, useRef } from 'preact/hooks';
 import type { MachineChoice, MachinePageState, ValueSample } from '../../../src/model/system/machine-page.ts';
-import { drafts, request, take } from './connection.ts';
+import { request, requestPreview, take } from './connection.ts';
+import { drafts, previewOf, revision, setDraft } from './drafts.ts';
+import { ValueEditor } from './value-editor.tsx';
 
-/** Lists every possible step, including those whose transitions the chart does not draw. */
-export const NextPane = ({ state: { view, input, selected } }: { state: MachinePageState }) => (
-  <section class="machine-pane machine-next" aria-label="Next steps">
-    <header>
-      <h2>Next</h2>
-      <span class="empty">You can edit the payloads, as JSON.</span>
-    </header>
-    <div class="machine-list">
-      {view?.choices.map((choice) => (
-        <Choice key={choice.id} choice={choice} />
+/** An edited payload is tried after this pause in typing. */
+const PREVIEW_MS = 200;
+/** With more steps, the list has a filter, and no editor is open at first. */
+const FEW_STEPS = 8;
+
+/** Lists every possible step, and where it leads. */
+export function NextPane({ state: { view, input, selected } }: { state: MachinePageState }) {
+  const choices = view?.choices ?? [];
+  const isLong = choices.length > FEW_STEPS;
+  const filter = useSignal('');
+  useEffect(() => {
+    filter.value = '';
+  }, [choices.map(({ id }) => id).join()]);
+  const shown = choices.filter(({ label }) => label.toLowerCase().includes(filter.value.trim().toLowerCase()));
+  const opened = isLong ? undefined : choices.find(({ samples }) => samples[0]?.preview);
+  return (
+    <section class="machine-pane machine-next" aria-label="Next steps">
+      <header>
+        <h2>Next</h2>
+        <span class="empty space">Keys: N, ↑, ↓, Enter</span>
+        {isLong && (
+          <input
+            type="search"
+            aria-label="Filter the steps"
+            placeholder={`Filter ${choices.length} steps`}
+            value={filter.value}
+            onInput={(event) => (filter.value = event.currentTarget.value)}
+          />
+        )}
+      </header>
+      <div class="machine-list">
+        <div class="next-steps" tabIndex={-1}>
+          {shown.map((choice) => (
+            <Choice key={choice.id} choice={choice} startsOpen={choice === opened} />
+          ))}
+          {view && shown.length === 0 && <p class="empty">No step {isLong ? 'has this name' : 'is possible'}.</p>}
+        </div>
+        {view && view.inputs.length > 0 && (
+          <Input key={`${selected.id} ${input}`} samples={view.inputs} input={input} />
+        )}
+      </div>
+    </section>
+  );
+}
+
+function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boolean }) {
+  const { id, label, samples, branches } = choice;
+  const [draft, preview] = [drafts.value.get(id), previewOf(id)];
+  useEffect(() => {
+    const timer = draft && setTimeout(() => requestPreview(id, draft.value), PREVIEW_MS);
+    return () => clearTimeout(timer);
+  }, [draft, revision.value]);
+  const shown = draft ?? samples[0];
+  const tried = draft ? preview?.sample : samples[0];
+  return (
+    <>
+      <StepForm
+        {...{ label, startsOpen }}
+        payload={(tried ?? shown)?.preview}
+        forecast={tried?.forecast ?? (preview ? 'cannot be sent' : '…')}
+        isRefused={tried?.isRefused ?? preview !== undefined}
+        submit={() => take(choice, shown)}
+      >
+        {shown?.value !== undefined && (
+          <ValueEditor
+            {...{ label, samples, shown }}
+            problem={preview?.problem}
+            edit={(value) => setDraft(id, value)}
+          />
+        )}
+      </StepForm>
+      {branches.map(({ label, sample }) => (
+        <StepForm key={label} label={label} forecast={sample.forecast} submit={() => take(choice, sample)} />
       ))}
-      {view?.choices.length === 0 && <p class="empty">No step is possible.</p>}
-      {view && view.inputs.length > 0 && <Input key={`${selected.id} ${input}`} samples={view.inputs} input={input} />}
-    </div>
-  </section>
-);
-
-function Choice({ choice }: { choice: MachineChoice }) {
-  const { id, label, samples } = choice;
-  const draft = drafts.value.get(id);
-  const edit = (sample: ValueSample) => (drafts.value = new Map(drafts.value).set(id, sample));
-  const isRefused = !draft && samples[0]?.isRefused === true;
-  return <ValueForm {...{ label, samples, isRefused, edit }} shown={draft ?? samples[0]} submit={() => take(choice)} />;
+    </>
+  );
 }
 
 function Input({ samples, input }: { samples: readonly ValueSample[]; input: MachinePageState['input'] }) {
   const given = typeof input === 'string' ? { value: input, preview: input } : samples[input ?? 0];
   const draft = useSignal<ValueSample | undefined>(undefined);
   const shown = draft.value ?? given;
-  const submit = () => request({ type: 'restart', input: shown?.value });
+  const label = 'Restart with input';
   return (
-    <ValueForm label="Restart with input" {...{ samples, shown, submit }} edit={(sample) => (draft.value = sample)} />
+    <StepForm label={label} forecast="" submit={() => request({ type: 'restart', input: shown?.value })}>
+      <ValueEditor {...{ label, samples, shown }} problem={undefined} edit={(sample) => (draft.value = sample)} />
+    </StepForm>
   );
 }
 
 interface FormProps {
   readonly label: string;
-  readonly samples: readonly ValueSample[];
-  readonly shown: ValueSample | undefined;
+  readonly payload?: string | undefined;
+  readonly forecast: string;
   readonly isRefused?: boolean;
-  edit(sample: ValueSample): void;
+  readonly startsOpen?: boolean;
+  /** The editor of the payload. */
+  readonly children?: ComponentChildren;
   submit(): void;
 }
 
-function ValueForm({ label, samples, shown, isRefused, edit, submit }: FormProps) {
-  const next = samples[(samples.findIndex(({ value }) => value === shown?.value) + 1) % samples.length];
+function StepForm({ label, payload, forecast, isRefused, startsOpen = false, children, submit }: FormProps) {
+  const form = useRef<HTMLFormElement>(null);
+  const chosen = useSignal<boolean | undefined>(undefined);
+  const isOpen = chosen.value ?? startsOpen;
+  useEffect(() => {
+    if (!chosen.value) return;
+    form.current?.querySelector('textarea')?.focus();
+    form.current?.scrollIntoView({ block: 'nearest' });
+  }, [chosen.value]);
   return (
     <form
+      ref={form}
       class="next-step"
+      aria-label={label}
       onSubmit={(event) => {
         event.preventDefault();
         submit();
       }}
     >
-      <button
-        type="submit"
-        class={isRefused ? 'refused' : ''}
-        title={isRefused ? `A guard refuses ${label} now.` : label}
-      >
-        {label}
-      </button>
-      {shown?.value !== undefined && (
-        <input
-          aria-label={`Value for ${label}`}
-          title={shown.preview}
-          spellcheck={false}
-          // A sample that JSON cannot hold can be replaced, but not edited.
-          value={typeof shown.value === 'string' ? shown.value : ''}
-          placeholder={typeof shown.value === 'string' ? 'no payload' : shown.preview}
-          onInput={({ currentTarget: { value } }) => edit({ value, preview: value })}
-        />
-      )}
-      {samples.length > 1 && next && (
-        <button type="button" aria-label={`Next sample for ${label}`} title="Next sample" onClick={() => edit(next)}>
-          ↻
+      <div>
+        <button type="submit" class={isRefused ? 'refused' : ''}>
+          {label}
+        </button>{' '}
+        {payload && !isOpen && <code title={payload}>{payload}</code>} <span class="forecast">{forecast}</span>
+      </div>
+      {children && (
+        <button type="button" aria-expanded={isOpen} onClick={() => (chosen.value = !isOpen)}>
+          {isOpen ? 'Close' : 'Edit'}
         </button>
       )}
+      {isOpen && children}
     </form>
   );
 }

@@ -3,8 +3,9 @@ import type { MachinePageState, ShownMachine } from '../../../src/model/system/m
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { InteractiveChart } from '../charts/detailed-chart.tsx';
 import { chartKey } from '../charts/layouts.ts';
-import { chosenMachine, take } from './connection.ts';
-import { markFindings, markOffers, offerFor, refsOf } from './marks.ts';
+import { chosenMachine } from './connection.ts';
+import { markFindings, markOffers, markRun, refsOf } from './marks.ts';
+import { offersOf, takeTransition } from './offers.ts';
 
 /** The attributes that change when the chart is laid out again. */
 const LAYOUT = ['data-refs', 'data-state', 'transform', 'viewBox'];
@@ -22,35 +23,39 @@ export function ChartPane({ state, machine }: ChartProps) {
       <header>
         <h2>Chart</h2>
         {machines.length > 1 && (
-          <select
-            aria-label="Actor"
-            value={machine.id}
-            onChange={(event) => (chosenMachine.value = event.currentTarget.value)}
-          >
-            {machines.map(({ id, name }) => (
-              <option key={id} value={id}>
+          <nav aria-label="Actors">
+            {machines.map(({ id, name, state: value }) => (
+              <button
+                key={id}
+                type="button"
+                class={value === null ? 'idle' : ''}
+                title={value === null ? 'Not running' : undefined}
+                aria-pressed={id === machine.id}
+                onClick={() => (chosenMachine.value = id)}
+              >
                 {name || (state.selected.name ?? 'root')}
-              </option>
+              </button>
             ))}
-          </select>
+          </nav>
         )}
         <span class="empty space">Promises and effects do not run here.</span>
       </header>
-      <MarkedChart key={machine.id} {...{ state, machine }} />
+      <MarkedChart key={`${state.selected.id} ${machine.id}`} {...{ state, machine }} />
     </section>
   );
 }
 
 function MarkedChart({ state, machine }: ChartProps) {
   const host = useRef<HTMLDivElement>(null);
-  const choices = state.view?.choices ?? [];
+  const offers = offersOf(state.view);
   // Each frame has a copy of the chart. A save must not remount the map, which holds the user's place.
   const chart = useMemo(() => machine.chart, [chartKey(machine.chart)]);
   const actor = useMemo(() => actorOf({ ...machine, chart }), [chart, JSON.stringify(machine.state)]);
   useLayoutEffect(() => {
     const element = host.current as HTMLElement;
     const mark = () => {
-      markOffers(element, machine, choices);
+      markRun(element, machine);
+      markOffers(element, machine, offers);
       markFindings(element, machine, state.check?.findings ?? []);
       observer.takeRecords();
     };
@@ -62,15 +67,15 @@ function MarkedChart({ state, machine }: ChartProps) {
     });
     mark();
     return () => observer.disconnect();
-  }, [state, machine]);
+  });
   const activate = (event: Event): void => {
-    const target =
-      event.target instanceof Element ? event.target.closest('.finding-badge, [data-offer], .label') : null;
-    const index = target?.getAttribute('data-index');
-    const offer = target && offerFor(refsOf(target), machine, choices);
+    if (event.defaultPrevented || !(event.target instanceof Element)) return;
+    const target = event.target.closest('.finding-badge, :is(.row, .label, .edge)[data-refs]');
+    if (!target) return;
+    const index = target.getAttribute('data-index');
     if (index) document.querySelector<HTMLElement>(`#finding-${index} :is(button, a)`)?.click();
-    else if (offer) take(offer.choice, offer.sample);
-    if (index || offer) event.preventDefault();
+    else takeTransition(refsOf(target), machine, state.view);
+    event.preventDefault();
   };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: it takes the events of the buttons inside the chart

@@ -37,7 +37,7 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { s
       <div class="machine-list" ref={list}>
         <ol>
           {steps.map((step, index) => (
-            <Step key={index} step={step} number={index + 1} isLast={index + 1 === taken} />
+            <Step key={index} step={step} number={index + 1} taken={taken} />
           ))}
         </ol>
         {steps.length === 0 && <p class="empty">You have taken no step yet.</p>}
@@ -49,9 +49,17 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { s
   );
 }
 
-const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLast: boolean }) => (
-  <li data-outcome={step.outcome} aria-current={isLast && 'step'}>
-    <span class="empty">{number}</span>
+const Step = ({ step, number, taken }: { step: ShownStep; number: number; taken: number }) => (
+  <li data-outcome={step.outcome} aria-current={number === taken && 'step'}>
+    <button
+      type="button"
+      aria-label={`Go back to step ${number}`}
+      title={number < taken ? `Go back to ${step.label} ${step.payload}` : undefined}
+      disabled={number >= taken}
+      onClick={() => request({ type: 'back', steps: number })}
+    >
+      {number}
+    </button>
     <div>
       <code title={step.payload}>
         <b>{step.label}</b> {step.payload}
@@ -68,6 +76,19 @@ const Step = ({ step, number, isLast }: { step: ShownStep; number: number; isLas
   </li>
 );
 
+export const OutputPane = ({ machine }: { machine: ShownMachine | undefined }) =>
+  machine?.isDone ? (
+    <section class="machine-pane machine-output" aria-label="Output">
+      <header>
+        <h2>Output</h2>
+        <span class="empty">{machine.name}</span>
+      </header>
+      <div class="machine-list">
+        {machine.output === undefined ? <p class="empty">The machine has no output.</p> : <pre>{machine.output}</pre>}
+      </div>
+    </section>
+  ) : null;
+
 export const ContextPane = ({ machine }: { machine: ShownMachine | undefined }) => (
   <section class="machine-pane machine-context" aria-label="Context">
     <header>
@@ -80,7 +101,7 @@ export const ContextPane = ({ machine }: { machine: ShownMachine | undefined }) 
           <b>{field}:</b> {text}
         </pre>
       ))}
-      {machine?.context.length === 0 && <p class="empty">The context is empty.</p>}
+      {machine?.context.length === 0 && machine.state !== null && <p class="empty">The context is empty.</p>}
     </div>
   </section>
 );

@@ -14,7 +14,9 @@ export type PlayedValue = v.InferOutput<typeof valueSchema>;
 export const machineRequestSchema = v.variant('type', [
   v.object({ type: v.literal('select'), id: v.string() }),
   v.object({ type: v.literal('take'), choice: v.string(), value: v.optional(valueSchema) }),
+  v.object({ type: v.literal('preview'), choice: v.string(), value: v.optional(valueSchema), revision: v.number() }),
   v.object({ type: v.literal('undo') }),
+  v.object({ type: v.literal('back'), steps: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
   v.object({ type: v.literal('restart'), input: v.optional(valueSchema) }),
   v.object({ type: v.literal('play'), finding: v.number() }),
   v.object({ type: v.literal('test') }),
@@ -41,6 +43,8 @@ export interface ValueSample {
   /** Undefined if the step has no payload. */
   readonly value?: PlayedValue;
   readonly preview: string;
+  /** Set by the page for text that the user has typed. */
+  readonly isTyped?: true;
 }
 
 export interface StepSample extends ValueSample {
@@ -48,13 +52,28 @@ export interface StepSample extends ValueSample {
   readonly actor: string;
   readonly transitions: readonly TransitionRef[];
   readonly isRefused: boolean;
+  /** That actor's transitions whose guards are false, and the values that the guards have read. */
+  readonly refused: readonly TransitionRef[];
+  readonly reason: string;
+  /** The transitions of all actors, including those that follow by themselves. */
+  readonly taken: readonly { readonly actor: string; readonly ref: TransitionRef }[];
+  /** What the step will do: `leads to paid`. */
+  readonly forecast: string;
 }
+
+/** Repeats a request for a preview, with what the payload will do or why it cannot be sent. */
+export type StepPreview = Extract<MachineRequest, { type: 'preview' }> & {
+  readonly sample?: StepSample;
+  readonly problem?: string;
+};
 
 /** A step that can come next. */
 export interface MachineChoice {
   readonly id: string;
   readonly label: string;
   readonly samples: readonly StepSample[];
+  /** One sample for each outcome that the first sample does not have. */
+  readonly branches: readonly { readonly label: string; readonly sample: StepSample }[];
 }
 
 export interface ShownStep {
@@ -70,13 +89,18 @@ export interface ShownStep {
   readonly was?: string;
 }
 
-/** A running machine: the root, or a child. */
+/** The root, or a child. */
 export interface ShownMachine {
   readonly id: string;
   readonly name: string;
   readonly chart: Chart;
+  /** Null if the machine is not running. */
   readonly state: unknown;
   readonly isDone: boolean;
+  readonly output?: string | undefined;
+  /** The states and transitions of the run. */
+  readonly visited: readonly string[];
+  readonly taken: readonly TransitionRef[];
   readonly context: readonly { readonly field: string; readonly text: string; readonly isChanged: boolean }[];
 }
 
@@ -157,7 +181,11 @@ export interface CopiedTest {
   readonly note: string;
 }
 
+/** What only the requesting page receives. */
+export type MachineReply = CopiedTest | StepPreview | undefined;
+
 export type MachineFrame =
+  | StepPreview
   | { readonly type: 'state'; readonly state: MachinePageState }
   | { readonly type: 'test'; readonly test: CopiedTest }
   | { readonly type: 'refused'; readonly request: MachineRequest['type']; readonly text: string };

@@ -102,7 +102,7 @@ function* unhandledEvents(
   }
 }
 
-const placeStep = (step: AppStep, member: AppMember | undefined, nth: number): AppStep => ({
+export const placeStep = (step: AppStep, member: AppMember | undefined, nth: number): AppStep => ({
   ...(member?.name && { on: member.name }),
   ...(nth > 0 && { nth }),
   ...step,
@@ -120,7 +120,7 @@ function causesTransition(app: App, state: AppState, member: AppMember, step: Ap
 }
 
 /** Repeats a step for each result of the guards that the app provides later, and each sequence of random numbers. */
-function variantsOf(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
+export function variantsOf(app: App, state: AppState, member: AppMember, step: AppStep): readonly AppStep[] {
   const { draws = 1 } = app.options;
   const world = state.worlds.get(member);
   const input = (member.hasGuardStubs || draws > 1) && inputOfStep(app, state, step);
@@ -148,7 +148,7 @@ function canSend(callback: () => unknown): boolean {
 }
 
 /** An active actor in one state. */
-interface ActorInState {
+export interface ActorInState {
   readonly app: App;
   readonly state: AppState;
   readonly member: AppMember;
@@ -265,7 +265,7 @@ function relaysOfType(at: ActorInState, type: string): readonly AppStep[] {
   return events.map((event) => ({ relay: actor.path, event }));
 }
 
-function eventsFor({ app, member, world }: ActorInState, type: string, receiver: PureActorState) {
+export function eventsFor({ app, member, world }: ActorInState, type: string, receiver: PureActorState) {
   const { path, kind, src, input, snapshot } = receiver;
   return member.payloads.events(type, world, app.maxValues, { path, kind, src, input, context: snapshot.context });
 }

@@ -1,7 +1,7 @@
 // A process of the machine page. It loads one version of one machine, or only reads the syntax of files.
 import { resolve } from 'node:path';
 import { loadModule, readAppAliases, referenceOf } from '@synod/files/internal/modules';
-import type { PlayedRun } from '@synod/inspector/internal';
+import type { PlayedRun, PlayedStep } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
 import { defineGlobals, type GlobalsOptions } from '../load/globals.ts';
@@ -42,6 +42,7 @@ const TASKS = {
     return machine.emptyView;
   },
   view: (run: PlayedRun) => loaded().view(run),
+  preview: ({ run, step }: { readonly run: PlayedRun; readonly step: PlayedStep }) => loaded().preview(run, step),
   test: ({ run, setup }: GlobalsOptions & { readonly run: PlayedRun }) => testOfRun(loaded(), run, setup),
   check: (module: string) => withSignsOfLife((onProgress) => checkForPage(module, loaded().sourceToCheck, onProgress)),
 };

@@ -3,12 +3,10 @@ import type {
   MachineView,
   PlayedRun,
   PlayedStep,
-  ShownMachine,
   ShownStep,
   StepSample,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { truncateText } from '@synod/protocol/internal/trace';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   App,
@@ -16,18 +14,18 @@ import {
   type AppStep,
   type AppTransition,
   actionTitle,
-  allChoices,
-  differingFields,
-  displayValue,
+  playableSteps,
   startApp,
   takeAppStep,
 } from '@synod/testgen/internal';
-import { asRecord } from '@synod/testgen/internal/as-record';
 import { type AppSource, loadAppSource } from '../load/app-source.ts';
 import { loadMachineSource } from '../load/machine-source.ts';
+import { nameChoices } from './names.ts';
+import { idleMachine, showMachines } from './shown-machines.ts';
 import { choiceIdOf, hasPayload, payloadOf, withPayload } from './steps.ts';
 import { PageValues } from './values.ts';
 import {
+  forecastOf,
   type GuardCall,
   isUnhandled,
   labelOf,
@@ -35,10 +33,11 @@ import {
   machinesIn,
   outcomeOf,
   placeOfError,
-  shownChartOf,
+  refusalsOf,
+  transitionsOf,
 } from './words.ts';
 
-const MAX_FIELD_LENGTH = 4_000;
+const NO_TRANSITION = { actor: '', transitions: [], isRefused: false, refused: [], reason: '', taken: [] };
 
 /** Is told what comes next, so that an endless loop can be named. */
 type OnWork = (what: string) => void;
@@ -89,8 +88,7 @@ export class PlayedMachine {
 
   /** The chart of a machine that has not started. */
   get emptyView(): MachineView {
-    const chart = shownChartOf(this.app.main.machine);
-    const root = { id: machineIdOf(this.app.main.name, ''), name: '', chart, state: null, isDone: false, context: [] };
+    const root = idleMachine(machineIdOf(this.app.main.name, ''), '', this.app.main.machine);
     const inputs = this.#inputs.some((input) => input !== undefined)
       ? this.#inputs.map((input, at) => this.#values.sampleOf(input, at))
       : [];
@@ -151,11 +149,21 @@ export class PlayedMachine {
     }
   }
 
+  /** Tries a step after a run. @throws SynodError that says why the step does not fit. */
+  preview(played: PlayedRun, step: PlayedStep): StepSample {
+    const last = this.follow(played).run.at(-1) as AppTransition;
+    this.#onWork('The step with this payload');
+    return this.#values.tentatively(() => {
+      const taken = this.#take(last, step);
+      const effect = this.#effectOf(last.state, taken);
+      return { ...effect, value: step.value ?? '', preview: this.#values.preview(taken.step && payloadOf(taken.step)) };
+    });
+  }
+
   #view(played: PlayedRun): MachineView {
     const { run, shown } = this.follow(played);
     const { state, isFatal, violations, members } = run.at(-1) as AppTransition;
-    const before = run.at(-2)?.state;
-    const machines = showMachines(isFatal && before ? before : state, before, this.#values);
+    const machines = showMachines(isFatal && run.length > 1 ? run.slice(0, -1) : run, this.#values);
     const failure = isFatal && (members.find((each) => each.failure)?.failure ?? violations[0]);
     return {
       ...this.emptyView,
@@ -171,7 +179,7 @@ export class PlayedMachine {
   #take({ state, isFatal }: AppTransition, { choice, value, isIgnored }: PlayedStep): AppTransition {
     if (isFatal) throw new SynodError('RUN_OVER', 'An error has ended the run before this step.');
     const chosen = this.#values.stepOf(choice);
-    const samples = () => allChoices(this.app, state).filter((step) => choiceIdOf(step) === choiceIdOf(chosen));
+    const samples = () => playableSteps(this.app, state).filter((step) => choiceIdOf(step) === choiceIdOf(chosen));
     const payload = value === undefined ? undefined : this.#values.read(value, () => samples().map(payloadOf));
     this.#calls = [];
     const step = withPayload(chosen, payload);
@@ -186,9 +194,9 @@ export class PlayedMachine {
   #choices(state: AppState): readonly MachineChoice[] {
     this.#onWork('A guard or an action of the next steps');
     const groups = new Map<string, AppStep[]>();
-    for (const step of allChoices(this.app, state))
+    for (const step of playableSteps(this.app, state))
       groups.set(choiceIdOf(step), [...(groups.get(choiceIdOf(step)) ?? []), step]);
-    return [...groups.values()].flatMap((steps) => {
+    const choices = [...groups.values()].flatMap((steps) => {
       const first = steps[0] as AppStep;
       const label = labelOf(first, state, this.#values);
       this.#onWork(`The step "${label}"`);
@@ -197,36 +205,49 @@ export class PlayedMachine {
       samples.sort((a, b) => Number(a.isRefused) - Number(b.isRefused));
       return samples.length > 0 ? { id: this.#values.choiceOf(first), label, samples } : [];
     });
+    return nameChoices(choices, machinesIn(state));
   }
 
   /** Finds the transitions of a step. Returns undefined if the step is not possible. */
   #try(state: AppState, step: AppStep, index: number): StepSample | undefined {
     // The state after the step may show that its payload is secret.
     const sample = () => (hasPayload(step) ? this.#values.sampleOf(payloadOf(step), index) : { preview: '' });
-    const unplaced = () => ({ ...sample(), actor: '', transitions: [], isRefused: false });
     try {
+      this.#calls = [];
       const taken = takeAppStep(this.app, state, step);
-      if (taken) this.#values.observe(taken);
-      const { member, result } = taken?.members[0] ?? {};
-      if (!member || !result) return taken && { ...unplaced(), ...placeOfError(state, taken) };
-      const all = result.transitions.length > 0 ? result.transitions : result.guards;
-      const [first] = all;
-      // The others follow from raised events, or belong to other actors.
-      const eventOf = (ref = '') => ref.slice(ref.indexOf('#'), ref.lastIndexOf('['));
-      const own = all.filter(
-        (each) => each.actor === first?.actor && eventOf(each.transition) === eventOf(first.transition),
-      );
-      return {
-        ...sample(),
-        actor: machineIdOf(member.name, first?.actor ?? ''),
-        transitions: own.map(({ transition }) => transition),
-        isRefused: result.transitions.length === 0 && result.guards.length > 0,
-      };
+      return taken && { ...this.#effectOf(state, taken), ...sample() };
     } catch (error) {
       if (isRuleError(error)) throw error;
       // The page shows the error when the user takes the step.
-      return unplaced();
+      return { ...NO_TRANSITION, ...sample(), forecast: 'fails' };
     }
+  }
+
+  /** Describes the step that was tried last. */
+  #effectOf(before: AppState, taken: AppTransition): Omit<StepSample, 'preview'> {
+    this.#values.observe(taken);
+    const forecast = forecastOf(before, taken, this.#values);
+    const { member, result } = taken.members[0] ?? {};
+    if (!member || !result) return { ...NO_TRANSITION, forecast, ...placeOfError(before, taken) };
+    const all = result.transitions.length > 0 ? result.transitions : result.guards;
+    const [first] = all;
+    // The others follow from raised events, or belong to other actors.
+    const eventOf = (ref = '') => ref.slice(ref.indexOf('#'), ref.lastIndexOf('['));
+    const own = all.filter(
+      (each) => each.actor === first?.actor && eventOf(each.transition) === eventOf(first.transition),
+    );
+    const refused = result.guards.filter((each) => each.actor === first?.actor && !each.condition && !each.outcome);
+    const isRefused = result.transitions.length === 0 && result.guards.length > 0;
+    const reason = refusalsOf(this.app, this.#calls, this.#values);
+    return {
+      actor: machineIdOf(member.name, first?.actor ?? ''),
+      transitions: own.map(({ transition }) => transition),
+      isRefused,
+      refused: refused.map(({ transition }) => transition),
+      reason,
+      taken: transitionsOf(taken),
+      forecast: isRefused && !taken.isFatal ? `is refused${reason && `: ${reason}`}` : forecast,
+    };
   }
 }
 
@@ -234,17 +255,3 @@ const skippedIn = ({ members }: AppTransition): readonly string[] =>
   members
     .flatMap(({ result }) => result?.actions ?? [])
     .flatMap(({ type, hasRun }) => (hasRun ? [] : actionTitle(type)));
-
-function showMachines(state: AppState, before: AppState | undefined, values: PageValues): readonly ShownMachine[] {
-  const earlier = before ? machinesIn(before) : [];
-  return machinesIn(state).map(({ id, name, chart, actor: { ref, snapshot } }) => {
-    const was = earlier.find(({ actor }) => actor.ref === ref)?.actor.snapshot;
-    const changed = was ? differingFields(was.context, snapshot.context) : [];
-    const context = Object.entries(asRecord(snapshot.context)).map(([field, value]) => ({
-      field,
-      text: truncateText(displayValue(values.shownAt(snapshot.context, [field], value)), MAX_FIELD_LENGTH),
-      isChanged: changed.includes(field),
-    }));
-    return { id, name, chart, state: snapshot.value, isDone: snapshot.status === 'done', context };
-  });
-}

@@ -1,8 +1,8 @@
 import { sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import {
-  type CopiedTest,
   type ListedMachine,
+  type MachineReply,
   type MachineRequest,
   type MachineView,
   type PlayedRun,
@@ -29,7 +29,7 @@ export class MachinePlayer {
   state: PlayerState = { isLoading: true, checking: 'waiting' };
   run: PlayedRun;
   #module = '';
-  /** The user's own run, while the run of a finding is shown unchanged. */
+  /** The user's own run, while a found run or an earlier step is shown unchanged. */
   #replaced: PlayedRun | undefined;
   readonly #globals: GlobalsOptions;
   readonly #spare: SpareProcess;
@@ -61,17 +61,22 @@ export class MachinePlayer {
   }
 
   /** @throws SynodError if the request changes nothing. */
-  handle(request: Exclude<MachineRequest, { type: 'select' }>): Promise<CopiedTest | undefined> {
+  handle(request: Exclude<MachineRequest, { type: 'select' }>): Promise<MachineReply> {
     return this.#inTurn(async () => {
       if (request.type === 'test')
         return this.#ask((player) => player.ask('test', { run: this.run, ...this.#globals }));
+      if (request.type === 'preview')
+        return this.#ask((player) => player.ask('preview', { run: this.run, step: request }, VIEW)).then(
+          (sample) => ({ ...request, sample }),
+          (error) => ({ ...request, problem: isSynodError(error) ? error.message : problemOf(error) }),
+        );
       const run = this.#runAfter(request);
       if (this.#player?.hasEnded && request.type !== 'take') return void this.#replaceRun(run, request.type === 'undo');
       const view = await this.#ask((player) => player.ask('view', run, VIEW));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
       const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
-      this.#replaced = request.type === 'play' ? ownRun : undefined;
+      this.#replaced = request.type === 'play' || request.type === 'back' ? ownRun : undefined;
       this.run = run;
       this.#set({ view, input: run.input, isRepeated: false });
       return undefined;
@@ -84,11 +89,12 @@ export class MachinePlayer {
     this.#player?.stop();
   }
 
-  #runAfter(request: Exclude<MachineRequest, { type: 'select' | 'test' }>): PlayedRun {
+  #runAfter(request: Exclude<MachineRequest, { type: 'select' | 'test' | 'preview' }>): PlayedRun {
     const { view, check } = this.state;
     const { input, steps: all } = this.run;
     const steps = all.slice(0, view?.taken);
     if (request.type === 'restart') return { input: request.input ?? input, steps: [] };
+    if (request.type === 'back') return { input, steps: steps.slice(0, request.steps) };
     if (request.type === 'undo' && this.#replaced) return this.#replaced;
     if (request.type === 'undo') return { input, steps: steps.length < all.length ? steps : steps.slice(0, -1) };
     if (request.type === 'play') {

@@ -1,9 +1,9 @@
 import { dirname, resolve } from 'node:path';
 import type {
-  CopiedTest,
   ListedMachine,
   MachineHost,
   MachinePageState,
+  MachineReply,
   MachineRequest,
   PlayedRun,
 } from '@synod/inspector/internal';
@@ -73,7 +73,7 @@ export class MachineSession implements MachineHost {
     return () => this.#listeners.delete(listener);
   }
 
-  async handle(request: MachineRequest): Promise<CopiedTest | undefined> {
+  async handle(request: MachineRequest): Promise<MachineReply> {
     if (request.type !== 'select') return this.#current?.player.handle(request);
     if (request.id === this.#current?.machine.id) return undefined;
     // A page can name only what the command has found.

@@ -46,6 +46,16 @@ export class PageValues {
     this.#copies = new SecretCopies([...new Set(all.flatMap(({ whole }) => whole))]);
   }
 
+  /** Forgets the secrets that `work` observes, such as a half-typed password. */
+  tentatively<T>(work: () => T): T {
+    const copies = this.#copies;
+    try {
+      return work();
+    } finally {
+      this.#copies = copies;
+    }
+  }
+
   /** Returns the value at the end of `path` without its secrets. */
   shownAt(root: unknown, path: readonly string[], value: unknown): unknown {
     let holder = asRecord(root);

@@ -43,6 +43,7 @@ export interface RunningMachine {
   readonly chart: Chart;
 }
 
+const MAX_FAILURE_LENGTH = 100;
 const MAX_READS = 3;
 const MAX_VALUE_LENGTH = 40;
 
@@ -173,8 +174,40 @@ export function outcomeOf(
   const results = taken.members.flatMap(({ result }) => result ?? []);
   if (results.some(({ transitions }) => transitions.length > 0) || results.every(({ guards }) => guards.length === 0))
     return { outcome: 'handled', summary: '' };
+  return { outcome: 'refused', summary: refusalsOf(app, calls, values) };
+}
+
+/** Says what a step will do, unless guards refuse it. */
+export function forecastOf(before: AppState, taken: AppTransition, values: PageValues): string {
+  const failure = taken.members.find((each) => each.failure)?.failure;
+  if (failure) return `fails: ${truncateText(values.message(failure.message), MAX_FAILURE_LENGTH)}`;
+  const earlier = machinesIn(before);
+  const [targets, fields]: [string[], string[]] = [[], []];
+  for (const now of machinesIn(taken.state)) {
+    const was = earlier.find(({ actor }) => actor.ref === now.actor.ref);
+    if (!was) continue;
+    const owned = (name: string) => (now.name ? `${name} of ${now.name}` : name);
+    const entered = leavesOf(now).filter((id) => !leavesOf(was).includes(id));
+    targets.push(...entered.map((id) => owned(stateLabel(now.chart, id))));
+    fields.push(...differingFields(was.actor.snapshot.context, now.actor.snapshot.context).map(owned));
+  }
+  if (targets.length > 0) return `leads to ${targets.join(', ')}`;
+  if (fields.length > 0) return `sets ${fields.join(', ')}`;
+  return transitionsOf(taken).length > 0 ? 'stays in this state' : '';
+}
+
+export const transitionsOf = ({ members }: AppTransition): StepSample['taken'] =>
+  members.flatMap(({ member, result }) =>
+    (result?.transitions ?? []).map(({ actor, transition }) => ({
+      actor: machineIdOf(member.name, actor),
+      ref: transition,
+    })),
+  );
+
+/** Explains those of the calls whose guards were false. */
+export function refusalsOf(app: App, calls: readonly GuardCall[], values: PageValues): string {
   const reasons = calls.filter(({ outcome }) => outcome === false).map((call) => explainRefusal(app, call, values));
-  return { outcome: 'refused', summary: [...new Set(reasons)].join('; ') };
+  return [...new Set(reasons)].join('; ');
 }
 
 /** Names a guard that was false, and the values that it has read. */

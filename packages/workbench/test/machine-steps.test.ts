@@ -1,0 +1,58 @@
+/** @module-tag slow */
+
+import { join } from 'node:path';
+import { appFolder } from '@synod/test-support/app-folder';
+import { expect, it } from 'vitest';
+import { PlayedMachine } from '../src/machine/play.ts';
+
+function load(config: string, rest = '') {
+  const imports = "import { createMachine, fromCallback, fromPromise, raise, sendParent } from 'xstate';";
+  const folder = appFolder({ 'job.mjs': `${imports} export const job = createMachine(${config}); ${rest}` });
+  return PlayedMachine.load(join(folder, 'job.mjs'), () => {});
+}
+
+const START = { steps: [] };
+const STATES = "initial: 'idle', states: { idle: { on: { GO: 'busy' } }, busy: {} }";
+
+it.each([
+  ['the machine raises', "on: { AGAIN: { actions: raise({ type: 'GO' }) } }", ''],
+  ['a child sends', "invoke: { src: createMachine({ on: { END: { actions: sendParent({ type: 'GO' }) } } }) }", ''],
+  ['a callback sends', "invoke: { src: fromCallback(({ sendBack }) => sendBack({ type: 'GO' })) }", ''],
+  ['"outside" omits', '', 'export const check = { outside: [] };'],
+  ['has no cases', '', 'export const cases = { events: { GO: [] } };'],
+])('a person can send an event that %s', async (_, config, rest) => {
+  const machine = await load(`{ ${STATES}, ${config} }`, rest);
+  const choice = machine.view(START).choices.find(({ label }) => label === 'GO');
+  expect(choice?.samples).toMatchObject([{ forecast: 'leads to busy' }]);
+  expect(machine.view({ steps: [{ choice: choice?.id ?? '' }] }).machines[0]?.state).toBe('busy');
+});
+
+it('a person can let a callback fail', async () => {
+  const machine = await load(`{ ${STATES}, invoke: { src: fromCallback(() => {}), onError: '.busy' } }`);
+  expect(machine.view(START).choices.at(-1)?.samples).toMatchObject([
+    { value: 'Error: failed', forecast: 'leads to busy' },
+  ]);
+});
+
+it('names equal steps after the states that handle them', async () => {
+  const region = "{ invoke: { src: 'load', onDone: { actions: [] } } }";
+  const machine = await load(
+    `{ type: 'parallel', states: { a: ${region}, b: ${region} } }, { actors: { load: fromPromise(async () => {}) } }`,
+  );
+  const labels = machine.view(START).choices.map(({ label }) => label);
+  expect(labels).toEqual(expect.arrayContaining(['load resolves in a', 'load resolves in b']));
+  expect(new Set(labels).size).toBe(labels.length);
+});
+
+it('has a step with its own name for each branch', async () => {
+  const limits = [9000, 700, 500, 300, 100, 50];
+  const branches = limits.map((n) => `{ guard: ({ event }) => event.n >= ${n}, target: '.s${n}' }`);
+  const machine = await load(
+    `{ initial: 'idle', on: { SET: [${branches}] }, states: { idle: {}, ${limits.map((n) => `s${n}: {}`)} } }`,
+  );
+  const steps = machine
+    .view(START)
+    .choices.flatMap(({ label, samples, branches }) => [{ label, sample: samples[0] }, ...branches]);
+  expect(steps.map(({ sample }) => sample?.forecast).sort()).toEqual(limits.map((n) => `leads to s${n}`).sort());
+  expect(new Set(steps.map(({ label }) => label)).size).toBe(limits.length);
+});
