@@ -3,11 +3,15 @@ import type { ChartState } from '@synod/statechart/internal';
 
 const OF_ACTOR = /^(xstate\.(?:done|error)\.actor\.|xstate\.snapshot\.)(.+)$/;
 
+const renamed = new WeakMap<Chart, Chart>();
+
 /**
  * Replaces generated actor ids in event names, such as `0.paying`, with the name of the actor's logic,
  * or else of its state.
  */
 export function withActorNames(chart: Chart): Chart {
+  const known = renamed.get(chart);
+  if (known) return known;
   const names = new Map<string, string>();
   const collect = (state: ChartState): void => {
     for (const [index, { id, src }] of (state.invoke ?? []).entries())
@@ -26,5 +30,7 @@ export function withActorNames(chart: Chart): Chart {
     }),
     states: state.states.map(named),
   });
-  return { ...chart, root: named(chart.root) };
+  const result = { ...chart, root: named(chart.root) };
+  renamed.set(chart, result);
+  return result;
 }

@@ -19,12 +19,14 @@ export type IconName = 'entry' | 'exit' | 'invoke' | 'stay' | 'again' | 'out' | 
 export interface TextSpan extends Point {
   readonly text: string;
   readonly role: 'event' | 'guard' | 'action' | 'target';
+  /** The id of the state that the text names and leads to. */
+  readonly state?: string;
 }
 
-/** A list of actions or one transition, possibly wrapped. Coordinates are relative to the row. */
+/** A list of actions, one transition, or ways into a state. The spans' coordinates are relative to the row. */
 export interface TextRow extends Rect {
   readonly icon?: IconName;
-  readonly kind: 'entry' | 'exit' | 'invoke' | 'event' | 'after' | 'always' | 'done' | 'failed';
+  readonly kind: 'entry' | 'exit' | 'invoke' | 'event' | 'after' | 'always' | 'done' | 'failed' | 'from';
   readonly spans: readonly TextSpan[];
   readonly ref?: TransitionRef;
   readonly description?: string;
@@ -58,7 +60,7 @@ export interface StateBox extends Rect {
   readonly region: boolean;
   readonly depth: number;
   readonly rows: readonly TextRow[];
-  /** Transitions that are not drawn because of folding or reduced detail. */
+  /** Transitions that are not drawn because of folding or the detail `compact`. */
   readonly hidden: readonly TransitionRef[];
 }
 
@@ -74,7 +76,7 @@ export interface DrawnEdge {
   readonly points: readonly Point[];
   readonly refs: readonly TransitionRef[];
   readonly label?: EdgeLabel;
-  /** The events of an edge without a label. */
+  /** @deprecated Never set, because each transition has a label. */
   readonly description?: string;
 }
 
@@ -98,8 +100,5 @@ export interface Drawing {
   readonly dots: readonly InitialDot[];
 }
 
-/**
- * The level of detail. `compact` omits actions and transitions that stay in their state, `outline` also omits edge
- * labels, and `names` draws only the states.
- */
+/** `compact` omits actions, and the transitions without a target. `outline` and `names` are aliases of it. */
 export type ChartDetail = 'full' | 'compact' | 'outline' | 'names';

@@ -1,6 +1,6 @@
 import type { ChartState } from '@synod/statechart/internal';
 import type { LayoutBlock } from './block.ts';
-import { edgeLabel, isSelfLoop, type SizingContext } from './boxes.ts';
+import { edgeLabel, type SizingContext } from './boxes.ts';
 import type { DrawnEdge, EdgeLabel } from './drawing.ts';
 import type { ElkEdge, ElkNode, LayoutOptions } from './elk.ts';
 import { childByDescendant, childrenOf, firstChild } from './order.ts';
@@ -19,8 +19,6 @@ export interface LayoutAttempt {
   readonly direction: LayoutDirection;
   /** Whether to keep document order. ELK throws with this option if an edge crosses a state's border. */
   readonly ordered: boolean;
-  /** Replaces the document order of the children, to shorten the layout. */
-  readonly turned?: readonly ChartState[] | undefined;
 }
 
 /** An edge of the ELK graph, with the data needed to draw it. */
@@ -50,19 +48,17 @@ export function subgraphOf(
   sizing: SizingContext,
 ): Subgraph {
   const open = openStates(state, sizing);
-  const children = style.turned ?? childrenOf(state, sizing.routes);
+  const children = childrenOf(state, sizing.routes);
   const wires = edgesOf(open, inOrder(children, sizing), sizing);
-  const tied = open.filter((each) => each !== state || !style.turned);
+  const placement = { ...SPACING, ...effortFor(wires.length) };
   const graph: ElkNode = {
     id: 'island',
     layoutOptions: {
       ...optionsFor(style, open.length > 1),
-      ...effortFor(wires.length, sizing.routes.lines.length),
-      ...denseSpacing(sizing),
-      ...(sizing.paneWidth && { 'elk.padding': '[top=8,left=8,bottom=8,right=8]' }),
+      ...placement,
     },
     children: nodes(state, children, blocks, wires, sizing, true),
-    edges: [...wires.map(edge), ...tied.flatMap((each) => ties(each, wires, sizing))],
+    edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires))],
   };
   return { graph, wires };
 }
@@ -75,11 +71,9 @@ function openStates(state: ChartState, sizing: SizingContext): ChartState[] {
 
 function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: SizingContext): SubgraphEdge[] {
   const ids = new Set(open.map((state) => state.id));
-  const lines = sizing.routes.lines.filter(
-    (line) => ids.has(line.within) && !(sizing.detail !== 'full' && isSelfLoop(line)),
-  );
+  const lines = sizing.routes.lines.filter((line) => ids.has(line.within));
   const initial = open.flatMap((state): SubgraphEdge[] => {
-    const first = state.kind === 'compound' ? firstChild(state, sizing.routes) : undefined;
+    const first = state.kind === 'compound' ? firstChild(state) : undefined;
     return first
       ? [
           {
@@ -94,7 +88,7 @@ function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: 
       : [];
   });
   const drawn = lines.map((line, index): SubgraphEdge => {
-    const label = line.kind !== 'transition' ? undefined : edgeLabel(line, sizing);
+    const label = edgeLabel(line, sizing);
     const framed = line.from === line.within;
     return {
       id: `line:${index}`,
@@ -117,8 +111,8 @@ const inOrder = (states: readonly ChartState[], sizing: SizingContext): string[]
  * Invisible edges from the initial state to siblings without an incoming edge,
  * which ELK might otherwise place above it.
  */
-function ties(state: ChartState, wires: readonly SubgraphEdge[], sizing: SizingContext): ElkEdge[] {
-  const first = firstChild(state, sizing.routes);
+function ties(state: ChartState, wires: readonly SubgraphEdge[]): ElkEdge[] {
+  const first = firstChild(state);
   const childOf = childByDescendant(state);
   const held = wires.flatMap(({ from, to, forward }) => {
     const [source, target] = [childOf.get(from)?.id, childOf.get(to)?.id];
@@ -156,7 +150,8 @@ function nodes(
       id: child.id,
       children: nodes(child, childrenOf(child, sizing.routes), blocks, wires, sizing, false),
       layoutOptions: {
-        ...denseSpacing(sizing),
+        ...SPACING,
+        ...effortFor(wires.length),
         'elk.padding': `[top=${header + CONTENT_PADDING},left=${CONTENT_PADDING},bottom=${CONTENT_PADDING},right=${CONTENT_PADDING}]`,
         'elk.nodeSize.constraints': 'MINIMUM_SIZE',
         'elk.nodeSize.minimum': `(${width},${height})`,
@@ -179,47 +174,43 @@ const edge = ({ id, forward, from, to, label }: SubgraphEdge): ElkEdge => ({
             text: '-',
             width: label.width,
             height: label.height,
-            layoutOptions: { 'elk.edgeLabels.inline': String(from !== to), 'elk.edgeLabels.placement': 'CENTER' },
+            layoutOptions: {
+              'elk.edgeLabels.inline': String(from !== to),
+              'elk.edgeLabels.placement': 'CENTER',
+              // A label stands next to the source of its transition.
+              'elk.layered.edgeLabels.centerLabelPlacementStrategy': forward ? 'TAIL_LAYER' : 'HEAD_LAYER',
+            },
           },
         ],
       }
     : {}),
 });
 
-/** ELK's network simplex placement is used only up to these edge counts, because it takes at least quadratic time. */
-const FEW = { chart: 60, subgraph: 24 };
-/** Charts with this many edges are laid out in one direction only, with minimum effort. */
-export const FAST_LAYOUT_EDGE_THRESHOLD = 100;
+/** ELK's network simplex placement is used only up to this many edges, because it takes at least quadratic time. */
+const MAX_EDGES_FOR_SIMPLEX = 70;
 
-/** ELK's effort settings for a graph with `lines` edges, in a chart with `all` edges. */
-function effortFor(lines: number, all: number): LayoutOptions {
-  if (lines <= FEW.subgraph && all <= FEW.chart)
-    return {
-      'elk.layered.thoroughness': '7',
-      'elk.layered.nodePlacement.strategy': 'NETWORK_SIMPLEX',
-      'elk.layered.nodePlacement.favorStraightEdges': 'true',
-    };
+/** ELK's effort settings for a graph with this many edges. */
+function effortFor(edges: number): LayoutOptions {
+  const isSmall = edges <= MAX_EDGES_FOR_SIMPLEX;
   return {
-    'elk.layered.thoroughness': all < FAST_LAYOUT_EDGE_THRESHOLD ? '3' : '1',
-    'elk.layered.nodePlacement.strategy': 'LINEAR_SEGMENTS',
-    'elk.layered.compaction.postCompaction.strategy': 'EDGE_LENGTH',
+    'elk.layered.thoroughness': isSmall ? '7' : '2',
+    'elk.layered.nodePlacement.strategy': isSmall ? 'NETWORK_SIMPLEX' : 'LINEAR_SEGMENTS',
+    'elk.layered.nodePlacement.favorStraightEdges': 'true',
   };
 }
 
 /** ELK does not pass the spacing on to nested states, so each needs these options. */
-const denseSpacing = ({ paneWidth }: SizingContext): LayoutOptions =>
-  paneWidth === undefined
-    ? {}
-    : {
-        // With this spacing, ELK's compaction moves edges through labels, or throws.
-        'elk.layered.compaction.postCompaction.strategy': 'NONE',
-        'elk.spacing.nodeNode': '12',
-        'elk.spacing.edgeNode': '9',
-        'elk.spacing.edgeEdge': '7',
-        'elk.layered.spacing.nodeNodeBetweenLayers': '15',
-        'elk.layered.spacing.edgeNodeBetweenLayers': '10',
-        'elk.layered.spacing.edgeEdgeBetweenLayers': '6',
-      };
+const SPACING: LayoutOptions = {
+  'elk.spacing.nodeNode': '18',
+  'elk.spacing.edgeNode': '12',
+  'elk.spacing.edgeEdge': '10',
+  'elk.spacing.edgeLabel': '6',
+  'elk.spacing.labelLabel': '8',
+  'elk.spacing.nodeSelfLoop': '12',
+  'elk.layered.spacing.nodeNodeBetweenLayers': '16',
+  'elk.layered.spacing.edgeNodeBetweenLayers': '12',
+  'elk.layered.spacing.edgeEdgeBetweenLayers': '8',
+};
 
 function optionsFor({ direction, ordered }: LayoutAttempt, nested: boolean): LayoutOptions {
   return {
@@ -231,15 +222,6 @@ function optionsFor({ direction, ordered }: LayoutAttempt, nested: boolean): Lay
     'elk.padding': `[top=${CONTENT_PADDING},left=${CONTENT_PADDING},bottom=${CONTENT_PADDING},right=${CONTENT_PADDING}]`,
     'elk.hierarchyHandling': nested ? 'INCLUDE_CHILDREN' : 'SEPARATE_CHILDREN',
     'elk.randomSeed': '1',
-    'elk.spacing.nodeNode': '24',
-    'elk.spacing.edgeNode': '18',
-    'elk.spacing.edgeEdge': '12',
-    'elk.spacing.edgeLabel': '6',
-    'elk.spacing.labelLabel': '8',
-    'elk.spacing.nodeSelfLoop': '12',
-    'elk.layered.spacing.nodeNodeBetweenLayers': '22',
-    'elk.layered.spacing.edgeNodeBetweenLayers': '16',
-    'elk.layered.spacing.edgeEdgeBetweenLayers': '12',
     'elk.layered.feedbackEdges': 'false',
     ...(ordered
       ? {

@@ -1,25 +1,18 @@
 import type { Chart } from '@synod/protocol';
-import type { ChartState, TransitionRef } from '@synod/statechart/internal';
+import type { ChartState } from '@synod/statechart/internal';
 import { withActorNames } from './actor-names.ts';
 import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
 import { layoutDefects } from './defects.ts';
-import type { ChartDetail, Drawing } from './drawing.ts';
+import type { ChartDetail, Drawing, DrawnEdge } from './drawing.ts';
 import type { Elk } from './elk.ts';
 import { foldStates } from './fold.ts';
-import {
-  CONTENT_PADDING,
-  FAST_LAYOUT_EDGE_THRESHOLD,
-  type LayoutAttempt,
-  type LayoutDirection,
-  subgraphOf,
-} from './graph.ts';
-import { turnedOrder } from './order.ts';
+import { CONTENT_PADDING, type LayoutDirection, subgraphOf } from './graph.ts';
 import { placeSubgraph } from './place.ts';
-import { edgeRoutesOf } from './routes.ts';
+import { edgeRoutesOf, longEdgesIn } from './routes.ts';
 import { namesIn } from './rows.ts';
 import { statesIn } from './states.ts';
-import { type MeasureText, truncateName, truncateToFit } from './text.ts';
+import { type MeasureText, truncateName } from './text.ts';
 
 export interface ChartLayoutOptions {
   readonly elk: Elk;
@@ -31,151 +24,96 @@ export interface ChartLayoutOptions {
   readonly ratio?: number;
   /** Whether each state has room for figures, such as its number of entities. */
   readonly hasFigures?: boolean;
-  /** The transitions that have a label or a row at every level of detail. */
-  readonly listed?: ReadonlySet<TransitionRef>;
-  /** Whether the other labels only hint at their guards, and the other rows are omitted. */
-  readonly isTerse?: boolean | undefined;
-  /** The width of a pane that the chart should fit. With it, the layout is dense and puts size before reading order. */
-  readonly paneWidth?: number | undefined;
-  /** Whether edges end at the borders of compound states, so that each of these gets a layout of its own. */
-  readonly isSealed?: boolean | undefined;
-  /** The ids of the only states to draw, at the detail `names`. Their parents count the others. */
-  readonly only?: readonly string[] | undefined;
 }
 
 /** Lays out a chart. Each state whose border no edge crosses is laid out separately, then placed as a box. */
-export async function layoutChart(whole: Chart, options: ChartLayoutOptions): Promise<Drawing> {
-  const { detail, folded: ids = new Set(), ratio = 1.3, paneWidth } = options;
-  const { chart, folded } = foldStates(withActorNames(whole), ids);
-  const asRows = detail === 'names' ? everyParent(chart.root) : new Set<string>();
-  const names = [...new Set(statesIn(chart.root).flatMap(namesIn))];
-  const guards = statesIn(chart.root).flatMap(({ transitions }) => transitions.flatMap(({ guard }) => guard ?? []));
-  // Code is readable only from its start, so it loses its end instead of its middle.
-  const code = guards.filter((guard) => /[.=!<>&|…]/.test(guard));
-  const shorten = (name: string, length = 48) =>
-    code.includes(name)
-      ? truncateToFit(name, (text) => text.length <= length, code)
-      : truncateName(name, length, names);
+export async function layoutChart(given: Chart, options: ChartLayoutOptions): Promise<Drawing> {
+  const { folded: ids = new Set(), ratio = 1.3 } = options;
+  const chart = withActorNames(given);
+  const { chart: shown, folded } = foldStates(chart, ids);
+  const names = [...new Set(statesIn(shown.root).flatMap(namesIn))];
+  const shorten = (name: string, length?: number) => truncateName(name, length, names);
+  const fallbacks = new Map<string, 'sealed' | 'bare'>();
+  let long: readonly DrawnEdge[] = [];
   for (;;) {
-    const refused = asRows.size;
-    const routes = edgeRoutesOf(chart, asRows, paneWidth !== undefined, options.isSealed);
-    const work: LayoutContext = { ...options, routes, shorten, ratio, asRows, folded };
-    const { width, height, boxes, edges, dots } = await layoutState(chart.root, 0, work);
-    // Some edges could not be routed and became text rows. That enlarges their boxes, so repeat the layout.
-    if (asRows.size > refused) continue;
-    return { width, height, boxes: [...boxes].sort((a, b) => a.depth - b.depth), edges, dots };
+    const routes = edgeRoutesOf(shown, fallbacks, long);
+    const work: LayoutContext = { ...options, chart, routes, shorten, ratio, folded, failed: [] };
+    const { width, height, boxes, edges, dots } = await layoutState(shown.root, work);
+    const failed = work.failed.filter((id) => fallbacks.get(id) !== 'bare');
+    for (const id of failed) fallbacks.set(id, fallbacks.has(id) ? 'bare' : 'sealed');
+    if (failed.length > 0) continue;
+    // One further layout is enough to get rid of most long edges.
+    long = long.length > 0 ? [] : longEdgesIn(edges);
+    if (long.length === 0) return { width, height, boxes: boxes.toSorted((a, b) => a.depth - b.depth), edges, dots };
   }
 }
 
 interface LayoutContext extends SizingContext {
   readonly elk: ChartLayoutOptions['elk'];
   readonly ratio: number;
-  /** States whose inner edges could not be routed and are written as rows instead. Grows during layout. */
-  readonly asRows: Set<string>;
-  /** Whether an ancestor already tries a flatter shape. */
-  readonly isFlattened?: boolean;
+  /** Collects the states whose inner edges ELK could not route. */
+  readonly failed: string[];
 }
 
-const everyParent = (state: ChartState): Set<string> =>
-  new Set(state.states.length === 0 ? [] : [state.id, ...state.states.flatMap((child) => [...everyParent(child)])]);
-
-async function layoutState(state: ChartState, depth: number, work: LayoutContext): Promise<LayoutBlock> {
-  const region = state.kind !== 'history' && work.routes.parentOf.get(state.id)?.kind === 'parallel';
-  const own = stateBox(state, depth, region, work);
+async function layoutState(state: ChartState, work: LayoutContext): Promise<LayoutBlock> {
+  const own = stateBox(state, work);
   if (state.states.length === 0) {
     const height = own.rows.length > 0 ? own.header + 2 : own.header;
     return encloseBlocks(own, own.width, height, []);
   }
-  const blocks = await inner(state, depth, work);
-  if (state.kind === 'parallel') {
-    const of = (children: readonly ChartState[]) => children.flatMap((child) => blocks.get(child.id) ?? []);
-    const regions = pack(own, of(state.states.filter(({ kind }) => kind !== 'history')), work.ratio, true);
-    return below(regions, of(state.states.filter(({ kind }) => kind === 'history')));
-  }
-  const block = await layoutSubgraph(state, depth, blocks, work);
-  const { ratio, paneWidth = Infinity, isFlattened } = work;
-  const isTooTall = block.height * ratio > Math.max(block.width, paneWidth);
-  const isTooWide = work.isSealed && block.width > paneWidth;
-  if (!(isTooTall || isTooWide) || isFlattened || isHopeless(block, work)) return block;
-  // Compound states that stand above each other need to be flatter than the pane.
-  const flat = await inner(state, depth, { ...work, ratio: 3 * ratio, isFlattened: true });
-  if ([...flat].every(([id, { height }]) => height === blocks.get(id)?.height)) return block;
-  const flatter = await layoutSubgraph(state, depth, flat, work);
-  return cost(flatter, ratio) < cost(block, ratio) ? flatter : block;
+  const blocks = await inner(state, work);
+  const of = (children: readonly ChartState[]) => children.flatMap((child) => blocks.get(child.id) ?? []);
+  if (state.kind !== 'parallel')
+    return (await layoutSubgraph(state, blocks, work)) ?? pack(own, of(state.states), work.ratio, false);
+  const regions = pack(own, of(state.states.filter(({ kind }) => kind !== 'history')), work.ratio, true);
+  return below(regions, of(state.states.filter(({ kind }) => kind === 'history')));
 }
 
 /**
  * Lays out the children of `state`. If an edge crosses a child's border, the child's empty box and its children are
  * returned as separate blocks.
  */
-async function inner(state: ChartState, depth: number, work: LayoutContext): Promise<Map<string, LayoutBlock>> {
+async function inner(state: ChartState, work: LayoutContext): Promise<Map<string, LayoutBlock>> {
   const blocks = new Map<string, LayoutBlock>();
   for (const child of state.states) {
-    if (work.only?.includes(child.id) === false) continue;
     if (!work.routes.pierced.has(child.id)) {
-      blocks.set(child.id, await layoutState(child, depth + 1, withRoomFor(child, state, work)));
+      blocks.set(child.id, await layoutState(child, work));
       continue;
     }
-    const box = stateBox(child, depth + 1, false, work);
+    const box = stateBox(child, work);
     blocks.set(child.id, encloseBlocks(box, box.width, box.height, []));
-    for (const [id, block] of await inner(child, depth + 1, work)) blocks.set(id, block);
+    for (const [id, block] of await inner(child, work)) blocks.set(id, block);
   }
   return blocks;
 }
 
-/** Gives a region the part of the pane that corresponds to its number of states. */
-function withRoomFor(child: ChartState, parent: ChartState, work: LayoutContext): LayoutContext {
-  const { ratio, paneWidth } = work;
-  if (parent.kind !== 'parallel' || paneWidth === undefined) return work;
-  const rows = Math.max(1, Math.round(Math.sqrt(parent.states.length / ratio)));
-  const share = Math.min(1, (rows * statesIn(child).length) / (statesIn(parent).length - 1));
-  return { ...work, ratio: ratio * share * rows, paneWidth: paneWidth * share };
-}
-
-/** Whether a block has so much more area than its pane that no other shape fits. */
-const isHopeless = ({ width, height }: LayoutBlock, { ratio, paneWidth = 0 }: LayoutContext): boolean =>
-  width * height * ratio > 1.5 * paneWidth ** 2;
+/** Labels are wide, so only a state with at most this many edges may be smaller from left to right. */
+const MAX_EDGES_SIDEWAYS = 20;
 
 /** Tries both directions and returns the better layout. If both fail, retries without document order. */
 async function layoutSubgraph(
   state: ChartState,
-  depth: number,
   blocks: ReadonlyMap<string, LayoutBlock>,
   work: LayoutContext,
-): Promise<LayoutBlock> {
-  if (work.detail === 'names') return withoutLines(state, depth, blocks, work);
-  const { ratio, paneWidth } = work;
+): Promise<LayoutBlock | undefined> {
+  const { ratio } = work;
   const nested = state.states.some((child) => work.routes.pierced.has(child.id));
-  const attempt = async (direction: LayoutDirection, ordered: boolean, share?: number) => {
-    const turned = share === undefined ? undefined : turnedOrder(state, work.routes, share);
-    const style: LayoutAttempt = { direction, ordered, turned };
-    const subgraph = subgraphOf(state, blocks, style, work);
+  const attempt = async (direction: LayoutDirection, ordered: boolean) => {
+    const subgraph = subgraphOf(state, blocks, { direction, ordered }, work);
     const answer = await work.elk.layout(subgraph.graph).catch(() => undefined);
-    const placed = answer && placeSubgraph(state, depth, blocks, subgraph, answer, direction, work);
+    const placed = answer && placeSubgraph(state, blocks, subgraph, answer, direction, work);
     return placed && layoutDefects(placed).length === 0 ? placed : undefined;
   };
   for (const ordered of nested ? [false] : [true, false]) {
     const down = await attempt('DOWN', ordered);
-    const isEnough = down && work.routes.lines.length >= FAST_LAYOUT_EDGE_THRESHOLD;
-    const right = isEnough ? undefined : await attempt('RIGHT', ordered);
-    const found = [down, right].filter((placed) => placed !== undefined);
+    if (down && down.edges.length > MAX_EDGES_SIDEWAYS) return down;
+    const found = [down, await attempt('RIGHT', ordered)].filter((placed) => placed !== undefined);
     found.sort((a, b) => cost(a, ratio) - cost(b, ratio));
-    const best = found.find((placed) => paneWidth !== undefined || beginsAtTop(state, placed)) ?? found[0];
-    if (!best) continue;
-    // A chain that turns is harder to follow, so only a layout that is too long for its pane is turned.
-    if (!down || isEnough || cost(best, ratio) <= (paneWidth ?? Infinity)) return best;
-    const excess = (down.height * ratio) / down.width;
-    if (excess < 1.1 || isHopeless(down, work)) return best;
-    let shortest = best;
-    for (const share of [excess ** -0.5, 0.75 * excess ** -0.5]) {
-      const turned = await attempt('DOWN', ordered, share);
-      if (turned && cost(turned, ratio) < 0.95 * cost(shortest, ratio)) shortest = turned;
-      if (cost(shortest, ratio) <= (paneWidth ?? 0)) break;
-    }
-    return shortest;
+    const best = found.find((placed) => beginsAtTop(state, placed)) ?? found[0];
+    if (best) return best;
   }
-  work.asRows.add(state.id);
-  return withoutLines(state, depth, blocks, work);
+  work.failed.push(state.id);
+  return undefined;
 }
 
 /** Whether no sibling is above the initial state, which can happen in a left-to-right layout. */
@@ -246,16 +184,4 @@ function below(block: LayoutBlock, signs: readonly LayoutBlock[]): LayoutBlock {
   const tall = Math.max(...signs.map(({ height }) => height));
   const width = Math.max(block.width, right - GAP + CONTENT_PADDING);
   return encloseBlocks(own, width, block.height + GAP + tall, [{ ...block, boxes }, ...placed]);
-}
-
-/** The fallback layout: states without edges, and transitions written as rows. */
-function withoutLines(
-  state: ChartState,
-  depth: number,
-  blocks: ReadonlyMap<string, LayoutBlock>,
-  work: LayoutContext,
-): LayoutBlock {
-  const own = stateBox(state, depth, false, work);
-  const flat = state.states.flatMap((child) => blocks.get(child.id) ?? []);
-  return pack(own, flat, work.ratio, false);
 }

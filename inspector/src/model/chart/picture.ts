@@ -1,5 +1,6 @@
 // Statecharts are drawn here, because no library renders those of XState 5. ELK does only the layout.
 
+import { FOLD_BUTTON } from './boxes.ts';
 import type { Drawing, DrawnEdge, EdgeLabel, IconName, Point, StateBox, TextRow } from './drawing.ts';
 
 // Converts a drawing to an SVG tree, for rendering with Preact or as text.
@@ -110,9 +111,15 @@ function headingParts(box: StateBox, marks: ChartHighlights): (SvgNode | undefin
     rows.length > 0 ? part('path', { class: 'rule', d: `M0 31H${round(width)}` }) : undefined,
     rows.length > 0 && !isLeaf(box) ? part('path', { class: 'rule', d: `M0 ${header}H${round(width)}` }) : undefined,
     ...rows.map((row) => rowPart(row, marks)),
-    box.folds
-      ? part('rect', { class: 'fold', 'data-fold': box.id, width: round(width), height: 31, rx: 7 })
-      : undefined,
+    ...(box.folds ? foldParts(box) : []),
+  ];
+}
+
+function foldParts({ id, width, folded }: StateBox): SvgNode[] {
+  const transform = at(width - FOLD_BUTTON - 4, 4);
+  return [
+    part('rect', { class: 'fold', 'data-fold': id, transform, width: FOLD_BUTTON, height: FOLD_BUTTON, rx: 5 }),
+    part('path', { class: 'fold-sign', transform, d: folded === undefined ? 'M7 12H17' : 'M7 12H17M12 7V17' }),
   ];
 }
 
@@ -128,8 +135,8 @@ function historyParts({ width, height, history }: StateBox): SvgNode[] {
 }
 
 /** The badges of a state, from the right corner leftwards. */
-function badgeParts({ badges, width }: StateBox): SvgNode[] {
-  let right = width - 10;
+function badgeParts({ badges, width, folds }: StateBox): SvgNode[] {
+  let right = width - 10 - (folds ? FOLD_BUTTON : 0);
   return badges.map((badge) => {
     const left = right - badge.width;
     right = left - 6;
@@ -142,14 +149,13 @@ function badgeParts({ badges, width }: StateBox): SvgNode[] {
 
 /** Draws an edge. The arrowhead is a path, because SVG viewers render markers inconsistently. */
 function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
-  const { kind, points, refs, label, description } = edge;
+  const { kind, points, refs, label } = edge;
   // A line is too thin to point at.
   const hit = { d: roundedPath(points), fill: 'none', 'stroke-width': 8, 'pointer-events': 'stroke' };
   return part('g', refsPart(refs, `edge ${kind}`, marks), [
-    description ? part('path', hit, [tooltip(edge)]) : undefined,
+    label && part('path', hit),
     part('path', { class: 'line', d: roundedPath(points) }),
     part('path', { class: 'arrow', d: arrowheadPath(points) }),
-    label ? undefined : ringPart(refs, middleOf(points)),
   ]);
 }
 
@@ -157,15 +163,6 @@ function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
 function ringPart(refs: readonly string[], { x, y }: Point): SvgNode | undefined {
   if (!refs.some((ref) => ref.includes('#xstate.after.'))) return undefined;
   return part('circle', { class: 'ring alone', cx: round(x), cy: round(y), r: 6, pathLength: 1 });
-}
-
-/** The midpoint of a polyline's longest segment. */
-function middleOf(points: readonly Point[]): Point {
-  const stretches = points.slice(1).map((to, index) => ({ from: points[index] as Point, to }));
-  const length = ({ from, to }: { from: Point; to: Point }): number => Math.hypot(to.x - from.x, to.y - from.y);
-  const longest = stretches.toSorted((a, b) => length(b) - length(a))[0];
-  if (!longest) return { x: 0, y: 0 };
-  return { x: (longest.from.x + longest.to.x) / 2, y: (longest.from.y + longest.to.y) / 2 };
 }
 
 function labelPart(label: EdgeLabel, marks: ChartHighlights): SvgNode {
@@ -183,7 +180,13 @@ function rowPart(row: TextRow, marks: ChartHighlights): SvgNode {
     part('rect', { class: 'hit', width: round(row.width), height: row.height }),
     row.icon ? part('path', { class: 'icon', d: ICONS[row.icon] }) : undefined,
     row.kind === 'after' ? part('circle', { class: 'ring', cx: 6, cy: 8.5, r: 6.6, pathLength: 1 }) : undefined,
-    ...row.spans.map(({ text, role, x, y }) => part('text', { class: role, x: round(x), y: round(y) }, [text])),
+    ...row.spans.map(({ text, role, state, x, y }) =>
+      part(
+        'text',
+        { class: state === undefined ? role : `${role} jump`, 'data-target': state, x: round(x), y: round(y) },
+        [text],
+      ),
+    ),
   ]);
 }
 

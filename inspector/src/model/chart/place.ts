@@ -4,14 +4,12 @@ import { type SizingContext, stateBox } from './boxes.ts';
 import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';
 import type { ElkEdge, ElkNode } from './elk.ts';
 import { INITIAL_DOT_SIZE, type LayoutDirection, type Subgraph, type SubgraphEdge } from './graph.ts';
-import { triggerText } from './rows.ts';
 
 // Converts ELK's result into a block: the laid-out children inside their parent's box.
 
 /** Builds the block of `state` from ELK's result, `answer`. */
 export function placeSubgraph(
   state: ChartState,
-  depth: number,
   blocks: ReadonlyMap<string, LayoutBlock>,
   subgraph: Subgraph,
   answer: ElkNode,
@@ -20,9 +18,8 @@ export function placeSubgraph(
 ): LayoutBlock {
   const at = new Map<string, Rect>();
   positions(answer, at);
-  const region = sizing.routes.parentOf.get(state.id)?.kind === 'parallel';
-  const own = stateBox(state, depth, region, sizing);
-  const inner = nested(state, depth, blocks, at, sizing);
+  const own = stateBox(state, sizing);
+  const inner = nested(state, blocks, at, sizing);
   const routes = new Map((answer.edges ?? []).map((edge) => [edge.id, edge]));
   const width = Math.max(own.width, answer.width ?? 0);
   const left = (width - (answer.width ?? 0)) / 2;
@@ -50,7 +47,6 @@ function positions(node: ElkNode, at: Map<string, Rect>): void {
 /** Moves the children's blocks to ELK's positions, recursing into children that share the graph. */
 function nested(
   state: ChartState,
-  depth: number,
   blocks: ReadonlyMap<string, LayoutBlock>,
   at: ReadonlyMap<string, Rect>,
   sizing: SizingContext,
@@ -60,8 +56,8 @@ function nested(
     const block = blocks.get(child.id);
     if (!rect || !block) return [];
     if (!sizing.routes.pierced.has(child.id)) return [moveBlock(block, rect.x, rect.y)];
-    const own: StateBox = { ...stateBox(child, depth + 1, false, sizing), ...rect };
-    return [encloseBlocks(own, rect.width, rect.height, []), ...nested(child, depth + 1, blocks, at, sizing)];
+    const own: StateBox = { ...stateBox(child, sizing), ...rect };
+    return [encloseBlocks(own, rect.width, rect.height, []), ...nested(child, blocks, at, sizing)];
   });
 }
 
@@ -111,7 +107,7 @@ function drawn(
     to: wire.to,
     points: frame ? fromFrame(points, frame, direction) : points,
     refs: transitions.map(({ ref }) => ref),
-    ...(label ? { label } : { description: transitions.map(triggerText).join('\n') }),
+    ...(label && { label }),
   };
 }
 

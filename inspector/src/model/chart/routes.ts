@@ -1,175 +1,147 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
+import type { DrawnEdge } from './drawing.ts';
+import { pathToState } from './lookup.ts';
+import { statesIn } from './states.ts';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
 
-/** An edge to draw, and the transitions that it represents. */
-export interface EdgeRoute {
+export interface RoutedTransition {
+  readonly source: string;
+  readonly transition: ChartTransition;
+  /** The ids of the targets that its text must name, because no edge ends at them. */
+  readonly named: readonly string[];
+}
+
+interface Ends {
   readonly kind: 'transition' | 'hint' | 'otherwise';
   /** The innermost state that contains both ends. */
   readonly within: string;
   /** The source state. Equals `within` if the edge starts at that state's border. */
   readonly from: string;
   readonly to: string;
-  readonly members: { readonly transition: ChartTransition; readonly target?: string }[];
 }
 
-/** A transition written inside its state. */
-interface InlineTransition {
-  readonly transition: ChartTransition;
-  /** The target's name, if the transition leaves the state. */
-  readonly target?: string;
+/** An edge to draw, and the transitions in its label. */
+export interface EdgeRoute extends Ends {
+  readonly members: RoutedTransition[];
 }
 
 export interface ChartRoutes {
   readonly lines: readonly EdgeRoute[];
-  readonly staying: ReadonlyMap<string, readonly InlineTransition[]>;
+  /** The transitions that are written inside their state. */
+  readonly rows: readonly RoutedTransition[];
   /** Compound states whose border an edge crosses. */
   readonly pierced: ReadonlySet<string>;
-  readonly byId: ReadonlyMap<string, ChartState>;
-  readonly parentOf: ReadonlyMap<string, ChartState>;
 }
 
-/** A state with this many handlers that lead to its own descendants can list them. */
-const MANY_HANDLERS = 3;
-/** An event that leads from this many states to the same target can be listed in these states. */
-const MANY_SOURCES = 4;
-
 /**
- * Splits a chart's transitions into edges and rows. A transition becomes a row if it leaves a parallel region or runs
- * between the children of a state in `asRows`. With `listsMany`, so do many transitions from a state to its
- * descendants, and those of an event that many states handle alike. With `isSealed`, no edge crosses the border of a
- * compound state, as none crosses that of a parallel one.
+ * The states in which ELK could not route the edges. In a `sealed` state, edges end at the borders of its children.
+ * In a `bare` one, all transitions between its children are rows.
  */
+export type Fallbacks = ReadonlyMap<string, 'sealed' | 'bare'>;
+
+/** A chart with no more edges than this keeps them all. */
+const FEW_EDGES = 12;
+/** The edges from this many states to one target become rows. So do those from a state to this many descendants. */
+const MANY = 4;
+
+const keyOf = ({ kind, from, to }: Ends | DrawnEdge): string => JSON.stringify([kind, from, to]);
+
+/** Splits a chart's transitions into edges and rows. The `long` edges of an earlier layout become rows. */
 export function edgeRoutesOf(
   chart: Chart,
-  asRows: ReadonlySet<string> = new Set(),
-  listsMany = false,
-  isSealed = false,
+  fallbacks: Fallbacks = new Map(),
+  long: readonly DrawnEdge[] = [],
 ): ChartRoutes {
-  const byId = new Map<string, ChartState>();
-  const parentOf = new Map<string, ChartState>();
-  index(chart.root, byId, parentOf);
+  const states = statesIn(chart.root);
+  const all = states.flatMap(({ id, transitions }) =>
+    transitions.map((transition) => ({
+      source: id,
+      transition,
+      ends: endsOf(chart, id, transition.targets, fallbacks),
+    })),
+  );
+  const possible = new Map(all.flatMap(({ ends }) => (ends ? [[keyOf(ends), ends]] : [])));
+  const crowded = new Set([...crowdedEdges(chart, [...possible.values()]), ...long].map(keyOf));
   const lines = new Map<string, EdgeRoute>();
-  const staying = new Map<string, InlineTransition[]>();
-  const tree: Tree = { byId, parentOf, isSealed };
-
-  const add = (kind: EdgeRoute['kind'], { within, from, to }: Ends, member?: EdgeRoute['members'][number]): void => {
-    const key = JSON.stringify([kind, within, from, to]);
-    const line = lines.get(key) ?? { kind, within, from, to, members: [] };
-    if (member) line.members.push(member);
-    lines.set(key, line);
-  };
-  const repeated = listsMany ? repeatedTransitions([...byId.values()]) : new Set();
-  for (const state of byId.values()) {
-    const inward = state.transitions.filter((each) => route(tree, state, each).line?.within === state.id);
-    const unrouted = listsMany && inward.length >= MANY_HANDLERS ? new Set([...asRows, state.id]) : asRows;
-    for (const transition of state.transitions) {
-      const routing = withoutLine(route(tree, state, transition), tree, repeated.has(transition) ? byId : unrouted);
-      if (routing.line)
-        add('transition', routing.line, { transition, ...(routing.target ? { target: routing.target } : {}) });
-      else {
-        const rows = staying.get(state.id) ?? [];
-        rows.push({ transition, ...(routing.target === undefined ? {} : { target: routing.target }) });
-        staying.set(state.id, rows);
-        if (routing.hint) add('hint', routing.hint);
-      }
-    }
-    if (state.otherwise) {
-      const { line } = withoutLine(route(tree, state, { targets: state.otherwise }), tree, asRows);
-      if (line) add('otherwise', line);
-    }
+  for (const [key, ends] of possible) if (!crowded.has(key)) lines.set(key, { ...ends, members: [] });
+  const rows: RoutedTransition[] = [];
+  for (const { source, transition, ends } of all) {
+    const { targets } = transition;
+    const line = ends?.kind === 'transition' ? lines.get(keyOf(ends)) : undefined;
+    const isEvident = targets.every((id) => id === (line?.to ?? source));
+    (line?.members ?? rows).push({ source, transition, named: isEvident ? [] : targets });
   }
-  const pierced = new Set([...lines.values()].flatMap((line) => frames(tree, line)));
-  return { lines: [...lines.values()], staying, pierced, byId, parentOf };
+  for (const { id, otherwise = [] } of states) {
+    const ends = endsOf(chart, id, otherwise, fallbacks);
+    if (ends?.kind === 'transition') lines.set(id, { ...ends, kind: 'otherwise', members: [] });
+  }
+  const pierced = new Set([...lines.values()].flatMap((line) => bordersCrossedBy(chart, line)));
+  return { lines: [...lines.values()], rows, pierced };
 }
 
 /**
- * The transitions of events such as `RESET`, whose edges would cross the whole chart. The last of each event keeps its
- * edge, and so does the only way out of a state.
+ * Finds the edges that would cross the whole chart, such as those to `failed`. One edge to such a target stays,
+ * and gives it its place. So do a few edges without which their source would have none.
  */
-function repeatedTransitions(states: readonly ChartState[]): Set<ChartTransition> {
-  const groups = new Map<string, { transition: ChartTransition; isOnlyExit: boolean }[]>();
-  for (const { id, transitions } of states) {
-    const exits = transitions.filter(({ targets }) => targets.some((target) => target !== id));
-    for (const transition of exits.filter(({ kind }) => kind === 'event')) {
-      const key = JSON.stringify([transition.event, transition.targets]);
-      groups.set(key, [...(groups.get(key) ?? []), { transition, isOnlyExit: exits.length === 1 }]);
-    }
-  }
-  const repeated = [...groups.values()].flatMap((group) => (group.length < MANY_SOURCES ? [] : group.slice(0, -1)));
-  return new Set(repeated.flatMap(({ transition, isOnlyExit }) => (isOnlyExit ? [] : transition)));
-}
-
-type Ends = Pick<EdgeRoute, 'within' | 'from' | 'to'>;
-type Tree = Pick<ChartRoutes, 'byId' | 'parentOf'> & { readonly isSealed: boolean };
-
-interface Routing {
-  readonly line?: Ends;
-  readonly hint?: Ends;
-  readonly target?: string;
-}
-
-function index(state: ChartState, byId: Map<string, ChartState>, parentOf: Map<string, ChartState>): void {
-  byId.set(state.id, state);
-  for (const child of state.states) {
-    parentOf.set(child.id, state);
-    index(child, byId, parentOf);
-  }
-}
-
-/** A state and its ancestors, innermost first. */
-function around({ parentOf }: Tree, state: ChartState): ChartState[] {
-  const path = [state];
-  for (let next = parentOf.get(state.id); next; next = parentOf.get(next.id)) path.push(next);
-  return path;
-}
-
-function route(tree: Tree, source: ChartState, transition: Pick<ChartTransition, 'targets'>): Routing {
-  const targets = transition.targets.flatMap((id) => tree.byId.get(id) ?? []);
-  const target = targets[0];
-  if (!target) return {};
-  const words = targets.map((state) => state.key).join(', ');
-  const outer = around(tree, source);
-  if (target === source) return tree.parentOf.has(source.id) ? selfLoop(tree, source) : {};
-  if (outer.includes(target)) return { target: words };
-
-  const inner = around(tree, target);
-  const within = outer.find((state) => inner.includes(state));
-  if (!within || within.kind === 'parallel') return { target: words };
-  const reached = lastSealed(tree, inner, within) ?? target;
-  const indirect = targets.length > 1 || reached !== target;
-  const left = source === within ? undefined : lastSealed(tree, outer.slice(1), within);
-  if (left) return { target: words, hint: { within: within.id, from: left.id, to: reached.id } };
-  return {
-    line: { within: within.id, from: source.id, to: reached.id },
-    ...(indirect ? { target: words } : {}),
-  };
-}
-
-/** If an edge lies within a state in `asRows`, replaces it with a text row that names its target. */
-function withoutLine(routing: Routing, { byId }: Tree, asRows: Pick<ReadonlySet<string>, 'has'>): Routing {
-  const ends = routing.line ?? routing.hint;
-  if (!ends || !asRows.has(ends.within)) return routing;
-  return { target: routing.target ?? byId.get(ends.to)?.key ?? ends.to };
-}
-
-function selfLoop(tree: Tree, source: ChartState): Routing {
-  const parent = tree.parentOf.get(source.id);
-  // A region of a parallel state has no room around it for a loop.
-  return parent?.kind === 'parallel' || !parent ? {} : { line: { within: parent.id, from: source.id, to: source.id } };
-}
-
-/** The outermost state on a path below `within` whose border no edge may cross. */
-const lastSealed = ({ isSealed }: Tree, path: readonly ChartState[], within: ChartState): ChartState | undefined =>
-  path.slice(0, path.indexOf(within)).findLast((state) => isSealed || state.kind === 'parallel');
-
-/** The states whose border an edge crosses. */
-function frames(tree: Tree, line: EdgeRoute): string[] {
-  return [line.from, line.to].flatMap((id) => {
-    const state = tree.byId.get(id);
-    const path = state ? around(tree, state).map((item) => item.id) : [];
-    const end = path.indexOf(line.within);
-    return end > 0 ? path.slice(1, end) : [];
+function crowdedEdges(chart: Chart, all: readonly Ends[]): readonly Ends[] {
+  const edges = all.filter(({ from, to }) => from !== to);
+  if (edges.length <= FEW_EDGES) return [];
+  const isOnlyExit = (edge: Ends) => edges.every((other) => other === edge || other.from !== edge.from);
+  const isShared = (id: string) => edges.filter(({ to }) => to === id).length >= MANY;
+  return statesIn(chart.root).flatMap(({ id, kind }) => {
+    const inward = edges.filter(({ from, within }) => from === id && within === id);
+    // The symbol of a history state has no room for its ways in.
+    const incoming = kind === 'history' ? [] : edges.filter(({ to }) => to === id);
+    const onlyExits = incoming.filter(isOnlyExit);
+    // A state that leads no further stands after its last source. An initial state has its place already.
+    const leadsOn =
+      kind === 'compound' || kind === 'parallel' || edges.some(({ from, to }) => from === id && !isShared(to));
+    const { initial, id: parent } = pathToState(chart, id).at(-2) ?? {};
+    const placing = incoming.filter(({ from, within }) => from !== within && (id !== initial || within !== parent));
+    const kept = [placing.at(leadsOn ? 0 : -1), ...(onlyExits.length < MANY ? onlyExits : [])];
+    return [
+      ...(inward.length < MANY ? [] : inward),
+      ...(incoming.length < MANY ? [] : incoming.filter((edge) => !kept.includes(edge))),
+    ];
   });
 }
+
+/** The ends of a longer edge are seldom on the screen together. */
+const MAX_SPAN = 700;
+
+function spanOf({ points }: DrawnEdge): number {
+  const [start, end] = [points[0], points.at(-1)];
+  return start && end ? Math.hypot((end.x - start.x) / 1.5, end.y - start.y) : 0;
+}
+
+/** Finds the edges of a layout that are too long to follow. Each state keeps its shortest way in. */
+export function longEdgesIn(edges: readonly DrawnEdge[]): readonly DrawnEdge[] {
+  if (edges.length <= FEW_EDGES) return [];
+  const hasShorter = (edge: DrawnEdge) =>
+    edges.some((other) => other.to === edge.to && other.from !== edge.to && spanOf(other) < spanOf(edge));
+  return edges.filter((edge) => spanOf(edge) > MAX_SPAN && hasShorter(edge));
+}
+
+/** Returns the edge of a transition, if it can have one. No edge crosses the border of a parallel state. */
+function endsOf(chart: Chart, source: string, [target]: readonly string[], fallbacks: Fallbacks): Ends | undefined {
+  if (target === undefined) return undefined;
+  const [outward, inward] = [pathToState(chart, source), pathToState(chart, target)];
+  const depth = target === source ? outward.length - 2 : outward.findLastIndex((state) => inward.includes(state));
+  const within = outward[depth];
+  if (!within || within.id === target || within.kind === 'parallel') return undefined;
+  const fallback = fallbacks.get(within.id);
+  if (fallback === 'bare') return undefined;
+  const endOf = (path: readonly ChartState[]) =>
+    path.slice(depth + 1).find(({ kind }) => fallback || kind === 'parallel')?.id;
+  const [from = source, to = target] = [endOf(outward), endOf(inward)];
+  return { kind: from === source ? 'transition' : 'hint', within: within.id, from, to };
+}
+
+const bordersCrossedBy = (chart: Chart, { from, to, within }: Ends): readonly string[] =>
+  [from, to].flatMap((end) =>
+    pathToState(chart, end)
+      .slice(pathToState(chart, within).length, -1)
+      .map(({ id }) => id),
+  );

@@ -1,18 +1,32 @@
-import type { ChartState, ChartTransition } from '@synod/statechart/internal';
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition, TransitionRef } from '@synod/statechart/internal';
 import { delayLabel } from '../time-text.ts';
+import { withActorNames } from './actor-names.ts';
 import type { IconName, Rect, TextRow, TextSpan } from './drawing.ts';
+import { shortStateName, transitionsByRef } from './lookup.ts';
+import type { RoutedTransition } from './routes.ts';
 import type { ChartFont, ChartLettering } from './text.ts';
 
 // Lays out rows of text: entry and exit actions, transitions inside a state, and edge labels.
 
-export const LINE_HEIGHT = 17;
+const LINE_HEIGHT = 17;
 const ICON = 17;
 /** The baseline's offset from the top of a line. */
 const BASELINE = 12.5;
 
-interface Word {
-  readonly text: string;
-  readonly role: TextSpan['role'];
+/** The widths at which text wraps. */
+const WRAP = { label: 220, row: 320 };
+/** In a label with more characters, the guard and the actions each begin a line. */
+const SHORT_LABEL = 24;
+/** The rest of a longer guard or action is cut off. */
+const MAX_WORDS = 60;
+
+export interface RowContext extends ChartLettering {
+  /** The chart before folding. */
+  readonly chart: Chart;
+}
+
+interface Word extends Pick<TextSpan, 'text' | 'role' | 'state'> {
   /** Forces a line break before the word. */
   readonly fresh?: boolean;
 }
@@ -31,7 +45,7 @@ function wrapWords(
   let x = left;
   let line = 0;
   let right = left;
-  for (const { text, role, fresh } of words) {
+  for (const { text, role, state, fresh } of words) {
     const wide = lettering.measure(text, fontOf(role));
     if (spans.length > 0 && (fresh || x + wide > width)) {
       line += 1;
@@ -39,12 +53,13 @@ function wrapWords(
     }
     const last = spans.at(-1);
     // Merge words of the same style into one span, so that the font determines the spacing.
-    const joined = last?.role === role && last.y === line * LINE_HEIGHT + BASELINE ? `${last.text} ${text}` : undefined;
+    const isAlike = last?.role === role && last.state === state && last.y === line * LINE_HEIGHT + BASELINE;
+    const joined = isAlike ? `${last.text} ${text}` : undefined;
     if (last && joined !== undefined) {
       spans[spans.length - 1] = { ...last, text: joined };
       x = last.x + lettering.measure(joined, fontOf(role));
     } else {
-      spans.push({ text, role, x, y: line * LINE_HEIGHT + BASELINE });
+      spans.push({ text, role, x, y: line * LINE_HEIGHT + BASELINE, ...(state !== undefined && { state }) });
       x += wide;
     }
     right = Math.max(right, x);
@@ -53,30 +68,32 @@ function wrapWords(
   return { x: 0, y: 0, width: right, height: (line + 1) * LINE_HEIGHT, spans };
 }
 
-function actionWords(actions: readonly string[], fresh: boolean, lettering: ChartLettering): Word[] {
-  return actions.map((action, index) => ({
-    text: `${index === 0 ? '/ ' : ''}${lettering.shorten(action)}${index < actions.length - 1 ? ',' : ''}`,
-    role: 'action' as const,
-    fresh: fresh && index === 0,
+/** Splits a text where it may wrap. */
+function wordsOf(text: string, role: Word['role'], { shorten }: ChartLettering, isFresh = false): Word[] {
+  const all = text.split(/\s+/).filter(Boolean);
+  const words = all.length > MAX_WORDS ? [...all.slice(0, MAX_WORDS), '…'] : all;
+  return words.map((word, at) => ({
+    text: shorten(word, role === 'guard' ? 100 : undefined),
+    role,
+    fresh: isFresh && at === 0,
   }));
 }
 
+const actionWords = (actions: readonly string[], lettering: ChartLettering): Word[] =>
+  actions.flatMap((action, at) => wordsOf(at < actions.length - 1 ? `${action},` : action, 'action', lettering));
+
 /** Entry or exit actions of a state; nothing when there are none. */
-function actionRows(kind: 'entry' | 'exit', actions: readonly string[], lettering: ChartLettering): TextRow[] {
-  if (actions.length === 0) return [];
-  const words = actions.map((action, index) => ({
-    text: `${lettering.shorten(action)}${index < actions.length - 1 ? ',' : ''}`,
-    role: 'action' as const,
-  }));
-  return [{ kind, icon: kind, ...wrapWords(words, 300, ICON, lettering) }];
-}
+const actionRows = (kind: 'entry' | 'exit', actions: readonly string[], lettering: ChartLettering): TextRow[] =>
+  actions.length === 0
+    ? []
+    : [{ kind, icon: kind, ...wrapWords(actionWords(actions, lettering), WRAP.row, ICON, lettering) }];
 
 /** A row for each invoked actor: its logic, and its id if that differs. */
 const invokeRows = (state: ChartState, lettering: ChartLettering): TextRow[] =>
   (state.invoke ?? []).map(({ id, src }) => {
     const words: Word[] = [{ text: lettering.shorten(src), role: 'event' }];
     if (id !== src && !id.endsWith(state.id)) words.push({ text: `as ${lettering.shorten(id)}`, role: 'action' });
-    return { kind: 'invoke', icon: 'invoke', ...wrapWords(words, 300, ICON, lettering) };
+    return { kind: 'invoke', icon: 'invoke', ...wrapWords(words, WRAP.row, ICON, lettering) };
   });
 
 const DONE = /^xstate\.done\.(state|actor)\.(.+)$/;
@@ -96,9 +113,21 @@ export function eventLabel({ kind, event }: ChartTransition): string {
   return failed === undefined ? event : `${failed} failed`;
 }
 
-/** A transition's event and guard, unshortened. */
-export const triggerText = (transition: ChartTransition): string =>
-  transition.guard === undefined ? eventLabel(transition) : `${eventLabel(transition)} [${transition.guard}]`;
+/** Returns a transition's guard, after its place among the branches of its event: `1 [isValid]`, `2 else`. */
+function conditionOf(chart: Chart, { ref, guard }: ChartTransition): string {
+  const eventOf = (each: TransitionRef) => each.slice(0, each.lastIndexOf('['));
+  const siblings = transitionsByRef(chart).get(ref)?.state.transitions ?? [];
+  const branches = siblings.map((each) => each.ref).filter((each) => eventOf(each) === eventOf(ref));
+  const test = guard === undefined ? '' : `[${guard}]`;
+  const place = branches.indexOf(ref) + 1;
+  return branches.length < 2 ? test : `${place} ${test || (place > 1 ? 'else' : '')}`;
+}
+
+/** A transition's event and condition, unshortened. */
+export function triggerText(chart: Chart, ref: TransitionRef): string {
+  const { transition } = transitionsByRef(withActorNames(chart)).get(ref) ?? {};
+  return transition ? `${eventLabel(transition)} ${conditionOf(chart, transition)}`.trim() : ref;
+}
 
 const ICON_OF: Partial<Record<TextRow['kind'], IconName>> = {
   after: 'clock',
@@ -106,77 +135,60 @@ const ICON_OF: Partial<Record<TextRow['kind'], IconName>> = {
   done: 'check',
   failed: 'cross',
 };
-const kindIcon = (transition: ChartTransition): IconName | undefined => ICON_OF[rowKind(transition)];
 
-function transitionRow(
-  transition: ChartTransition,
-  words: readonly Word[],
-  icon: IconName | undefined,
-  width: number,
-  lettering: ChartLettering,
+/** The row for a transition, in an edge's label or inside its state. */
+export function transitionRow(
+  { transition, named }: RoutedTransition,
+  place: keyof typeof WRAP,
+  context: RowContext,
 ): TextRow {
-  const { ref, guard, source } = transition;
-  const isCut = guard !== undefined && words.some(({ role, text }) => role === 'guard' && text.includes('…'));
-  const description = [isCut && triggerText(transition), transition.description].filter(Boolean).join('\n');
-  const placed = wrapWords(words, width, icon ? ICON : 0, lettering);
+  const { ref, actions, reenter, source } = transition;
+  const { chart, shorten } = context;
+  const isLabel = place === 'label';
+  const kind = rowKind(transition);
+  const icon = ICON_OF[kind] ?? (isLabel ? undefined : named.length > 0 ? 'out' : reenter ? 'again' : 'stay');
+  const [event, condition] = [eventLabel(transition), conditionOf(chart, transition)];
+  const isLong = (...texts: readonly string[]) => isLabel && texts.join(' ').length > SHORT_LABEL;
+  const trigger: Word[] = [
+    { text: shorten(event), role: 'event' },
+    ...wordsOf(condition, 'guard', context, isLong(event, condition)),
+  ];
+  const words: Word[] = [
+    ...trigger,
+    ...named.map((state): Word => ({ text: `→ ${shorten(shortStateName(chart, state))}`, role: 'target', state })),
+    ...actionWords(actions, context).map((word, at) =>
+      at > 0 ? word : { ...word, text: `/ ${word.text}`, fresh: isLong(event, condition, ...actions) },
+    ),
+  ];
+  const isCut = trigger.some(({ text }) => text.includes('…'));
+  const description = [isCut && triggerText(chart, ref), transition.description].filter(Boolean).join('\n');
   return {
-    kind: rowKind(transition),
+    kind,
     ref,
-    ...(icon ? { icon } : {}),
+    ...(icon && { icon }),
     ...(description ? { description } : {}),
     ...(source ? { source } : {}),
-    ...placed,
+    ...wrapWords(words, WRAP[place], icon ? ICON : 0, context),
   };
 }
 
-const head = (transition: ChartTransition, lettering: ChartLettering): Word[] => [
-  { text: lettering.shorten(eventLabel(transition)), role: 'event' },
-  ...(transition.guard === undefined
-    ? []
-    : [{ text: `[${lettering.shorten(transition.guard)}]`, role: 'guard' as const }]),
-];
-
-/** The row for a transition inside its state. `target` is given if it leaves the state without an edge. */
-export function inlineTransitionRow(
-  transition: ChartTransition,
-  target: string | undefined,
-  lettering: ChartLettering,
-  width = 370,
-): TextRow {
-  const icon = target !== undefined ? 'out' : (kindIcon(transition) ?? (transition.reenter ? 'again' : 'stay'));
-  const words = [...head(transition, lettering), ...actionWords(transition.actions, false, lettering)];
-  if (target !== undefined) words.push({ text: `→ ${lettering.shorten(target)}`, role: 'target' });
-  return transitionRow(transition, words, icon, width, lettering);
-}
-
-/** The row for a transition in an edge label. `target` is given if the edge ends at an ancestor of the real target. */
-export function edgeLabelRow(
-  transition: ChartTransition,
-  target: string | undefined,
-  lettering: ChartLettering,
-): TextRow {
-  const words = [...head(transition, lettering), ...actionWords(transition.actions, true, lettering)];
-  if (target !== undefined) words.push({ text: `→ ${lettering.shorten(target)}`, role: 'target' });
-  return transitionRow(transition, words, kindIcon(transition), 230, lettering);
-}
-
-/** The row for one event in a compact label, with each alternative guard on its own line. `isTerse` hides these. */
-export function compactEdgeLabelRow(
-  transition: ChartTransition,
-  guards: readonly string[],
-  lettering: ChartLettering,
-  isTerse = false,
-): TextRow {
-  const word = { text: lettering.shorten(eventLabel(transition), 24), role: 'event' } as const;
-  const conditions = guards.map(
-    (guard, index): Word => ({
-      text: `${index > 0 ? 'or ' : ''}[${lettering.shorten(guard, 32)}]`,
-      role: 'guard',
-      fresh: true,
-    }),
-  );
-  const shown = isTerse ? conditions.slice(0, 1).map((): Word => ({ text: '[…]', role: 'guard' })) : conditions;
-  return transitionRow(transition, [word, ...shown], kindIcon(transition), 400, lettering);
+/** Lists the transitions that enter a state without an edge. Sources with the same events share a row. */
+export function wayInRows(ways: readonly RoutedTransition[], context: RowContext): TextRow[] {
+  const { chart, shorten } = context;
+  const sourcesByEvents = new Map<string, readonly string[]>();
+  for (const id of new Set(ways.map(({ source }) => source))) {
+    const labels = ways.flatMap(({ source, transition }) => (source === id ? eventLabel(transition) : []));
+    const events = `(${[...new Set(labels)].join(', ')})`;
+    sourcesByEvents.set(events, [...(sourcesByEvents.get(events) ?? []), id]);
+  }
+  return [...sourcesByEvents].map(([events, sources]) => {
+    const links = sources.map((state, at): Word => {
+      const name = shorten(shortStateName(chart, state));
+      return { text: at < sources.length - 1 ? `${name},` : name, role: 'action', state };
+    });
+    const words: Word[] = [{ text: '← from', role: 'action' }, ...links, ...wordsOf(events, 'action', context)];
+    return { kind: 'from', ...wrapWords(words, WRAP.row, 0, context) };
+  });
 }
 
 /** Stacks rows vertically from (`left`, `top`). Returns them with their total size. */
@@ -194,17 +206,7 @@ export function stackRows(
   return { rows: placed, width: Math.max(0, ...rows.map((row) => row.width)), height: y - top };
 }
 
-/** A compound state with more rows than this uses several columns. */
-const TALL = 9;
 const COLUMN_GAP = 28;
-
-/** The column count for a state's rows. In a pane, a parent uses the pane's width, and a leaf wraps a long list. */
-export function columnCount(rows: readonly TextRow[], isParent: boolean, paneWidth: number | undefined): number {
-  if (paneWidth === undefined) return isParent ? Math.min(3, Math.ceil(rows.length / TALL)) : 1;
-  let columns = Math.min(8, Math.ceil(rows.length / (isParent ? 2 : TALL)));
-  while (columns > 1 && stackInColumns(rows, COLUMN_GAP, 0, columns).width > paneWidth - COLUMN_GAP) columns--;
-  return columns;
-}
 
 /** Arranges rows in columns of similar height, starting at (`left`, `top`). */
 export function stackInColumns(
@@ -246,5 +248,5 @@ export const stateActionRows = (state: ChartState, lettering: ChartLettering): T
 export const namesIn = ({ key, tags, entry, exit, invoke = [], transitions }: ChartState): string[] => [
   ...[key, ...tags, ...entry, ...exit],
   ...invoke.flatMap(({ id, src }) => [id, src]),
-  ...transitions.flatMap((transition) => [eventLabel(transition), transition.guard ?? '', ...transition.actions]),
+  ...transitions.flatMap((transition) => [eventLabel(transition), ...transition.actions]),
 ];
