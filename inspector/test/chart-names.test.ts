@@ -38,7 +38,10 @@ it.for([
 });
 
 it('a chart shows delays as lengths of time, and the words that tell long names apart', async () => {
-  const on = { CHECKOUT_FORM_BILLING_ADDRESS_FIELD_CHANGED: 'b', CHECKOUT_FORM_SHIPPING_ADDRESS_FIELD_CHANGED: 'b' };
+  const on = {
+    EXPRESS_GUEST_CHECKOUT_FORM_BILLING_ADDRESS_FIELD_CHANGED: 'b',
+    EXPRESS_GUEST_CHECKOUT_FORM_SHIPPING_ADDRESS_FIELD_CHANGED: 'b',
+  };
   const machine = createMachine({ initial: 'a', states: { a: { on }, b: { after: { 600000: 'a' } } } });
   const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
   expect(svg.match(/(?<=<text class="event"[^>]*>)[^<]+/g)).toEqual([
@@ -52,7 +55,13 @@ it('a compact chart names a transition to an ancestor, which has no edge', async
   const on = { RESTART: { target: '#turn', actions: 'clear' }, TICK: { actions: 'count' } };
   const machine = createMachine({ id: 'turn', initial: 'a', states: { a: { on } } });
   const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
-  expect(svg.match(/(?<=<text class="(?:event|target|action)"[^>]*>)[^<]+/g)).toEqual(['RESTART', '→ turn']);
+  expect(svg.match(/(?<=<text class="(?:event|target|action)[^>]*>)[^<]+/g)).toEqual([
+    'RESTART',
+    '→ turn',
+    '← from',
+    'a',
+    '(RESTART)',
+  ]);
 });
 
 it('a chart names an inline actor after its state', async () => {

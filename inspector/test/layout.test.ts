@@ -9,7 +9,6 @@ import { createMachine } from 'xstate';
 import { layoutDefects } from '../src/model/chart/defects.ts';
 import type { ChartDetail, Drawing, Point, Rect } from '../src/model/chart/drawing.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
-import { edgeRoutesOf } from '../src/model/chart/routes.ts';
 import { foldedByDefault, statesIn } from '../src/model/chart/states.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
 import { allCharts } from './support/all-charts.ts';
@@ -45,7 +44,7 @@ const touches = (point: Point | undefined, box: Rect | undefined): boolean => {
 const dotAt = ({ x, y }: Point): Rect => ({ x, y, width: 0, height: 0 });
 
 /** Checks the invariants of a drawing of `chart`. */
-function expectSound(chart: Chart, drawing: Drawing, detail: ChartDetail = 'full'): void {
+function expectSound(chart: Chart, drawing: Drawing): void {
   expect(layoutDefects(drawing)).toEqual([]);
   const states = statesIn(chart.root);
   const box = new Map(drawing.boxes.map((each) => [each.id, each]));
@@ -61,7 +60,7 @@ function expectSound(chart: Chart, drawing: Drawing, detail: ChartDetail = 'full
       for (const other of children.slice(index + 1))
         expect(apart(child, other), `${child.id} and ${other.id} lie apart`).toBe(true);
     }
-    if (state.kind === 'compound' && detail !== 'names') expect(drawing.dots.map(({ of }) => of)).toContain(state.id);
+    if (state.kind === 'compound') expect(drawing.dots.map(({ of }) => of)).toContain(state.id);
   }
   for (const { kind, from, to, points } of drawing.edges) {
     const [source, target] = [box.get(from), box.get(to)] as [Rect, Rect];
@@ -74,6 +73,37 @@ function expectSound(chart: Chart, drawing: Drawing, detail: ChartDetail = 'full
   for (const { points, label } of drawing.edges)
     for (const rect of [...points.map((point) => ({ ...point, width: 0, height: 0 })), ...(label ? [label] : [])])
       expect(contains(page, rect), 'lines and labels lie within the drawing').toBe(true);
+}
+
+/** Each transition has one row. Its edge or its link leads to its target, and the target names a source without an edge. */
+function expectEachTransitionOnce(chart: Chart, { boxes, edges }: Drawing): void {
+  const shown = [
+    ...boxes.flatMap(({ id, rows }) => rows.map((row) => ({ row, from: id, to: id }))),
+    ...edges.flatMap(({ from, to, label }) => (label?.rows ?? []).map((row) => ({ row, from, to }))),
+  ];
+  const states = statesIn(chart.root);
+  for (const { id, transitions } of states)
+    for (const { ref, targets } of transitions) {
+      const places = shown.filter(({ row }) => row.ref === ref);
+      expect(
+        places.map(({ from }) => from),
+        ref,
+      ).toEqual([id]);
+      for (const target of targets.filter((each) => each !== places[0]?.to)) {
+        expect(
+          places[0]?.row.spans.map(({ state }) => state),
+          ref,
+        ).toContain(target);
+        const parent = states.find((each) =>
+          each.states.some((child) => child.id === target && child.kind === 'history'),
+        );
+        const waysIn = shown.filter(({ row, from }) => row.kind === 'from' && from === (parent?.id ?? target));
+        expect(
+          waysIn.flatMap(({ row }) => row.spans.map(({ state }) => state)),
+          ref,
+        ).toContain(id);
+      }
+    }
 }
 
 const every = await allCharts();
@@ -96,8 +126,12 @@ function drawn(name: string, chart: Chart, detail: ChartDetail) {
 }
 
 describe.each(Object.entries(charts))('the chart %s', (name, chart) => {
-  it.each(few(['full', 'compact', 'outline', 'names'] as const))('is drawn without defects: %s', async (detail) => {
-    expectSound(chart, await drawn(name, chart, detail), detail);
+  it.each(few(['full', 'compact'] as const))('is drawn without defects: %s', async (detail) => {
+    expectSound(chart, await drawn(name, chart, detail));
+  });
+
+  it('shows each transition exactly once', async () => {
+    expectEachTransitionOnce(chart, await drawn(name, chart, 'full'));
   });
 
   it('has each initial state at the top', async () => {
@@ -110,9 +144,19 @@ describe.each(Object.entries(charts))('the chart %s', (name, chart) => {
     }
   });
 
-  it('draws one edge for each route that edgeRoutesOf returns', async () => {
+  it('needs no fallback: each state whose children have transitions between them has edges', async () => {
     const { edges } = await drawn(name, chart, 'full');
-    expect(edges.filter(({ kind }) => kind !== 'initial')).toHaveLength(edgeRoutesOf(chart).lines.length);
+    for (const { id, states } of statesIn(chart.root).filter(({ kind }) => kind === 'compound')) {
+      const ids = states.map((child) => child.id);
+      const isLinked = states.some(({ transitions }) =>
+        transitions.some(({ targets }) => ids.includes(targets[0] ?? '')),
+      );
+      if (isLinked)
+        expect(
+          edges.filter(({ from, label }) => label && ids.includes(from)),
+          id,
+        ).not.toEqual([]);
+    }
   });
 });
 
@@ -143,7 +187,10 @@ describe('a chart drawing', () => {
   it('writes a transition out of a parallel region as a row, with a dotted line to its target', async () => {
     const { boxes, edges } = await draw(charts.parallel);
     const joint = boxes.find(({ id }) => id === 'engine.running.membership.joint');
-    expect(joint?.rows.map((row) => [row.icon, row.spans.at(-1)?.text])).toContainEqual(['out', '→ stopped']);
+    expect(joint?.rows.map((row) => [row.icon, row.spans.find(({ state }) => state)?.text])).toContainEqual([
+      'out',
+      '→ stopped',
+    ]);
     expect(edges).toContainEqual(
       expect.objectContaining({ kind: 'hint', from: 'engine.running', to: 'engine.stopped' }),
     );
@@ -154,19 +201,8 @@ describe('a chart drawing', () => {
     expect(width).toBeLessThan(1_600);
   });
 
-  it('gets smaller with each lower level of detail', async () => {
-    for (const [name, chart] of Object.entries(charts)) {
-      const sizes = [];
-      for (const detail of ['compact', 'outline', 'names'] as const) {
-        const { width, height, edges } = await drawn(name, chart, detail);
-        sizes.push(Math.max(width, height * 1.3));
-        if (detail === 'outline') expect(edges.filter(({ label }) => label)).toEqual([]);
-        if (detail === 'names') expect(edges).toEqual([]);
-      }
-      // A different arrangement of the states may be slightly larger.
-      for (const [at, size] of sizes.slice(1).entries())
-        expect(size, name).toBeLessThanOrEqual(1.01 * (sizes[at] as number));
-    }
+  it.each(['outline', 'names'] as const)('accepts the released detail %s', async (detail) => {
+    expect(await draw(charts.raftLike, detail)).toEqual(await drawn('raftLike', charts.raftLike, 'compact'));
   });
 
   it('has a moderate aspect ratio, by using the better of two directions', async () => {
@@ -175,7 +211,7 @@ describe('a chart drawing', () => {
   });
 });
 
-it('a compact label shows the guards of an event, unless the event also has an unguarded transition', async () => {
+it('a label shows the order of branches, and calls a last one without a guard "else"', async () => {
   const to = (guard: string) => ({ target: 'leader', guard, actions: 'announce' });
   const candidate = {
     always: to('hasMajority'),
@@ -185,10 +221,33 @@ it('a compact label shows the guards of an event, unless the event also has an u
   const { edges } = await draw(chartOf(machine), 'compact');
   const rows = edges.flatMap(({ label }) => label?.rows ?? []);
   expect(rows.map(({ spans }) => spans.map(({ text }) => text).join(' ')).sort()).toEqual([
-    'APPOINT',
-    'VOTE [isLast] or [isAlone]',
+    'APPOINT 1 [isKnown]',
+    'APPOINT 2 else',
+    'VOTE 1 [isLast]',
+    'VOTE 2 [isAlone]',
     'always [hasMajority]',
   ]);
+});
+
+describe('a chain of twenty states', () => {
+  const steps = Array.from({ length: 20 }, (_, at) => [
+    `s${at}`,
+    { on: { NEXT: `s${(at + 1) % 20}`, FAIL: 'failed' } },
+  ]);
+  const chart = chartOf(
+    createMachine({ id: 'm', initial: 's0', states: { ...Object.fromEntries(steps), failed: {} } }),
+  );
+  const sourcesOf = async (event: string) =>
+    (await drawn('chain', chart, 'full')).edges.flatMap(({ from, refs }) => (refs[0]?.includes(event) ? from : []));
+
+  it('has one edge to a target that all states share', async () => {
+    expect(await sourcesOf('FAIL')).toEqual(['m.s19']);
+  });
+
+  it('has an edge for each step, but a row for the long way back', async () => {
+    expect(await sourcesOf('NEXT')).toEqual(steps.slice(0, -1).map(([key]) => `m.${key}`));
+    expectEachTransitionOnce(chart, await drawn('chain', chart, 'full'));
+  });
 });
 
 describe('when ELK fails', () => {
@@ -255,30 +314,28 @@ const crossAll = (edges: Drawing['edges'], x: number, y: number): Drawing['edges
   }));
 
 describe('any chart', () => {
-  it('is drawn without defects', async () => {
-    const target = fc.nat(11);
+  it('is drawn without defects, and shows each transition exactly once', async () => {
+    const target = fc.oneof(fc.nat(29), fc.nat(2));
     const shape = fc.array(
       fc.record({
-        parent: fc.option(fc.nat(11)),
+        parent: fc.option(fc.nat(29)),
         to: fc.array(target, { maxLength: 3 }),
         wide: fc.nat(3),
         remembers: fc.boolean(),
       }),
       {
         minLength: 2,
-        maxLength: 12,
+        maxLength: 30,
+        size: 'max',
       },
     );
     await fc.assert(
-      fc.asyncProperty(
-        shape,
-        fc.constantFrom<ChartDetail>('full', 'compact', 'outline', 'names'),
-        fc.constantFrom(undefined, 400, 700),
-        async (states, detail, paneWidth) => {
-          const chart = chartOf(random(states));
-          expectSound(chart, await layoutChart(chart, { elk, measure: estimateTextWidth, detail, paneWidth }), detail);
-        },
-      ),
+      fc.asyncProperty(shape, async (states) => {
+        const chart = chartOf(random(states));
+        const drawing = await draw(chart);
+        expectSound(chart, drawing);
+        expectEachTransitionOnce(chart, drawing);
+      }),
       { numRuns: 25 },
     );
   }, 60_000);
@@ -303,7 +360,13 @@ function random(states: readonly Shape[]) {
   const config = (index: number): object => {
     const targets = (states[index]?.to ?? []).map((to) => to % states.length);
     const on = Object.fromEntries(
-      targets.map((to, place) => [`Event${place}`, { target: remembers(to) ? `#h${to}` : `#s${to}` }]),
+      targets.map((to, place) => [
+        `Event${place}`,
+        [{ guard: 'isOdd', target: remembers(to) ? `#h${to}` : `#s${to}` }, { actions: 'count' }].slice(
+          0,
+          1 + (to % 2),
+        ),
+      ]),
     );
     return { id: `s${index}`, on, ...inner(index) };
   };

@@ -103,11 +103,13 @@ function rowsOf(state: ChartState, sizing: SizingContext) {
   const own = routes.rows.filter(({ source }) => source === state.id);
   const omitted = own.filter(({ transition }) => detail !== 'full' && transition.targets.length === 0);
   const routed = [...routes.rows, ...routes.lines.flatMap(({ members }) => members)];
+  // The symbol of a history state has no room for its ways in.
+  const entered = [state, ...state.states.filter(({ kind }) => kind === 'history')];
   const all = [
     ...(detail === 'full' ? stateActionRows(state, sizing) : []),
     ...own.flatMap((each) => (omitted.includes(each) ? [] : transitionRow(shownPartOf(each, sizing), 'row', sizing))),
     ...wayInRows(
-      routed.filter(({ named }) => named.includes(state.id)),
+      routed.filter(({ named }) => entered.some(({ id }) => named.includes(id))),
       sizing,
     ),
   ];

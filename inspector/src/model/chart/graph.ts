@@ -3,7 +3,7 @@ import type { LayoutBlock } from './block.ts';
 import { edgeLabel, type SizingContext } from './boxes.ts';
 import type { DrawnEdge, EdgeLabel } from './drawing.ts';
 import type { ElkEdge, ElkNode, LayoutOptions } from './elk.ts';
-import { childByDescendant, childrenOf, firstChild } from './order.ts';
+import { childByDescendant, childrenOf, firstChild, idsInOrder } from './order.ts';
 import type { EdgeRoute } from './routes.ts';
 
 // Builds the ELK input for one state's children. If an edge crosses a child's border, that child's contents are in
@@ -48,8 +48,8 @@ export function subgraphOf(
   sizing: SizingContext,
 ): Subgraph {
   const open = openStates(state, sizing);
-  const children = childrenOf(state, sizing.routes);
-  const wires = edgesOf(open, inOrder(children, sizing), sizing);
+  const children = childrenOf(state, sizing.routes.lines);
+  const wires = edgesOf(open, idsInOrder(state, sizing.routes.lines), sizing);
   const placement = { ...SPACING, ...effortFor(wires.length) };
   const graph: ElkNode = {
     id: 'island',
@@ -104,8 +104,8 @@ function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: 
   return [...initial, ...drawn];
 }
 
-const inOrder = (states: readonly ChartState[], sizing: SizingContext): string[] =>
-  states.flatMap((state) => [state.id, ...inOrder(childrenOf(state, sizing.routes), sizing)]);
+/** How many states without an incoming edge stand side by side. */
+const LOOSE_COLUMNS = 4;
 
 /**
  * Invisible edges from the initial state to siblings without an incoming edge,
@@ -119,7 +119,13 @@ function ties(state: ChartState, wires: readonly SubgraphEdge[]): ElkEdge[] {
     return source === undefined || target === undefined || source === target ? [] : forward ? target : source;
   });
   const loose = state.states.filter(({ id }) => id !== first && !held.includes(id));
-  return first === undefined ? [] : loose.map(({ id }) => ({ id: `tie:${id}`, sources: [first], targets: [id] }));
+  return first === undefined
+    ? []
+    : loose.map(({ id }, at) => ({
+        id: `tie:${id}`,
+        sources: [loose[at - LOOSE_COLUMNS]?.id ?? first],
+        targets: [id],
+      }));
 }
 
 function nodes(
@@ -148,7 +154,7 @@ function nodes(
     if (!sizing.routes.pierced.has(child.id)) return { id: child.id, width, height };
     return {
       id: child.id,
-      children: nodes(child, childrenOf(child, sizing.routes), blocks, wires, sizing, false),
+      children: nodes(child, childrenOf(child, sizing.routes.lines), blocks, wires, sizing, false),
       layoutOptions: {
         ...SPACING,
         ...effortFor(wires.length),

@@ -1,9 +1,13 @@
 import type { ChartState } from '@synod/statechart/internal';
-import type { ChartRoutes } from './routes.ts';
 import { statesIn } from './states.ts';
 
 // Orders the children of a state.
 // The layout puts a state in a later layer than the earlier states that it has edges with.
+
+interface Link {
+  readonly from: string;
+  readonly to: string;
+}
 
 /** Maps each descendant of `state` to the child that is or contains it. */
 export const childByDescendant = (state: ChartState): Map<string, ChartState> =>
@@ -14,7 +18,7 @@ export const firstChild = (state: ChartState): string | undefined =>
   childByDescendant(state).get(state.initial ?? '')?.id;
 
 /** The children of a state in document order, except that each comes after one that leads to it. */
-export function childrenOf(state: ChartState, { lines }: ChartRoutes): readonly ChartState[] {
+export function childrenOf(state: ChartState, lines: readonly Link[]): readonly ChartState[] {
   const childOf = childByDescendant(state);
   const reached = new Set([childOf.get(state.initial ?? '')]);
   const waiting = [...state.states];
@@ -30,3 +34,9 @@ export function childrenOf(state: ChartState, { lines }: ChartRoutes): readonly 
     return next;
   });
 }
+
+/** The ids of a state and of all states within it, in that order. */
+export const idsInOrder = (state: ChartState, lines: readonly Link[]): string[] => [
+  state.id,
+  ...childrenOf(state, lines).flatMap((child) => idsInOrder(child, lines)),
+];

@@ -2,6 +2,7 @@ import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { DrawnEdge } from './drawing.ts';
 import { pathToState } from './lookup.ts';
+import { idsInOrder } from './order.ts';
 import { statesIn } from './states.ts';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
@@ -88,12 +89,13 @@ export function edgeRoutesOf(
 function crowdedEdges(chart: Chart, all: readonly Ends[]): readonly Ends[] {
   const edges = all.filter(({ from, to }) => from !== to);
   if (edges.length <= FEW_EDGES) return [];
+  const order = idsInOrder(chart.root, edges);
+  edges.sort((a, b) => order.indexOf(a.from) - order.indexOf(b.from));
   const isOnlyExit = (edge: Ends) => edges.every((other) => other === edge || other.from !== edge.from);
   const isShared = (id: string) => edges.filter(({ to }) => to === id).length >= MANY;
   return statesIn(chart.root).flatMap(({ id, kind }) => {
     const inward = edges.filter(({ from, within }) => from === id && within === id);
-    // The symbol of a history state has no room for its ways in.
-    const incoming = kind === 'history' ? [] : edges.filter(({ to }) => to === id);
+    const incoming = edges.filter(({ to }) => to === id);
     const onlyExits = incoming.filter(isOnlyExit);
     // A state that leads no further stands after its last source. An initial state has its place already.
     const leadsOn =
