@@ -48,6 +48,30 @@ describe('the recording of draws', () => {
     expect(last('receive').draws?.random).toHaveLength(1);
   });
 
+  it('wraps a method of Date once, and only during steps', () => {
+    const [before, seen] = [Object.getOwnPropertyDescriptors(Date.prototype), new Set()];
+    go(assign({ size: () => seen.add(Date.prototype.getDay).size })).actor.send({ type: 'GO' });
+    expect(seen.size).toBe(1);
+    expect(Object.getOwnPropertyDescriptors(Date.prototype)).toEqual(before);
+  });
+
+  it('follows fake timers and spies that come and go between steps', () => {
+    const before = globals();
+    const { actor, last } = go(assign({ now: () => Date.now(), day: () => new Date().getDay() }));
+    onTestFinished(() => void vi.useRealTimers().restoreAllMocks());
+    const spy = vi.spyOn(Date.prototype, 'getDay').mockReturnValue(9);
+    vi.useFakeTimers({ now: 5_000 });
+    actor.send({ type: 'GO' });
+    expect(actor.getSnapshot().context).toMatchObject({ now: 5_000, day: 9 });
+    expect(last('receive').draws?.now).toEqual([5_000]);
+    expect(Date.prototype.getDay).toBe(spy);
+    vi.useRealTimers().restoreAllMocks();
+    actor.send({ type: 'GO' });
+    expect(actor.getSnapshot().context.day).toBeLessThan(7);
+    expect(last('receive').draws?.date).toHaveLength(1);
+    expect(globals()).toEqual(before);
+  });
+
   it('keeps the identity of Date, and records the time of a new date', () => {
     const [schema, kinds] = [{ due: Date }, new Map([[Date, 'date']])];
     const checks = () => [schema.due === Date, kinds.get(Date), new Date(5).constructor === Date];

@@ -10,6 +10,9 @@ export interface DrawTap {
   readonly clock: 'now' | 'all' | 'none';
 }
 
+/** The tap for which the globals are replaced. */
+let installed: DrawTap | undefined;
+/** The installed tap, unless it is paused. */
 let active: DrawTap | undefined;
 let undoes: (() => void)[] = [];
 
@@ -59,7 +62,7 @@ function patchMethod(owner: object | undefined, key: string, kind: keyof Draws):
 
 /** Sorts an array. If the comparator draws, the resulting order counts as one draw. */
 function sort(real: Method, self: unknown, args: unknown[]): unknown {
-  if (!Array.isArray(self) || !args[0]) return real.apply(self, args);
+  if (!active || !Array.isArray(self) || !args[0]) return real.apply(self, args);
   const [items, outer, current] = [Array.from(self), sorting, { hasDrawn: false }];
   let sorted: unknown[];
   sorting = current;
@@ -99,27 +102,10 @@ function replaceDate(): void {
   undoes.push(patch(globalThis, 'Date', proxy), patch(real.prototype, 'constructor', proxy));
 }
 
-/** Runs synchronous code, and reports each date on which it calls a method, with its time before that call. */
-export function watchingDates<T>(report: (date: Date, time: number) => void, run: () => T): T {
-  const { prototype } = Date;
-  const { getTime } = prototype;
-  const restores = Object.getOwnPropertyNames(prototype).flatMap((key) => {
-    if (key === 'constructor' || key === 'toJSON') return [];
-    return patchCalls(prototype, key, (real, self, args) => {
-      report(self as Date, getTime.call(self));
-      return real.apply(self, args);
-    });
-  });
-  try {
-    return run();
-  } finally {
-    for (const restore of restores) restore();
-  }
-}
-
-function activate(tap: DrawTap | undefined): void {
+function install(tap: DrawTap | undefined): void {
+  if (tap === installed) return;
   for (const undo of undoes) undo();
-  [active, undoes] = [tap, []];
+  [installed, undoes] = [tap, []];
   if (!tap) return;
   patchMethod(Math, 'random', 'random');
   patchMethod(globalThis.crypto, 'randomUUID', 'uuid');
@@ -136,13 +122,25 @@ function activate(tap: DrawTap | undefined): void {
  * Without a tap, the code has the real globals.
  */
 export function withTap<T>(tap: DrawTap | undefined, run: () => T): T {
+  const outer = installed;
+  install(tap);
+  try {
+    return withActive(tap, run);
+  } finally {
+    install(outer);
+  }
+}
+
+/** Runs the inspector's own code. Replaced globals stay in place, which is faster, and only pass calls on. */
+export const withTapPaused = <T>(run: () => T): T => withActive(undefined, run);
+
+function withActive<T>(tap: DrawTap | undefined, run: () => T): T {
   const outer = active;
-  if (tap === outer) return run();
-  activate(tap);
+  active = tap;
   try {
     return run();
   } finally {
-    activate(outer);
+    active = outer;
   }
 }
 

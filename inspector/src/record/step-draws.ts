@@ -1,7 +1,8 @@
 import type { Draws, RecordedDraws } from '@synod/protocol/internal/trace';
 import { isMachine, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
-import { type DrawTap, watchingDates, withTap, wrapSteps } from './draw-tap.ts';
+import { watchingDates } from './date-watch.ts';
+import { type DrawTap, withTap, withTapPaused, wrapSteps } from './draw-tap.ts';
 import { hiddenFieldsOf } from './hidden-fields.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
@@ -17,7 +18,7 @@ export type Rooted = readonly [root: string, value: unknown];
 export const encodeRooted = ([root, value]: Rooted, options: RecordingOptions) =>
   new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
 
-const realNow = (): number => withTap(undefined, () => Date.now());
+const realNow = (): number => withTapPaused(() => Date.now());
 
 /** The random draws and clock readings of one step of a machine, without those of its custom actions. */
 export class StepDraws implements DrawTap {
@@ -47,7 +48,7 @@ export class StepDraws implements DrawTap {
   #hiddenSources(): ReadonlySet<string | undefined> {
     const find = () => this.sources.flatMap((each) => hiddenFieldsOf(each[1], encodeRooted(each, this.#options)));
     try {
-      return new Set(withTap(undefined, () => untracked(this.#options, find)).filter(Boolean));
+      return new Set(withTapPaused(() => untracked(this.#options, find)).filter(Boolean));
     } catch {
       // The app's `redact` or `serialize` threw, which must not fail its step.
       return new Set();

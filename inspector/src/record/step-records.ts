@@ -2,7 +2,7 @@ import type { TraceRecord } from '@synod/protocol';
 import { SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
-import { withTap } from './draw-tap.ts';
+import { withTapPaused } from './draw-tap.ts';
 import { policyOf, type RecordingOptions, untracked } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
 import { encodeAppValues } from './record-encoder.ts';
@@ -49,7 +49,7 @@ export class StepRecords {
       const isShown = (text: string) => json.includes(JSON.stringify(text).slice(0, SOUGHT));
       const isShownWithin = (text: string) => json.includes(JSON.stringify(text).slice(1, -1).slice(0, SOUGHT));
       const showsCopy = this.#copies.whole.some(isShown) || this.#copies.parts.some(isShownWithin);
-      return showsCopy ? withTap(undefined, () => untracked(options, encode)) : encoded;
+      return showsCopy ? withTapPaused(() => untracked(options, encode)) : encoded;
     };
   }
 }
