@@ -4,7 +4,6 @@ import { isXState6, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActorRef, AnyStateMachine, StateValue } from 'xstate';
 import { activeStates, formatStateValue } from '../src/model/chart/active.ts';
 import type { Drawing } from '../src/model/chart/drawing.ts';
-import { withGuardCode } from '../src/model/chart/guard-code.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
 import { chartSvgTree } from '../src/model/chart/picture.ts';
 import { transitionIndexes } from '../src/model/system/activity.ts';
@@ -82,7 +81,7 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     if (machine === this.machine) return;
     this.#machine = machine && {
       machine,
-      chart: isXState6(machine) ? undefined : withGuardCode(chartOf(machine), machine),
+      chart: isXState6(machine) ? undefined : chartOf(machine),
     };
     this.changed();
   }
@@ -196,8 +195,13 @@ export class ChartElement extends SynodElement implements SynodChartElement {
   async #drawingOf({ chart, detail, folded, workerUrl }: LayoutInput): Promise<Drawing> {
     if (!isChart(chart))
       throw new SynodError('CHART_INVALID', 'This is not a chart. Use chartOf(machine) to create one.');
-    const { elk, failure } = await loadLayoutEngine(workerUrl);
-    const drawing = layoutChart(chart, { elk, measure: measureByCanvas(this.body), detail, folded });
+    const machine = this.#actor ? actorLogic(this.#actor).machine : !this.#chart && this.machine;
+    const [{ elk, failure }, shown] = await Promise.all([
+      loadLayoutEngine(workerUrl),
+      // Only a page that draws a machine loads the parser.
+      machine ? import('../src/model/code/labels.ts').then(({ labelledChartOf }) => labelledChartOf(machine)) : chart,
+    ]);
+    const drawing = layoutChart(shown, { elk, measure: measureByCanvas(this.body), detail, folded });
     return Promise.race([drawing, failure]);
   }
 

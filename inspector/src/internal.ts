@@ -3,8 +3,8 @@
 export { valuePathText } from './model/app/changes.ts';
 export { eventLabel, STEP_OUTCOME_LABELS } from './model/app/outcome.ts';
 export { activeStates } from './model/chart/active.ts';
-export { withGuardCode } from './model/chart/guard-code.ts';
 export { activeLeaves, stateLabel, transitionsByRef } from './model/chart/lookup.ts';
+export { labelledChartOf } from './model/code/labels.ts';
 export type { NarratedStory, StoryLine } from './model/narrator/text.ts';
 export { skewSchema } from './model/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/controls.ts';

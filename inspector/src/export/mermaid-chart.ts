@@ -1,7 +1,9 @@
 import type { Chart } from '@synod/protocol';
 import { type ChartState, type ChartTransition, checkOptions } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
 import { withActorNames } from '../model/chart/actor-names.ts';
-import { descendantsOf, historyKind, invokesOf } from './chart-parts.ts';
+import { chartToDraw } from '../model/code/labels.ts';
+import { descendantsOf, historyKind, invokesOf, statesOf } from './chart-parts.ts';
 import { escapeMermaidText, MermaidIds } from './mermaid-text.ts';
 import { triggerText } from './text.ts';
 
@@ -18,15 +20,16 @@ export interface MermaidChartOptions {
  * actions, invoked actors and targetless transitions become notes. Mermaid has no root or history states, so the root's
  * transitions become notes at their targets, and a history state is named H, or H* if deep.
  */
-export function mermaidChart(chart: Chart, options: MermaidChartOptions = {}): string {
+export function mermaidChart(source: Chart | AnyStateMachine, options: MermaidChartOptions = {}): string {
   checkOptions('mermaidChart', options, 'detail');
   const { detail = 'full' } = options;
-  return new Diagram(withActorNames(chart), detail === 'full').text();
+  return new Diagram(chartToDraw(source), detail === 'full').text();
 }
 
 class Diagram {
   readonly #root: ChartState;
   readonly #full: boolean;
+  readonly #branches: ReadonlyMap<string, string>;
   readonly #names = new MermaidIds();
   readonly #keys = new Map<string, string>();
   readonly #parents = new Map<string, ChartState>();
@@ -34,10 +37,12 @@ class Diagram {
   readonly #notes = new Map<string, string[]>();
   readonly #lines: string[] = ['stateDiagram-v2'];
 
-  constructor({ root }: Chart, full: boolean) {
+  constructor(chart: Chart, full: boolean) {
+    const { root } = withActorNames(chart);
+    this.#branches = new Map([...statesOf(chart)].flatMap(branchesOf));
     // The root gets its own box only if it is parallel or has no children.
     const isDrawn = root.kind === 'parallel' || root.states.length === 0;
-    const { initial: _, ...bare } = root;
+    const { initial: _, entryLabels: _entry, exitLabels: _exit, ...bare } = root;
     this.#root = isDrawn
       ? { ...bare, id: '', kind: 'compound', initial: root.id, entry: [], exit: [], transitions: [], states: [root] }
       : root;
@@ -118,8 +123,8 @@ class Diagram {
   }
 
   #label(transition: ChartTransition): string {
-    const trigger = escapeMermaidText(triggerText(transition));
-    const { actions } = transition;
+    const trigger = escapeMermaidText(triggerText(transition, this.#branches.get(transition.ref)));
+    const actions = transition.actionLabels ?? transition.actions;
     return this.#full && actions.length > 0 ? `${trigger} / ${escapeMermaidText(actions.join(', '))}` : trigger;
   }
 
@@ -189,7 +194,7 @@ class Diagram {
   }
 
   #facts(state: ChartState): string[] {
-    const { entry, exit, transitions } = state;
+    const { entryLabels: entry = state.entry, exitLabels: exit = state.exit, transitions } = state;
     return [
       ...(entry.length > 0 ? [`entry / ${escapeMermaidText(entry.join(', '))}`] : []),
       ...(exit.length > 0 ? [`exit / ${escapeMermaidText(exit.join(', '))}`] : []),
@@ -200,6 +205,15 @@ class Diagram {
     ];
   }
 }
+
+/** Numbers the transitions that share a trigger, in the order in which they are tried. */
+const branchesOf = ({ transitions }: ChartState): [ref: string, text: string][] =>
+  transitions.flatMap((transition) => {
+    const branches = transitions.filter(({ kind, event }) => kind === transition.kind && event === transition.event);
+    const at = branches.indexOf(transition);
+    const isElse = at > 0 && at === branches.findIndex(({ guard }) => guard === undefined);
+    return branches.length > 1 ? [[transition.ref, `(${at + 1})${isElse ? ' else' : ''}`]] : [];
+  });
 
 function titleOf(state: ChartState): string {
   if (state.kind !== 'history') return state.key;

@@ -19,11 +19,11 @@ export const eventName = (type: string): string =>
 export const eventWithFields = (event: { readonly type: string }): string =>
   describeEvent({ ...event, type: eventName(event.type) });
 
-/** Formats a transition's trigger and guard: `after electionTimeout [isAlone]`. */
-export function triggerText(transition: ChartTransition): string {
+/** Formats a transition's trigger and guard: `after electionTimeout [isAlone]`. `branch` follows the trigger. */
+export function triggerText(transition: ChartTransition, branch = ''): string {
   const { kind, event, guard } = transition;
   const text = event === '*' ? 'any message' : `${kind === 'after' ? 'after ' : ''}${eventLabel(transition)}`;
-  return guard === undefined ? text : `${text} [${guard}]`;
+  return [text, branch, guard === undefined ? '' : `[${guard}]`].filter(Boolean).join(' ');
 }
 
 /** Formats a record on one line. */

@@ -1,9 +1,9 @@
-import { type Address, actorOf, chartOf, type TraceRecord } from '@synod/protocol';
+import { type Address, actorOf, type TraceRecord } from '@synod/protocol';
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { tryParseJson } from '../json.ts';
-import { withGuardCode } from '../model/chart/guard-code.ts';
+import { labelledChartOf } from '../model/code/labels.ts';
 import {
   type EntityPermission,
   type EntityQuery,
@@ -108,9 +108,8 @@ export class EntityPublisher implements TraceSource {
     const answer = reader[query.kind](permitted, by);
     if (query.kind !== 'overview') return answer;
     const { machine, redact } = reader.source;
-    // The code of guards leaves the app only with the permission `history`.
-    const isHidden = (word: string, eventType: string) => SecretPolicy.of(redact).isSecretWord(word, eventType);
-    const chart = this.#permits.history && withGuardCode(chartOf(machine), machine, isHidden);
+    // Labels come from code, which leaves the app only with the permission `history`.
+    const chart = this.#permits.history && labelledChartOf(machine, { policy: SecretPolicy.of(redact) });
     return { ...answer, ...(chart && { chart }), permits: this.#permits };
   }
 

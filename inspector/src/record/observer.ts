@@ -13,11 +13,10 @@ import {
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
-import { withGuardCode } from '../model/chart/guard-code.ts';
+import { describeChart } from './app-chart.ts';
 import { currentTimeZone } from './clock.ts';
-import { isSecretWord } from './code-secrets.ts';
 import { ContextChanges } from './context-changes.ts';
-import { withTap } from './draw-tap.ts';
+import { withTapPaused } from './draw-tap.ts';
 import { explainGuard } from './guard-reads.ts';
 import { markInexact } from './inexact-events.ts';
 import { KeptValues } from './kept-values.ts';
@@ -85,7 +84,7 @@ export class AppObserver {
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
           this.#changes.set(actor, new ContextChanges(context, options));
           watchActions(actor as AnyActor);
-          return { ...describeActor(actor, isRunning, options), ...describeGuards(actor, options) };
+          return { ...describeActor(actor, isRunning, options), ...describeChart(actor, options) };
         },
         describeSender,
         isActionMissing,
@@ -119,7 +118,7 @@ export class AppObserver {
       if (inspection.type === '@xstate.actor')
         watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
       this.#isInspecting = true;
-      withTap(undefined, () => this.#actors.next(inspection));
+      withTapPaused(() => this.#actors.next(inspection));
     } catch (error) {
       this.#actors.fail(error);
     } finally {
@@ -183,7 +182,7 @@ export class AppObserver {
           this.#pending.publishers.push(() => this.#publish(encoded, options, kept.type));
         }
       };
-      withTap(undefined, () => untracked(options, encode));
+      withTapPaused(() => untracked(options, encode));
     } catch (error) {
       if (event.type !== 'note') this.#actors.fail(error);
     }
@@ -264,13 +263,6 @@ function describeActor(
   const remembered = Object.entries((actor.getSnapshot() as AnyMachineSnapshot).historyValue ?? {});
   const history = Object.fromEntries(remembered.map(([state, nodes]) => [state, nodes.map((node) => node.id)]));
   return { ...described, resumed: true, history };
-}
-
-/** Replaces an actor's chart with one that shows the source of inline guards. */
-function describeGuards(actor: ActorLike, options: RecordingOptions) {
-  const { chart, machine } = describeLogic(actor);
-  const isHidden = (word: string, eventType: string) => isSecretWord(word, eventType, options);
-  return machine && options.guards !== false ? { chart: withGuardCode(chart, machine, isHidden) } : {};
 }
 
 function describeSender(target: ActorLike, source: ActorLike | undefined) {

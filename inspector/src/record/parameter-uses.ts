@@ -1,4 +1,5 @@
-import { type AnyNode, type Function as FunctionNode, parseExpressionAt } from 'acorn';
+import type { AnyNode } from 'acorn';
+import { parseFunction } from '../model/code/syntax.ts';
 
 /** Stands for a computed key in a path. */
 const ANY_KEY = Symbol('any key');
@@ -20,23 +21,10 @@ export const escapesOfField = (escapes: Escapes, key: string): Escapes =>
 
 /** Analyses a function's first two parameters. Any use that is not known to be a plain read counts as an escape. */
 export function parameterEscapes(code: string): readonly [Escapes, Escapes] {
-  const parsed = /\b(arguments|eval)\b/.test(code) ? undefined : parseFunction(code);
+  const parsed = /\b(arguments|eval)\b/.test(code) ? undefined : parseFunction(code)?.node;
   if (!parsed || parsed.params[0]?.type === 'RestElement') return [[[]], [[]]];
   const of = (parameter?: AnyNode) => (parameter ? new EscapeFinder(parsed, parameter).escapes : []);
   return [of(parsed.params[0]), of(parsed.params[1])];
-}
-
-function parseFunction(code: string): (AnyNode & FunctionNode) | undefined {
-  for (const text of [`({ f: ${code} })`, `({ ${code} })`]) {
-    try {
-      const object = parseExpressionAt(text, 0, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
-      const [field] = object.type === 'ObjectExpression' ? object.properties : [];
-      if (field?.type === 'Property' && 'params' in field.value) return field.value;
-    } catch {
-      // A method parses only in the second form, and a bound function in neither.
-    }
-  }
-  return undefined;
 }
 
 const keyOf = (key: AnyNode, computed: boolean): Path[number] =>

@@ -1,8 +1,7 @@
 import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor, EventObject } from 'xstate';
-import { withoutLiterals } from '../model/chart/guard-code.ts';
-import { withoutCodeSecrets } from './code-secrets.ts';
+import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
 import { type EncodingOptions, policyOf, type RecordingOptions } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';

@@ -97,6 +97,7 @@ const read = (page: Page, text: string, draw: boolean): Promise<Read> =>
   );
 
 /** Normalizes text like a label: one line, without control characters. */
+const withoutOrder = (label: string) => label.replace(/ \(\d+\)(?= \[)/g, '');
 const oneLine = (text: string): string =>
   text
     .replace(/\p{Cs}/gu, '\ufffd')
@@ -125,7 +126,9 @@ describe('Mermaid reads and draws the chart', () => {
         expect(labels(statements).length).toBeLessThanOrEqual(led.length);
         for (const { transitions } of expected)
           for (const transition of transitions.filter(({ targets }) => targets.length > 0))
-            expect(reported).toContainEqual(expect.stringContaining(oneLine(triggerText(transition))));
+            expect(reported.map(withoutOrder)).toContainEqual(
+              expect.stringContaining(oneLine(triggerText(transition))),
+            );
         for (const { key } of expected) expect(text).toContain(oneLine(key));
         expect(scripts).toBe(0);
       }

@@ -36,6 +36,9 @@ export interface ChartState {
   readonly tags: readonly string[];
   readonly entry: readonly string[];
   readonly exit: readonly string[];
+  /** As `actionLabels` of a transition, for `entry` and `exit`. */
+  readonly entryLabels?: readonly string[];
+  readonly exitLabels?: readonly string[];
   readonly transitions: readonly ChartTransition[];
   readonly states: readonly ChartState[];
 }
@@ -55,6 +58,8 @@ export interface ChartTransition {
   readonly delayMs?: number;
   readonly guard?: string;
   readonly actions: readonly string[];
+  /** What a drawing shows in place of `actions`, such as `sets photos`. Only the inspector adds labels. */
+  readonly actionLabels?: readonly string[];
   /** Ids of the target states. Empty for a transition without a target. */
   readonly targets: readonly string[];
   readonly reenter: boolean;

@@ -123,6 +123,7 @@ const isState = (state: unknown, depth: number): boolean =>
   isText(state.kind) &&
   [state.initial, state.history, state.description, state.source].every(isTextIfAny) &&
   [state.tags, state.entry, state.exit, state.otherwise ?? []].every(isTexts) &&
+  [state.entryLabels ?? [], state.exitLabels ?? []].every(isTexts) &&
   (state.invoke === undefined || (Array.isArray(state.invoke) && state.invoke.every(isInvocation))) &&
   Array.isArray(state.transitions) &&
   state.transitions.every(isTransition) &&
@@ -136,7 +137,7 @@ const isTransition = (transition: unknown): boolean =>
   isObject(transition) &&
   [transition.ref, transition.kind, transition.event].every(isText) &&
   [transition.guard, transition.description, transition.source].every(isTextIfAny) &&
-  [transition.actions, transition.targets].every(isTexts);
+  [transition.actions, transition.actionLabels ?? [], transition.targets].every(isTexts);
 
 /** Parses a trace line. Returns undefined for a header. @throws TraceLineError */
 export function readLine(line: string): ParsedLine | undefined {

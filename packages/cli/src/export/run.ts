@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describeLoading } from '@synod/files/internal/modules';
-import { type Chart, chartOf } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
@@ -88,8 +88,11 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   const library = await import('@synod/inspector/export');
   const remark = (text: string): void => output.remark(forTerminal(text));
   const { actor: [actor] = [], role, to } = options;
+  // SCXML is run by a processor, which looks guards up by name.
+  const toChart =
+    options.export === 'scxml' ? chartOf : (await import('@synod/inspector/internal/export')).labelledChartOf;
   const found = isMachine(source)
-    ? { chart: await machineChart(source, role, remark), actors: [] }
+    ? { chart: toChart(await machineOf(source, role, remark)), actors: [] }
     : library.chartIn((await openSavedRun(source, options.module)).records, {
         ...(actor !== undefined && { actor }),
         ...(to && { to }),
@@ -97,16 +100,16 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   return escapeText(await format.write(library, found, options, remark));
 }
 
-async function machineChart(source: string, role: string | undefined, remark: (text: string) => void): Promise<Chart> {
+async function machineOf(source: string, role: string | undefined, remark: (text: string) => void) {
   if (!isSpecificationName(source)) {
     const { machine, file } = await loadMachine(source);
     for (const note of describeLoading(file)) remark(note);
-    return chartOf(machine);
+    return machine;
   }
   const specification = await loadNamedSpecification(source);
   const name = role ?? requireSingleRole(specification);
   const protocol = specification.roles[name];
-  if (protocol) return chartOf(protocol.machine);
+  if (protocol) return protocol.machine;
   throw usageError(
     `${specification.name} has no role "${name}"; it has ${Object.keys(specification.roles).join(', ')}.`,
   );

@@ -4,15 +4,15 @@ import {
   activeLeaves,
   activeStates,
   formatDelay,
+  labelledChartOf,
   type ShownStep,
   type StepSample,
   stateLabel,
   transitionsByRef,
   valuePathText,
   valuesReadBy,
-  withGuardCode,
 } from '@synod/inspector/internal';
-import { type Chart, chartOf } from '@synod/protocol';
+import type { Chart } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { isMachine, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import {
@@ -57,7 +57,7 @@ export function noteSourceFiles(files: readonly string[]): void {
 
 /** Returns a machine's chart with the source of its inline guards. */
 export const shownChartOf = memoizeWeak((machine: App['machine']) =>
-  withGuardCode(chartOf(machine), machine, undefined, (name) => !writtenNames.has(name)),
+  labelledChartOf(machine, { isAlias: (name) => !writtenNames.has(name) }),
 );
 
 export const machineIdOf = (member: string, path: string): string => `${member}:${path}`;
