@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { chartOf } from '@synod/protocol';
+import { labelledChartOf } from '../src/model/code/labels.ts';
 import { collectRecords, connectPublisher, summariseRecord } from '@synod/test-support/inspector';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, createActor, createMachine, fromCallback, fromPromise, type InspectionEvent, setup } from 'xstate';
@@ -61,7 +62,8 @@ describe('createSynodInspector', () => {
       'stop shop',
     ]);
     const shop = inspector.world.app?.actors['shop@app'];
-    expect(shop?.chart).toEqual(chartOf(shopMachine));
+    expect(shop?.chart).toMatchObject(chartOf(shopMachine));
+    expect(shop?.chart).toEqual(labelledChartOf(shopMachine));
     expect(shop?.context).toEqual({ items: 2, price: 42 });
   });
 
