@@ -43,6 +43,8 @@ catalog:
   "@trpc/client": ^11.8.0
   "@trpc/server": ^11.8.0
   "@types/cli-progress": ^3.11.6
+  "@types/d3-selection": ^3.0.11
+  "@types/d3-zoom": ^3.0.8
   "@types/express": ^5.0.0
   "@types/hashring": ^3.2.5
   "@types/node": ^20.19.0
@@ -64,6 +66,8 @@ catalog:
   comlink: ^4.4.2
   commander: ^14.0.3
   croner: ^11.2.1
+  d3-selection: ^3.0.0
+  d3-zoom: ^3.0.0
   dependency-cruiser: ^17.4.3
   diff: ^8.0.4
   drizzle-orm: ^0.45.4

@@ -5,18 +5,18 @@ import type { AnyActorRef, AnyStateMachine, StateValue } from 'xstate';
 import { activeStates, formatStateValue } from '../src/model/chart/active.ts';
 import type { Drawing } from '../src/model/chart/drawing.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
-import { chartSvgTree } from '../src/model/chart/picture.ts';
+import { activeLeaves } from '../src/model/chart/lookup.ts';
+import { CHART_MARGIN } from '../src/model/chart/picture.ts';
 import { transitionIndexes } from '../src/model/system/activity.ts';
 import { isChart } from '../src/model/system/read.ts';
-import { foldTargetOf, makeChartAccessible } from '../widgets/chart/accessibility.ts';
+import { READABLE_SCALE } from '../widgets/chart/camera.ts';
 import { onEachAnimationFrame } from '../widgets/chart/frames.ts';
-import { HIGHLIGHT_MS, LiveChart } from '../widgets/chart/live-chart.ts';
+import { HIGHLIGHT_MS, type LiveChart } from '../widgets/chart/live-chart.ts';
+import { ChartMap } from '../widgets/chart/map.ts';
 import { measureByCanvas } from '../widgets/chart/measure.ts';
-import { createElement, knownValueOrFirst, SynodElement } from './element.ts';
+import { knownValueOrFirst, SynodElement } from './element.ts';
 import { loadLayoutEngine } from './elk.ts';
-import { svgElement } from './svg.ts';
 import type { ChartTimers, SynodChartElement, TransitionCounts } from './types.ts';
-import { keepChartLegible, revealActiveState } from './viewport.ts';
 import { actorLogic, watchActor } from './watch.ts';
 
 const NONE: readonly string[] = [];
@@ -36,7 +36,7 @@ const isSame = (a: LayoutInput, b: LayoutInput): boolean =>
 
 export class ChartElement extends SynodElement implements SynodChartElement {
   static readonly observedAttributes = ['theme', 'detail', 'label', 'elk-worker-url'];
-  readonly #host = createElement('div', { class: 'chart', tabindex: '0' });
+  readonly #map = new ChartMap({ isEmbedded: true, onFold: (id, isFolded) => this.#fold(id, isFolded) });
   #chart: Chart | undefined;
   #machine: { readonly machine: AnyStateMachine; readonly chart: Chart | undefined } | undefined;
   #actor: AnyActorRef | undefined;
@@ -51,19 +51,15 @@ export class ChartElement extends SynodElement implements SynodChartElement {
   #folded: ReadonlySet<string> = new Set();
   #layout: LayoutInput | undefined;
   #live: LiveChart | undefined;
-  /** The state most recently scrolled into view. */
-  #revealed: string | undefined;
+  /** The innermost states that were active at the last update. */
+  #leaves = NONE;
   #counting = (): void => {};
   #ending: AbortSignal | undefined;
   #watching = new AbortController();
 
   constructor() {
     super();
-    this.body.append(this.#host);
-    this.#host.addEventListener('click', ({ target }) => void this.#fold(target));
-    this.#host.addEventListener('keydown', (event) => {
-      if ((event.key === 'Enter' || event.key === ' ') && this.#fold(event.target)) event.preventDefault();
-    });
+    this.body.append(this.#map.tools, this.#map.area);
   }
 
   get chart(): Chart | undefined {
@@ -177,7 +173,7 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     const chart = this.#actor ? actorLogic(this.#actor).chart : (this.#chart ?? this.#machine?.chart);
     if (!chart) return this.#empty(undefined);
     const before = this.#layout;
-    if (before?.chart !== chart) this.#folded = new Set();
+    if (before?.chart.id !== chart.id) this.#folded = new Set();
     const layout: LayoutInput = { chart, detail: this.detail, folded: this.#folded, workerUrl: this.elkWorkerUrl };
     if (before && isSame(before, layout)) return this.#highlight();
     this.#layout = layout;
@@ -205,15 +201,13 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     return Promise.race([drawing, failure]);
   }
 
-  #show({ chart, detail, folded }: LayoutInput, drawing: Drawing): void {
-    const focused = foldTargetOf(this.shadowRoot?.activeElement ?? null);
-    this.#host.className = `chart ${detail}`;
-    this.#host.replaceChildren(svgElement(chartSvgTree(drawing, `Statechart of ${chart.id}`)));
-    keepChartLegible(this.#host, drawing);
-    if (detail === 'full') makeChartAccessible(this.#host, drawing, [...folded]);
-    this.#live = new LiveChart(this.#host);
-    if (!focused) this.#revealed = undefined;
-    if (focused) this.#host.querySelector<SVGElement>(`[data-fold="${CSS.escape(focused)}"]`)?.focus();
+  #show({ chart }: LayoutInput, drawing: Drawing): void {
+    const { style } = this.#map.area;
+    const width = Math.ceil(drawing.width) + 2 * CHART_MARGIN;
+    style.setProperty('--width', `${width}px`);
+    style.setProperty('--least-width', `${width * READABLE_SCALE}px`);
+    style.setProperty('--ratio', `${width} / ${Math.ceil(drawing.height) + 2 * CHART_MARGIN}`);
+    this.#live = this.#map.show(chart, drawing, this.label);
     this.#highlight();
   }
 
@@ -222,7 +216,7 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     this.#layout = layout;
     this.#live = undefined;
     this.#counting();
-    this.#host.replaceChildren();
+    this.#map.clear();
   }
 
   /** Updates the highlights: active states, taken transitions, guard results and the heat map. */
@@ -230,13 +224,18 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     const [live, chart] = [this.#live, this.#layout?.chart];
     if (!live || !chart) return;
     const words = formatStateValue(this.#value);
-    this.#host.firstElementChild?.setAttribute('aria-label', words === '' ? this.label : `${this.label}, at ${words}`);
+    this.#map.pane.firstElementChild?.setAttribute(
+      'aria-label',
+      words === '' ? this.label : `${this.label}, at ${words}`,
+    );
     live.activate(this.#value === undefined ? NONE : activeStates(chart, this.#value));
-    if (words !== this.#revealed) revealActiveState(this.#host);
-    this.#revealed = words;
+    const leaves = this.#value === undefined ? NONE : activeLeaves(chart, this.#value);
+    const entered = leaves.filter((id) => !this.#leaves.includes(id));
+    this.#leaves = leaves;
+    this.#map.follow([...new Set([...entered, ...leaves])]);
     const counts = this.#counts;
     live.showHeat(chart, counts && [...transitionIndexes(chart).keys()].map((ref) => counts[ref] ?? 0));
-    if (this.#layout?.detail === 'full') live.showGuards(this.#guards);
+    live.showGuards(this.#guards);
     this.#count(live);
     if (!this.#isHighlightDue) return;
     this.#isHighlightDue = false;
@@ -268,13 +267,11 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     });
   }
 
-  #fold(target: EventTarget | null): boolean {
-    const state = foldTargetOf(target);
-    if (state === undefined) return false;
+  #fold(id: string, isFolded: boolean): void {
     const folded = new Set(this.#folded);
-    if (!folded.delete(state)) folded.add(state);
+    if (isFolded) folded.add(id);
+    else folded.delete(id);
     this.#folded = folded;
     this.changed();
-    return true;
   }
 }

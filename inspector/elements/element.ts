@@ -1,4 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
+import { createElement } from '../widgets/dom.ts';
 import { sharedStyleSheet } from './sheet.ts';
 import type { ElementTheme } from './types.ts';
 
@@ -94,14 +95,3 @@ function codedAs(error: unknown, code: string): SynodError {
 /** Returns `value` if it is in `known`, otherwise the first entry of `known`. */
 export const knownValueOrFirst = <T extends string>(value: string | null, known: readonly [T, ...T[]]): T =>
   known.find((each) => each === value) ?? known[0];
-
-export function createElement<K extends keyof HTMLElementTagNameMap>(
-  tag: K,
-  attributes: Readonly<Record<string, string>> = {},
-  ...children: readonly (Node | string)[]
-): HTMLElementTagNameMap[K] {
-  const element = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, value);
-  for (const child of children) element.append(child);
-  return element;
-}

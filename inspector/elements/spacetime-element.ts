@@ -5,6 +5,7 @@ import { type DiagramSettings, defaultSettings } from '../src/model/spacetime/se
 import type { DrawStats } from '../src/model/spacetime/spacetime.ts';
 import { TraceStore } from '../src/model/store/trace-store.ts';
 import { TraceLineError } from '../src/model/system/read.ts';
+import { createElement } from '../widgets/dom.ts';
 import {
   CanvasDiagram,
   type DiagramInput,
@@ -13,7 +14,7 @@ import {
 } from '../widgets/spacetime/diagram.ts';
 import { causalityNotes, diagramLabel, omissionNotes } from '../widgets/spacetime/footer-notes.ts';
 import { recordTooltipLines } from '../widgets/spacetime/record-lines.ts';
-import { createElement, knownValueOrFirst, SynodElement } from './element.ts';
+import { knownValueOrFirst, SynodElement } from './element.ts';
 import { fetchTrace } from './fetch-trace.ts';
 import type { SynodSpaceTimeElement } from './types.ts';
 

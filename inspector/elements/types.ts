@@ -51,7 +51,7 @@ export interface SynodChartElement extends HTMLElement {
   timers: ChartTimers | undefined;
   /** The colour theme. Also an attribute. Default: `auto`. */
   theme: ElementTheme;
-  /** Also an attribute. `compact` omits actions, and transitions that stay in their state. Default: `full`. */
+  /** Also an attribute. `compact` omits actions. Default: `full`. */
   detail: 'full' | 'compact';
   /** Also an attribute. The label for screen readers. Default: `Statechart of ` and the machine's id. */
   label: string;

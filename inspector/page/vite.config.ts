@@ -15,7 +15,7 @@ export default defineConfig({
     assetsInlineLimit: 0,
     target: 'es2022',
     modulePreload: { polyfill: false },
-    // The licences of the bundled libraries (Preact and its signals) require their notices.
+    // The licences of the bundled libraries require their notices.
     license: { fileName: 'LICENSES.md' },
   },
 });

@@ -3,9 +3,9 @@ import { outcomeOf } from '../../../src/model/app/outcome.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { currentEvent, shownAppActor } from '../../state/app-events.ts';
 import { shownRun } from '../../state/app-runs.ts';
-import type { ChartStep } from '../charts/chart-view.tsx';
 import { InteractiveChart } from '../charts/detailed-chart.tsx';
 import { HeatLegend } from '../charts/heat-legend.tsx';
+import type { ChartStep } from '../charts/marks.ts';
 
 /** The chart of an app's selected actor, with the current event marked in it. */
 export function AppChart() {

@@ -1,21 +1,16 @@
 import { useSignal } from '@preact/signals';
 import type { TransitionRef } from '@synod/statechart/internal';
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { activeStates, shortenStateText } from '../../../src/model/chart/active.ts';
-import type { Drawing } from '../../../src/model/chart/drawing.ts';
-import { CHART_MARGIN } from '../../../src/model/chart/picture.ts';
+import { useLayoutEffect } from 'preact/hooks';
+import { shortenStateText } from '../../../src/model/chart/active.ts';
+import { activeLeaves } from '../../../src/model/chart/lookup.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
-import { foldTargetOf, makeChartAccessible } from '../../../widgets/chart/accessibility.ts';
-import { MIN_LEGIBLE_SCALE } from '../../../widgets/chart/fitting.ts';
 import { actorHue, actorStatusText, hasVisibleState } from '../../state/actor-status.ts';
 import { shortAddress } from '../../state/single-node.ts';
 import { selectActor, system } from '../../state/store.ts';
-import { useElementSize } from '../../ui/element-size.ts';
-import { type ChartStep, ChartView } from './chart-view.tsx';
-import { ChartBreadcrumb, followsActiveState, scrollToState, useFollowedPath } from './follow.tsx';
+import { ChartBreadcrumb, useFollowedPath } from './follow.tsx';
 import { HeatLegend } from './heat-legend.tsx';
-import { ChartMinimap } from './minimap.tsx';
-import { foldedStatesOf, setFoldedStates } from './options.ts';
+import { MapView, useChartMap } from './map.tsx';
+import { type ChartStep, useMarks } from './marks.ts';
 import { detailedChartActor } from './picture.ts';
 import { TransitionNote } from './transition-note.tsx';
 
@@ -58,19 +53,6 @@ export function DetailedChart({ node }: { node: string }) {
   );
 }
 
-/** Maximum scale for a small chart in a large container. */
-const MAX_SCALE = 1.7;
-
-function keepLegible(host: HTMLElement, { width, height }: Drawing): void {
-  for (const [name, scale] of Object.entries({ least: MIN_LEGIBLE_SCALE, most: MAX_SCALE })) {
-    host.style.setProperty(`--${name}-width`, `${(Math.ceil(width) + 2 * CHART_MARGIN) * scale}px`);
-    host.style.setProperty(`--${name}-height`, `${(Math.ceil(height) + 2 * CHART_MARGIN) * scale}px`);
-  }
-}
-
-const foldedIn = (drawing: Drawing | undefined): string[] =>
-  drawing?.boxes.flatMap(({ id, folded }) => (folded === undefined ? [] : id)) ?? [];
-
 interface InteractiveChartProps {
   readonly actor: TracedActor;
   readonly highlighted: boolean;
@@ -79,66 +61,29 @@ interface InteractiveChartProps {
   readonly step?: ChartStep | undefined;
 }
 
-/** An interactive chart: hover over a transition for details, or click a compound state to fold it. */
+/** The map of an actor, with a note on the transition that the user points at. */
 export function InteractiveChart(props: InteractiveChartProps) {
   const { actor, highlighted, step, hasSteps = true } = props;
   const pointed = useSignal<TransitionRef | undefined>(undefined);
-  const around = useRef<HTMLDivElement>(null);
-  const bounds = useElementSize(around);
-  const frame = useRef<HTMLDivElement>(null);
-  const [shown, setShown] = useState<Drawing>();
+  const shown = useChartMap(actor.chart, `Statechart of ${actor.protocol}`);
+  const { map, live } = shown;
+  useMarks(live, actor, highlighted, step);
   const path = useFollowedPath(actor, step?.state);
-  const follows = followsActiveState.value;
-  useEffect(() => {
-    if (follows) scrollToState(frame.current, path);
-  }, [follows, path.at(-1)?.id, step?.refused[0], shown, bounds?.width]);
-  const refocus = useRef<string | undefined>(undefined);
-  const fold = (target: EventTarget | null): boolean => {
-    const state = foldTargetOf(target);
-    if (state === undefined) return false;
-    refocus.current = state;
-    const ids = foldedStatesOf(actor.chart);
-    setFoldedStates(actor.chart, ids.includes(state) ? ids.filter((id) => id !== state) : [...ids, state]);
-    return true;
-  };
-  const point = ({ target }: Event): void => {
-    const row = target instanceof Element ? target.closest('.row[data-refs]') : null;
-    pointed.value = row?.getAttribute('data-refs') ?? pointed.value;
-  };
-  const drawn = (host: HTMLElement, drawing: Drawing): void => {
-    keepLegible(host, drawing);
-    setShown(drawing);
-    makeChartAccessible(host, drawing, foldedIn(drawing));
-    const state = refocus.current;
-    refocus.current = undefined;
-    if (state !== undefined) host.querySelector<SVGElement>(`[data-fold="${CSS.escape(state)}"]`)?.focus();
-  };
+  const leaves = activeLeaves(actor.chart, actor.state);
+  const followed = [...leaves.filter((id) => id === path.at(-1)?.id), ...leaves];
+  useLayoutEffect(() => map.follow(followed, true), [step, followed[0], live === undefined]);
+  useLayoutEffect(() => map.follow(followed), [live, actor.state]);
+  useLayoutEffect(() => {
+    const point = ({ target }: Event): void => {
+      pointed.value = (target as Element).closest('.row[data-refs]')?.getAttribute('data-refs') ?? pointed.value;
+    };
+    for (const type of ['pointerover', 'focusin']) map.pane.addEventListener(type, point);
+  }, [map]);
   return (
     <>
-      <ChartBreadcrumb path={path} onChoose={(chosen) => scrollToState(frame.current, chosen)} />
-      <div class="chart-area" ref={around}>
-        {/* biome-ignore lint/a11y/noStaticElementInteractions: it takes the events of what can be reached inside */}
-        <div
-          ref={frame}
-          class="explained legible"
-          onClick={({ target }) => void fold(target)}
-          onKeyDown={(event) => {
-            if ((event.key === 'Enter' || event.key === ' ') && fold(event.target)) event.preventDefault();
-          }}
-          onPointerOver={point}
-          onFocusIn={point}
-        >
-          {bounds && <ChartView {...{ actor, highlighted, step }} onDrawn={drawn} />}
-        </div>
-        {shown && frame.current && (
-          <ChartMinimap
-            drawing={shown}
-            selected={step ? [...step.taken, ...step.refused] : []}
-            active={highlighted ? activeStates(actor.chart, actor.state) : []}
-            frame={frame.current}
-          />
-        )}
-      </div>
+      <MapView {...shown}>
+        <ChartBreadcrumb path={path} onChoose={map.goTo} />
+      </MapView>
       <TransitionNote actor={actor} transition={pointed.value} hasSteps={hasSteps} />
     </>
   );

@@ -1,6 +1,5 @@
 import type { Chart } from '@synod/protocol';
 import ElkConstructor from 'elkjs/lib/elk-api.js';
-import { useEffect, useState } from 'preact/hooks';
 import type { Drawing } from '../../../src/model/chart/drawing.ts';
 import type { Elk } from '../../../src/model/chart/elk.ts';
 import { layoutChart } from '../../../src/model/chart/layout.ts';
@@ -31,17 +30,5 @@ export function cachedChartLayout(chart: Chart, folded: readonly string[], hasFi
   drawings.delete(key);
   drawings.set(key, drawing);
   if (drawings.size > MAX_CACHED) drawings.delete(drawings.keys().next().value ?? '');
-  return drawing;
-}
-
-export function useDrawing(chart: Chart, folded: readonly string[], hasFigures = false): Drawing | undefined {
-  const [drawing, setDrawing] = useState<Drawing>();
-  useEffect(() => {
-    let isCurrent = true;
-    cachedChartLayout(chart, folded, hasFigures).then((next) => isCurrent && setDrawing(next), reportError);
-    return () => {
-      isCurrent = false;
-    };
-  }, [chartKey(chart), JSON.stringify(folded)]);
   return drawing;
 }

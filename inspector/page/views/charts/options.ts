@@ -22,7 +22,8 @@ function readFolds(): ReadonlyMap<string, readonly string[]> {
 
 export const foldedStatesOf = (chart: Chart): readonly string[] => folds.value.get(chart.id) ?? [];
 
-export function setFoldedStates(chart: Chart, ids: readonly string[]): void {
-  folds.value = new Map(folds.value).set(chart.id, ids);
+export function setFolded(chart: Chart, id: string, isFolded: boolean): void {
+  const others = foldedStatesOf(chart).filter((each) => each !== id);
+  folds.value = new Map(folds.value).set(chart.id, isFolded ? [...others, id] : others);
   sessionStorage.setItem(FOLDED, JSON.stringify([...folds.value]));
 }

@@ -18,8 +18,8 @@ export function TransitionNote({
   if (!found)
     return (
       <p class="transition-note hint" aria-live="polite">
-        Point at a transition, or focus it with Tab, to see {hasSteps ? 'the results of its guards' : 'its rule'}. Click
-        the title of a state to fold it.
+        Drag to move, scroll to zoom. Point at a transition to see {hasSteps ? 'the results of its guards' : 'its rule'}
+        .
       </p>
     );
   const { state, transition } = found;

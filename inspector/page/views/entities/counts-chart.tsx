@@ -1,18 +1,16 @@
-import type { ComponentChildren } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { type ComponentChildren, render } from 'preact';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { FIGURES_HEIGHT } from '../../../src/model/chart/boxes.ts';
 import type { StateBox } from '../../../src/model/chart/drawing.ts';
-import { chartSvgTree } from '../../../src/model/chart/picture.ts';
 import { statesByPath } from '../../../src/model/dashboard/states.ts';
 import { asOf, formatCount, isOldCount, pluralOf } from '../../../src/model/dashboard/words.ts';
 import type { EntityFilter } from '../../../src/model/system/entity-scans.ts';
 import { formatAge } from '../../../src/model/time-text.ts';
+import { svgElement } from '../../../widgets/dom.ts';
 import { captureElement } from '../../pictures/picture.ts';
 import { changeEntitySelection, entitySelection } from '../../state/entity-selection.ts';
-import { type ElementSize, useElementSize } from '../../ui/element-size.ts';
 import { SavePicture } from '../../ui/save-picture.tsx';
-import { SvgPart } from '../charts/chart-svg.tsx';
-import { useDrawing } from '../charts/layouts.ts';
+import { MapView, useChartMap } from '../charts/map.tsx';
 import { chartOverride } from './selection.ts';
 import { type DashboardProps, scanTime } from './summaries.ts';
 
@@ -20,8 +18,6 @@ import { type DashboardProps, scanTime } from './summaries.ts';
 export function ChartCard(props: DashboardProps) {
   const { name, counts } = props;
   const frame = useRef<HTMLDivElement>(null);
-  const bounds = useElementSize(frame);
-  const [fits, setFits] = useState(true);
   const picture = () => captureElement(frame.current?.closest('main') ?? document.body, 'entities');
   return (
     <section class="dashboard-card counts-card" aria-label="Chart">
@@ -36,75 +32,51 @@ export function ChartCard(props: DashboardProps) {
               All {pluralOf(name)}
               {counts?.result && asOf(counts.ageMs)}
             </strong>
-            <span class="hint space">Click a state to list its {pluralOf(name)}.</span>
+            <span class="space" />
             {counts?.result && !isOldCount(counts.ageMs) && (
               <span class="hint">counted {formatAge(counts.ageMs)} ago</span>
             )}
             {!!counts?.estimate?.length && <span class="hint">estimated; may lack recent changes</span>}
-            <button type="button" aria-pressed={fits} onClick={() => setFits(!fits)}>
-              Fit
-            </button>
           </>
         )}
         <SavePicture title="Entities" picture={picture} />
       </div>
       <div class="counts-frame" ref={frame}>
-        {chartOverride.value ?? (bounds && <CountsChart {...props} {...{ bounds, fits }} />)}
+        {chartOverride.value ?? <CountsChart {...props} />}
       </div>
     </section>
   );
 }
 
-function CountsChart({
-  name,
-  overview: { chart },
-  counts,
-  bounds,
-  fits,
-}: DashboardProps & { bounds: ElementSize; fits: boolean }) {
+function CountsChart({ name, overview: { chart }, counts }: DashboardProps) {
   const states = statesByPath(chart);
   const selected = states.get(entitySelection.value.filter.state ?? '')?.id;
-  const drawing = useDrawing(chart, [], true);
-  const drawn = useMemo(() => {
-    if (!drawing) return undefined;
-    // The buttons of the states show their names.
-    const boxes = drawing.boxes.map((box) => ({ ...box, key: '', folds: false }));
-    const { attributes, children } = chartSvgTree({ ...drawing, boxes }, '', { active: selected ? [selected] : [] });
-    return { attributes, picture: <SvgPart part={{ tag: 'g', attributes: { 'aria-hidden': 'true' }, children }} /> };
-  }, [drawing, selected]);
-  const host = useRef<HTMLDivElement>(null);
-  useEffect(
-    () => void host.current?.querySelector('.active')?.scrollIntoView({ block: 'nearest', inline: 'nearest' }),
-    [drawn],
-  );
-  if (!drawing || !drawn) return <p class="empty">Drawing …</p>;
-  const { viewBox, width, height } = drawn.attributes;
-  const scale = fits ? Math.min(1, bounds.width / Number(width), bounds.height / Number(height)) : 1;
+  const shown = useChartMap(chart, `States of ${name}`, true);
+  const { map, live, drawing } = shown;
+  const layer = useMemo(() => svgElement({ tag: 'g', attributes: {}, children: [] }), []);
+  useLayoutEffect(() => map.pane.firstElementChild?.append(layer), [live]);
+  useLayoutEffect(() => {
+    const ids = selected === undefined ? [] : [selected];
+    live?.activate(ids);
+    map.follow(ids);
+  }, [live, selected]);
+  useLayoutEffect(() => {
+    const figures = [...states].map(([path, { id, states: children }]) => {
+      const box = drawing?.boxes.find((each) => each.id === id);
+      const isLeaf = children.length === 0 || box?.folded !== undefined;
+      return box && <StateFigures key={id} {...{ box, path, counts, isLeaf }} />;
+    });
+    render(figures, layer);
+    map.area.onclick = ({ target, defaultPrevented }) => {
+      const clicked = (target as Element).closest('[data-state]')?.getAttribute('data-state');
+      const [state] = [...states].find(([, { id }]) => id === clicked) ?? [];
+      if (state !== undefined && !defaultPrevented) changeEntitySelection({ filter: { state } });
+    };
+  });
   return (
-    <div ref={host} class={`chart counts-chart ${chart.root.transitions.length > 0 ? '' : 'frameless'}`}>
-      {/* biome-ignore lint/a11y/useSemanticElements: SVG has no fieldset */}
-      <svg
-        role="group"
-        aria-label={`States of ${name}`}
-        viewBox={String(viewBox)}
-        width={Number(width) * scale}
-        height={Number(height) * scale}
-      >
-        {drawn.picture}
-        {[...states].map(([path, { id, states: children }]) => {
-          const box = drawing.boxes.find((each) => each.id === id);
-          return (
-            box && (
-              <StateFigures
-                key={id}
-                {...{ box, path, counts }}
-                isLeaf={children.length === 0 || box.folded !== undefined}
-              />
-            )
-          );
-        })}
-      </svg>
-    </div>
+    <MapView {...shown}>
+      <span class="hint">Click a state to list its {pluralOf(name)}.</span>
+    </MapView>
   );
 }
 
@@ -114,7 +86,7 @@ interface FiguresProps extends Pick<DashboardProps, 'counts'> {
   readonly isLeaf: boolean;
 }
 
-function StateFigures({ box: { key, x, y, width, height, header }, path, counts, isLeaf }: FiguresProps) {
+function StateFigures({ box: { x, y, width, header }, path, counts, isLeaf }: FiguresProps) {
   const { count = 0, parked = 0, since } = counts?.result?.states.find((state) => state.path === path) ?? {};
   const estimate = counts?.estimate?.find(([state]) => state === path)?.[1];
   const total = counts?.result ? formatCount(count) : estimate ? `≈${formatCount(estimate)}` : '–';
@@ -126,10 +98,7 @@ function StateFigures({ box: { key, x, y, width, height, header }, path, counts,
   return (
     <g class={isLeaf ? 'figures centred' : 'figures heading'} data-path={path} transform={`translate(${x} ${y})`}>
       <FilterButton label={`${path} ${total} ${stay}`} filter={{ state: path }}>
-        <rect class="hit" width={width} height={isLeaf ? height : header} rx={7} />
-        <text class="title" x={left} y={20}>
-          {key}
-        </text>
+        <rect class="hit" y={top - 6} width={width} height={header - top + 6} rx={7} />
         <text class={count > 0 ? 'total' : 'total action'} x={left} y={top + 13}>
           {total}
           {!isLeaf && <tspan dx={8}>{stay}</tspan>}
@@ -144,7 +113,9 @@ function StateFigures({ box: { key, x, y, width, height, header }, path, counts,
         <FilterButton label={`${badge} in ${path}`} filter={{ state: path, status: 'parked' }}>
           <g
             class="parked-badge"
-            transform={isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} 6)`}
+            transform={
+              isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} ${top - 2})`
+            }
           >
             <rect x={-badgeWidth / 2} width={badgeWidth} height={19} rx={9.5} />
             <text y={13.5}>{badge}</text>

@@ -1,0 +1,131 @@
+import { select } from 'd3-selection';
+import { type D3ZoomEvent, zoom, zoomTransform } from 'd3-zoom';
+import type { Point, Rect } from '../../src/model/chart/drawing.ts';
+import { CHART_MARGIN } from '../../src/model/chart/picture.ts';
+import { CHART_FONTS } from '../../src/model/chart/text.ts';
+
+/** The scale at which a chart's smallest text has 11 pixels. */
+export const READABLE_SCALE = 11.05 / CHART_FONTS.plain.size;
+/** The space around a part that is brought into view. */
+const PADDING = 16;
+
+const clamp = (value: number, least: number, most: number): number => Math.max(least, Math.min(most, value));
+
+export const centreOf = ({ x, y, width, height }: Rect): Point => ({ x: x + width / 2, y: y + height / 2 });
+
+function union(a: Rect, b: Rect): Rect {
+  const [x, y] = [Math.min(a.x, b.x), Math.min(a.y, b.y)];
+  const [right, bottom] = [Math.max(a.x + a.width, b.x + b.width), Math.max(a.y + a.height, b.y + b.height)];
+  return { x, y, width: right - x, height: bottom - y };
+}
+
+/** Chooses the part of a drawing that a pane shows. Points and rectangles are in the drawing's coordinates. */
+export class Camera {
+  readonly #pane: HTMLElement;
+  readonly #zoom = zoom<HTMLElement, unknown>();
+  readonly #isEmbedded: boolean;
+  /** The drawing with its margin. */
+  bounds: Rect = { x: 0, y: 0, width: 1, height: 1 };
+  /** The size of the pane, in pixels. */
+  size = { width: 0, height: 0 };
+
+  constructor(pane: HTMLElement, isEmbedded: boolean, onMove: (isGesture: boolean) => void) {
+    this.#pane = pane;
+    this.#isEmbedded = isEmbedded;
+    this.#zoom
+      .clickDistance(4)
+      .filter((event: MouseEvent | TouchEvent) => {
+        if ('touches' in event) return !isEmbedded || event.touches.length > 1;
+        if (event.type === 'wheel') return !isEmbedded || event.ctrlKey || event.metaKey;
+        return event.type === 'mousedown' && event.button === 0 && !event.ctrlKey;
+      })
+      // A pinch arrives as small turns of the wheel with Ctrl. The limit is for a real wheel with Ctrl.
+      .wheelDelta(({ deltaY, deltaMode, ctrlKey }) => clamp(-deltaY / (deltaMode || ctrlKey ? 50 : 500), -0.3, 0.3));
+    let start = zoomTransform(pane);
+    this.#zoom.on('start zoom', ({ type, transform, sourceEvent }: D3ZoomEvent<HTMLElement, unknown>) => {
+      if (type === 'start') start = transform;
+      // A hand often slips by a pixel during a click.
+      const isFar = transform.k !== start.k || Math.hypot(transform.x - start.x, transform.y - start.y) > 4;
+      if (type === 'zoom') onMove(Boolean(sourceEvent) && isFar);
+    });
+    const swipe = (event: WheelEvent): void => {
+      if (Math.abs(event.deltaX) <= Math.abs(event.deltaY) || this.showsAll) return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      this.moveBy(event.deltaX / this.scale, 0);
+      onMove(true);
+    };
+    pane.addEventListener('wheel', swipe, { passive: false });
+    select(pane).call(this.#zoom);
+  }
+
+  /** Adapts the limits to the drawing and the pane. Every point of the drawing can reach the middle of the pane. */
+  measure(drawing: Pick<Rect, 'width' | 'height'>): void {
+    const [width, height] = [Math.ceil(drawing.width) + 2 * CHART_MARGIN, Math.ceil(drawing.height) + 2 * CHART_MARGIN];
+    this.bounds = { x: -CHART_MARGIN, y: -CHART_MARGIN, width, height };
+    this.size = { width: this.#pane.clientWidth, height: this.#pane.clientHeight };
+    const middle: [number, number] = [this.size.width / 2, this.size.height / 2];
+    this.#zoom.extent([middle, middle]).scaleExtent([Math.min(0.5, this.fittingScale), 3]);
+    this.#zoom.translateExtent([
+      [0, 0],
+      [width, height],
+    ]);
+  }
+
+  get scale(): number {
+    return zoomTransform(this.#pane).k;
+  }
+
+  get fittingScale(): number {
+    const { size, bounds } = this;
+    return Math.min(size.width / bounds.width, size.height / bounds.height, this.#isEmbedded ? 1 : 1.4) || 1;
+  }
+
+  get view(): Rect {
+    const { x, y, k } = zoomTransform(this.#pane);
+    return { x: -x / k, y: -y / k, width: this.size.width / k, height: this.size.height / k };
+  }
+
+  get showsAll(): boolean {
+    const { width, height } = union(this.view, this.bounds);
+    return width < this.view.width + CHART_MARGIN && height < this.view.height + CHART_MARGIN;
+  }
+
+  scaleTo(scale: number): void {
+    this.#zoom.scaleTo(select(this.#pane), scale);
+  }
+
+  centre({ x, y }: Point): void {
+    this.#zoom.translateTo(select(this.#pane), x, y);
+  }
+
+  moveBy(x: number, y: number): void {
+    this.#zoom.transform(select(this.#pane), zoomTransform(this.#pane).translate(-x, -y));
+    if (!this.showsAll) this.centre(centreOf(this.view));
+  }
+
+  /** Shows `main`, and as many of `others` as fit with it. `cover` hides the pane's bottom right corner. */
+  reveal(main: Rect, others: readonly Rect[], cover: Element): void {
+    const { view, bounds, scale } = this;
+    const wanted = others.reduce((sum, other) => {
+      const both = union(sum, other);
+      return both.width <= view.width && both.height <= view.height ? both : sum;
+    }, main);
+    const shift = (axis: 'x' | 'y', side: 'width' | 'height'): number => {
+      const [gap, spare] = [wanted[axis] - view[axis], view[side] - wanted[side]];
+      if (gap >= -1 && gap <= spare + 1) return 0;
+      const [first, excess] = [bounds[axis] - view[axis], bounds[side] - view[side]];
+      return excess < 0 ? first + excess / 2 : clamp(gap - Math.max(0, spare / 2), first, first + excess);
+    };
+    this.moveBy(shift('x', 'width'), shift('y', 'height'));
+    if (this.showsAll) return;
+    const { x, y, width, height } = this.view;
+    for (const part of [wanted, main]) {
+      const right = part.x + part.width - x - width + (cover.clientWidth + PADDING) / scale;
+      const down = part.y + part.height - y - height + (cover.clientHeight + PADDING) / scale;
+      if (right <= 0 || down <= 0) return;
+      if (down <= part.y - y) return this.moveBy(0, down);
+      if (right <= part.x - x) return this.moveBy(right, 0);
+    }
+  }
+}
