@@ -71,34 +71,3 @@ it('the list marks the first row after a gap in the recording, also under a filt
   await page.getByRole('button', { name: 'Had an effect 3' }).click();
   await lists(marked.locator('.event-text')).toEqual(['Moved: c → a']);
 });
-
-it('the overview covers neither the active state nor the selected arrow while the chart scrolls', async (context) => {
-  const states = Object.fromEntries(
-    Array.from({ length: 20 }, (_, at) => [
-      `page${at}`,
-      { on: { CONTINUE_TO_NEXT_PAGE: `page${(at + 1) % 20}`, SKIP_SEVERAL_PAGES: `page${(at + 5) % 20}` } },
-    ]),
-  );
-  const types = ['SKIP_SEVERAL_PAGES', 'SKIP_SEVERAL_PAGES'];
-  const page = await play(context, createMachine({ initial: 'page0', states }), types);
-  await page.locator('.leaf.active', { hasText: 'page10' }).waitFor();
-  await page.locator('.label.taken').waitFor();
-  await page.locator('.minimap').waitFor();
-  const views = await page.locator('.explained').evaluate(async (frame) => {
-    const marked = [...frame.querySelectorAll('.leaf.active, .label.taken')];
-    const found = [];
-    for (const part of marked)
-      for (const inline of ['start', 'end'] as const) {
-        part.scrollIntoView({ block: 'start', inline });
-        for (let count = 0; count < 3; count++) await new Promise(requestAnimationFrame);
-        const map = (document.querySelector('.minimap') as Element).getBoundingClientRect();
-        const isCovering = marked
-          .map((each) => each.getBoundingClientRect())
-          .some((box) => box.left < map.right && map.left < box.right && box.top < map.bottom && map.top < box.bottom);
-        found.push({ place: `${map.x} ${map.y}`, isCovering });
-      }
-    return found;
-  });
-  expect(views.filter(({ isCovering }) => isCovering)).toEqual([]);
-  expect(new Set(views.map(({ place }) => place)).size).toBeGreaterThan(1);
-});

@@ -164,7 +164,7 @@ it('the page fits 1280 and 1440 pixels in both themes, and has no words of clust
   }
 });
 
-it('a large chart follows the active state, unless the user turns that off', async (context) => {
+it('a large chart follows the active state, until the user moves it', async (context) => {
   const states = Object.fromEntries(
     Array.from({ length: 140 }, (_, at) => [`page${at}`, at < 139 ? { on: { NEXT: `page${at + 1}` } } : {}]),
   );
@@ -179,12 +179,8 @@ it('a large chart follows the active state, unless the user turns that off', asy
   for (let step = 0; step < 135; step++) actor.send({ type: 'NEXT' });
   await lists(breadcrumb).toEqual(['wizard', 'page135']);
   await expect.poll(isInSight).toBe(true);
-  // A layout that is still on its way would follow the state again, and move the overview.
-  await page.locator('.explained .chart[aria-busy=false]').waitFor();
-  for (let frame = 0; frame < 5; frame++) await page.evaluate(() => new Promise(requestAnimationFrame));
   await page.getByRole('img', { name: 'Whole chart' }).click({ position: { x: 3, y: 3 } });
   await expect.poll(isInSight).toBe(false);
-  await press(page, 'Follow the active state');
   await outcomes.filter({ hasText: '→ page134' }).click();
   await lists(breadcrumb).toEqual(['wizard', 'page134']);
   expect(await isInSight()).toBe(false);

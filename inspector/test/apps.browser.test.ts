@@ -56,8 +56,7 @@ describe('the page', () => {
     const log = page.locator('.log');
     await expect.poll(() => log.textContent()).toMatch(/shop {2}PAY → wholesale/);
     expect(/PAY → wholesale\s*transition\s*inferred/.test((await log.textContent()) ?? '')).toBe(marked);
-    await page.getByRole('button', { name: 'Show actions' }).click();
-    await page.locator('.large .chart.full > svg').waitFor();
+    await page.locator('.large .chart > svg').waitFor();
     await expect.poll(taken).toContain('shop.open#PAY[0]');
     expect(complaints).toEqual([]);
   });

@@ -114,7 +114,7 @@ describe('the chart of', async () => {
       await page.locator(`nav [data-node=${node}] .node-name`).click();
       const svg = page.locator(`.large[data-node=${node}] .chart > svg`);
       await svg.waitFor();
-      // A large chart scrolls instead of becoming unreadable.
+      // A large chart is cropped instead of becoming unreadable.
       expect(await smallestText(page), chart.id).toBeGreaterThanOrEqual(11);
       expect(await measuredFaults(page), chart.id).toEqual([]);
     }
@@ -127,8 +127,7 @@ describe('the detailed chart of a node', () => {
   const opened = async (context: Parameters<typeof open>[0], machine = chart) => {
     const { inspector, say } = await watching(new Map([['n1', machine]]), 'follower');
     const watched = await open(context, inspector.newUrl());
-    await watched.page.getByRole('button', { name: 'Show actions' }).click();
-    await watched.page.locator('.large .chart.full > svg').waitFor();
+    await watched.page.locator('.large .chart > svg').waitFor();
     return { ...watched, say: (...records: TraceRecord[]) => say('n1', ...records) };
   };
 
@@ -141,6 +140,7 @@ describe('the detailed chart of a node', () => {
     await row.focus();
     const note = page.locator('.transition-note');
     await expect.poll(() => note.textContent()).toMatch(/not taken yet.*agreesAtPrev false/);
+    await page.getByRole('button', { name: 'Fit' }).click();
     await page.locator(`.large .row[data-refs="${taken}"]`).hover();
     await expect.poll(() => note.textContent()).toMatch(/taken once/);
     say(stepped('n1', taken));
@@ -192,11 +192,10 @@ describe('the detailed chart of a node', () => {
     await expect.poll(() => inner.count()).toBe(0);
     expect(await title.getAttribute('aria-expanded')).toBe('false');
     expect(await title.evaluate((element) => element === document.activeElement)).toBe(true);
-    // The URL includes the selected node.
-    await expect.poll(() => new URL(page.url()).hash).toContain('node=n1');
     await page.reload();
     await title.waitFor();
     expect(await inner.count()).toBe(0);
+    await page.getByRole('button', { name: 'Fit' }).click();
     await title.click();
     await expect.poll(() => inner.count()).toBe(1);
   });

@@ -37,7 +37,7 @@ const fan: Chart = chartOf(
     id: 'fan',
     initial: 'off',
     states: {
-      off: { on: { PRESS: { target: 'on', guard: 'hasPower' } } },
+      off: { on: { PRESS: { target: 'on', guard: 'hasPower', actions: 'beep' } } },
       on: {
         initial: 'slow',
         on: { PRESS: 'off' },
@@ -187,14 +187,15 @@ describe('the elements under a strict content security policy', () => {
     await set(chart, { elkWorkerUrl: 'elk-worker.min.js', chart: fan });
     await expect.poll(() => lit(page)).toEqual(['fan', 'fan.on', 'fan.on.slow']);
     expect(page.workers().map((worker) => worker.url())).toEqual([`${site?.url}elk-worker.min.js`]);
-    await expect.poll(() => page.getByRole('group').getAttribute('aria-label')).toBe('Statechart of fan, at on · slow');
+    await expect.poll(() => page.getByRole('group', { name: 'Statechart' }).getAttribute('aria-label')).toBe('Statechart of fan, at on · slow');
     await set(chart, { counts: { 'fan.off#PRESS[0]': 3 } });
     await expect.poll(() => page.locator('.edge.heat-4').getAttribute('data-refs')).toBe('fan.off#PRESS[0]');
     await page.getByRole('button', { name: 'States in on' }).press('Enter');
     await expect.poll(() => page.locator('[data-state="fan.on.slow"]').count()).toBe(0);
+    expect(await chart.locator('text', { hasText: 'beep' }).count()).toBe(1);
     await set(chart, { detail: 'compact' });
-    await expect.poll(() => page.locator('.chart.compact svg').count()).toBe(1);
-    expect(await page.locator('.chart.compact .guard').allTextContents()).toEqual(['[hasPower]']);
+    await expect.poll(() => chart.locator('text', { hasText: 'beep' }).count()).toBe(0);
+    expect(await page.locator('.chart .guard').allTextContents()).toEqual(['[hasPower]']);
     expect(complaints).toEqual([]);
   });
 });
@@ -272,7 +273,7 @@ it('appended records are drawn', async (context) => {
   await expect.poll(() => page.getByRole('application').getAttribute('aria-label')).toContain('2 lanes, 5 events');
 });
 
-it('a chart in a small container keeps its text at 11 px, and scrolls to the active state', async (context) => {
+it('a chart in a small container keeps its text at 11 px, and follows the active state', async (context) => {
   const { page, chart } = await at(context, 'bare.html');
   await chart.evaluate((element) => void Object.assign(element.style, { width: '140px', height: '110px' }));
   await set(chart, { chart: fan });
@@ -283,6 +284,7 @@ it('a chart in a small container keeps its text at 11 px, and scrolls to the act
     await set(chart, { value });
     await expect.poll(() => lit(page)).toContain(state);
     const { size, isInSight } = await page.locator('.chart').evaluate((host) => {
+      for (const animation of host.getAnimations({ subtree: true })) animation.finish();
       const text = host.querySelector('text:not(.title)') as SVGTextElement;
       const [bounds, leaf] = [host, host.querySelector('.leaf.active') as Element].map((each) =>
         each.getBoundingClientRect(),
@@ -295,6 +297,35 @@ it('a chart in a small container keeps its text at 11 px, and scrolls to the act
     expect(size).toBeGreaterThanOrEqual(11);
     expect(isInSight, state).toBe(true);
   }
+});
+
+it('a chart without a height is shown whole, and takes the wheel only with Ctrl', async (context) => {
+  const { page, chart } = await at(context, 'bare.html');
+  await chart.evaluate((element) => void Object.assign(element.style, { height: 'auto' }));
+  await set(chart, { chart: fan });
+  const svg = page.locator('.whole .chart > svg');
+  expect((await svg.boundingBox())?.height).toBeCloseTo(Number(await svg.getAttribute('height')), 0);
+  const reachesPage = (ctrlKey: boolean) =>
+    svg.evaluate((part, init) => part.dispatchEvent(new WheelEvent('wheel', init)), { bubbles: true, cancelable: true, deltaY: 40, ctrlKey });
+  await svg.click();
+  expect([await reachesPage(false), await reachesPage(true)]).toEqual([true, false]);
+});
+
+it('a new version of a chart keeps the place and the zoom of the user', async (context) => {
+  const { page, chart } = await at(context, 'bare.html');
+  const stepsFrom = (first: number): Chart => {
+    const steps = Array.from({ length: 30 }, (_, at) => [`s${at}`, at < 29 ? { on: { NEXT: `s${at + 1}` } } : {}]);
+    return chartOf(createMachine({ id: 'm', initial: `s${first}`, states: Object.fromEntries(steps.slice(first)) }));
+  };
+  await set(chart, { chart: stepsFrom(3), value: 's3' });
+  await page.getByRole('combobox').fill('s20');
+  for (const key of ['Enter', '+']) await page.keyboard.press(key);
+  const found = page.locator('[data-state="m.s20"]:focus');
+  const before = await found.boundingBox();
+  await set(chart, { chart: stepsFrom(0) });
+  await page.locator('[data-state="m.s0"]').waitFor();
+  const after = await found.boundingBox();
+  for (const side of ['x', 'y', 'width'] as const) expect(after?.[side]).toBeCloseTo(before?.[side] ?? 0, -0.5);
 });
 
 it('a diagram lets the wheel scroll the page until it has the focus', async (context) => {
