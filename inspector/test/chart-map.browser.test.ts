@@ -161,7 +161,7 @@ it('the dashboard has the same map, where Enter selects a state that was found',
   await visible(page, '.explained', '.figures').toBeGreaterThan(0);
   await press(page, 'Fit');
   await visible(page, '.explained', '.figures').toBe(10);
-  await find(page, 'shipped');
+  await find(page, 'refunded');
   await page.keyboard.press('Enter');
-  await visible(page, '.explained', '.active[data-state$="shipped"]').toBe(1);
+  await visible(page, '.explained', '.active[data-state$="refunded"]').toBe(1);
 });
