@@ -155,7 +155,7 @@ function compileWithBabel(request: CompileRequest, map?: SourceMap): Compiled {
 
 /** Answers the `remoteCompiler` of another process. A request includes the source, and is compiled once. */
 export function compileForOthers(request: CompileRequest): Compiled {
-  const key = JSON.stringify(request);
+  const key = JSON.stringify([request, request.filename && tsProjectOf(request.filename)]);
   const compiled = compiledByRequest.get(key) ?? compile(request);
   compiledByRequest.set(key, compiled);
   return compiled;

@@ -29,3 +29,4 @@ export { exportOf, loadExport, loadModule, loadWithVariable, type ModuleExports 
 export { ownXStateSpecifier } from './old-xstate.ts';
 export { type ExportReference, referenceOf, referenceText } from './reference.ts';
 export { type FileSyntax, isEsModule, syntaxOfFile } from './syntax.ts';
+export { forgetTsProjects, tsconfigPathsOf } from './tsconfig.ts';

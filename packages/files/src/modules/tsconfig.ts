@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { unlessThrown } from '@synod/statechart/internal';
 import {
   createFilesMatcher,
@@ -23,7 +23,19 @@ export interface TsProject {
   readonly jsxSource: string | undefined;
 }
 
-const parsed = new Map<string, unknown>();
+/** The cache of get-tsconfig. Its keys name the files that the library looks for. */
+class ConfigCache extends Map<string, unknown> {
+  readonly paths = new Set<string>();
+
+  override get(key: string): unknown {
+    const [, sought, read] = /^existsSync:(.*\.json)$|^readFileSync:(.*):utf8$/.exec(key) ?? [];
+    const path = sought ?? read;
+    if (path !== undefined) this.paths.add(resolve(path));
+    return super.get(key);
+  }
+}
+
+let parsed = new ConfigCache();
 
 const projects = new Map<string, TsProject>();
 
@@ -32,6 +44,22 @@ export function tsProjectOf(file: string): TsProject {
   const project = projects.get(file) ?? readProject(file);
   projects.set(file, project);
   return project;
+}
+
+/** Makes `tsProjectOf` read the configurations again. */
+export function forgetTsProjects(): void {
+  parsed = new ConfigCache();
+  projects.clear();
+}
+
+/**
+ * Lists the configurations of these files and of all earlier ones, with those that they extend or refer to.
+ * It includes the missing ones that would apply.
+ */
+export function tsconfigPathsOf(files: readonly string[]): readonly string[] {
+  for (const file of files) unlessThrown(() => tsProjectOf(file));
+  // The library first treats a file as a folder.
+  return [...parsed.paths].filter((path) => !projects.has(dirname(path)));
 }
 
 function readProject(file: string): TsProject {

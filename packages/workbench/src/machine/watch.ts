@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { unlessThrown } from '@synod/statechart/internal';
 
-const statsOf = (path: string) => unlessThrown(() => statSync(path));
+const statsOf = (path: string) => unlessThrown(() => statSync(path, { throwIfNoEntry: false }));
 
 function stampOf(path: string): string {
   const stats = statsOf(path);
