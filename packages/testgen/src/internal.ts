@@ -38,9 +38,9 @@ export { startNotes } from './explore/starting-point.ts';
 export { stimulusOf } from './explore/stimuli.ts';
 export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
-export { partNamedIn, STUCK } from './findings/place.ts';
+export { namedParts, partNamedIn, STUCK } from './findings/place.ts';
 export { inventedCasesOf } from './generate/invented.ts';
-export { ChartSource } from './load/chart-source.ts';
+export { type ChartPart, ChartSource } from './load/chart-source.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
 export { readSourceFiles } from './load/project/source-files.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
@@ -66,6 +66,8 @@ export {
   replayProperty,
 } from './random/replay.ts';
 export { defaultAdapterRuns } from './random/system-runs.ts';
+export type { RouteTarget } from './route/arrivals.ts';
+export { type Route, RouteSearch } from './route/route-search.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
 export { credentialsOfRun, shownAppRun, valuesOfState } from './saved/run-secrets.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';
@@ -85,6 +87,7 @@ export type { ReachabilityGoal } from './targets/tracker.ts';
 export { CaseCredentials, remarksOnSecrets, withCaseSecrets } from './values/case-credentials.ts';
 export { decodeReplayValue, encodeReplayValue } from './values/encode.ts';
 export { splitInput } from './values/guarded-input.ts';
+export { structuralKey } from './values/identity.ts';
 export { displayValue, displayValueOnOneLine, literal } from './values/literal.ts';
 export { memoizeWeak } from './values/memoize.ts';
 export { realTime } from './values/real-time.ts';

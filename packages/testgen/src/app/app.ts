@@ -24,7 +24,7 @@ import {
 } from './options.ts';
 import { OutsideEvents } from './outside.ts';
 import { Relevance } from './relevance.ts';
-import type { AppState } from './state.ts';
+import type { AppState, AppTransition } from './state.ts';
 
 /** The machines and settings of a check, and what its steps have revealed about them. */
 export class App {
@@ -63,6 +63,8 @@ export class App {
   isOffRecord = false;
   /** Is told of each state that the search expands. */
   visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
+  /** Is told of each start and each step. */
+  onStep: ((before: AppState, taken: AppTransition) => void) | undefined;
   /** Replaces the steps that the search takes for one actor or timer. */
   restrict?: (state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
   /** How often further values have been looked for. */

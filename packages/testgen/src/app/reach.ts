@@ -126,7 +126,7 @@ function stateTitle({ state, parent }: IndexedState, child: string | undefined):
 export const statesBelow = (state: IndexedState): readonly IndexedState[] =>
   substatesOf(state).flatMap((each) => [each, ...statesBelow(each)]);
 
-function refAt(world: LazySubjectState | undefined, path: string): PureActorRef | undefined {
+export function refAt(world: LazySubjectState | undefined, path: string): PureActorRef | undefined {
   for (const actor of world?.open.actors.values() ?? []) if (actor.path === path) return actor.ref;
   return undefined;
 }

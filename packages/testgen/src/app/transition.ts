@@ -103,7 +103,9 @@ function finish(
   app.relevance.noteStep(members, readsClock, draws);
   if (step) state.run = { parent: before.run, step };
   if (!isFatal && !app.options.ignore?.includes('stuck')) app.coverage.waiting.add(state, app);
-  return { step, timing, state, members, violations, isFatal };
+  const taken = { step, timing, state, members, violations, isFatal };
+  app.onStep?.(before, taken);
+  return taken;
 }
 
 function deadlinesOf({ worlds, awaited, down, expired }: AppState, lateMs = 0): readonly Deadline[] {

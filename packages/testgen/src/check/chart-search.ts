@@ -44,6 +44,7 @@ export class ChartSearch {
   /** The number of different results that the conditions of guards have had. */
   conditions = 0;
   readonly #app: App;
+  readonly #starts: () => readonly AppTransition[];
   readonly #suspects: Map<string, Suspect>;
   readonly #quantities: Quantities;
   readonly #novelty: Novelty;
@@ -62,8 +63,9 @@ export class ChartSearch {
   readonly #forms = new Map<Decision, Set<string>>();
   #lostFormWork = 0;
 
-  constructor(app: App, quantities: Quantities, suspects: Map<string, Suspect>) {
+  constructor(app: App, quantities: Quantities, suspects: Map<string, Suspect>, starts = () => startsOf(app)) {
     this.#app = app;
+    this.#starts = starts;
     this.#suspects = suspects;
     this.#quantities = quantities;
     this.#novelty = new Novelty(quantities);
@@ -95,7 +97,7 @@ export class ChartSearch {
   revisit(): void {
     this.#decide = lookaheadOf(this.#app, this.#suspects);
     for (const visit of this.#landmarks) this.#plan('value', () => this.#expand(visit));
-    for (const start of startsOf(this.#app)) this.#add(start, undefined);
+    for (const start of this.#starts()) this.#add(start, undefined);
   }
 
   #plan(kind: keyof typeof ORDER, run: () => void): void {

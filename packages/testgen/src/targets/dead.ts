@@ -58,7 +58,7 @@ export function isDeadTarget(target: CoverageTarget, { states, transitions }: De
 }
 
 /** Returns all states that may be entered along with a target. */
-function enteredWith(target: IndexedState): readonly IndexedState[] {
+export function enteredWith(target: IndexedState): readonly IndexedState[] {
   const above = selfAndAncestors(target);
   // Entering one region of a parallel state enters the others.
   const parallel = above.filter(({ state }) => state.kind === 'parallel');
@@ -77,7 +77,7 @@ function finishes(at: IndexedState, reached: ReadonlySet<string>): boolean {
 }
 
 /** Explains why a transition is never selected: the machine has ended, or another transition always wins. */
-function shadowed(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
+export function shadowed(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
   if (index.endsIn(source)) return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
   const unguarded = source.state.transitions.find(
     (each) => each === transition || (isRival(each, transition) && each.guard === undefined),

@@ -1,0 +1,103 @@
+import type { App } from '../app/app.ts';
+import { followSteps, lastOf } from '../app/confirm.ts';
+import { AppSearch } from '../app/search.ts';
+import type { AppTransition } from '../app/state.ts';
+import { startsOf } from '../app/transition.ts';
+import { tryOtherValues } from '../app/untried.ts';
+import { ChartSearch } from '../check/chart-search.ts';
+import { Quantities } from '../check/quantities.ts';
+import type { AppStep } from '../steps/app-step.ts';
+import { Budget } from '../world/work.ts';
+import { Arrivals } from './arrivals.ts';
+
+/** The units of work for the first breadth-first search, for each later one, and for the whole exploration. */
+const WORK = { first: 1_500, later: 10_000, all: 120_000 };
+
+export interface GivenRun {
+  readonly input: unknown;
+  readonly steps: readonly AppStep[];
+}
+
+/** Runs the searches of the check piece by piece, and notes where their steps arrive. */
+export class Exploration {
+  readonly arrivals = new Arrivals();
+  readonly app: App;
+  /** The steps with which each run begins. */
+  readonly prefix: readonly AppStep[];
+  isInFirstSearch = true;
+  isOver = false;
+  readonly #work: Generator<void>;
+
+  /** From the `start`, it also goes on from each state of `run`, whose values a search may never find. */
+  constructor(app: App, { input, steps }: GivenRun, from: 'start' | 'end') {
+    this.app = app;
+    this.prefix = from === 'end' ? steps : [];
+    app.budget = new Budget({ work: WORK.all, countsOverhead: true });
+    // A guard that the run has opened may have to be opened again.
+    const run = this.aside(() => followSteps(app, input, steps));
+    const given = from === 'end' ? [{ ...lastOf(run), members: [] }] : run;
+    for (const [at, taken] of given.entries()) this.arrivals.add(given[at - 1]?.state, taken);
+    app.onStep = (before, taken) => this.arrivals.add(before, taken);
+    const starts = () => (from === 'end' ? given : [...run.slice(0, 1), ...startsOf(app)]);
+    this.#work = this.#search(starts, given.slice(1));
+  }
+
+  get spent(): number {
+    return this.app.budget.spent;
+  }
+
+  advance(): void {
+    const { budget } = this.app;
+    this.isOver = budget.charge(() => this.#work.next()).done === true || budget.exceeded !== undefined;
+  }
+
+  /** Takes steps that are no part of the exploration. */
+  aside<T>(takeSteps: () => T): T {
+    const { onStep } = this.app;
+    this.app.onStep = undefined;
+    try {
+      return this.app.offRecord(takeSteps);
+    } finally {
+      this.app.onStep = onStep;
+    }
+  }
+
+  *#search(starts: () => readonly AppTransition[], later: readonly AppTransition[]): Generator<void> {
+    const { app } = this;
+    yield* this.#breadthFirst(starts(), WORK.first);
+    this.isInFirstSearch = false;
+    this.#refresh();
+    const all = () => [...starts(), ...later].map((each) => ({ ...each, step: undefined }));
+    const chart = new ChartSearch(app, new Quantities(app), new Map(), all);
+    let conditions = -1;
+    for (const least of ['value', 'pair'] as const)
+      for (;;) {
+        while (!app.isStale && chart.advance(least)) yield;
+        app.updateKeys();
+        if (!app.isStale && conditions < chart.conditions) {
+          conditions = chart.conditions;
+          // Only the work limits the rounds, because each page of a long form can need one.
+          app.valueRounds = 0;
+          yield* tryOtherValues(app, new Map(), true);
+        }
+        if (!this.#refresh()) break;
+        chart.revisit();
+      }
+    do yield* this.#breadthFirst(starts(), WORK.later);
+    while (this.#refresh());
+  }
+
+  *#breadthFirst(starts: readonly AppTransition[], work: number): Generator<void> {
+    this.#refresh();
+    const search = new AppSearch(this.app, starts);
+    for (const end = this.spent + work; search.depth !== undefined && this.spent < end; yield) search.expand();
+  }
+
+  /** Adopts new keys and values. Returns whether there were any. */
+  #refresh(): boolean {
+    this.app.updateKeys();
+    const { isStale } = this.app;
+    this.app.isStale = false;
+    return isStale;
+  }
+}
