@@ -41,6 +41,7 @@ import './ui/resizer.css';
 import './views/machine/machine.css';
 import './views/machine/machine-marks.css';
 import './views/machine/machine-steps.css';
+import './views/machine/state-card.css';
 import { render } from 'preact';
 import { isStandalone, openEmbeddedRun } from './open/standalone.ts';
 import { connectToServer } from './state/connection.ts';

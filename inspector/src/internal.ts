@@ -9,6 +9,7 @@ export type { NarratedStory, StoryLine } from './model/narrator/text.ts';
 export { skewSchema } from './model/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/controls.ts';
 export type { LabChoicePoint, LabGraph } from './model/system/lab.ts';
+export type * from './model/system/machine-guide.ts';
 export type * from './model/system/machine-page.ts';
 export { NODE_GONE } from './model/system/state.ts';
 export {

@@ -2,6 +2,7 @@ import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { WebSocket } from 'ws';
 import { tryParseJson } from '../json.ts';
+import { type GuideAnswer, type GuideQuestion, questionFrameSchema } from '../model/system/machine-guide.ts';
 import {
   type MachineFrame,
   type MachinePageState,
@@ -13,8 +14,11 @@ import type { InspectorServer } from './options.ts';
 import { readPageFiles } from './page-files.ts';
 import { Inspector } from './server.ts';
 
+const frameSchema = v.variant('type', [machineRequestSchema, questionFrameSchema]);
+
 /** Loads and steps the machines that the page shows. All open pages share one run. */
 export interface MachineHost {
+  answer(question: GuideQuestion): Promise<GuideAnswer>;
   /** Calls `listener` now and after each change. Returns a function that stops doing so. */
   subscribe(listener: (state: MachinePageState) => void): () => void;
   handle(request: MachineRequest): Promise<MachineReply>;
@@ -36,8 +40,13 @@ function accept(socket: WebSocket, mayAct: boolean, host: MachineHost): void {
   const unsubscribe = host.subscribe((state) => send({ type: 'state', state }));
   socket.on('close', unsubscribe);
   socket.on('message', (data) => {
-    const { success, output: request } = v.safeParse(machineRequestSchema, tryParseJson(data.toString()));
+    const { success, output: request } = v.safeParse(frameSchema, tryParseJson(data.toString()));
     if (!success || !mayAct) return socket.close(4400, 'FRAME_INVALID: this page cannot send this frame.');
+    if (request.type === 'ask')
+      return void host.answer(request.question).then(
+        (answer) => send({ type: 'answer', id: request.id, answer }),
+        (error) => send({ type: 'answer', id: request.id, problem: describeError(error) }),
+      );
     host.handle(request).then(
       (reply) => reply && send('code' in reply ? { type: 'test', test: reply } : reply),
       (error) => send({ type: 'refused', request: request.type, text: describeError(error) }),

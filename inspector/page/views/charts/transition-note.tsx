@@ -1,8 +1,13 @@
 import type { ChartTransition, GuardOutcome, TransitionRef } from '@synod/statechart/internal';
+import { type ComponentType, createContext } from 'preact';
+import { useContext } from 'preact/hooks';
 import { transitionsByRef } from '../../../src/model/chart/lookup.ts';
 import { transitionCount } from '../../../src/model/system/activity.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { delayLabel, formatDelay } from '../../../src/model/time-text.ts';
+
+/** Links to the code of a transition, on a page that knows it. */
+export const TransitionLink = createContext<ComponentType<{ part: TransitionRef }> | undefined>(undefined);
 
 /** Details of the hovered transition: its target, how often it was taken, and its guard's result. */
 export function TransitionNote({
@@ -14,6 +19,7 @@ export function TransitionNote({
   actor: TracedActor;
   transition: TransitionRef | undefined;
 }) {
+  const Link = useContext(TransitionLink);
   const found = ref === undefined ? undefined : transitionsByRef(actor.chart).get(ref);
   if (!found)
     return (
@@ -36,6 +42,7 @@ export function TransitionNote({
       {hasSteps && (
         <span class="quiet">{count === 1 ? 'taken once' : count === 0 ? 'not taken yet' : `taken ${count} times`}</span>
       )}
+      {Link && <Link part={transition.ref} />}
       {transition.source !== undefined && <SourceLink source={transition.source} />}
       {transition.description !== undefined && <span class="quiet">{transition.description}</span>}
       {hasSteps &&

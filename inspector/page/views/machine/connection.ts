@@ -9,6 +9,7 @@ import type {
 } from '../../../src/model/system/machine-page.ts';
 import { connected, notice } from '../../state/store.ts';
 import { drafts, notePreview, revision } from './drafts.ts';
+import { askThrough, noteFrame } from './questions.ts';
 
 const RETRY_MS = 1_000;
 /** The server closes the connection after a larger frame. */
@@ -32,6 +33,7 @@ export function connectToMachine(): void {
   const url = new URL('watch', location.href);
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
   socket = new WebSocket(url);
+  askThrough(socket);
   socket.onopen = () => (connected.value = true);
   socket.onmessage = ({ data }) => receive(JSON.parse(data));
   socket.onclose = () => {
@@ -42,6 +44,8 @@ export function connectToMachine(): void {
 }
 
 function receive(frame: MachineFrame): void {
+  noteFrame(frame);
+  if (frame.type === 'answer') return;
   if (frame.type === 'test') awaitedTest?.resolve(frame.test);
   else if (frame.type === 'preview') notePreview(frame);
   else if (frame.type === 'state') show(frame.state);

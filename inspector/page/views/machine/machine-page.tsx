@@ -4,12 +4,15 @@ import type { ListedMachine, MachinePageState, ShownMachine } from '../../../src
 import { connected } from '../../state/store.ts';
 import { Notice } from '../../ui/notice.tsx';
 import { Logo, ThemeButton } from '../../ui/top-bar.tsx';
+import { TransitionLink } from '../charts/transition-note.tsx';
 import { CheckPane } from './check-pane.tsx';
 import { pageState, request, shownMachine } from './connection.ts';
 import { focusNextSteps, usePlayKeys } from './keyboard.ts';
 import { NextPane } from './next-pane.tsx';
 import { ChartPane } from './played-chart.tsx';
 import { ContextPane, OutputPane, RunPane } from './run-pane.tsx';
+import { ChartLink } from './source-lines.tsx';
+import { StateCard } from './state-card.tsx';
 
 /** More machines are listed in a menu. */
 const MAX_TABS = 5;
@@ -39,7 +42,10 @@ export function MachinePage() {
                 {state.problem}
               </pre>
             )}
-            {machine && <ChartPane {...{ state, machine }} />}
+            <TransitionLink.Provider value={ChartLink}>
+              {machine && <ChartPane {...{ state, machine }} />}
+            </TransitionLink.Provider>
+            {machine && <StateCard key={state.selected.id + machine.id} machine={machine} />}
           </main>
           <aside>
             <OutputPane machine={machine} />

@@ -6,7 +6,7 @@ import { CopyButton } from '../../ui/copy-button.tsx';
 import { request, requestTest } from './connection.ts';
 
 /** The user's steps with their outcomes. */
-export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { state: MachinePageState }) {
+export function RunPane({ state: { view, isRepeated, isLoading, problem, canReturn } }: { state: MachinePageState }) {
   const { steps = [], taken = 0 } = view ?? {};
   const isStale = isLoading || problem !== undefined;
   const list = useRef<HTMLDivElement>(null);
@@ -26,7 +26,11 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem } }: { s
     <section class="machine-pane machine-run" aria-label="Your run">
       <header>
         <h2 class="space">Your run</h2>
-        <button type="button" disabled={steps.length === 0} onClick={() => request({ type: 'undo' })}>
+        <button
+          type="button"
+          disabled={steps.length === 0 && !canReturn}
+          onClick={() => request({ type: 'undo' })}
+        >
           Undo
         </button>
         <button type="button" disabled={steps.length === 0 && !problem} onClick={() => request({ type: 'restart' })}>

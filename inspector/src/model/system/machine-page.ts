@@ -3,6 +3,7 @@ import type { Chart } from '@synod/protocol';
 import type { TransitionRef } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { STEP_OUTCOME_LABELS } from '../app/outcome.ts';
+import type { AnswerFrame } from './machine-guide.ts';
 
 /**
  * A payload or an input: JSON, `Error: MESSAGE`, no text for `undefined`,
@@ -18,6 +19,7 @@ export const machineRequestSchema = v.variant('type', [
   v.object({ type: v.literal('undo') }),
   v.object({ type: v.literal('back'), steps: v.pipe(v.number(), v.integer(), v.minValue(0)) }),
   v.object({ type: v.literal('restart'), input: v.optional(valueSchema) }),
+  v.object({ type: v.literal('go'), actor: v.string(), state: v.string() }),
   v.object({ type: v.literal('play'), finding: v.number() }),
   v.object({ type: v.literal('test') }),
 ]);
@@ -153,6 +155,8 @@ export interface PlayerState {
   readonly problem?: string | undefined;
   /** Whether the steps were repeated after a save. */
   readonly isRepeated?: boolean;
+  /** Whether Undo returns to a run that a played one has replaced. */
+  readonly canReturn?: boolean;
   readonly check?: MachineCheck | undefined;
   /** Unless it is `done`, `check` describes earlier code. */
   readonly checking: 'waiting' | 'running' | 'done' | 'failed';
@@ -186,6 +190,7 @@ export type MachineReply = CopiedTest | StepPreview | undefined;
 
 export type MachineFrame =
   | StepPreview
+  | AnswerFrame
   | { readonly type: 'state'; readonly state: MachinePageState }
   | { readonly type: 'test'; readonly test: CopiedTest }
   | { readonly type: 'refused'; readonly request: MachineRequest['type']; readonly text: string };

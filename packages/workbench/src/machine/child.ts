@@ -1,6 +1,12 @@
 // A process of the machine page. It loads one version of one machine, or only reads the syntax of files.
 import { resolve } from 'node:path';
-import { loadModule, readAppAliases, referenceOf } from '@synod/files/internal/modules';
+import {
+  forgetTsProjects,
+  loadModule,
+  readAppAliases,
+  referenceOf,
+  tsconfigPathsOf,
+} from '@synod/files/internal/modules';
 import type { PlayedRun, PlayedStep } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
@@ -8,7 +14,9 @@ import { defineGlobals, type GlobalsOptions } from '../load/globals.ts';
 import { serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
 import { testOfRun } from './copy-test.ts';
 import { checkForPage } from './findings.ts';
+import { linesOfChart } from './lines.ts';
 import { PlayedMachine } from './play.ts';
+import { type ChartQuestion, PageRoutes, type RouteQuestion } from './routes.ts';
 import { listMachines, withImports } from './scan.ts';
 import { noteSourceFiles } from './words.ts';
 
@@ -16,6 +24,7 @@ export type ChildTasks = typeof TASKS;
 type ModuleTask = GlobalsOptions & { readonly module: string };
 
 let machine: PlayedMachine | undefined;
+let routes: PageRoutes | undefined;
 
 function loaded(): PlayedMachine {
   assert(machine, 'a machine is loaded');
@@ -25,8 +34,10 @@ function loaded(): PlayedMachine {
 const TASKS = {
   list: listMachines,
   async imports(modules: readonly string[]) {
+    forgetTsProjects();
     for (const module of modules) await readAppAliases(module);
-    return withImports(modules);
+    const files = withImports(modules);
+    return { files, configs: tsconfigPathsOf(files) };
   },
   /** @throws SynodError `NOT_A_MACHINE` if the module is not a protocol either. */
   async isMachine({ module, ...globals }: ModuleTask) {
@@ -44,6 +55,12 @@ const TASKS = {
   view: (run: PlayedRun) => loaded().view(run),
   preview: ({ run, step }: { readonly run: PlayedRun; readonly step: PlayedStep }) => loaded().preview(run, step),
   test: ({ run, setup }: GlobalsOptions & { readonly run: PlayedRun }) => testOfRun(loaded(), run, setup),
+  lines: (question: ChartQuestion) => linesOfChart(loaded(), question),
+  route: (question: RouteQuestion) =>
+    withSignsOfLife(async () => {
+      routes ??= new PageRoutes(loaded());
+      return routes.answer(question);
+    }),
   check: (module: string) => withSignsOfLife((onProgress) => checkForPage(module, loaded().sourceToCheck, onProgress)),
 };
 

@@ -13,6 +13,7 @@ import {
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import type { GlobalsOptions } from '../load/globals.ts';
+import { MachineGuide } from './guide.ts';
 import { MachineProcess, type SpareProcess } from './process.ts';
 import { TypeCache } from './types.ts';
 
@@ -28,6 +29,7 @@ export const problemOf = (error: unknown): string => describeError(error).replac
 export class MachinePlayer {
   state: PlayerState = { isLoading: true, checking: 'waiting' };
   run: PlayedRun;
+  readonly guide: MachineGuide;
   #module = '';
   /** The user's own run, while a found run or an earlier step is shown unchanged. */
   #replaced: PlayedRun | undefined;
@@ -48,6 +50,10 @@ export class MachinePlayer {
     this.#globals = globals;
     this.#spare = spare;
     this.#onChange = onChange;
+    this.guide = new MachineGuide(spare, (process) => {
+      process.types = this.#types.earlier;
+      return process.ask('load', { module: this.#module, ...globals });
+    });
   }
 
   /** Loads the saved code, repeats the steps, and then checks the machine. */
@@ -77,8 +83,9 @@ export class MachinePlayer {
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
       const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
       this.#replaced = request.type === 'play' || request.type === 'back' ? ownRun : undefined;
+      if (request.type === 'go') this.#replaced = this.run;
       this.run = run;
-      this.#set({ view, input: run.input, isRepeated: false });
+      this.#set({ view, input: run.input, isRepeated: false, canReturn: this.#replaced !== undefined });
       return undefined;
     });
   }
@@ -97,6 +104,7 @@ export class MachinePlayer {
     if (request.type === 'back') return { input, steps: steps.slice(0, request.steps) };
     if (request.type === 'undo' && this.#replaced) return this.#replaced;
     if (request.type === 'undo') return { input, steps: steps.length < all.length ? steps : steps.slice(0, -1) };
+    if (request.type === 'go') return this.guide.runTo(request, this.run);
     if (request.type === 'play') {
       const run = check?.findings[request.finding]?.run;
       if (run) return run;
@@ -141,6 +149,7 @@ export class MachinePlayer {
   /** Returns whether the module was loaded. */
   async #load(isSave: boolean): Promise<boolean> {
     if (this.#isStopped) return false;
+    this.guide.reset();
     const loader = this.#spare.take();
     this.#loader = loader;
     loader.types = this.#types.earlier;
@@ -204,6 +213,7 @@ export class MachinePlayer {
     const processes = [this.#loader, this.#checker];
     [this.#loader, this.#checker] = [undefined, undefined];
     for (const each of processes) each?.stop();
+    this.guide.reset();
     this.#types.reset();
   }
 

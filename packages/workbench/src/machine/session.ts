@@ -1,5 +1,8 @@
 import { dirname, resolve } from 'node:path';
+import { forgetTsProjects } from '@synod/files/internal/modules';
 import type {
+  GuideAnswer,
+  GuideQuestion,
   ListedMachine,
   MachineHost,
   MachinePageState,
@@ -83,6 +86,12 @@ export class MachineSession implements MachineHost {
     return undefined;
   }
 
+  async answer(question: GuideQuestion): Promise<GuideAnswer> {
+    if (!this.#current || this.#isStopped) throw usageError('The machine is not loaded.');
+    const { guide, run } = this.#current.player;
+    return guide.answer(question, run);
+  }
+
   stop(): void {
     this.#isStopped = true;
     for (const part of [this.#files, this.#around, this.#current?.player, this.#scanner, this.#spare]) part?.stop();
@@ -108,6 +117,8 @@ export class MachineSession implements MachineHost {
 
   #reload(): void {
     this.#loadedAt = Date.now();
+    // This process compiles the modules for the others.
+    forgetTsProjects();
     void this.#current?.player.reload(this.#current.machine);
     this.#rescan();
   }
@@ -132,8 +143,8 @@ export class MachineSession implements MachineHost {
     if (!current) return;
     const { setup } = this.#globals;
     const modules = [current.machine.file, ...(setup === undefined ? [] : [setup])].map((file) => resolve(file));
-    const files = await this.#scanner.ask('imports', modules);
-    this.#files.watch(files, this.#loadedAt);
+    const { files, configs } = await this.#scanner.ask('imports', modules);
+    this.#files.watch([...files, ...configs], this.#loadedAt);
     const { machines, paths } = await this.#scanner.ask('list', this.#target);
     this.#around.watch([...paths, ...files.map(dirname)], readAt);
     const before = this.#listed;

@@ -1,0 +1,71 @@
+import type { Chart } from '@synod/protocol';
+import {
+  type PlacedTransition,
+  pathToState,
+  shortStateName,
+  transitionsByRef,
+} from '../../../src/model/chart/lookup.ts';
+import { triggerText } from '../../../src/model/chart/rows.ts';
+import { ChartLink } from './source-lines.tsx';
+
+/** The transitions into a state and out of it. The ways out include those of its parents. */
+export function StateWays({ chart, id }: { chart: Chart; id: string }) {
+  const path = pathToState(chart, id);
+  const isInside = (other: string) => pathToState(chart, other).some((each) => each.id === id);
+  const all = [...transitionsByRef(chart).values()];
+  const ways = {
+    in: all.filter(({ state, transition }) => !isInside(state.id) && transition.targets.some(isInside)),
+    out: all.filter(({ state, transition }) => isInside(state.id) && !transition.targets.every(isInside)),
+    stay: all.filter(({ state, transition }) => state.id === id && transition.targets.every(isInside)),
+    above: all.filter(
+      ({ state, transition }) => state.id !== id && path.includes(state) && !transition.targets.every(isInside),
+    ),
+  };
+  const [parent, kind] = [path.at(-2), path.at(-1)?.kind];
+  const isRoot = parent === chart.root;
+  const isInitial = parent?.initial === id || (parent?.kind === 'parallel' && kind !== 'history');
+  const takesEvents = kind !== 'history' && !(kind === 'final' && isRoot);
+  const list = (title: string, listed: readonly PlacedTransition[]) =>
+    listed.length > 0 && (
+      <>
+        <h3>{title}</h3>
+        <ul aria-label={title}>
+          {listed.map((way) => (
+            <Way key={way.transition.ref} {...{ chart, id, way }} />
+          ))}
+        </ul>
+      </>
+    );
+  return (
+    <>
+      {parent && isInitial && <p>{isRoot ? 'The machine' : shortStateName(chart, parent.id)} starts here.</p>}
+      {list('Ways in', ways.in)}
+      {list('Ways out', ways.out)}
+      {list('Stays in the state', ways.stay)}
+      {takesEvents && list('Transitions of its parents', ways.above)}
+    </>
+  );
+}
+
+interface WayProps {
+  readonly chart: Chart;
+  /** The state of the card, which needs no name. */
+  readonly id: string;
+  readonly way: PlacedTransition;
+  readonly note?: string;
+}
+
+export function Way({ chart, id, way: { state, transition }, note }: WayProps) {
+  const targets = transition.targets.filter((each) => each !== id).map((each) => shortStateName(chart, each));
+  return (
+    <li>
+      <span>
+        <b>{triggerText(chart, transition.ref)}</b>
+        {state.id !== id && ` from ${state === chart.root ? 'any state' : shortStateName(chart, state.id)}`}
+        {targets.length > 0 && ` → ${targets.join(', ')}`}
+        {note && <p>{note}</p>}
+      </span>
+      <ChartLink part={transition.ref} />
+    </li>
+  );
+}
