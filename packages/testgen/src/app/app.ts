@@ -67,6 +67,8 @@ export class App {
   onStep: ((before: AppState, taken: AppTransition) => void) | undefined;
   /** Replaces the steps that the search takes for one actor or timer. */
   restrict?: (state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
+  /** Gives the search more steps than those that it has listed. */
+  extend?: (state: AppState, listed: readonly AppStep[]) => readonly AppStep[];
   /** How often further values have been looked for. */
   valueRounds = 0;
   readonly #cutOffs = new Set<string>();

@@ -73,6 +73,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   for (const restart of state.down) add(`restart ${restart}`, [{ restart }]);
   for (const { name } of state.awaited.keys()) add(`overdue ${name}`, [{ overdue: name }]);
   for (const wait of app.waits ?? []) add(`wait ${wait}`, [{ wait }]);
+  if (app.extend) add('further', app.extend(state, [...choices.values()].flat()));
   return choices;
 }
 

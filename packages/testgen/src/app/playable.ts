@@ -10,13 +10,18 @@ import type { AppState } from './state.ts';
 
 /** Lists the steps of the search, and then those that an active state handles although the search omits them. */
 export function playableSteps(app: App, state: AppState): readonly AppStep[] {
-  const steps = [...allChoices(app, state)];
+  const searched = allChoices(app, state);
+  return [...searched, ...omittedSteps(app, state, searched)];
+}
+
+export function omittedSteps(app: App, state: AppState, searched: readonly AppStep[]): readonly AppStep[] {
+  const steps: AppStep[] = [];
   for (const [member, world] of state.worlds) {
     const actors = state.down.includes(member.node) ? [] : activeActorsOf(world);
     for (const actor of actors) {
       const at = { app, state, member, world, actor };
       const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
-      const listed = steps.filter((step) => (step.on ?? '') === member.name && (step.nth ?? 0) === nth);
+      const listed = searched.filter((step) => (step.on ?? '') === member.name && (step.nth ?? 0) === nth);
       const omitted = actor.kind === 'machine' ? omittedEvents(at, listed) : omittedResults(at, listed);
       steps.push(...omitted.flatMap((step) => variantsOf(app, state, member, placeStep(step, member, nth))));
     }

@@ -9,8 +9,8 @@ import { entryOf, memoizeWeak } from '../values/memoize.ts';
 export interface RouteTarget {
   readonly machine: AnyStateMachine;
   readonly state: string;
-  /** `MEMBER:PATH`. Default: any actor of the machine. */
-  readonly actor?: string | undefined;
+  /** `MEMBER:PATH`. */
+  readonly actor: string;
 }
 
 /** The end of a run that enters a state. */
@@ -41,13 +41,11 @@ export class Arrivals {
   readonly #charts = new Map<string, Map<string, ActorRecord>>();
 
   at(target: RouteTarget): Arrival | undefined {
-    const all = this.recordsOf(target).flatMap(({ states }) => states.get(target.state) ?? []);
-    return all.sort(compare)[0];
+    return this.recordOf(target)?.states.get(target.state);
   }
 
-  recordsOf({ machine, actor }: RouteTarget): readonly ActorRecord[] {
-    const all = [...(this.#charts.get(chartKeyOf(machine)) ?? [])];
-    return all.flatMap(([id, record]) => (actor === undefined || id === actor ? record : []));
+  recordOf({ machine, actor }: RouteTarget): ActorRecord | undefined {
+    return this.#charts.get(chartKeyOf(machine))?.get(actor);
   }
 
   add(before: AppState | undefined, { state, members, isFatal }: AppTransition): void {

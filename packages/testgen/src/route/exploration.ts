@@ -1,5 +1,6 @@
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
+import { omittedSteps } from '../app/playable.ts';
 import { AppSearch } from '../app/search.ts';
 import type { AppTransition } from '../app/state.ts';
 import { startsOf } from '../app/transition.ts';
@@ -32,6 +33,7 @@ export class Exploration {
   constructor(app: App, { input, steps }: GivenRun, from: 'start' | 'end') {
     this.app = app;
     this.prefix = from === 'end' ? steps : [];
+    app.extend = (state, listed) => omittedSteps(app, state, listed);
     app.budget = new Budget({ work: WORK.all, countsOverhead: true });
     // A guard that the run has opened may have to be opened again.
     const run = this.aside(() => followSteps(app, input, steps));

@@ -17,7 +17,7 @@ export interface Obstacle {
 /** Goes back from a state to the nearest states that runs have reached, and explains the transitions out of them. */
 export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]): readonly Obstacle[] {
   const index = chartIndexOf(target.machine);
-  const records = arrivals.flatMap((each) => each.recordsOf(target));
+  const records = arrivals.flatMap((each) => each.recordOf(target) ?? []);
   const errors = arrivals.flatMap((each) => [...each.errors]);
   const has = (kind: 'states' | 'taken' | 'asked', key: string) => records.some((each) => each[kind].has(key));
   if (records.length === 0) return [{ text: 'No known run starts this machine.' }];

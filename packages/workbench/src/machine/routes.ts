@@ -1,15 +1,17 @@
 import type { GuideAnswers, PlayedRun, PlayedStep, PlayedValue } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
+import { isMachine } from '@synod/statechart/internal';
 import {
   App,
   type AppTransition,
-  allChoices,
+  playableSteps,
   type Route,
   RouteSearch,
   type RouteTarget,
   structuralKey,
 } from '@synod/testgen/internal';
 import type { PlayedMachine } from './play.ts';
+import { declaredMachines } from './shown-machines.ts';
 import { choiceIdOf, hasPayload, payloadOf } from './steps.ts';
 import { PageValues } from './values.ts';
 import { isUnhandled, machinesIn } from './words.ts';
@@ -28,9 +30,11 @@ type RouteAnswer = { readonly route: GuideAnswers['route']; readonly run?: Playe
 
 /** @throws SynodError `USAGE` if the page has no such chart. */
 export function actorOfChart({ app }: PlayedMachine, run: readonly AppTransition[], actor: string) {
-  const running = run.flatMap(({ state }) => machinesIn(state)).findLast(({ id }) => id === actor);
-  if (running) return { machine: running.actor.ref.logic as App['machine'], actor };
-  if (run[0]?.isFatal) return { machine: app.main.machine, actor };
+  const end = run.findLast(({ isFatal }) => !isFatal);
+  if (!end) return { machine: app.main.machine, actor };
+  const running = machinesIn(end.state).findLast(({ id }) => id === actor)?.actor.ref.logic;
+  const machine = isMachine(running) ? running : declaredMachines([end]).findLast(({ id }) => id === actor)?.machine;
+  if (machine) return { machine, actor };
   throw new SynodError('USAGE', 'The run no longer has this machine.');
 }
 
@@ -96,7 +100,7 @@ export class PageRoutes {
     if (!step) return [];
     const samples = () => {
       const { state } = this.#machine.follow(before).run.at(-1) as AppTransition;
-      const steps = allChoices(this.#machine.app, state);
+      const steps = playableSteps(this.#machine.app, state);
       return steps.filter((each) => choiceIdOf(each) === choiceIdOf(step)).map(payloadOf);
     };
     const value = hasPayload(step) ? this.#write(payloadOf(step), samples) : undefined;

@@ -40,10 +40,7 @@ export function showMachines(run: readonly AppTransition[], values: PageValues):
     const isDone = snapshot.status === 'done';
     return { id, name, chart, state: snapshot.value, isDone, context, output, visited: [], taken: [] };
   });
-  const declared = [...(run.at(-1)?.state.worlds.keys() ?? [])].flatMap(({ name, machine }) => [
-    idleMachine(machineIdOf(name, ''), name, machine),
-    ...invokedBy(machine, machineIdOf(name, ''), [machine]),
-  ]);
+  const declared = declaredMachines(run).map(({ id, name, machine }) => idleMachine(id, name, machine));
   const machines = [...new Map([...declared, ...running].map((each) => [each.id, each])).values()];
   return withDistinctNames(machines, 'name').map((machine) => {
     const earlier = history.flat().filter(({ id }) => id === machine.id);
@@ -53,10 +50,23 @@ export function showMachines(run: readonly AppTransition[], values: PageValues):
   });
 }
 
-function invokedBy(parent: App['machine'], prefix: string, around: readonly unknown[]): readonly ShownMachine[] {
+interface DeclaredMachine {
+  readonly id: string;
+  readonly name: string;
+  readonly machine: App['machine'];
+}
+
+/** Lists the roots at the end of a run, and the children that they can invoke. */
+export const declaredMachines = (run: readonly AppTransition[]): readonly DeclaredMachine[] =>
+  [...(run.at(-1)?.state.worlds.keys() ?? [])].flatMap(({ name, machine }) => [
+    { id: machineIdOf(name, ''), name, machine },
+    ...invokedBy(machine, machineIdOf(name, ''), [machine]),
+  ]);
+
+function invokedBy(parent: App['machine'], prefix: string, around: readonly unknown[]): readonly DeclaredMachine[] {
   return invocationsOf(parent).flatMap(({ id, src, logic }) => {
     if (!isMachine(logic) || around.includes(logic)) return [];
     const name = actorTitle(id) === id || src.startsWith('xstate.') ? actorTitle(id) : src;
-    return [idleMachine(prefix + id, name, logic), ...invokedBy(logic, `${prefix}${id}/`, [...around, logic])];
+    return [{ id: prefix + id, name, machine: logic }, ...invokedBy(logic, `${prefix}${id}/`, [...around, logic])];
   });
 }
