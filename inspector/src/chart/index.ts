@@ -2,10 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import type { Chart } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
 import type { Drawing } from '../model/chart/drawing.ts';
 import type { Elk } from '../model/chart/elk.ts';
 import { type ChartLayoutOptions, layoutChart } from '../model/chart/layout.ts';
 import { estimateTextWidth } from '../model/chart/text.ts';
+import { chartToDraw } from '../model/code/labels.ts';
 
 export { formatStateValue } from '../model/chart/active.ts';
 export type { Drawing } from '../model/chart/drawing.ts';
@@ -29,11 +31,11 @@ function loadElk(): Elk {
 
 /** Lays out a chart on the current thread. Twenty states take a few hundred milliseconds. */
 export async function drawChart(
-  chart: Chart,
+  source: Chart | AnyStateMachine,
   given: Partial<Pick<ChartLayoutOptions, 'detail' | 'folded' | 'ratio'>> = {},
 ): Promise<Drawing> {
   checkOptions('drawChart', given, 'detail folded ratio');
   const { detail = 'full', ...options } = given;
   elk ??= loadElk();
-  return layoutChart(chart, { elk, measure: estimateTextWidth, detail, ...options });
+  return layoutChart(chartToDraw(source), { elk, measure: estimateTextWidth, detail, ...options });
 }

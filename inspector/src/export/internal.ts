@@ -1,6 +1,5 @@
 // For Synod's other packages. This entry is not published.
 
-export { labelledChartOf } from '../model/code/labels.ts';
 export { standalonePage } from '../server/standalone.ts';
 export type { ChartInTrace } from './chart-in.ts';
 export type { Records, TracePosition } from './records.ts';

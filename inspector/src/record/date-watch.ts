@@ -33,6 +33,15 @@ function methodNamesOf(prototype: object): readonly string[] {
   return names;
 }
 
+/** An assignment is faster than `Reflect.set`. */
+function replace(prototype: Record<string, unknown>, name: string, method: Method): void {
+  try {
+    prototype[name] = method;
+  } catch {
+    // The app has frozen the prototype since its first step.
+  }
+}
+
 /** Runs synchronous code, and reports each date on which it calls a method, with its time before that call. */
 export function watchingDates<T>(report: Report, run: () => T): T {
   const prototype: Record<string, Method | undefined> = Object(Date.prototype);
@@ -43,7 +52,8 @@ export function watchingDates<T>(report: Report, run: () => T): T {
     // An outer step may have replaced the method.
     if (typeof real !== 'function' || originals.has(real)) continue;
     const wrapper = wrapperOf(real);
-    if (Reflect.set(prototype, name, wrapper)) replaced.push({ name, real, wrapper });
+    replace(prototype, name, wrapper);
+    replaced.push({ name, real, wrapper });
   }
   watchers.push((date) => report(date, Number(getTime.call(date))));
   try {
@@ -51,6 +61,6 @@ export function watchingDates<T>(report: Report, run: () => T): T {
   } finally {
     watchers.pop();
     // A replacement by the app stays.
-    for (const { name, real, wrapper } of replaced) if (prototype[name] === wrapper) Reflect.set(prototype, name, real);
+    for (const { name, real, wrapper } of replaced) if (prototype[name] === wrapper) replace(prototype, name, real);
   }
 }

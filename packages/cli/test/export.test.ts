@@ -237,3 +237,12 @@ describe('synod inspect --export', () => {
     expect(status).toBe(2);
   });
 });
+
+it('labels the drawings of a machine, and keeps the names in SCXML', async () => {
+  const file = fileURLToPath(new URL('fixtures/labels/loan.ts', import.meta.url));
+  for (const format of ['svg', 'mermaid-state']) {
+    const drawing = await exported(file, '--export', format);
+    for (const label of ['[atLeast(1000)]', '[isSmall(event.amount)]', 'sets amount']) expect(drawing).toContain(label);
+  }
+  expect(await exported(file, '--export', 'scxml')).not.toMatch(/1000|sets amount/);
+});

@@ -142,7 +142,7 @@ export function transitionRow(
   place: keyof typeof WRAP,
   context: RowContext,
 ): TextRow {
-  const { ref, actions, reenter, source } = transition;
+  const { ref, actionLabels: actions = transition.actions, reenter, source } = transition;
   const { chart, shorten } = context;
   const isLabel = place === 'label';
   const kind = rowKind(transition);
@@ -239,9 +239,9 @@ export function stackInColumns(
 
 /** The rows for a state's entry actions, invocations and exit actions. */
 export const stateActionRows = (state: ChartState, lettering: ChartLettering): TextRow[] => [
-  ...actionRows('entry', state.entry, lettering),
+  ...actionRows('entry', state.entryLabels ?? state.entry, lettering),
   ...invokeRows(state, lettering),
-  ...actionRows('exit', state.exit, lettering),
+  ...actionRows('exit', state.exitLabels ?? state.exit, lettering),
 ];
 
 /** The names that a state's box and transitions show. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describeLoading } from '@synod/files/internal/modules';
-import { chartOf } from '@synod/protocol';
+import { type Chart, chartOf } from '@synod/protocol';
 import { escapeText } from '@synod/protocol/internal/values';
 import { forTerminal } from '@synod/terminal/escape';
 import { usageError } from '@synod/terminal/options';
@@ -9,6 +9,7 @@ import { createStatusLine } from '@synod/terminal/progress';
 import { loadMachine } from '@synod/testgen';
 import { requireSingleRole } from '@synod/workbench/load/machine-source';
 import { isSpecificationName, loadNamedSpecification } from '@synod/workbench/load/specifications';
+import { withImports } from '@synod/workbench/machine/scan';
 import { openSavedRun } from '@synod/workbench/saved-runs/records';
 import { type ChartFormat, countingRecords, EXPORT_FORMATS, type ExportFormat, type TraceFormat } from './formats.ts';
 import type { ExportOptions } from './options.ts';
@@ -87,12 +88,9 @@ const isMachine = (source: string): boolean =>
 async function chartText(format: ChartFormat, source: string, options: ExportOptions, output: Output): Promise<string> {
   const library = await import('@synod/inspector/export');
   const remark = (text: string): void => output.remark(forTerminal(text));
-  const { actor: [actor] = [], role, to } = options;
-  // SCXML is run by a processor, which looks guards up by name.
-  const toChart =
-    options.export === 'scxml' ? chartOf : (await import('@synod/inspector/internal/export')).labelledChartOf;
+  const { actor: [actor] = [], to } = options;
   const found = isMachine(source)
-    ? { chart: toChart(await machineOf(source, role, remark)), actors: [] }
+    ? { chart: await machineChart(source, options, remark), actors: [] }
     : library.chartIn((await openSavedRun(source, options.module)).records, {
         ...(actor !== undefined && { actor }),
         ...(to && { to }),
@@ -100,16 +98,20 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
   return escapeText(await format.write(library, found, options, remark));
 }
 
-async function machineOf(source: string, role: string | undefined, remark: (text: string) => void) {
+async function machineChart(source: string, options: ExportOptions, remark: (text: string) => void): Promise<Chart> {
   if (!isSpecificationName(source)) {
     const { machine, file } = await loadMachine(source);
     for (const note of describeLoading(file)) remark(note);
-    return machine;
+    // A processor of SCXML looks guards up by name.
+    if (options.export === 'scxml') return chartOf(machine);
+    const { noteSourceFiles, shownChartOf } = await import('@synod/workbench/machine/words');
+    noteSourceFiles(withImports([file]));
+    return shownChartOf(machine);
   }
   const specification = await loadNamedSpecification(source);
-  const name = role ?? requireSingleRole(specification);
+  const name = options.role ?? requireSingleRole(specification);
   const protocol = specification.roles[name];
-  if (protocol) return protocol.machine;
+  if (protocol) return chartOf(protocol.machine);
   throw usageError(
     `${specification.name} has no role "${name}"; it has ${Object.keys(specification.roles).join(', ')}.`,
   );
