@@ -91,9 +91,23 @@ function Input({ samples, input }: { samples: readonly ValueSample[]; input: Mac
   const label = 'Restart with input';
   return (
     <StepForm label={label} forecast="" submit={() => request({ type: 'restart', input: shown?.value })}>
-      <ValueEditor {...{ label, samples, shown }} problem={undefined} edit={(sample) => (draft.value = sample)} />
+      <ValueEditor
+        {...{ label, samples, shown }}
+        problem={syntaxErrorOf(draft.value)}
+        edit={(sample) => (draft.value = sample)}
+      />
     </StepForm>
   );
+}
+
+function syntaxErrorOf(draft: ValueSample | undefined): string | undefined {
+  const text = draft?.isTyped ? String(draft.value) : '';
+  try {
+    if (text.trim() !== '' && !text.startsWith('Error: ')) JSON.parse(text);
+    return undefined;
+  } catch (error) {
+    return `The value is not valid JSON: ${(error as Error).message}`;
+  }
 }
 
 interface FormProps {
