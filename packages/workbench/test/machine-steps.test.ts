@@ -56,3 +56,8 @@ it('has a step with its own name for each branch', async () => {
   expect(steps.map(({ sample }) => sample?.forecast).sort()).toEqual(limits.map((n) => `leads to s${n}`).sort());
   expect(new Set(steps.map(({ label }) => label)).size).toBe(limits.length);
 });
+
+it('lists the steps of inner states first', async () => {
+  const machine = await load(`{ ${STATES}, on: { RESET: '.idle' } }`);
+  expect(machine.view(START).choices.map(({ label }) => label)).toEqual(['GO', 'RESET']);
+});

@@ -1,7 +1,13 @@
-// Gives each possible step a name of its own.
-import { type MachineChoice, type StepSample, stateLabel, transitionsByRef } from '@synod/inspector/internal';
+// Orders the possible steps, and gives each a name of its own.
+import {
+  type MachineChoice,
+  pathToState,
+  type StepSample,
+  stateLabel,
+  transitionsByRef,
+} from '@synod/inspector/internal';
 import { truncateText } from '@synod/protocol/internal/trace';
-import type { RunningMachine } from './words.ts';
+import { NO_CHANGE, type RunningMachine } from './words.ts';
 
 const MAX_PAYLOAD_LENGTH = 40;
 
@@ -19,29 +25,40 @@ export function withDistinctNames<Key extends string, Item extends Record<Key, s
   });
 }
 
-/** Tells equal labels apart by the states that handle the steps, and names the further branches of each step. */
+/** Puts the steps of inner states first, tells equal labels apart by their states, and names further branches. */
 export function nameChoices(
   choices: readonly Omit<MachineChoice, 'branches'>[],
   machines: readonly RunningMachine[],
 ): readonly MachineChoice[] {
-  const handlerOf = (sample: StepSample | undefined) => {
-    const chart = machines.find(({ id }) => id === sample?.actor)?.chart;
-    const state = chart && transitionsByRef(chart).get(sample?.transitions[0] ?? '')?.state;
-    return chart && state && stateLabel(chart, state.id);
-  };
-  const placed = choices.map((choice) => {
-    const handler = handlerOf(choice.samples[0]);
-    const differs = choices.some(({ label, samples }) => label === choice.label && handlerOf(samples[0]) !== handler);
-    return handler && differs ? { ...choice, label: `${choice.label} in ${handler}` } : choice;
-  });
+  const handled = choices.map((choice) => ({ choice, ...handlerOf(choice.samples[0], machines) }));
+  const placed = handled
+    .toSorted((a, b) => b.depth - a.depth)
+    .map(({ choice, state }) => {
+      const differs = handled.some((other) => other.choice.label === choice.label && other.state !== state);
+      return state && differs ? { ...choice, label: `${choice.label} in ${state}` } : choice;
+    });
   return withDistinctNames(placed, 'label').map((choice) => ({ ...choice, branches: branchesOf(choice) }));
 }
 
+function handlerOf(sample: StepSample | undefined, machines: readonly RunningMachine[]) {
+  const chart = machines.find(({ id }) => id === sample?.actor)?.chart;
+  const id = chart && transitionsByRef(chart).get(sample?.transitions[0] ?? '')?.state.id;
+  return chart && id ? { state: stateLabel(chart, id), depth: pathToState(chart, id).length } : { state: '', depth: 0 };
+}
+
+/** Shortens a long payload to the place where it differs from the usual one. */
+function differenceOf(payload: string, usual = ''): string {
+  const [parts, usualParts] = [payload.split(', '), usual.split(', ')];
+  const at = payload.length > MAX_PAYLOAD_LENGTH ? parts.findIndex((part, index) => part !== usualParts[index]) : 0;
+  return truncateText(at > 0 ? `… ${parts.slice(at).join(', ')}` : payload, MAX_PAYLOAD_LENGTH);
+}
+
 function branchesOf({ label, samples }: Omit<MachineChoice, 'branches'>): MachineChoice['branches'] {
-  const ways = samples.map(({ transitions, forecast }) => JSON.stringify([transitions, forecast]));
+  const repeats = (sample: StepSample, earlier: StepSample) =>
+    sample.transitions.join() === earlier.transitions.join() && [earlier.forecast, NO_CHANGE].includes(sample.forecast);
   const branches = samples.flatMap((sample, at) => {
-    if (at === 0 || sample.isRefused || ways.indexOf(ways[at] as string) < at) return [];
-    return { label: `${label} with ${truncateText(sample.preview, MAX_PAYLOAD_LENGTH) || 'no payload'}`, sample };
+    if (at === 0 || sample.isRefused || samples.slice(0, at).some((earlier) => repeats(sample, earlier))) return [];
+    return { label: `${label} with ${differenceOf(sample.preview, samples[0]?.preview) || 'no payload'}`, sample };
   });
   return withDistinctNames(branches, 'label');
 }

@@ -31,6 +31,7 @@ import {
   labelOf,
   machineIdOf,
   machinesIn,
+  NO_CHANGE,
   outcomeOf,
   placeOfError,
   refusalsOf,
@@ -202,7 +203,7 @@ export class PlayedMachine {
       this.#onWork(`The step "${label}"`);
       const samples = steps.flatMap((step, index) => this.#try(state, step, index) ?? []);
       // The first sample is the one that a click takes.
-      samples.sort((a, b) => Number(a.isRefused) - Number(b.isRefused));
+      samples.sort((a, b) => rankOf(a) - rankOf(b));
       return samples.length > 0 ? { id: this.#values.choiceOf(first), label, samples } : [];
     });
     return nameChoices(choices, machinesIn(state));
@@ -249,6 +250,12 @@ export class PlayedMachine {
       forecast: isRefused && !taken.isFatal ? `is refused${reason && `: ${reason}`}` : forecast,
     };
   }
+}
+
+/** Prefers a sample that changes something. One that throws takes no transition. */
+function rankOf({ isRefused, taken, forecast }: StepSample): number {
+  if (isRefused) return 3;
+  return taken.length === 0 ? 2 : Number(forecast === NO_CHANGE);
 }
 
 const skippedIn = ({ members }: AppTransition): readonly string[] =>

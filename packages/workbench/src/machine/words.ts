@@ -43,6 +43,9 @@ export interface RunningMachine {
   readonly chart: Chart;
 }
 
+/** The forecast of a step that changes neither a state nor a context. */
+export const NO_CHANGE = 'stays in this state';
+
 const MAX_FAILURE_LENGTH = 100;
 const MAX_READS = 3;
 const MAX_VALUE_LENGTH = 40;
@@ -193,7 +196,7 @@ export function forecastOf(before: AppState, taken: AppTransition, values: PageV
   }
   if (targets.length > 0) return `leads to ${targets.join(', ')}`;
   if (fields.length > 0) return `sets ${fields.join(', ')}`;
-  return transitionsOf(taken).length > 0 ? 'stays in this state' : '';
+  return transitionsOf(taken).length > 0 ? NO_CHANGE : '';
 }
 
 export const transitionsOf = ({ members }: AppTransition): StepSample['taken'] =>
