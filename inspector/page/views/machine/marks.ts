@@ -21,7 +21,8 @@ export function markOffers(host: Element, machine: ShownMachine, offers: readonl
     const offer = offerFor(refsOf(element), machine, offers);
     if (offer) element.setAttribute('data-offer', offer.sample.isRefused ? 'refused' : 'taken');
     else element.removeAttribute('data-offer');
-    if (element.matches('.row[data-refs]')) element.setAttribute('role', offer ? 'button' : 'img');
+    const plainRole = element.querySelector('.jump') ? 'group' : 'img';
+    if (element.matches('.row[data-refs]')) element.setAttribute('role', offer ? 'button' : plainRole);
   }
 }
 
