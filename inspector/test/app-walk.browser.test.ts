@@ -95,6 +95,7 @@ it('every view shows a plain app connected through the real @statelyai/inspect',
   await soon(lit('order-1', 'order.payment.paid'), count).toBe(1);
   await soon(lit('order-1', 'order.kitchen.cooking.chopping'), count).toBe(1);
   const large = page.getByRole('region', { name: `Chart of ${address('order-1')}` });
+  await large.getByRole('button', { name: 'Fit' }).click();
   await large.locator('.row[data-refs="order.kitchen.waiting#COOK[0]"]').first().hover();
   await soon(large.locator('.transition-note'), text).toMatch(/COOK.*taken once/);
 

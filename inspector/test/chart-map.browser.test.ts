@@ -150,7 +150,7 @@ it('a state folds in place, stays folded when it is entered, and opens for the s
   await shows('[data-state="settings.billing.editing"]:focus').toBe(1);
 });
 
-it('the dashboard has the same map, where Enter selects a state that was found', async (context) => {
+it('the dashboard opens with all states of a shop, and Enter selects a state that was found', async (context) => {
   const [system, inspector] = [await createSystem({ node: 'a' }), await startInspector()];
   const orders = await entities({ system, name: 'order', machine: order as AnyStateMachine, shards: 1 });
   await orders.get('1').create();
@@ -158,8 +158,6 @@ it('the dashboard has the same map, where Enter selects a state that was found',
   const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$ });
   context.onTestFinished(async () => void (await Promise.all([publisher.stop(), inspector.stop(), system.kill()])));
   const { page } = await open(context, inspector.newUrl());
-  await visible(page, '.explained', '.figures').toBeGreaterThan(0);
-  await press(page, 'Fit');
   await visible(page, '.explained', '.figures').toBe(10);
   await find(page, 'refunded');
   await page.keyboard.press('Enter');

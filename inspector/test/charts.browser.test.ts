@@ -160,7 +160,7 @@ describe('the detailed chart of a node', () => {
       line(ref).evaluate((edge, force) => {
         edge.classList.toggle('taken', force);
         for (const animation of edge.getAnimations({ subtree: true })) animation.finish();
-        return Number.parseFloat(getComputedStyle(edge.children[0] as Element).strokeWidth);
+        return Number.parseFloat(getComputedStyle(edge.querySelector('.line') as Element).strokeWidth);
       }, isTaken);
     expect(await widthOf(once, true), 'the current step is boldest').toBeGreaterThan(
       1.5 * (await widthOf(often, false)),

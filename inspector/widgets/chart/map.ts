@@ -21,6 +21,8 @@ const KEY_MOVES: Readonly<Record<string, readonly [x: number, y: number]>> = {
 interface ChartMapOptions {
   /** Leaves the wheel and single touches to the page around the map. */
   readonly isEmbedded: boolean;
+  /** The least scale at which the view starts. */
+  readonly leastScale?: number | undefined;
   /** Asks for a drawing in which this state is folded, or open. */
   onFold(id: string, isFolded: boolean): void;
 }
@@ -189,7 +191,7 @@ export class ChartMap {
   /** Shows the whole chart if it is readable then, and otherwise the followed or initial state. */
   #start(): void {
     const camera = this.#takeOver();
-    camera.scaleTo(Math.max(camera.fittingScale, READABLE_SCALE));
+    camera.scaleTo(Math.max(camera.fittingScale, this.#options.leastScale ?? READABLE_SCALE));
     camera.centre(centreOf(camera.bounds));
     const { edges = [], boxes = [] } = this.#shown?.drawing ?? {};
     const initial = boxes.find(({ id }) => edges.some(({ kind, to }) => kind === 'initial' && to === id)) ?? boxes[0];

@@ -7,6 +7,9 @@ import { ChartMap } from '../../../widgets/chart/map.ts';
 import { cachedChartLayout, chartKey } from './layouts.ts';
 import { foldedStatesOf, setFolded } from './options.ts';
 
+/** Figures are large, and are compared at a glance, so their chart may start smaller. */
+const LEAST_SCALE_OF_FIGURES = 0.75;
+
 interface ShownMap {
   readonly map: ChartMap;
   readonly drawing?: Drawing;
@@ -21,7 +24,11 @@ export function useChartMap(given: Chart, label: string, hasFigures = false): Sh
   const latest = useRef(chart);
   latest.current = chart;
   const [shown, setShown] = useState<ShownMap>(() => ({
-    map: new ChartMap({ isEmbedded: false, onFold: (id, isFolded) => setFolded(latest.current, id, isFolded) }),
+    map: new ChartMap({
+      isEmbedded: false,
+      leastScale: hasFigures ? LEAST_SCALE_OF_FIGURES : undefined,
+      onFold: (id, isFolded) => setFolded(latest.current, id, isFolded),
+    }),
     notice: 'Drawing …',
   }));
   const { map } = shown;

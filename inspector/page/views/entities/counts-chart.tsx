@@ -114,7 +114,7 @@ function StateFigures({ box: { x, y, width, header }, path, counts, isLeaf }: Fi
           <g
             class="parked-badge"
             transform={
-              isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} ${top - 2})`
+              isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} -12)`
             }
           >
             <rect x={-badgeWidth / 2} width={badgeWidth} height={19} rx={9.5} />
