@@ -100,6 +100,14 @@ describe('the run to a state', () => {
     expect(go('m.b')).toMatchObject({ hasOtherInput: true, restarts: true, end: 'b' });
   });
 
+  it('is replaced by the earlier branch whose guard is always true', async () => {
+    const go = await routesOf(
+      "a: { on: { GO: [{ guard: ({ context }) => context.n === 0, target: 'b' }, 'c'] } }, b: {}, c: {}",
+      'context: { n: 0 }',
+    );
+    expect(go('m.c')).toMatchObject({ obstacles: [{ transition: 'm.a#GO[1]' }, { transition: 'm.a#GO[0]' }] });
+  });
+
   it('is replaced by what stands in the way', async () => {
     const go = await routesOf(
       `a: { on: { GO: { target: 'b', guard: ({ context }) => context.n > 0 }, TWO: ['a', 'second'],

@@ -26,16 +26,9 @@ export function StateCard({ machine }: { machine: ShownMachine }) {
       const isInside = event.composedPath().some((each) => each instanceof Element && each.matches('.state-card'));
       if (!isInside) setId(stateChosenBy(event, machine.chart));
     };
-    const onKey = (event: KeyboardEvent) => {
-      const chosen = (event.key === 'Enter' || event.key === ' ') && stateChosenBy(event, machine.chart);
-      if (event.key === 'Escape') setId(undefined);
-      if (!chosen) return;
-      event.preventDefault();
-      setId(chosen);
-    };
     const listening = new AbortController();
     document.addEventListener('click', onClick, listening);
-    document.addEventListener('keydown', onKey, listening);
+    document.addEventListener('keydown', ({ key }) => key === 'Escape' && setId(undefined), listening);
     return () => listening.abort();
   }, [machine.chart.root.id]);
   if (id === undefined || pathToState(machine.chart, id).length === 0) return null;
@@ -80,7 +73,7 @@ function OpenCard({ machine, id, onClose }: { machine: ShownMachine; id: string;
 
 /** Puts the card to the left of a state, or else to its right, and keeps it on the chart. */
 function placeBeside(card: HTMLElement, state: Element): void {
-  const area = (state.closest('.chart-area') ?? document.body).getBoundingClientRect();
+  const area = (state.closest('.map-area') ?? document.body).getBoundingClientRect();
   const box = state.getBoundingClientRect();
   const before = box.left - GAP - card.offsetWidth;
   const left = before >= area.left + GAP ? before : box.right + GAP;

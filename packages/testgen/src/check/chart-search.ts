@@ -100,6 +100,11 @@ export class ChartSearch {
     for (const start of this.#starts()) this.#add(start, undefined);
   }
 
+  /** Also searches on from a step of another search, if it shows something new. */
+  include(taken: AppTransition): void {
+    this.#add({ ...taken, step: undefined, violations: [] }, undefined);
+  }
+
   #plan(kind: keyof typeof ORDER, run: () => void): void {
     this.#queue.push(ORDER[kind], { order: ORDER[kind], run });
   }

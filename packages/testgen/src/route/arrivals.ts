@@ -40,6 +40,12 @@ export class Arrivals {
   readonly errors = new Map<string, string>();
   readonly #charts = new Map<string, Map<string, ActorRecord>>();
 
+  /** The runs to all reached states. */
+  get runs(): readonly AppState['run'][] {
+    const records = [...this.#charts.values()].flatMap((actors) => [...actors.values()]);
+    return records.flatMap(({ states }) => [...states.values()].map(({ end }) => end.run));
+  }
+
   at(target: RouteTarget): Arrival | undefined {
     return this.recordOf(target)?.states.get(target.state);
   }

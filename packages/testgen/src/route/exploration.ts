@@ -1,13 +1,16 @@
 import type { App } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
 import { omittedSteps } from '../app/playable.ts';
-import { AppSearch } from '../app/search.ts';
-import type { AppTransition } from '../app/state.ts';
+import { AppSearch, tryAppStep } from '../app/search.ts';
+import type { AppState, AppTransition } from '../app/state.ts';
 import { startsOf } from '../app/transition.ts';
 import { tryOtherValues } from '../app/untried.ts';
 import { ChartSearch } from '../check/chart-search.ts';
+import { isOffered } from '../check/position.ts';
 import { Quantities } from '../check/quantities.ts';
 import type { AppStep } from '../steps/app-step.ts';
+import { structuralKey } from '../values/identity.ts';
+import { entryOf } from '../values/memoize.ts';
 import { Budget } from '../world/work.ts';
 import { Arrivals } from './arrivals.ts';
 
@@ -28,6 +31,8 @@ export class Exploration {
   isInFirstSearch = true;
   isOver = false;
   readonly #work: Generator<void>;
+  /** For each input, the results of the runs that were repeated with it. */
+  readonly #repeated = new Map<string, Map<AppState['run'], AppTransition | undefined>>();
 
   /** From the `start`, it also goes on from each state of `run`, whose values a search may never find. */
   constructor(app: App, { input, steps }: GivenRun, from: 'start' | 'end') {
@@ -37,7 +42,7 @@ export class Exploration {
     app.budget = new Budget({ work: WORK.all, countsOverhead: true });
     // A guard that the run has opened may have to be opened again.
     const run = this.aside(() => followSteps(app, input, steps));
-    const given = from === 'end' ? [{ ...lastOf(run), members: [] }] : run;
+    const given = from === 'end' ? [{ ...lastOf(run), step: undefined, members: [] }] : run;
     for (const [at, taken] of given.entries()) this.arrivals.add(given[at - 1]?.state, taken);
     app.onStep = (before, taken) => this.arrivals.add(before, taken);
     const starts = () => (from === 'end' ? given : [...run.slice(0, 1), ...startsOf(app)]);
@@ -69,12 +74,13 @@ export class Exploration {
     yield* this.#breadthFirst(starts(), WORK.first);
     this.isInFirstSearch = false;
     this.#refresh();
-    const all = () => [...starts(), ...later].map((each) => ({ ...each, step: undefined }));
-    const chart = new ChartSearch(app, new Quantities(app), new Map(), all);
+    const chart = new ChartSearch(app, new Quantities(app), new Map(), starts);
+    for (const taken of later) chart.include(taken);
     let conditions = -1;
     for (const least of ['value', 'pair'] as const)
       for (;;) {
         while (!app.isStale && chart.advance(least)) yield;
+        if (!app.isStale && (yield* this.#repeatWithInputs(starts(), chart))) continue;
         app.updateKeys();
         if (!app.isStale && conditions < chart.conditions) {
           conditions = chart.conditions;
@@ -87,6 +93,32 @@ export class Exploration {
       }
     do yield* this.#breadthFirst(starts(), WORK.later);
     while (this.#refresh());
+  }
+
+  /**
+   * Repeats the known runs with each input, because a flag in the input may decide only after many steps.
+   * Returns whether that has reached a new state.
+   */
+  *#repeatWithInputs(starts: readonly AppTransition[], chart: ChartSearch): Generator<void, boolean> {
+    const { app, arrivals } = this;
+    const { runs } = arrivals;
+    const inputs = new Map(starts.map((start) => [structuralKey(start.state.input), start]));
+    for (const [key, start] of inputs.size > 1 ? inputs : []) {
+      const known = entryOf(this.#repeated, key, () => new Map<AppState['run'], AppTransition | undefined>());
+      const repeat = (run: AppState['run']): AppTransition | undefined => {
+        if (!run.parent || !run.step) return start;
+        if (known.has(run)) return known.get(run);
+        const before = repeat(run.parent);
+        const isPossible = before && !before.isFatal && isOffered(app, before.state, run.step);
+        const taken = isPossible ? tryAppStep(app, before.state, run.step).taken : undefined;
+        if (taken) chart.include(taken);
+        known.set(run, taken);
+        return taken;
+      };
+      for (const run of runs) repeat(run);
+      yield;
+    }
+    return arrivals.runs.length > runs.length;
   }
 
   *#breadthFirst(starts: readonly AppTransition[], work: number): Generator<void> {

@@ -22,6 +22,7 @@ export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]):
   const has = (kind: 'states' | 'taken' | 'asked', key: string) => records.some((each) => each[kind].has(key));
   if (records.length === 0) return [{ text: 'No known run starts this machine.' }];
 
+  const preferred = new Set<string>();
   function explain(way: IndexedTransition): string {
     const { transition, source } = way;
     const never = shadowed(index, way);
@@ -31,8 +32,9 @@ export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]):
     if (error) return `A step failed. ${error[1]}`;
     if (has('asked', transition.ref))
       return `Its guard was false in each tried step${errors.length > 0 ? ' that did not fail' : ''}.`;
-    const isPreempted = source.state.transitions.some((each) => isRival(each, transition) && has('taken', each.ref));
-    return isPreempted ? 'The tried runs took another branch.' : 'No tried run has completed this transition.';
+    const rivals = source.state.transitions.filter((each) => isRival(each, transition) && has('taken', each.ref));
+    for (const { ref } of rivals) preferred.add(ref);
+    return rivals.length > 0 ? 'The tried runs took another branch.' : 'No tried run has completed this transition.';
   }
 
   const untaken = [...index.transitions.values()].filter(({ transition }) => !has('taken', transition.ref));
@@ -43,7 +45,9 @@ export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]):
     for (const way of untaken.filter((each) => entered.get(each)?.has(id)))
       if (has('states', way.source.state.id)) nearest.add(way);
       else missing.set(way.source.state.id, relativeStateName(way.source));
-  if (nearest.size > 0) return [...nearest].map((way) => ({ transition: way.transition.ref, text: explain(way) }));
+  const obstacles = [...nearest].map((way) => ({ transition: way.transition.ref, text: explain(way) }));
+  for (const transition of preferred) obstacles.push({ transition, text: 'This branch was taken instead.' });
+  if (obstacles.length > 0) return obstacles;
   const sources = [...missing.values()].slice(1);
   if (sources.length > 0) return [{ text: `Nothing leads to the states before it: ${sources.join(', ')}.` }];
   const hasWay = [...index.transitions.values()].some(

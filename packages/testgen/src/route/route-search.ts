@@ -13,7 +13,7 @@ import { Exploration, type GivenRun } from './exploration.ts';
 import { type Obstacle, obstaclesTo } from './obstacles.ts';
 
 /** The units of work before a run is accepted that restarts, or that only passes through its target. */
-const PATIENCE = 8_000;
+const PATIENCE = 5_000;
 /** The most steps to take while a run is shortened. */
 const SHORTENING_STEPS = 4_000;
 
