@@ -45,8 +45,8 @@ it('a chart shows delays as lengths of time, and the words that tell long names 
   const machine = createMachine({ initial: 'a', states: { a: { on }, b: { after: { 600000: 'a' } } } });
   const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
   expect(svg.match(/(?<=<text class="event"[^>]*>)[^<]+/g)).toEqual([
-    '…BILLING_…FIELD_CHANGED',
-    '…SHIPPING_…FIELD_CHANGED',
+    'EXPRESS_GUEST_…BILLING_ADDRESS_FIELD_CHANGED',
+    'EXPRESS_GUEST_…SHIPPING_ADDRESS_FIELD_CHANGED',
     '10 min',
   ]);
 });

@@ -49,6 +49,8 @@ function expectSound(chart: Chart, drawing: Drawing): void {
   const states = statesIn(chart.root);
   const box = new Map(drawing.boxes.map((each) => [each.id, each]));
   expect([...box.keys()].sort()).toEqual(states.map(({ id }) => id).sort());
+  for (const { id, width, rows } of drawing.boxes)
+    for (const row of rows) expect(row.x + row.width, `the rows of ${id} lie in it`).toBeLessThanOrEqual(width);
   const refs = drawnRefs(drawing);
   for (const { transitions } of states) for (const { ref } of transitions) expect(refs).toContain(ref);
   for (const state of states) {
@@ -338,7 +340,7 @@ describe('any chart', () => {
       }),
       { numRuns: 25 },
     );
-  }, 60_000);
+  });
 });
 
 interface Shape {
