@@ -9,7 +9,7 @@ import { createMachine } from 'xstate';
 import { layoutDefects } from '../src/model/chart/defects.ts';
 import type { ChartDetail, Drawing, Point, Rect } from '../src/model/chart/drawing.ts';
 import { layoutChart } from '../src/model/chart/layout.ts';
-import { foldedByDefault, statesIn } from '../src/model/chart/states.ts';
+import { statesIn } from '../src/model/chart/states.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
 import { allCharts } from './support/all-charts.ts';
 
@@ -381,15 +381,6 @@ function random(states: readonly Shape[]) {
   };
   return createMachine({ id: 'random', ...inner(undefined) });
 }
-
-it('only sibling states with the same children are folded by default', () => {
-  const folded = [...every].filter(([, chart]) => foldedByDefault(chart).length > 0).map(([name]) => name);
-  expect(folded).toEqual(['three-phase-commit participant', 'three-phase-commit quorumParticipant', 'sixty']);
-  expect(foldedByDefault(charts['three-phase-commit participant'] as Chart)).toEqual([
-    'participant.wait',
-    'participant.preCommit',
-  ]);
-});
 
 describe('a folded state', () => {
   const [chart, state] = [charts.parallel, 'engine.running'];

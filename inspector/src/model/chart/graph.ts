@@ -57,7 +57,7 @@ export function subgraphOf(
       ...optionsFor(style, open.length > 1),
       ...placement,
     },
-    children: nodes(state, children, blocks, wires, sizing, true),
+    children: nodes(state, children, blocks, wires, { ...sizing, ...style }, true),
     edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires))],
   };
   return { graph, wires };
@@ -133,7 +133,7 @@ function nodes(
   states: readonly ChartState[],
   blocks: ReadonlyMap<string, LayoutBlock>,
   wires: readonly SubgraphEdge[],
-  sizing: SizingContext,
+  sizing: SizingContext & LayoutAttempt,
   top: boolean,
 ): ElkNode[] {
   const anchors = wires
@@ -160,7 +160,8 @@ function nodes(
         ...effortFor(wires.length),
         'elk.padding': `[top=${header + CONTENT_PADDING},left=${CONTENT_PADDING},bottom=${CONTENT_PADDING},right=${CONTENT_PADDING}]`,
         'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-        'elk.nodeSize.minimum': `(${width},${height})`,
+        // ELK lays out from left to right, and then transposes everything but this option.
+        'elk.nodeSize.minimum': sizing.direction === 'DOWN' ? `(${height},${width})` : `(${width},${height})`,
       },
     };
   });
