@@ -15,7 +15,7 @@ export const claim = createMachine({ id: 'claim', initial: 'draft', context: { i
   sent: { on: { ASSESS: { target: 'review', guard: ({ event }) => event.cents > 1000 } } },
   review: {
     on: { APPROVE: { target: 'approved', guard: ({ context }) => context.isManager } } },
-  approved: {},
+  approved: { on: { NOTE: { actions: 'note' } } },
 } });`;
 
 it('goes to a state from its card, and links to the source', async (context) => {
@@ -42,7 +42,7 @@ it('goes to a state from its card, and links to the source', async (context) => 
 
   await page.locator('.row', { hasText: 'APPROVE' }).hover();
   await shows('.transition-note a', /claim.mjs:6/);
-  await state('approved').click();
+  await state('approved').locator('.row').click();
   await shows('.state-card', /No run is known.*APPROVE.*isManager.*Its guard was false/);
   writeFileSync(join(folder, 'claim.mjs'), `\n${CLAIM.replace('false', 'true')}`);
   await shows('.state-card', /claim.mjs:8.*Go here: 1 step/);

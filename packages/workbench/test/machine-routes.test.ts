@@ -56,6 +56,17 @@ describe('the run to a state', () => {
     expect(go('m.c')).toMatchObject({ steps: 49, end: 'c' });
   });
 
+  it('restarts to fill a form that the current run has left empty', async () => {
+    const fields = [...'pqrstuvw'];
+    const edits = fields.map((each) => `${each}: { actions: assign({ ${each}: ({ event }) => event.value }) }`);
+    const isFilled = fields.map((each) => `context.${each}.length > 4`).join('&&');
+    const go = await routesOf(
+      `a: { on: { ${edits}, NEXT: 'b' } }, b: { on: { SEND: { target: 'c', guard: ({ context }) => ${isFilled} } } }, c: {}`,
+      `context: { ${fields.map((each) => `${each}: ''`)} }`,
+    );
+    expect(go('m.c', go('m.b').run)).toMatchObject({ steps: 10, restarts: true, end: 'c' });
+  });
+
   it('passes through a transient state, and stays in one that it can stay in', async () => {
     const go = await routesOf(
       `a: { on: { T: 't', U: 'u', H: 'p.h', HOLD: { actions: assign({ holds: true }) } } }, t: { always: 'a' },

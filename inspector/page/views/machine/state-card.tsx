@@ -11,10 +11,12 @@ const GAP = 12;
 const boxOf = (id: string) =>
   document.querySelector<SVGElement>(`.machine-chart .state[data-state="${CSS.escape(id)}"]`);
 
-/** Returns the state that an event chooses, unless something in the state has handled the event. */
+/** Returns the state that a click chooses. In an active state, a click on a row is a step. */
 function stateChosenBy({ target, defaultPrevented }: Event, chart: Chart): string | undefined {
-  if (defaultPrevented || !(target instanceof Element)) return undefined;
-  const id = target.closest('.machine-chart :is(.state, .edge)')?.getAttribute('data-state');
+  if (!(target instanceof Element)) return undefined;
+  const box = target.closest('.machine-chart :is(.state, .edge)');
+  const isIdleRow = target.closest('.row') && !target.closest('.jump') && !box?.matches('.active');
+  const id = (isIdleRow || !defaultPrevented) && box?.getAttribute('data-state');
   return id && id !== chart.root.id ? id : undefined;
 }
 

@@ -60,7 +60,7 @@ export function Way({ chart, id, way: { state, transition }, note }: WayProps) {
   return (
     <li>
       <span>
-        <b>{triggerText(chart, transition.ref)}</b>
+        <b>{(transition.kind === 'after' ? 'after ' : '') + triggerText(chart, transition.ref)}</b>
         {state.id !== id && ` from ${state === chart.root ? 'any state' : shortStateName(chart, state.id)}`}
         {targets.length > 0 && ` → ${targets.join(', ')}`}
         {note && <p>{note}</p>}

@@ -97,12 +97,7 @@ export class ChartSearch {
   revisit(): void {
     this.#decide = lookaheadOf(this.#app, this.#suspects);
     for (const visit of this.#landmarks) this.#plan('value', () => this.#expand(visit));
-    for (const start of this.#starts()) this.#add(start, undefined);
-  }
-
-  /** Also searches on from a step of another search, if it shows something new. */
-  include(taken: AppTransition): void {
-    this.#add({ ...taken, step: undefined, violations: [] }, undefined);
+    for (const start of this.#starts()) this.add(start, undefined);
   }
 
   #plan(kind: keyof typeof ORDER, run: () => void): void {
@@ -122,7 +117,7 @@ export class ChartSearch {
       for (const each of new Map(next.map((one) => [app.keyOf(one.state), one])).values())
         if (positionOf(each.state) === positionOf(state)) this.#planVisit('value', each);
     }
-    for (const taken of violatingIgnoredEvents(app, state)) this.#add(taken, visit);
+    for (const taken of violatingIgnoredEvents(app, state)) this.add(taken, visit);
     for (const goal of goalsOf(app, state))
       this.#plan(this.#landmarks.has(visit) ? 'pair' : 'goal', () => this.#decide(state, goal, () => stepsTo(visit)));
     this.#planCycles(visit);
@@ -157,14 +152,15 @@ export class ChartSearch {
     };
     const { taken } = tryAppStep(this.#app, from.state, step);
     coverage.onCondition = undefined;
-    const visit = taken && this.#add(taken, from);
+    const visit = taken && this.add(taken, from);
     if (!visit || !(this.#landmarks.has(visit) || this.conditions > conditions)) return visit;
     if (VirtualEnvironment.clockReads > clockReads) this.#unprobed.clock.push([from, step]);
     if (visit.state.past.draws > from.state.past.draws && !step.draw) this.#unprobed.random.push([from, step]);
     return visit;
   }
 
-  #add(taken: AppTransition, parent: Visit | undefined): Visit | undefined {
+  /** Searches on from a step if it shows something new. The step may come from another search. */
+  add(taken: AppTransition, parent: Visit | undefined): Visit | undefined {
     const { state, step, violations, isFatal } = taken;
     const visit: Visit = { parent, step, state };
     for (const violation of violations)

@@ -25,8 +25,9 @@ export interface Arrival {
 interface ActorRecord {
   readonly states: Map<string, Arrival>;
   readonly taken: Set<string>;
-  /** The transitions whose guards were evaluated. */
+  /** The transitions whose guards were evaluated, and those whose guards were true. */
   readonly asked: Set<string>;
+  readonly allowed: Set<string>;
 }
 
 /** Ids do not tell machines apart, and an action can create its child's machine anew in each run. */
@@ -78,7 +79,11 @@ export class Arrivals {
       [refAt(earlier, path), ...result.born.filter((ref) => pathOf(ref) === path), refAt(world, path)]
         .map((ref) => this.#actor(member.name, ref))
         .find((each) => each?.index.transitions.has(transition));
-    for (const { actor, transition } of result.guards) ownerOf(actor, transition)?.record.asked.add(transition);
+    for (const { actor, transition, condition, outcome } of result.guards) {
+      const record = ownerOf(actor, transition)?.record;
+      record?.asked.add(transition);
+      if (!condition && outcome) record?.allowed.add(transition);
+    }
     for (const { actor, transition } of result.transitions) {
       const owner = ownerOf(actor, transition);
       const source = owner?.index.transitions.get(transition)?.source;
@@ -93,7 +98,7 @@ export class Arrivals {
     const machine: unknown = ref?.logic;
     if (!ref || !isMachine(machine)) return undefined;
     const actors = entryOf(this.#charts, chartKeyOf(machine), () => new Map<string, ActorRecord>());
-    const empty = (): ActorRecord => ({ states: new Map(), taken: new Set(), asked: new Set() });
+    const empty = (): ActorRecord => ({ states: new Map(), taken: new Set(), asked: new Set(), allowed: new Set() });
     return { index: chartIndexOf(machine), record: entryOf(actors, `${member}:${pathOf(ref)}`, empty) };
   }
 }

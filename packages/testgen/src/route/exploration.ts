@@ -5,7 +5,7 @@ import { AppSearch, tryAppStep } from '../app/search.ts';
 import type { AppState, AppTransition } from '../app/state.ts';
 import { startsOf } from '../app/transition.ts';
 import { tryOtherValues } from '../app/untried.ts';
-import { ChartSearch } from '../check/chart-search.ts';
+import { ChartSearch, type Visit } from '../check/chart-search.ts';
 import { isOffered } from '../check/position.ts';
 import { Quantities } from '../check/quantities.ts';
 import type { AppStep } from '../steps/app-step.ts';
@@ -32,7 +32,7 @@ export class Exploration {
   isOver = false;
   readonly #work: Generator<void>;
   /** For each input, the results of the runs that were repeated with it. */
-  readonly #repeated = new Map<string, Map<AppState['run'], AppTransition | undefined>>();
+  readonly #repeated = new Map<string, Map<AppState['run'], Visit | undefined>>();
 
   /** From the `start`, it also goes on from each state of `run`, whose values a search may never find. */
   constructor(app: App, { input, steps }: GivenRun, from: 'start' | 'end') {
@@ -46,7 +46,7 @@ export class Exploration {
     for (const [at, taken] of given.entries()) this.arrivals.add(given[at - 1]?.state, taken);
     app.onStep = (before, taken) => this.arrivals.add(before, taken);
     const starts = () => (from === 'end' ? given : [...run.slice(0, 1), ...startsOf(app)]);
-    this.#work = this.#search(starts, given.slice(1));
+    this.#work = this.#search(starts, given);
   }
 
   get spent(): number {
@@ -69,13 +69,14 @@ export class Exploration {
     }
   }
 
-  *#search(starts: () => readonly AppTransition[], later: readonly AppTransition[]): Generator<void> {
+  *#search(starts: () => readonly AppTransition[], given: readonly AppTransition[]): Generator<void> {
     const { app } = this;
     yield* this.#breadthFirst(starts(), WORK.first);
     this.isInFirstSearch = false;
     this.#refresh();
     const chart = new ChartSearch(app, new Quantities(app), new Map(), starts);
-    for (const taken of later) chart.include(taken);
+    let visit: Visit | undefined;
+    for (const taken of given) visit = chart.add(taken, visit);
     let conditions = -1;
     for (const least of ['value', 'pair'] as const)
       for (;;) {
@@ -102,18 +103,19 @@ export class Exploration {
   *#repeatWithInputs(starts: readonly AppTransition[], chart: ChartSearch): Generator<void, boolean> {
     const { app, arrivals } = this;
     const { runs } = arrivals;
-    const inputs = new Map(starts.map((start) => [structuralKey(start.state.input), start]));
+    const inputs = new Map(
+      starts.filter(({ isFatal }) => !isFatal).map((start) => [structuralKey(start.state.input), start]),
+    );
     for (const [key, start] of inputs.size > 1 ? inputs : []) {
-      const known = entryOf(this.#repeated, key, () => new Map<AppState['run'], AppTransition | undefined>());
-      const repeat = (run: AppState['run']): AppTransition | undefined => {
-        if (!run.parent || !run.step) return start;
+      const known = entryOf(this.#repeated, key, () => new Map<AppState['run'], Visit | undefined>());
+      const repeat = (run: AppState['run']): Visit | undefined => {
+        if (!run.parent || !run.step) return { state: start.state };
         if (known.has(run)) return known.get(run);
         const before = repeat(run.parent);
-        const isPossible = before && !before.isFatal && isOffered(app, before.state, run.step);
+        const isPossible = before && isOffered(app, before.state, run.step);
         const taken = isPossible ? tryAppStep(app, before.state, run.step).taken : undefined;
-        if (taken) chart.include(taken);
-        known.set(run, taken);
-        return taken;
+        known.set(run, taken && chart.add(taken, before));
+        return known.get(run);
       };
       for (const run of runs) repeat(run);
       yield;

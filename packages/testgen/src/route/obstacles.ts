@@ -19,7 +19,8 @@ export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]):
   const index = chartIndexOf(target.machine);
   const records = arrivals.flatMap((each) => each.recordOf(target) ?? []);
   const errors = arrivals.flatMap((each) => [...each.errors]);
-  const has = (kind: 'states' | 'taken' | 'asked', key: string) => records.some((each) => each[kind].has(key));
+  const has = (kind: 'states' | 'taken' | 'asked' | 'allowed', key: string) =>
+    records.some((each) => each[kind].has(key));
   if (records.length === 0) return [{ text: 'No known run starts this machine.' }];
 
   const preferred = new Set<string>();
@@ -30,6 +31,7 @@ export function obstaclesTo(target: RouteTarget, arrivals: readonly Arrivals[]):
     const places = [transition.ref, ...[...index.entered(transition.ref)].map((id) => `the entry of ${id}`)];
     const error = errors.find(([place]) => places.some((each) => ` ${place} `.includes(` ${each} `)));
     if (error) return `A step failed. ${error[1]}`;
+    if (has('allowed', transition.ref)) return 'Its guard was true, but no tried run has completed the transition.';
     if (has('asked', transition.ref))
       return `Its guard was false in each tried step${errors.length > 0 ? ' that did not fail' : ''}.`;
     const rivals = source.state.transitions.filter((each) => isRival(each, transition) && has('taken', each.ref));
