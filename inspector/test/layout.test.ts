@@ -77,7 +77,7 @@ function expectSound(chart: Chart, drawing: Drawing): void {
       expect(contains(page, rect), 'lines and labels lie within the drawing').toBe(true);
 }
 
-/** Each transition has one row. Its edge or its link leads to its target, and the target names a source without an edge. */
+/** Each transition has one row. Without an edge, the row and its target link to each other. */
 function expectEachTransitionOnce(chart: Chart, { boxes, edges }: Drawing): void {
   const shown = [
     ...boxes.flatMap(({ id, rows }) => rows.map((row) => ({ row, from: id, to: id }))),

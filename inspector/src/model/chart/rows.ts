@@ -19,7 +19,7 @@ const WRAP = { label: 220, row: 320 };
 /** In a label with more characters, the guard and the actions each begin a line. */
 const SHORT_LABEL = 24;
 /** The rest of a longer guard or action is cut off. */
-const MAX_WORDS = 60;
+const MAX_WORDS = 300;
 
 export interface RowContext extends ChartLettering {
   /** The chart before folding. */
