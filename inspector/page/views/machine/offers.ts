@@ -48,7 +48,7 @@ function obstacleOf(ref: string, machine: ShownMachine, offers: readonly Offer[]
   const cause = offers.find(({ sample }) => sample.taken.some((each) => each.actor === id && each.ref === ref));
   if (cause) return `The machine takes it by itself after “${`${cause.choice.label} ${cause.sample.preview}`.trim()}”.`;
   if (!activeStates(chart, machine.state).includes(state.id))
-    return `${stateLabel(chart, state.id)} is not active. Click that state to go there.`;
+    return `${stateLabel(chart, state.id)} is not active. Go to that state first.`;
   if (transition.kind === 'always') return 'It has no event: the machine takes it as soon as its guard is true.';
   const own = offers.filter(({ sample }) => sample.actor === id);
   const refused = own.find(({ sample }) => sample.refused.includes(ref));

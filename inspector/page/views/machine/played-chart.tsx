@@ -75,7 +75,8 @@ function MarkedChart({ state, machine }: ChartProps) {
     const index = target.getAttribute('data-index');
     if (index) document.querySelector<HTMLElement>(`#finding-${index} :is(button, a)`)?.click();
     else takeTransition(refsOf(target), machine, state.view);
-    event.preventDefault();
+    // A click on a row that cannot be taken also opens the card of its state.
+    if (index || event.type !== 'click' || target.matches('[data-offer]')) event.preventDefault();
   };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: it takes the events of the buttons inside the chart

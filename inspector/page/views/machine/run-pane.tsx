@@ -26,11 +26,7 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem, canRetu
     <section class="machine-pane machine-run" aria-label="Your run">
       <header>
         <h2 class="space">Your run</h2>
-        <button
-          type="button"
-          disabled={steps.length === 0 && !canReturn}
-          onClick={() => request({ type: 'undo' })}
-        >
+        <button type="button" disabled={steps.length === 0 && !canReturn} onClick={() => request({ type: 'undo' })}>
           Undo
         </button>
         <button type="button" disabled={steps.length === 0 && !problem} onClick={() => request({ type: 'restart' })}>

@@ -82,8 +82,8 @@ export class MachinePlayer {
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
       const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
-      this.#replaced = request.type === 'play' || request.type === 'back' ? ownRun : undefined;
-      if (request.type === 'go') this.#replaced = this.run;
+      this.#replaced = request.type === 'play' ? ownRun : undefined;
+      if (request.type === 'go' || request.type === 'back') this.#replaced = this.run;
       this.run = run;
       this.#set({ view, input: run.input, isRepeated: false, canReturn: this.#replaced !== undefined });
       return undefined;
