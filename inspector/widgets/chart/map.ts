@@ -42,7 +42,7 @@ function selectorOf(part: Element | null): string | undefined {
 /** A chart with zoom, drag, an overview and a search. Its owner lays it out, and places `area` and `tools`. */
 export class ChartMap {
   readonly pane = createElement('div', { class: 'chart', tabindex: '0' });
-  readonly area = createElement('div', { class: 'map-area whole' }, this.pane);
+  readonly area = createElement('div', { class: 'map-area' }, this.pane);
   readonly tools = createElement('div', { class: 'map-tools', 'data-unpictured': '' });
   readonly #options: ChartMapOptions;
   readonly #camera: Camera;
@@ -62,7 +62,6 @@ export class ChartMap {
       if (isGesture) this.#takeOver();
       this.#render();
     });
-    this.area.append(this.#minimap.element);
     this.tools.append(
       createStateSearch(() => this.#shown?.chart, this.goTo),
       button('−', 'Zoom out', () => this.#zoomBy(1 / ZOOM_STEP)),
@@ -89,6 +88,7 @@ export class ChartMap {
     this.pane.replaceChildren(svg);
     makeChartAccessible(this.pane, drawing);
     this.#minimap.draw(drawing);
+    this.area.append(this.#minimap.element);
     this.#camera.measure(drawing);
     this.pane.classList.remove('gliding');
     this.#render();
@@ -106,7 +106,7 @@ export class ChartMap {
   clear(): void {
     this.#shown = undefined;
     this.pane.replaceChildren();
-    this.area.classList.add('whole');
+    this.#minimap.element.remove();
   }
 
   /** Sets the states to keep in view. Earlier ones are preferred if not all fit. */
