@@ -37,7 +37,10 @@ async function find(page: Page, text: string): Promise<void> {
 const rectOf = (page: Page, part: string): Promise<DOMRect> =>
   page.locator(part).evaluate((element) => element.getBoundingClientRect().toJSON());
 
-const steps = Array.from({ length: 24 }, (_, at) => [`step${at}`, { on: { NEXT: `step${(at + 1) % 24}`, FAIL: 'failed' } }]);
+const steps = Array.from({ length: 24 }, (_, at) => [
+  `step${at}`,
+  { on: { NEXT: `step${(at + 1) % 24}`, FAIL: 'failed' } },
+]);
 const wizard = createMachine({ id: 'm', initial: 'step0', states: { ...Object.fromEntries(steps), failed: {} } });
 
 async function play(context: TestContext, machine: AnyStateMachine, types: readonly string[]) {
@@ -94,7 +97,9 @@ it('the mouse and the keys move and zoom the view, which then stays until Follow
   const { page, actor, shows } = await play(context, wizard, []);
   const place = () => rectOf(page, '[data-state="m.step0"] > .frame');
   const { x, y, width } = await place();
-  await page.locator('.explained').evaluate((host) => host.addEventListener('click', () => host.classList.add('clicked')));
+  await page
+    .locator('.explained')
+    .evaluate((host) => host.addEventListener('click', () => host.classList.add('clicked')));
   await page.mouse.move(x + 9, y + 9);
   await page.mouse.down();
   await page.mouse.move(x + 9, y + 49);

@@ -187,7 +187,9 @@ describe('the elements under a strict content security policy', () => {
     await set(chart, { elkWorkerUrl: 'elk-worker.min.js', chart: fan });
     await expect.poll(() => lit(page)).toEqual(['fan', 'fan.on', 'fan.on.slow']);
     expect(page.workers().map((worker) => worker.url())).toEqual([`${site?.url}elk-worker.min.js`]);
-    await expect.poll(() => page.getByRole('group', { name: 'Statechart' }).getAttribute('aria-label')).toBe('Statechart of fan, at on · slow');
+    await expect
+      .poll(() => page.getByRole('group', { name: 'Statechart' }).getAttribute('aria-label'))
+      .toBe('Statechart of fan, at on · slow');
     await set(chart, { counts: { 'fan.off#PRESS[0]': 3 } });
     await expect.poll(() => page.locator('.edge.heat-4').getAttribute('data-refs')).toBe('fan.off#PRESS[0]');
     await page.getByRole('button', { name: 'States in on' }).press('Enter');
@@ -306,7 +308,12 @@ it('a chart without a height is shown whole, and takes the wheel only with Ctrl'
   const svg = page.locator('.whole .chart > svg');
   expect((await svg.boundingBox())?.height).toBeCloseTo(Number(await svg.getAttribute('height')), 0);
   const reachesPage = (ctrlKey: boolean) =>
-    svg.evaluate((part, init) => part.dispatchEvent(new WheelEvent('wheel', init)), { bubbles: true, cancelable: true, deltaY: 40, ctrlKey });
+    svg.evaluate((part, init) => part.dispatchEvent(new WheelEvent('wheel', init)), {
+      bubbles: true,
+      cancelable: true,
+      deltaY: 40,
+      ctrlKey,
+    });
   await svg.click();
   expect([await reachesPage(false), await reachesPage(true)]).toEqual([true, false]);
 });

@@ -113,9 +113,7 @@ function StateFigures({ box: { x, y, width, header }, path, counts, isLeaf }: Fi
         <FilterButton label={`${badge} in ${path}`} filter={{ state: path, status: 'parked' }}>
           <g
             class="parked-badge"
-            transform={
-              isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} -12)`
-            }
+            transform={isLeaf ? `translate(${left} ${header - 8})` : `translate(${width - badgeWidth / 2 - 8} -12)`}
           >
             <rect x={-badgeWidth / 2} width={badgeWidth} height={19} rx={9.5} />
             <text y={13.5}>{badge}</text>
