@@ -14,6 +14,8 @@ import { type Obstacle, obstaclesTo } from './obstacles.ts';
 
 /** The units of work before a run is accepted that restarts, or that only passes through its target. */
 const PATIENCE = 5_000;
+/** The CPU time after which any run is accepted, because large values make steps slow. */
+const PATIENCE_MICROSECONDS = 3_000_000;
 /** The most steps to take while a run is shortened. */
 const SHORTENING_STEPS = 4_000;
 
@@ -29,6 +31,7 @@ export interface Route {
 /** Finds short runs to states, if possible as continuations of a given run. All targets share the work. */
 export class RouteSearch {
   readonly #given: GivenRun;
+  readonly #begun = process.cpuUsage();
   /** The preferred one is first. */
   readonly #explorations: readonly Exploration[];
 
@@ -72,6 +75,7 @@ export class RouteSearch {
   }
 
   #mayImprove(finder: Exploration, { isPassing }: Arrival, { machine, state }: RouteTarget): readonly Exploration[] {
+    if (process.cpuUsage(this.#begun).user > PATIENCE_MICROSECONDS) return [];
     const all = this.#explorations;
     const indexed = chartIndexOf(machine).states.get(state);
     const mayRest = isPassing && indexed && indexed.state.kind !== 'history' && restingLeaves(indexed).length > 0;
