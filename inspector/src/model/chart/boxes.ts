@@ -15,9 +15,9 @@ export interface SizingContext extends RowContext {
   readonly hasFigures?: boolean;
 }
 
-/** The room for a state's figures: at the end of its header, and for a parent also beside its title. */
+/** The room for a state's figures, at the end of its header. */
 export const FIGURES_HEIGHT = { leaf: 44, parent: 22 };
-const FIGURES_WIDTH = { leaf: 108, parent: 190, besideTitle: 110 };
+const FIGURES_WIDTH = { leaf: 108, parent: 190 };
 
 const TITLE = 31;
 const SIDE = 12;
@@ -74,9 +74,8 @@ export function stateBox(state: ChartState, sizing: SizingContext): StateBox {
   const { rows, width, height } = stackInColumns(all, SIDE, TITLE + 5, columns);
   const badges = badgesOf(state, folded?.states, sizing);
   const badgesWidth = badges.reduce((sum, { width }) => sum + width + BADGE_GAP, common.folds ? FOLD_BUTTON : 0);
-  // The title above a leaf's figures is centred, so it needs the room of the badges on both sides.
-  const title = measure(shorten(state.key), 'title') + badgesWidth * (sizing.hasFigures && !isWide ? 2 : 1);
-  const figures = sizing.hasFigures && depth > 0 ? figuresSize(isWide, title) : { width: 0, height: 0 };
+  const title = measure(shorten(state.key), 'title') + badgesWidth;
+  const figures = sizing.hasFigures && depth > 0 ? figuresSize(isWide ? 'parent' : 'leaf') : { width: 0, height: 0 };
   const header = (rows.length > 0 ? TITLE + 5 + height + 6 : TITLE) + figures.height;
   return {
     ...common,
@@ -90,10 +89,7 @@ export function stateBox(state: ChartState, sizing: SizingContext): StateBox {
   };
 }
 
-const figuresSize = (isParent: boolean, title: number) =>
-  isParent
-    ? { width: Math.max(FIGURES_WIDTH.parent, title + FIGURES_WIDTH.besideTitle), height: FIGURES_HEIGHT.parent }
-    : { width: FIGURES_WIDTH.leaf, height: FIGURES_HEIGHT.leaf };
+const figuresSize = (kind: 'leaf' | 'parent') => ({ width: FIGURES_WIDTH[kind], height: FIGURES_HEIGHT[kind] });
 
 const shownPartOf = (routed: RoutedTransition, { detail }: SizingContext): RoutedTransition =>
   detail === 'full' ? routed : { ...routed, transition: { ...routed.transition, actions: [] } };
