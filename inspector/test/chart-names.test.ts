@@ -2,7 +2,7 @@
 
 import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
-import { createMachine, fromPromise } from 'xstate';
+import { assign, createMachine, fromPromise } from 'xstate';
 import { drawChart, svgOf } from '../src/chart/index.ts';
 import { fitName, truncateName, truncateToFit } from '../src/model/chart/text.ts';
 
@@ -52,9 +52,9 @@ it('a chart shows delays as lengths of time, and the words that tell long names 
 });
 
 it('a compact chart names a transition to an ancestor, which has no edge', async () => {
-  const on = { RESTART: { target: '#turn', actions: 'clear' }, TICK: { actions: 'count' } };
+  const on = { RESTART: { target: '#turn', actions: assign({ moves: 0 }) }, TICK: { actions: 'count' } };
   const machine = createMachine({ id: 'turn', initial: 'a', states: { a: { on } } });
-  const svg = svgOf(await drawChart(chartOf(machine), { detail: 'compact' }), { theme: 'light', css: '' });
+  const svg = svgOf(await drawChart(machine, { detail: 'compact' }), { theme: 'light', css: '' });
   expect(svg.match(/(?<=<text class="(?:event|target|action)[^>]*>)[^<]+/g)).toEqual([
     'RESTART',
     '→ turn',

@@ -92,7 +92,7 @@ export function stateBox(state: ChartState, sizing: SizingContext): StateBox {
 const figuresSize = (kind: 'leaf' | 'parent') => ({ width: FIGURES_WIDTH[kind], height: FIGURES_HEIGHT[kind] });
 
 const shownPartOf = (routed: RoutedTransition, { detail }: SizingContext): RoutedTransition =>
-  detail === 'full' ? routed : { ...routed, transition: { ...routed.transition, actions: [] } };
+  detail === 'full' ? routed : { ...routed, transition: { ...routed.transition, actionLabels: [] } };
 
 function rowsOf(state: ChartState, sizing: SizingContext) {
   const { routes, detail } = sizing;

@@ -79,8 +79,11 @@ function wordsOf(text: string, role: Word['role'], { shorten }: ChartLettering, 
   }));
 }
 
-const actionWords = (actions: readonly string[], lettering: ChartLettering): Word[] =>
-  actions.flatMap((action, at) => wordsOf(at < actions.length - 1 ? `${action},` : action, 'action', lettering));
+function actionWords(actions: readonly string[], lettering: ChartLettering): Word[] {
+  // An action such as "sets a, b" may have commas of its own.
+  const separator = actions.some((action) => action.includes(' ')) ? '; ' : ', ';
+  return wordsOf(actions.join(separator), 'action', lettering);
+}
 
 /** Entry or exit actions of a state; nothing when there are none. */
 const actionRows = (kind: 'entry' | 'exit', actions: readonly string[], lettering: ChartLettering): TextRow[] =>

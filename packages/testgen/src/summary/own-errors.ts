@@ -52,7 +52,7 @@ class OtherErrorsInterpreter extends PromiseInterpreter {
     }
     const isThrown = thrownIn(scope.owner).has(node);
     const error = isThrown ? node : this.#rejectedBy(node, scope);
-    if (!error || !this.#isOwn(error, scope)) return super.evaluate(node, scope);
+    if (!error || !this.isOwn(error, scope)) return super.evaluate(node, scope);
     this.hasOwnErrors = true;
     return isThrown ? OWN_ERROR : FORMS.undefined;
   }
@@ -72,7 +72,7 @@ class OtherErrorsInterpreter extends PromiseInterpreter {
 
   #rejectedBy(node: SyntaxNode, scope: Scope): SyntaxNode | undefined {
     if (node.type !== 'CallExpression') return undefined;
-    const callee = this.#peek(node.callee, scope);
+    const callee = this.peek(node.callee, scope);
     const rejects =
       [...callee.forms].some((form) => REJECT.forms.has(form)) ||
       referencesIn(callee).some(({ name }) => name === 'Promise.reject');
@@ -80,16 +80,16 @@ class OtherErrorsInterpreter extends PromiseInterpreter {
   }
 
   /** Whether an expression builds something other than one of JavaScript's errors. */
-  #isOwn(node: SyntaxNode, scope: Scope): boolean {
+  private isOwn(node: SyntaxNode, scope: Scope): boolean {
     if (node.type === 'Identifier' || node.type === 'ConditionalExpression')
       return isOwnError(super.evaluate(node, scope)) || this.#isOfOwnClass(node, scope);
     if (node.type !== 'NewExpression' && node.type !== 'CallExpression')
       return node.type === 'ObjectExpression' || node.type === 'Literal' || node.type === 'TemplateLiteral';
-    return !referencesIn(this.#peek(node.callee, scope)).some(({ origin, parent }) => origin === 'global' && !parent);
+    return !referencesIn(this.peek(node.callee, scope)).some(({ origin, parent }) => origin === 'global' && !parent);
   }
 
   /** Evaluates a name such as `a` or `a.b`, without counting it as a way to fail. */
-  #peek(node: SyntaxNode, scope: Scope): Value {
+  private peek(node: SyntaxNode, scope: Scope): Value {
     if ((node.type === 'MemberExpression' ? node.object : node).type !== 'Identifier') return NOTHING;
     const { rejections } = this.effects;
     const value = this.effects.catching(() => super.evaluate(node, scope));

@@ -213,7 +213,7 @@ export class UsageInterpreter extends Interpreter {
 
   protected override evaluate(node: AnyNode, scope: Scope): Value {
     this.#expressions++;
-    const value = this.#valueOf(node, scope);
+    const value = this.resultOfNode(node, scope);
     if (!discardedIn(scope.owner).has(node)) this.effects.noteRead(value);
     for (const form of value.forms) {
       if (form instanceof Closure && !this.#closures.has(form)) this.#closures.set(form, false);
@@ -222,7 +222,7 @@ export class UsageInterpreter extends Interpreter {
     return value;
   }
 
-  #valueOf(node: AnyNode, scope: Scope): Value {
+  private resultOfNode(node: AnyNode, scope: Scope): Value {
     if (node.type === 'UpdateExpression' && !discardedIn(scope.owner).has(node))
       for (const each of referencesIn(this.evaluate(node.argument, scope))) this.effects.counters.add(each);
     if (node.type === 'ThisExpression') return scope.variable('this')?.value ?? FORMS.code;
