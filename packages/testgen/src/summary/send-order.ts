@@ -84,12 +84,12 @@ class SendInterpreter extends UsageInterpreter {
   }
 
   protected override evaluate(node: AnyNode, scope: Scope): Value {
-    const [value, types] = this.effects.sendsOf(() => this.#valueOf(node, scope));
+    const [value, types] = this.effects.sendsOf(() => this.resultInOrder(node, scope));
     if (types.length > 0 && this.#early.has(node)) this.knowsOrder = false;
     return value;
   }
 
-  #valueOf(node: AnyNode, scope: Scope): Value {
+  private resultInOrder(node: AnyNode, scope: Scope): Value {
     const usage = this.effects;
     if (node.type === 'AwaitExpression') {
       this.#awaited.add(node.argument);
@@ -109,14 +109,14 @@ class SendInterpreter extends UsageInterpreter {
 
   override apply(callee: Value, call: Call): Value {
     const usage = this.effects;
-    const [results, types] = usage.sendsOf(() => usage.oneOf([...callee.forms], (form) => this.#applyForm(form, call)));
+    const [results, types] = usage.sendsOf(() => usage.oneOf([...callee.forms], (form) => this.applyForm(form, call)));
     // A function that does not send may be a placeholder, so it can throw whatever its code.
     const isGlobal = [...callee.forms].every((form) => form instanceof Reference && form.origin === 'global');
     if (types.length === 0 && !isGlobal) usage.risk();
     return either(...results);
   }
 
-  #applyForm(form: Form, call: Call): Value {
+  private applyForm(form: Form, call: Call): Value {
     const usage = this.effects;
     const [first = NOTHING] = call.args;
     const types = form instanceof Reference && form.name === '0.sendBack' ? textsOf(ownOf(first, 'type')) : [];
