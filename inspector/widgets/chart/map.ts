@@ -47,6 +47,10 @@ export class ChartMap {
   readonly #options: ChartMapOptions;
   readonly #camera: Camera;
   readonly #minimap = new Minimap((point) => this.#takeOver().centre(point));
+  readonly #search = createStateSearch(
+    () => this.#shown?.chart,
+    (id) => this.goTo(id),
+  );
   readonly #followButton = button('Follow', 'Follow the active state', () => this.#toggleFollowing());
   #shown: { readonly chart: Chart; readonly drawing: Drawing; readonly svg: SVGElement } | undefined;
   #followed: readonly string[] = [];
@@ -63,7 +67,7 @@ export class ChartMap {
       this.#render();
     });
     this.tools.append(
-      createStateSearch(() => this.#shown?.chart, this.goTo),
+      this.#search.element,
       button('−', 'Zoom out', () => this.#zoomBy(1 / ZOOM_STEP)),
       button('+', 'Zoom in', () => this.#zoomBy(ZOOM_STEP)),
       button('Fit', 'Fit', () => this.#fit()),
@@ -87,6 +91,7 @@ export class ChartMap {
     this.#shown = { chart, drawing, svg };
     this.pane.replaceChildren(svg);
     makeChartAccessible(this.pane, drawing);
+    this.#search.refresh();
     this.#minimap.draw(drawing);
     this.area.append(this.#minimap.element);
     this.#camera.measure(drawing);
@@ -130,8 +135,9 @@ export class ChartMap {
       this.#takeOver().scaleTo(Math.max(camera.scale, READABLE_SCALE));
       const edges = this.#shown?.drawing.edges.filter(({ from, to }) => from === id || to === id) ?? [];
       const labels = edges.flatMap(({ label }) => label ?? []);
+      const neighbours = edges.flatMap(({ from, to }) => this.#boxOf(from === id ? to : from) ?? []);
       camera.centre(centreOf(box));
-      camera.reveal(box, labels, this.#minimap.element);
+      camera.reveal(box, [...labels, ...neighbours], this.#minimap.element);
     }
     const state = this.pane.querySelector<SVGElement>(`[data-state="${CSS.escape(id)}"]`);
     this.#refocused = state;

@@ -17,7 +17,7 @@ function matchingStates(chart: Chart, text: string): { id: string; path: string 
 let fieldCount = 0;
 
 /** Creates the field "Find a state" with its list of matches. */
-export function createStateSearch(chartOf: () => Chart | undefined, onFind: (id: string) => void): HTMLElement {
+export function createStateSearch(chartOf: () => Chart | undefined, onFind: (id: string) => void) {
   const list = createElement('div', { id: `found-states-${++fieldCount}`, role: 'listbox', 'aria-label': 'States' });
   const input = createElement('input', { role: 'combobox', placeholder: 'Find a state', spellcheck: 'false' });
   setAttributes(input, { 'aria-label': input.placeholder, 'aria-controls': list.id, 'aria-expanded': 'false' });
@@ -33,7 +33,9 @@ export function createStateSearch(chartOf: () => Chart | undefined, onFind: (id:
       option.addEventListener('click', () => onFind(id));
       return option;
     });
-    list.replaceChildren(...(options.length > 0 ? options : ['No state matches.']));
+    list.replaceChildren(
+      ...(options.length > 0 ? options : [chart ? 'No state matches.' : 'The chart is not drawn yet.']),
+    );
     setAttributes(input, { 'aria-expanded': 'true', 'aria-activedescendant': options[selected]?.id ?? '' });
     options[selected]?.scrollIntoView({ block: 'nearest' });
   };
@@ -57,5 +59,9 @@ export function createStateSearch(chartOf: () => Chart | undefined, onFind: (id:
   // The field keeps the focus, because the list closes without it.
   list.tabIndex = -1;
   list.addEventListener('mousedown', (event) => event.preventDefault());
-  return createElement('div', { class: 'map-search' }, input, list);
+  return {
+    element: createElement('div', { class: 'map-search' }, input, list),
+    /** Searches a new chart, if the list is open. */
+    refresh: () => list.hasChildNodes() && open(0),
+  };
 }

@@ -10,7 +10,7 @@ import { expect, it } from 'vitest';
 
 const open = useBrowser();
 const CLAIM = `import { createMachine } from 'xstate';
-export const claim = createMachine({ id: 'claim', initial: 'draft', context: { isManager: false }, states: {
+export const claim = createMachine({ id: 'claim', initial: 'draft', context: { isManager: false }, on: { NOTE: '.sent' }, states: {
   draft: { on: { SEND: 'sent' } },
   sent: { on: { ASSESS: { target: 'review', guard: ({ event }) => event.cents > 1000 } } },
   review: {
@@ -28,7 +28,10 @@ it('goes to a state from its card, and links to the source', async (context) => 
 
   await shows('.machine-headline', /is in draft/);
   await state('review').click();
-  await shows('.state-card', /claim.mjs:5.*Go here: 2 steps.*ASSESS.*from sentclaim.mjs:4.*APPROVE.*claim.mjs:6/);
+  await shows(
+    '.state-card',
+    /claim.mjs:5.*Go here: 2 steps.*ASSESS.*from sentclaim.mjs:4.*APPROVE.*claim.mjs:6.*its parents.*NOTE/,
+  );
   await page.keyboard.press('Enter');
   await shows('.machine-headline', /is in review/);
   await shows('.state:focus', /review/);
@@ -44,6 +47,7 @@ it('goes to a state from its card, and links to the source', async (context) => 
   await shows('.transition-note a', /claim.mjs:6/);
   await state('approved').locator('.row').click();
   await shows('.state-card', /No run is known.*APPROVE.*isManager.*Its guard was false/);
+  expect(await page.locator('.state-card').textContent(), 'the state overrides NOTE').not.toContain('its parents');
   writeFileSync(join(folder, 'claim.mjs'), `\n${CLAIM.replace('false', 'true')}`);
   await shows('.state-card', /claim.mjs:8.*Go here: 1 step/);
   await page.keyboard.press('Escape');

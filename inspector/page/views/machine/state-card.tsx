@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { pathToState, stateLabel } from '../../../src/model/chart/lookup.ts';
+import { pathToState, shortStateName, stateLabel } from '../../../src/model/chart/lookup.ts';
 import type { ShownMachine } from '../../../src/model/system/machine-page.ts';
 import { ChartLink } from './source-lines.tsx';
 import { StateRoute } from './state-route.tsx';
@@ -61,7 +61,7 @@ function OpenCard({ machine, id, onClose }: { machine: ShownMachine; id: string;
   return (
     <div ref={card} class="state-card" role="dialog" aria-label={`State ${name}`}>
       <header>
-        <strong>{name}</strong>
+        <strong title={name}>{shortStateName(machine.chart, id)}</strong>
         <ChartLink part={id} />
         <button type="button" aria-label="Close" onClick={onClose}>
           ×

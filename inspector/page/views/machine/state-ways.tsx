@@ -13,6 +13,15 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
   const path = pathToState(chart, id);
   const isInside = (other: string) => pathToState(chart, other).some((each) => each.id === id);
   const all = [...transitionsByRef(chart).values()];
+  // An inner handler without a guard takes the event first, unless another region passes it up.
+  const isOverridden = ({ state, transition }: PlacedTransition) => {
+    const at = path.indexOf(state);
+    const inner = path.slice(at + 1).flatMap(({ transitions }) => transitions);
+    if (transition.kind === 'after' || path.slice(at, -1).some(({ kind }) => kind === 'parallel')) return false;
+    return inner.some(
+      ({ kind, event, guard }) => kind === transition.kind && event === transition.event && guard === undefined,
+    );
+  };
   const ways = {
     in: all.filter(({ state, transition }) => !isInside(state.id) && transition.targets.some(isInside)),
     out: all.filter(({ state, transition }) => isInside(state.id) && !transition.targets.every(isInside)),
@@ -42,7 +51,11 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
       {list('Ways in', ways.in)}
       {list('Ways out', ways.out)}
       {list('Stays in the state', ways.stay)}
-      {takesEvents && list('Transitions of its parents', ways.above)}
+      {takesEvents &&
+        list(
+          'Transitions of its parents',
+          ways.above.filter((way) => !isOverridden(way)),
+        )}
     </>
   );
 }

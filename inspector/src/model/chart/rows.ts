@@ -70,7 +70,8 @@ function wrapWords(
 
 /** Splits a text where it may wrap. */
 function wordsOf(text: string, role: Word['role'], { shorten }: ChartLettering, isFresh = false): Word[] {
-  const all = text.split(/\s+/).filter(Boolean);
+  // The number of a branch stays with its guard.
+  const all = text.split(/(?<!^\d+)\s+/).filter(Boolean);
   const words = all.length > MAX_WORDS ? [...all.slice(0, MAX_WORDS), '…'] : all;
   return words.map((word, at) => ({
     text: shorten(word, role === 'guard' ? 100 : undefined),

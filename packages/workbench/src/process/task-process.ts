@@ -13,6 +13,8 @@ export const INTERRUPTED = 'The check was interrupted.';
 /** The compiler gives no sign of life, and may read a whole project. */
 const TYPES = { work: 'Reading the types', patienceSeconds: 600 };
 const BACKGROUND_PRIORITY = 5;
+/** On a busy computer, a process with that priority is about this much slower. */
+const BACKGROUND_SLOWDOWN = 4;
 /** Node's exit status for a top-level await that never settles. */
 const UNSETTLED = 13;
 
@@ -37,6 +39,7 @@ export class TaskProcess<Tasks extends TaskTable> {
   /** Answers the child's requests for types. Without it, the child reads them itself. */
   types: Pick<TypeProcess, 'read'> | undefined;
   readonly #child: ChildProcess;
+  readonly #patienceSeconds: number;
   #ended: SynodError | undefined;
   #listener: ((reply: TaskReply | SynodError) => void) | undefined;
   #silentSeconds = 0;
@@ -47,6 +50,7 @@ export class TaskProcess<Tasks extends TaskTable> {
     const pipes = HAS_PIPE ? (['pipe'] as const) : [];
     const child = fork(fileURLToPath(main), { stdio: ['ignore', 'ignore', 'ignore', 'ipc', ...pipes] });
     this.#child = child;
+    this.#patienceSeconds = PATIENCE_SECONDS * (isBackground ? BACKGROUND_SLOWDOWN : 1);
     running.add(child);
     child.on('spawn', () => {
       if (HAS_PIPE) answerRequests(child, { read: (request) => this.#readTypes(request) }, () => this.#noteLife());
@@ -72,7 +76,7 @@ export class TaskProcess<Tasks extends TaskTable> {
     { advice = 'Look for an endless loop or wait.', onNews, ...given }: TaskSupervision = {},
   ): Promise<Awaited<ReturnType<Tasks[Task]>>> {
     if (this.#ended) return Promise.reject(this.#ended);
-    const current = { work: 'Loading the module', patienceSeconds: PATIENCE_SECONDS, ...given };
+    const current = { work: 'Loading the module', patienceSeconds: this.#patienceSeconds, ...given };
     this.#noteLife();
     // Counting ticks leaves out the time in which the command is suspended.
     const watchdog = setInterval(() => {
