@@ -63,6 +63,7 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   await payload.press('Control+Enter');
   await shows('.machine-headline', /not valid JSON/);
   await payload.fill('{"sku": "<b>mug</b>"}');
+  await shows('.machine-headline', /^(?!.*not valid JSON)/);
   await payload.press('Control+Enter');
   await shows('.machine-context', /items: \['<b>mug<\/b>'\]/);
   await transition('PAY').press('Enter');

@@ -68,6 +68,7 @@ export {
 export { defaultAdapterRuns } from './random/system-runs.ts';
 export type { RouteTarget } from './route/arrivals.ts';
 export { type Route, RouteSearch } from './route/route-search.ts';
+export { withChildren } from './saved/children.ts';
 export { encodeSavedRun, parseSavedRun, type SavedRun, savedRunOf } from './saved/file.ts';
 export { credentialsOfRun, shownAppRun, valuesOfState } from './saved/run-secrets.ts';
 export { writeRegressionTest, writeSystemTest } from './saved/write.ts';

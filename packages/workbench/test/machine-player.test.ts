@@ -47,6 +47,22 @@ it.each([
   expect(player.state.view?.steps).toMatchObject([{ outcome: 'handled', skippedActions: ['chime', '(inline)'] }]);
 });
 
+it('undoes each change of the run in turn', async () => {
+  const { player, take, save } = play(moduleOf('{ on: { A: { actions: [] }, B: { actions: [] } } }'));
+  await save();
+  for (const label of 'ABA') await take(label);
+  for (const steps of [2, 1]) await player.handle({ type: 'back', steps });
+  await take('A');
+  await player.handle({ type: 'restart' });
+  await player.handle({ type: 'restart' });
+  for (const run of ['AA', 'A', 'AB', 'ABA', 'AB', 'A', '']) {
+    expect(player.state.canReturn).toBe(true);
+    await player.handle({ type: 'undo' });
+    expect(player.state.view?.steps.map(({ label }) => label).join('')).toBe(run);
+  }
+  expect(player.state.canReturn).toBe(false);
+});
+
 it('undoes a step that loops after a save', async () => {
   const config = '{ on: { SET: { guard: ({ event }) => { while (event.n === LOOP); return true; }, actions: [] } } }';
   const text = moduleOf(config, 'const LOOP = 0; export const cases = { events: { SET: [{ n: 1 }] } };');

@@ -3,6 +3,7 @@
 import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
 import { expect, it } from 'vitest';
+import { testOfRun } from '../src/machine/copy-test.ts';
 import { PlayedMachine } from '../src/machine/play.ts';
 
 function load(config: string, rest = '') {
@@ -60,4 +61,47 @@ it('has a step with its own name for each branch', async () => {
 it('lists the steps of inner states first', async () => {
   const machine = await load(`{ ${STATES}, on: { RESET: '.idle' } }`);
   expect(machine.view(START).choices.map(({ label }) => label)).toEqual(['GO', 'RESET']);
+});
+
+const GO = '{"send":{"type":"GO"}}';
+
+it('tells which states the last step has entered', async () => {
+  const machine = await load(`{ id: 'job', type: 'parallel', states: { a: {}, b: { ${STATES} } } }`);
+  expect(machine.view({ steps: [{ choice: GO }] }).machines[0]?.entered).toEqual(['job.b.busy']);
+});
+
+it('shows no secret of a step that no longer fits, or of the steps after it', async () => {
+  const step = { choice: GO, value: '{"password":"hunter22"}' };
+  const { steps } = (await load('{}')).view({ steps: [step, step] });
+  expect(steps.map(({ outcome }) => outcome)).toEqual(['unfit', 'skipped']);
+  expect(JSON.stringify(steps)).not.toContain('hunter22');
+});
+
+it('marks the samples and the typed payloads that have a secret', async () => {
+  const machine =
+    await load(`{ on: { GO: { guard: { type: 'knows', params: { password: 'hunter22' } }, actions: [] } } },
+    { guards: { knows: ({ event }, params) => event.password === params.password } }`);
+  const [sample] = machine.view(START).choices[0]?.samples ?? [];
+  expect(sample).toMatchObject({ value: '{"password":"hunter22"}', hasSecret: true });
+  const hasSecret = (value: object) => machine.preview(START, { choice: GO, value: JSON.stringify(value) }).hasSecret;
+  expect(hasSecret({ text: 'a'.repeat(300), pin: 1234 })).toBe(true);
+  expect(hasSecret({ text: 'a' })).toBeUndefined();
+});
+
+it.each([
+  ['password', "context: { password: 'hunter22', notify: () => {} }", ''],
+  ['apiKey', "entry: { type: 'call', params: { apiKey: 'hunter22' } }", ''],
+  ['token', "invoke: { src: createMachine({ context: { token: 'hunter22' } }) }", ''],
+  ['pin', '', '{"pin":1234}'],
+])('warns that a copied test has the field %s in clear', async (field, config, value) => {
+  const { code, warning } = await testOfRun(await load(`{ ${STATES}, ${config} }`), { steps: [{ choice: GO, value }] });
+  expect(warning).toBe(`The file has secrets in clear, because the cases lack them: ${field}.`);
+  expect(code.split('\n')[0]).toBe(`// ${warning}`);
+});
+
+it('does not warn of a credential that a copied test reads from the cases', async () => {
+  const machine = await load(`{ ${STATES} }`, "export const cases = { events: { GO: [{ password: 'hunter22' }] } };");
+  const { code, warning } = await testOfRun(machine, { steps: [{ choice: GO, value: 0 }] });
+  expect(code).not.toContain('hunter22');
+  expect(warning).toBeUndefined();
 });

@@ -16,6 +16,8 @@ import { StateCard } from './state-card.tsx';
 
 /** More machines are listed in a menu. */
 const MAX_TABS = 5;
+/** With more active states, the headline may be cut, so it begins with those that the last step has entered. */
+const FEW_STATES = 3;
 
 /** The page of `synod inspect MODULE`, on which the user plays a machine. */
 export function MachinePage() {
@@ -104,7 +106,9 @@ function FileStatus({ state: { selected, isLoading, problem, savedAt } }: { stat
 function Headline({ state, machine }: { state: MachinePageState; machine: ShownMachine | undefined }) {
   const name = machine?.name || nameOf(state.selected);
   const leaves = machine ? activeLeaves(machine.chart, machine.state).filter((id) => id !== machine.chart.root.id) : [];
-  const where = machine && joinWithAnd(leaves.map((id) => shortStateName(machine.chart, id, Infinity)));
+  const entered = leaves.length > FEW_STATES ? leaves.filter((id) => machine?.entered?.includes(id)) : [];
+  const ordered = [...new Set([...entered, ...leaves])];
+  const where = machine && joinWithAnd(ordered.map((id) => shortStateName(machine.chart, id, Infinity)));
   let title = where ? `${name} ${machine.isDone ? 'has ended' : 'is'} in ${where}.` : `${name} is running.`;
   if (!machine) title = state.isLoading ? `Loading ${name} …` : `${name} cannot be loaded.`;
   else if (machine.state === null) title = `${name} is not running.`;

@@ -3,7 +3,7 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useRef } from 'preact/hooks';
 import type { MachineChoice, MachinePageState, ValueSample } from '../../../src/model/system/machine-page.ts';
 import { request, requestPreview, take } from './connection.ts';
-import { drafts, previewOf, revision, setDraft } from './drafts.ts';
+import { drafts, mayHaveSecretDraft, previewOf, revision, setDraft } from './drafts.ts';
 import { ValueEditor } from './value-editor.tsx';
 
 /** An edited payload is tried after this pause in typing. */
@@ -20,7 +20,7 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
     filter.value = '';
   }, [choices.map(({ id }) => id).join()]);
   const shown = choices.filter(({ label }) => label.toLowerCase().includes(filter.value.trim().toLowerCase()));
-  const opened = isLong ? undefined : choices.find(({ samples }) => samples[0]?.preview);
+  const opened = isLong ? undefined : choices.find(({ samples }) => samples[0]?.preview && !samples[0].hasSecret);
   return (
     <section class="machine-pane machine-next" aria-label="Next steps">
       <header>
@@ -30,7 +30,7 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
           <input
             type="search"
             aria-label="Filter the steps"
-            placeholder={`Filter ${choices.length} steps`}
+            placeholder="Filter the steps"
             value={filter.value}
             onInput={(event) => (filter.value = event.currentTarget.value)}
           />
@@ -58,23 +58,25 @@ function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boo
     const timer = draft && setTimeout(() => requestPreview(id, draft.value), PREVIEW_MS);
     return () => clearTimeout(timer);
   }, [draft, revision.value]);
+  const isEditing = useRef(false);
+  const edit = (value: ValueSample | undefined) => {
+    isEditing.current = true;
+    setDraft(id, value);
+  };
   const shown = draft ?? samples[0];
   const tried = draft ? preview?.sample : samples[0];
   return (
     <>
       <StepForm
-        {...{ label, startsOpen }}
+        label={label}
+        startsOpen={startsOpen && (isEditing.current || !mayHaveSecretDraft(id))}
         payload={(tried ?? shown)?.preview}
         forecast={tried?.forecast ?? (preview ? 'cannot be sent' : '…')}
         isRefused={tried?.isRefused ?? preview !== undefined}
         submit={() => take(choice, shown)}
       >
         {shown?.value !== undefined && (
-          <ValueEditor
-            {...{ label, samples, shown }}
-            problem={preview?.problem}
-            edit={(value) => setDraft(id, value)}
-          />
+          <ValueEditor {...{ label, samples, shown }} problem={preview?.problem} edit={edit} />
         )}
       </StepForm>
       {branches.map(({ label, sample }) => (

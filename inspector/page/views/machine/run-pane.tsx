@@ -19,7 +19,7 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem, canRetu
   }, [JSON.stringify(steps)]);
   const copy = async () => {
     const test = await requestTest();
-    notice.value = { ok: true, text: test.note };
+    notice.value = test.warning ? { ok: false, text: `${test.warning} ${test.note}` } : { ok: true, text: test.note };
     return test.code;
   };
   return (

@@ -1,5 +1,6 @@
 import { useId } from 'preact/hooks';
 import type { ValueSample } from '../../../src/model/system/machine-page.ts';
+import { notice } from '../../state/store.ts';
 
 const ROWS = { least: 2, most: 8 };
 
@@ -19,6 +20,11 @@ export function ValueEditor({ label, samples, shown, problem, edit }: EditorProp
   // A sample that JSON cannot hold can be replaced, but not edited.
   const written = typeof shown?.value === 'string' ? shown.value : '';
   const text = shown?.isTyped ? written : indented(written);
+  const change = (sample: ValueSample | undefined) => {
+    // The notice may be about the previous value.
+    notice.value = undefined;
+    edit(sample);
+  };
   return (
     <div class="value-editor">
       <textarea
@@ -29,7 +35,7 @@ export function ValueEditor({ label, samples, shown, problem, edit }: EditorProp
         rows={Math.min(ROWS.most, Math.max(ROWS.least, text.split('\n').length))}
         value={text}
         placeholder={typeof shown?.value === 'number' ? shown.preview : 'No value. Type JSON here.'}
-        onInput={({ currentTarget: { value } }) => edit({ value, preview: value, isTyped: true })}
+        onInput={({ currentTarget: { value } }) => change({ value, preview: '', isTyped: true })}
         onKeyDown={({ key, ctrlKey, metaKey, currentTarget: { form } }) => {
           if (key === 'Enter' && (ctrlKey || metaKey)) form?.requestSubmit();
           if (key === 'Escape') form?.querySelector('button')?.focus();
@@ -41,11 +47,11 @@ export function ValueEditor({ label, samples, shown, problem, edit }: EditorProp
       <footer>
         <span class="empty space">Ctrl+Enter sends it.</span>
         {samples.length > 1 && (
-          <button type="button" onClick={() => edit(samples[(at + 1) % samples.length])}>
+          <button type="button" onClick={() => change(samples[(at + 1) % samples.length])}>
             Next sample
           </button>
         )}
-        <button type="button" onClick={() => edit(undefined)}>
+        <button type="button" onClick={() => change(undefined)}>
           Reset
         </button>
       </footer>

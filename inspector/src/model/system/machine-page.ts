@@ -45,6 +45,8 @@ export interface ValueSample {
   /** Undefined if the step has no payload. */
   readonly value?: PlayedValue;
   readonly preview: string;
+  /** Set if `preview` hides a part of the value. */
+  readonly hasSecret?: true;
   /** Set by the page for text that the user has typed. */
   readonly isTyped?: true;
 }
@@ -100,6 +102,8 @@ export interface ShownMachine {
   readonly state: unknown;
   readonly isDone: boolean;
   readonly output?: string | undefined;
+  /** The active states that were not active before the last step. */
+  readonly entered?: readonly string[];
   /** The states and transitions of the run. */
   readonly visited: readonly string[];
   readonly taken: readonly TransitionRef[];
@@ -155,7 +159,7 @@ export interface PlayerState {
   readonly problem?: string | undefined;
   /** Whether the steps were repeated after a save. */
   readonly isRepeated?: boolean;
-  /** Whether Undo returns to a run that a played one has replaced. */
+  /** Whether Undo has an earlier run to return to. */
   readonly canReturn?: boolean;
   readonly check?: MachineCheck | undefined;
   /** Unless it is `done`, `check` describes earlier code. */
@@ -183,6 +187,8 @@ export interface CopiedTest {
   readonly code: string;
   /** Where to save the test, and what it checks. */
   readonly note: string;
+  /** Names the secrets that the code has in clear. */
+  readonly warning?: string;
 }
 
 /** What only the requesting page receives. */

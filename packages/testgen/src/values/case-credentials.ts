@@ -193,12 +193,30 @@ export class CaseCredentials {
   inClear(steps: readonly object[], from?: unknown): readonly string[] {
     const places: string[] = [];
     mapLeaves(encodeStorable(from), (leaf, isSecret, path) => {
-      const isHidden = isSecret ? leaf !== '' : SecretPolicy.of().text(String(leaf)) !== String(leaf);
-      if (isHidden && !this.#pathTo(leaf)) places.push(['from', ...path].join('.'));
+      if (this.#lacks(leaf, isSecret)) places.push(['from', ...path].join('.'));
     });
     for (const [key, part] of steps.flatMap((step) => Object.entries(step)))
       if (!OBSERVED_FIELDS.has(key)) this.converted.replace(part, key, (_, place) => places.push(place));
     return places;
+  }
+
+  /** The names of the fields of `values` whose secrets the cases lack, and that the source `code` has in clear. */
+  fieldsQuotedIn(code: string, values: readonly unknown[]): readonly string[] {
+    const names = new Set<string>();
+    const numbers = new Set(code.match(/-?\d+(\.\d+)?/g));
+    const isQuoted = (text: string) =>
+      numbers.has(text) || code.includes(stringLiteral(text)) || quotationPattern(withEscapedForms([text])).test(code);
+    for (const value of values)
+      mapLeaves(encodeStorable(value), (leaf, isSecret, path) => {
+        if (this.#lacks(leaf, isSecret) && isQuoted(String(leaf))) names.add(nameAt(path) || 'value');
+      });
+    return [...names];
+  }
+
+  /** Whether a leaf has a secret that is not a value of the cases. */
+  #lacks(leaf: Leaf, isSecret: boolean): boolean {
+    const isHidden = isSecret ? leaf !== '' : SecretPolicy.of().text(String(leaf)) !== String(leaf);
+    return isHidden && !this.#pathTo(leaf);
   }
 
   /** Encodes a step for a saved run. An observation has the fingerprint of a converted credential. */

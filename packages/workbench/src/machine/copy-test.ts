@@ -4,12 +4,17 @@ import { canonical } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import {
   type AppTransition,
+  CaseCredentials,
   NO_ERRORS,
   propertyNamesOf,
   recordModelRun,
+  remarksOnSecrets,
   replayRun,
   type Stimulus,
   savedRunOf,
+  valuesOfState,
+  withActorPaths,
+  withChildren,
   withTimes,
   writeSystemTest,
 } from '@synod/testgen/internal';
@@ -25,8 +30,15 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const { subject, subjects } = source;
   const { dir, name, ext } = parse(subjects.module);
   const out = join(dir, `${name}.run.test.${/ts/.test(ext) ? 'ts' : ext === '.mjs' ? 'mjs' : 'js'}`);
-  const copied = (code: string, what: string) => ({ code, note: `Save the test as ${relative('', out)}. ${what}` });
   const { run: untimed, shown } = machine.follow(played);
+  const copied = (code: string, what: string, expected: readonly unknown[] = []): CopiedTest => {
+    const note = `Save the test as ${relative('', out)}. ${what}`;
+    const values = [...untimed.flatMap(valuesOfStep), ...expected];
+    const [warning] = remarksOnSecrets(new CaseCredentials(source.options, () => values).fieldsQuotedIn(code, values));
+    return warning === undefined
+      ? { code, note }
+      : { code: `// ${warning.replace(/\s/g, ' ')}\n${code}`, note, warning };
+  };
   const run = withTimes(machine.app, untimed);
   const { input } = (run[0] as AppTransition).state;
   const broken = new Set(untimed.flatMap(({ violations }) => violations.map(({ property }) => property)));
@@ -40,7 +52,11 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
     const given = { exported: exportedOptionsOf(source, { command: 'check' }, out), cases: source.options.cases };
     const options = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out), ...given };
     const code = writeSystemTest(subject, { input, steps: stimuli }, options, labels.join(', ') || 'starts');
-    return copied(code, 'It compares the state, context and actions of each machine after each step.');
+    const { start, steps } = withChildren(subject, recordModelRun(subject, input, stimuli).test);
+    return copied(code, 'It compares the state, context and actions of each machine after each step.', [
+      start,
+      ...steps,
+    ]);
   }
   const { options } = machine.sourceToCheck;
   const steps = untimed.flatMap(({ step }) => step ?? []);
@@ -57,6 +73,8 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of ${names}.`);
   return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
 }
+
+const valuesOfStep = ({ step, state }: AppTransition) => [withActorPaths(step), ...valuesOfState(state)];
 
 /** Turns timers into waits. Returns undefined if the run has a step of a fake, a message or a fault. */
 function stimuliOf(run: readonly AppTransition[]): readonly Stimulus[] | undefined {

@@ -113,7 +113,8 @@ export class PlayedMachine {
         before,
         this.#values,
       );
-      const unfit = { label, payload: typeof played.value === 'string' ? played.value : '', violations: [] };
+      // Only the state after a step tells whether its payload is secret.
+      const unfit = { label, payload: '', violations: [] };
       if (run.length <= index) return { ...unfit, outcome: 'skipped', summary: '' };
       try {
         this.#onWork(`The step "${label}"`);
@@ -157,7 +158,7 @@ export class PlayedMachine {
     return this.#values.tentatively(() => {
       const taken = this.#take(last, step);
       const effect = this.#effectOf(last.state, taken);
-      return { ...effect, value: step.value ?? '', preview: this.#values.preview(taken.step && payloadOf(taken.step)) };
+      return { ...effect, ...this.#values.sampleOf(taken.step && payloadOf(taken.step), 0), value: step.value ?? '' };
     });
   }
 

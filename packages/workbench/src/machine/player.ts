@@ -31,8 +31,8 @@ export class MachinePlayer {
   run: PlayedRun;
   readonly guide: MachineGuide;
   #module = '';
-  /** The user's own run, while a found run or an earlier step is shown unchanged. */
-  #replaced: PlayedRun | undefined;
+  /** The runs that Undo returns to, oldest first. */
+  readonly #earlierRuns: PlayedRun[] = [];
   readonly #globals: GlobalsOptions;
   readonly #spare: SpareProcess;
   readonly #onChange: () => void;
@@ -76,16 +76,14 @@ export class MachinePlayer {
           (sample) => ({ ...request, sample }),
           (error) => ({ ...request, problem: isSynodError(error) ? error.message : problemOf(error) }),
         );
-      const run = this.#runAfter(request);
-      if (this.#player?.hasEnded && request.type !== 'take') return void this.#replaceRun(run, request.type === 'undo');
+      const isUndo = request.type === 'undo';
+      // A run that cannot be played any more also leaves the stack, so that it does not block the runs below it.
+      const run = (isUndo && this.#earlierRuns.pop()) || this.#runAfter(request);
+      if (this.#player?.hasEnded && request.type !== 'take') return void this.#replaceRun(run, isUndo);
       const view = await this.#ask((player) => player.ask('view', run, VIEW));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
-      const ownRun = this.#replaced ?? (this.run.steps.length > 0 ? this.run : undefined);
-      this.#replaced = request.type === 'play' ? ownRun : undefined;
-      if (request.type === 'go' || request.type === 'back') this.#replaced = this.run;
-      this.run = run;
-      this.#set({ view, input: run.input, isRepeated: false, canReturn: this.#replaced !== undefined });
+      this.#setRun(run, isUndo, { view, input: run.input, isRepeated: false });
       return undefined;
     });
   }
@@ -102,7 +100,7 @@ export class MachinePlayer {
     const steps = all.slice(0, view?.taken);
     if (request.type === 'restart') return { input: request.input ?? input, steps: [] };
     if (request.type === 'back') return { input, steps: steps.slice(0, request.steps) };
-    if (request.type === 'undo' && this.#replaced) return this.#replaced;
+    // The run that the player has started with has no earlier runs.
     if (request.type === 'undo') return { input, steps: steps.length < all.length ? steps : steps.slice(0, -1) };
     if (request.type === 'go') return this.guide.runTo(request, this.run);
     if (request.type === 'play') {
@@ -116,13 +114,17 @@ export class MachinePlayer {
     return { input, steps: [...steps, { choice, value }] };
   }
 
-  /** Gives a new process another run, because the present one may be what has ended the last process. */
-  #replaceRun(run: PlayedRun, keepsSteps: boolean): Promise<void> {
-    const { view } = this.state;
-    const taken = keepsSteps && !this.#replaced ? run.steps.length : 0;
-    this.#replaced = undefined;
+  #setRun(run: PlayedRun, isUndo: boolean, change: Partial<PlayerState>): void {
+    if (!isUndo && JSON.stringify(run) !== JSON.stringify(this.run)) this.#earlierRuns.push(this.run);
     this.run = run;
-    this.#set({ view: view && { ...view, steps: view.steps.slice(0, taken), taken } });
+    this.#set({ ...change, canReturn: this.#earlierRuns.length > 0 });
+  }
+
+  /** Gives a new process another run, because the present one may be what has ended the last process. */
+  #replaceRun(run: PlayedRun, isUndo: boolean): Promise<void> {
+    const { view } = this.state;
+    const taken = run.steps.every((step, at) => step === this.run.steps[at]) ? run.steps.length : 0;
+    this.#setRun(run, isUndo, { view: view && { ...view, steps: view.steps.slice(0, taken), taken } });
     return this.reload({ id: this.#module });
   }
 

@@ -38,7 +38,9 @@ export function showMachines(run: readonly AppTransition[], values: PageValues):
     }));
     const output = snapshot.output === undefined ? undefined : textAt({ output: snapshot.output }, 'output');
     const isDone = snapshot.status === 'done';
-    return { id, name, chart, state: snapshot.value, isDone, context, output, visited: [], taken: [] };
+    const before = was ? activeStates(chart, was.value) : [];
+    const entered = activeStates(chart, snapshot.value).filter((state) => !before.includes(state));
+    return { id, name, chart, state: snapshot.value, isDone, context, output, entered, visited: [], taken: [] };
   });
   const declared = declaredMachines(run).map(({ id, name, machine }) => idleMachine(id, name, machine));
   const machines = [...new Map([...declared, ...running].map((each) => [each.id, each])).values()];

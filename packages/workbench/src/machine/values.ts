@@ -1,5 +1,5 @@
-// Converts between the values of a run and the texts of the page. The page gets no secret: it has the path of each
-// credential of the cases, as a saved run does.
+// Converts between the values of a run and the texts of the page. The page has the path of each credential of the
+// cases, as a saved run does. It gets any other secret only in the text for an editor.
 import type { PlayedValue, ValueSample } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import { redactWithCopies, SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
@@ -86,7 +86,8 @@ export class PageValues {
   }
 
   sampleOf(value: unknown, index: number): ValueSample {
-    return { value: this.jsonOf(value) ?? index, preview: this.preview(value) };
+    const hasSecret = this.jsonOf(this.shownAt(undefined, [], value)) !== this.jsonOf(withActorPaths(value));
+    return { value: this.jsonOf(value) ?? index, preview: this.preview(value), ...(hasSecret && { hasSecret }) };
   }
 
   /** As `choiceIdOf`, without the credentials of the caller. */
