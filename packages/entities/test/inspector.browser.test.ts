@@ -73,7 +73,10 @@ it('a read-only page lists entities, and follows one through eviction and a move
   await place('on b · in memory');
   await texts('.leaf.active').toEqual([expect.stringContaining('paid')]);
   await page.getByRole('button', { name: 'Show on chart' }).click();
-  await page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ }).click();
+  const paid = page.getByRole('group', { name: 'States of order' }).getByRole('button', { name: /^paid/ });
+  await paid.waitFor();
+  await page.getByRole('button', { name: 'Fit', exact: true }).click();
+  await paid.click();
   await texts('.entity-list td:first-child').toEqual([ID]);
 
   const saved = async (type: 'svg' | 'png') => {
