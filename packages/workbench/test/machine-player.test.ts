@@ -47,6 +47,12 @@ it.each([
   expect(player.state.view?.steps).toMatchObject([{ outcome: 'handled', skippedActions: ['chime', '(inline)'] }]);
 });
 
+it('names a misspelt option', async () => {
+  const { player, save } = play(moduleOf('{}', 'export const cases = { input: [1] };'));
+  await save();
+  await expect.poll(() => player.state.check?.optionWarnings).toEqual([expect.stringContaining('"inputs"')]);
+});
+
 it('undoes each change of the run in turn', async () => {
   const { player, take, save } = play(moduleOf('{ on: { A: { actions: [] }, B: { actions: [] } } }'));
   await save();

@@ -38,6 +38,11 @@ export function CheckPane({ state }: { state: MachinePageState }) {
 
 const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean }) => (
   <>
+    {check.optionWarnings?.map((warning) => (
+      <p key={warning} class="finding warning">
+        {warning}
+      </p>
+    ))}
     {check.verdict === 'holds' && isCurrent && (
       <p class="finding">
         <strong>No rule is violated under the assumptions below.</strong> Reached {check.reached}.

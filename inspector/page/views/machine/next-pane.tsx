@@ -65,6 +65,11 @@ function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boo
   };
   const shown = draft ?? samples[0];
   const tried = draft ? preview?.sample : samples[0];
+  // The first sample needs a line of its own once the edited payload leads elsewhere.
+  const replaced = samples
+    .slice(0, 1)
+    .filter(({ forecast, isRefused }) => tried && !isRefused && forecast !== tried.forecast)
+    .map((sample) => ({ label: `${label} with its first sample`, sample }));
   return (
     <>
       <StepForm
@@ -79,7 +84,7 @@ function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boo
           <ValueEditor {...{ label, samples, shown }} problem={preview?.problem} edit={edit} />
         )}
       </StepForm>
-      {branches.map(({ label, sample }) => (
+      {[...replaced, ...branches].map(({ label, sample }) => (
         <StepForm key={label} label={label} forecast={sample.forecast} submit={() => take(choice, sample)} />
       ))}
     </>

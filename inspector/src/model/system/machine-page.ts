@@ -143,6 +143,8 @@ export interface MachineCheck {
   /** How many of the chart's states and transitions the runs have reached, in words. */
   readonly reached: string;
   readonly untaken: readonly string[];
+  /** Names the options in the module's exports that are unknown, and so have no effect. */
+  readonly optionWarnings?: readonly string[];
   readonly strictFailure?: string | undefined;
   readonly rules: readonly string[];
   readonly assumptions: readonly string[];

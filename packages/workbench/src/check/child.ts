@@ -5,7 +5,7 @@ import { Output, toJson } from '@synod/terminal/output';
 import { loadAppSource } from '../load/app-source.ts';
 import { defineGlobals } from '../load/globals.ts';
 import { watchForLeftovers } from '../process/leftovers.ts';
-import { serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
+import { onOptionWarning, serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
 import { type AppCommandOptions, type AppReport, checkAppSource, deepenStacks, shownReport } from './app.ts';
 
 export type CheckTasks = typeof TASKS;
@@ -24,12 +24,10 @@ let hasLeftovers: (() => Promise<boolean>) | undefined;
 /** A process gives each warning only once. */
 let hasWarned = false;
 
-// The output of this process is discarded, but a mistake in the exports must be seen.
-console.warn = (warning: unknown) => {
-  if (typeof warning !== 'string' || !warning.startsWith('synod: OPTION_UNKNOWN')) return;
+onOptionWarning((warning) => {
   hasWarned = true;
   tellParent({ warning });
-};
+});
 
 const TASKS = {
   async check({ module, flags }: MachineTask): Promise<AppReport> {

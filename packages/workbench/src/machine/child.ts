@@ -11,7 +11,7 @@ import type { PlayedRun, PlayedStep } from '@synod/inspector/internal';
 import { assert } from '@synod/protocol';
 import { exportsMachine, loadMachine } from '@synod/testgen/internal/load';
 import { defineGlobals, type GlobalsOptions } from '../load/globals.ts';
-import { serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
+import { onOptionWarning, serveTasks, tellParent, withSignsOfLife } from '../process/serve.ts';
 import { testOfRun } from './copy-test.ts';
 import { checkForPage } from './findings.ts';
 import { linesOfChart } from './lines.ts';
@@ -25,6 +25,9 @@ type ModuleTask = GlobalsOptions & { readonly module: string };
 
 let machine: PlayedMachine | undefined;
 let routes: PageRoutes | undefined;
+
+const optionWarnings = new Set<string>();
+onOptionWarning((warning) => optionWarnings.add(warning));
 
 function loaded(): PlayedMachine {
   assert(machine, 'a machine is loaded');
@@ -61,7 +64,10 @@ const TASKS = {
       routes ??= new PageRoutes(loaded());
       return routes.answer(question);
     }),
-  check: (module: string) => withSignsOfLife((onProgress) => checkForPage(module, loaded().sourceToCheck, onProgress)),
+  async check(module: string) {
+    const check = await withSignsOfLife((onProgress) => checkForPage(module, loaded().sourceToCheck, onProgress));
+    return { ...check, optionWarnings: [...optionWarnings] };
+  },
 };
 
 process.env.NODE_ENV ??= 'test';

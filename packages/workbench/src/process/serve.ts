@@ -63,3 +63,10 @@ export async function withSignsOfLife<T>(search: (onProgress: (states: number) =
     clearInterval(timer);
   }
 }
+
+/** The output of this process is discarded, but a misspelt option in the exports must be seen. */
+export function onOptionWarning(listener: (warning: string) => void): void {
+  console.warn = (warning: unknown) => {
+    if (typeof warning === 'string' && warning.startsWith('synod: OPTION_UNKNOWN')) listener(warning);
+  };
+}
