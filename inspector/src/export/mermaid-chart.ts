@@ -143,7 +143,7 @@ class Diagram {
     if (this.#full) for (const state of descendantsOf(this.#root)) this.#note(state.id, this.#facts(state));
     for (const state of [this.#root, ...descendantsOf(this.#root)])
       for (const transition of state.transitions)
-        for (const target of transition.targets) this.#noteTransition(state, target, this.#label(transition));
+        for (const target of transition.targets) this.#noteTransition(state, target, transition);
     const facts = this.#full ? this.#facts(this.#root) : [];
     if (facts.length > 0)
       this.#note(initial ?? states[0]?.id ?? id, [escapeMermaidText(`in every state of ${key}`), ...facts]);
@@ -184,11 +184,15 @@ class Diagram {
     );
   }
 
-  #noteTransition(state: ChartState, target: string, label: string): void {
-    if (state === this.#root) return this.#note(this.#drawn(target), [`from every state, ${label}`]);
+  #noteTransition(state: ChartState, target: string, transition: ChartTransition): void {
+    const label = this.#label(transition);
+    const inner = [...descendantsOf(state)].flatMap(({ transitions }) => transitions);
+    const isOverridden = transition.kind !== 'after' && inner.some(({ event }) => event === transition.event);
+    const limit = isOverridden ? ' that does not take it' : '';
+    if (state === this.#root) return this.#note(this.#drawn(target), [`from every state${limit}, ${label}`]);
     if (!this.#isNoted(state, target)) return;
     const [own = '', end = ''] = [state.key, this.#keys.get(target) ?? target].map(escapeMermaidText);
-    if (this.#isAround(state.id, target)) return this.#note(target, [`from every state of ${own}, ${label}`]);
+    if (this.#isAround(state.id, target)) return this.#note(target, [`from every state of ${own}${limit}, ${label}`]);
     const isBack = target === state.id || this.#isAround(target, state.id);
     this.#note(state.id, [`${label}, ${isBack ? `back to where ${end} begins` : `to ${end}`}`]);
   }

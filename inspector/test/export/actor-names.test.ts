@@ -39,3 +39,10 @@ it('the exports of a run have no generated id in their labels', async () => {
     expect(text).not.toMatch(/0\.checkout\.\w+ (is|done|failed)|xstate\.(done|error)/);
   }
 });
+
+it("Mermaid does not promise the root's transition in a state that overrides it", () => {
+  const states = { open: {}, paying: { on: { CANCEL: {} } }, closed: {} };
+  const machine = setup({}).createMachine({ initial: 'open', on: { CANCEL: '.closed', RESET: '.open' }, states });
+  expect(mermaidChart(machine)).toContain('from every state that does not take it, CANCEL');
+  expect(mermaidChart(machine)).toContain('from every state, RESET');
+});

@@ -22,7 +22,15 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
       ({ kind, event, guard }) => kind === transition.kind && event === transition.event && guard === undefined,
     );
   };
+  const histories = path
+    .slice(0, -1)
+    .flatMap((owner) =>
+      owner.states.flatMap((each) =>
+        each.history === 'deep' || (each.history && owner === path.at(-2)) ? each.id : [],
+      ),
+    );
   const ways = {
+    back: all.filter(({ transition }) => transition.targets.some((each) => each !== id && histories.includes(each))),
     in: all.filter(({ state, transition }) => !isInside(state.id) && transition.targets.some(isInside)),
     out: all.filter(({ state, transition }) => isInside(state.id) && !transition.targets.every(isInside)),
     stay: all.filter(({ state, transition }) => state.id === id && transition.targets.every(isInside)),
@@ -49,6 +57,7 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
     <>
       {parent && isInitial && <p>{isRoot ? 'The machine' : shortStateName(chart, parent.id)} starts here.</p>}
       {list('Ways in', ways.in)}
+      {list('May return here by history', ways.back)}
       {list('Ways out', ways.out)}
       {list('Stays in the state', ways.stay)}
       {takesEvents &&
@@ -74,7 +83,7 @@ export function Way({ chart, id, way: { state, transition }, note }: WayProps) {
     <li>
       <span>
         <b>{(transition.kind === 'after' ? 'after ' : '') + triggerText(chart, transition.ref)}</b>
-        {state.id !== id && ` from ${state === chart.root ? 'any state' : shortStateName(chart, state.id)}`}
+        {state.id !== id && ` from ${state === chart.root ? 'the root' : shortStateName(chart, state.id)}`}
         {targets.length > 0 && ` → ${targets.join(', ')}`}
         {note && <p>{note}</p>}
       </span>
