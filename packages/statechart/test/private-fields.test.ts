@@ -253,7 +253,7 @@ describe('no other package reads undocumented XState fields', () => {
   const workspaces = ['machines', 'runtime', 'inspector', ...packages.map((name) => join('packages', name))];
 
   it.each(workspaces)('%s', (workspace) => {
-    const sources = ['src', 'page', 'elements']
+    const sources = ['src', 'page', 'widgets', 'elements']
       .map((folder) => join(root, workspace, folder))
       .filter(existsSync)
       .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)))

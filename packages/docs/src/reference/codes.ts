@@ -23,7 +23,7 @@ const NO_CODES_IN = /^(packages\/(docs|examples|bench\/src\/testgen)|inspector\/
  */
 export function codesInSource(): Map<string, ErrorCodeUse[]> {
   const codes = new Map<string, ErrorCodeUse[]>();
-  const files = filesBelow('').filter((file) => /(\/src|^inspector\/(page|elements))\/.*\.ts$/.test(file));
+  const files = filesBelow('').filter((file) => /(\/src|^inspector\/(page|widgets|elements))\/.*\.ts$/.test(file));
   for (const file of files.filter((each) => !NO_CODES_IN.test(each))) {
     const text = read(file);
     if (!/'[A-Z][A-Z0-9_]{4,}'|\}_[A-Z]/.test(text)) continue;
