@@ -36,7 +36,7 @@ export function migrateTimers(
   fitting: SnapshotToRestore,
   active: readonly MachineStateNode[],
   stored: readonly TimerRecord[],
-) {
+): { kept: MigratedTimer[]; missing: DelayedTransition[] } {
   const delays: DelayedTransition[] = [];
   for (const { after } of active)
     for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
