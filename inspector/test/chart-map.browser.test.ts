@@ -2,6 +2,7 @@
 /** @module-tag browser */
 
 import { entities } from '@synod/entities';
+import { streamOf } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
 import { useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
@@ -55,7 +56,20 @@ async function play(context: TestContext, machine: AnyStateMachine, types: reado
   return { page, actor, shows: (parts: string) => visible(page, '.explained', parts) };
 }
 
+/** Four parents with four children each. Each event of a child leads to a random other child. */
+function randomMachine(seed: number): AnyStateMachine {
+  const random = streamOf(seed, 'chart');
+  const four = (make: (at: number) => object) => ({
+    initial: 's0',
+    states: Object.fromEntries([0, 1, 2, 3].map((at) => [`s${at}`, make(at)])),
+  });
+  const otherThan = (at: number) => `#leaf${(at + random.integer(1, 15)) % 16}`;
+  const leaf = (at: number) => ({ id: `leaf${at}`, tags: `leaf${at}`, on: { A: otherThan(at), B: otherThan(at) } });
+  return createMachine({ id: 'm', ...four((parent) => four((child) => leaf(4 * parent + child))) });
+}
+
 it.for([
+  ...[1, 2, 3].map((seed) => [`random (seed ${seed})`, randomMachine(seed), [...'ABBAB']] as const),
   ['flat', wizard, ['NEXT', 'NEXT', 'FAIL']],
   ['nested', settings, ['NEXT', 'OPEN_billing', 'NEXT']],
   ['parallel', player, ['NEXT', 'NEXT']],
