@@ -217,7 +217,7 @@ export class ChartMap {
       ...exits.flatMap(({ to }) => this.#boxOf(to) ?? []),
       this.#camera.bounds,
     ];
-    // Of a state that is taller than the view, the row of the step matters most.
+    // If the state is taller than the view, show the row of the last step.
     const row = main.height > this.#camera.view.height && this.#rectsOf('.row:is(.blocked, .taken)')[0];
     this.#camera.reveal(row || main, wanted, this.#minimap.element);
   }

@@ -58,7 +58,7 @@ export interface ChartTransition {
   readonly delayMs?: number;
   readonly guard?: string;
   readonly actions: readonly string[];
-  /** What a drawing shows in place of `actions`, such as `sets photos`. Only the inspector adds labels. */
+  /** The labels that a drawing shows for `actions`, such as `sets photos`. Only the inspector adds them. */
   readonly actionLabels?: readonly string[];
   /** Ids of the target states. Empty for a transition without a target. */
   readonly targets: readonly string[];

@@ -61,7 +61,7 @@ export interface StepSample extends ValueSample {
   readonly reason: string;
   /** The transitions of all actors, including those that follow by themselves. */
   readonly taken: readonly { readonly actor: string; readonly ref: TransitionRef }[];
-  /** What the step will do: `leads to paid`. */
+  /** The predicted outcome of the step: `leads to paid`. */
   readonly forecast: string;
 }
 
@@ -193,7 +193,7 @@ export interface CopiedTest {
   readonly warning?: string;
 }
 
-/** What only the requesting page receives. */
+/** A reply that only the requesting page receives. */
 export type MachineReply = CopiedTest | StepPreview | undefined;
 
 export type MachineFrame =

@@ -23,7 +23,7 @@ interface Reading {
   readonly failures: string[];
 }
 
-/** What the configurations say, by the folder of each module for which they have been read. */
+/** The settings from the project's configuration files, by the folder of each module. */
 const readings = new Map<string, Reading>();
 
 export const forgetAliases = (): void => readings.clear();

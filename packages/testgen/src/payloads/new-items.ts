@@ -20,7 +20,7 @@ const LEAST_ITEMS = 2;
 export interface ItemLimits {
   /** Whether a collection in the context may get a new id, without which it would not grow. */
   mayGrow(path: readonly string[], size: number): boolean;
-  /** Those of the machine and its rules. */
+  /** The comparisons with numbers in the machine and its rules. */
   readonly comparisons: readonly NumberComparison[];
 }
 
