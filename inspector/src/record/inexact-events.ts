@@ -1,12 +1,13 @@
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS } from '@synod/protocol/internal/values';
+import { isPlainDate } from '@synod/statechart/internal';
 import { fieldCode } from '../model/app/generated-values.ts';
 import { MAX_EVENT_BYTES } from '../model/app/resend.ts';
 import { classNameOf } from './leaf-values.ts';
 import type { RecordingOptions } from './options.ts';
 import { isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
-const RESTORED = new Set<unknown>([Map, Set, Date, RegExp, URL, ...BUILT_IN_ERRORS].map((each) => each.prototype));
+const RESTORED = new Set<unknown>([Map, Set, RegExp, URL, ...BUILT_IN_ERRORS].map((each) => each.prototype));
 
 /** Marks a record whose event has a property that the encoding drops without a trace. The page does not resend it. */
 export function markInexact(record: TraceEvent, { untrack }: RecordingOptions): TraceEvent {
@@ -60,7 +61,7 @@ function droppedOf(value: object): string | undefined {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === null) return 'an object without a prototype';
   const isPlain = prototype === Object.prototype;
-  if (!isPlain && prototype !== Array.prototype && !RESTORED.has(prototype))
+  if (!isPlain && prototype !== Array.prototype && !RESTORED.has(prototype) && !isPlainDate(value))
     return isVueRef(value) ? undefined : `an instance of ${classNameOf(value)}`;
   if (Object.getOwnPropertySymbols(value).length > 0) return 'a symbol key';
   if (value instanceof Error) return undefined;

@@ -1,3 +1,4 @@
+import { isDate, isPlainDate } from '@synod/statechart/internal';
 import type { EncodedValue, TaggedValue } from '../model/app/values.ts';
 import { inheritedValue } from './quiet-reads.ts';
 
@@ -33,8 +34,8 @@ interface DomNode {
 /** Encodes an object that is shown without its fields. Undefined for any other. */
 export function encodeLeafObject(value: object): TaggedValue | undefined {
   // Subclasses such as `SvelteDate` and `SvelteURL` track the use of their own methods.
-  if (value instanceof Date) {
-    const name = Object.getPrototypeOf(value) === Date.prototype ? 'Date' : classNameOf(value);
+  if (isDate(value)) {
+    const name = isPlainDate(value) ? 'Date' : classNameOf(value);
     return { $: 'date', text: new Date(value).toJSON() ?? 'Invalid Date', ...(name !== 'Date' && { name }) };
   }
   if (value instanceof RegExp) return { $: 'regexp', text: String(value) };

@@ -1,18 +1,20 @@
 import type { GuardRead } from '@synod/protocol/internal/trace';
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isDate, isPlainDate } from '@synod/statechart/internal';
 
 /** The built-in methods that compare identities, and those that change their object. */
 const LOOKUP = /^(includes|indexOf|lastIndexOf|has|get)$/;
 const MUTATOR = /^(push|pop|shift|unshift|splice|sort|reverse|fill|copyWithin|add|delete|clear|set\w*)$/;
-const BUILT_INS: readonly unknown[] = [Array.prototype, Map.prototype, Set.prototype, Date.prototype];
+const BUILT_INS: readonly unknown[] = [Array.prototype, Map.prototype, Set.prototype];
 
-const isBuiltIn = (value: unknown): value is object => BUILT_INS.includes(value && Object.getPrototypeOf(value));
+const isBuiltIn = (value: unknown): value is object =>
+  isPlainDate(value) || BUILT_INS.includes(value && Object.getPrototypeOf(value));
 
 function shallowCopy(value: object, wrap: (item: unknown) => unknown): object {
   if (Array.isArray(value)) return value.map(wrap);
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [wrap(key), wrap(item)]));
   if (value instanceof Set) return new Set([...value].map(wrap));
-  return value instanceof Date ? new Date(value) : { ...value };
+  return isDate(value) ? new Date(value) : { ...value };
 }
 
 type Place = Pick<GuardRead, 'path'>;

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isDate } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { looksGenerated, RANDOM_UUID } from '../model/app/generated-values.ts';
 import { withClock } from './clock.ts';
@@ -63,7 +64,7 @@ const isClose = (actual: unknown, value: unknown): boolean =>
   Math.abs(Number(actual) / value - 1) < RELATIVE_TOLERANCE;
 
 const comparable = (value: unknown): unknown =>
-  value instanceof Date || value instanceof URL ? value.toJSON() : ArrayBuffer.isView(value) ? String(value) : value;
+  isDate(value) || value instanceof URL ? value.toJSON() : ArrayBuffer.isView(value) ? String(value) : value;
 
 /** The words of a text, grouped by the spaces between them. */
 const wordsOf = (text: string): readonly string[][] =>

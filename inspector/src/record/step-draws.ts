@@ -1,5 +1,5 @@
 import type { Draws, RecordedDraws } from '@synod/protocol/internal/trace';
-import { isMachine, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
+import { isMachine, isPlainDate, logicKindOf, wrapActorActions } from '@synod/statechart/internal';
 import type { AnyActor, AnyStateMachine } from 'xstate';
 import { watchingDates } from './date-watch.ts';
 import { type DrawTap, withTap, withTapPaused, wrapSteps } from './draw-tap.ts';
@@ -76,8 +76,7 @@ export class StepDraws implements DrawTap {
   }
 
   readonly #noteDate = (date: Date, time: number): void => {
-    if (time >= this.#startMs)
-      (Object.getPrototypeOf(date) === Date.prototype ? this.#dates : this.#subclassed).add(time);
+    if (time >= this.#startMs) (isPlainDate(date) ? this.#dates : this.#subclassed).add(time);
   };
 
   /** Returns what may leave the app. Random draws may not if a new hidden value could be computed from them. */

@@ -1,4 +1,5 @@
 import type { EventObject, MachineContext } from 'xstate';
+import { isDate } from './dates.ts';
 import { SynodError } from './errors.ts';
 import { correctTimers } from './plain-timers.ts';
 
@@ -53,7 +54,7 @@ export function deadline<TContext extends MachineContext, TEvent extends EventOb
     throw new SynodError('DELAY_INVALID', 'deadline needs a function; write deadline(({ context }) => context.dueAt).');
   return delayUntil((args) => {
     const given: unknown = time(args);
-    const dueAt = given instanceof Date ? given.getTime() : given;
+    const dueAt = isDate(given) ? given.getTime() : given;
     if (typeof dueAt === 'number' && !Number.isNaN(dueAt)) return dueAt;
     const text = `A deadline is ${kindOfNonNumber(dueAt)}; return a valid Date, or milliseconds since 1970.`;
     throw new SynodError('DELAY_INVALID', text);

@@ -54,6 +54,7 @@ export {
 } from './check-options.ts';
 export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
+export { DATE_PROTOTYPE, isDate, isPlainDate } from './dates.ts';
 export { type DelayArguments, deadline, delayUntil } from './deadline.ts';
 export { machineClassOf } from './dialect.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';

@@ -1,4 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
+import { isDate } from '@synod/statechart/internal';
 
 // Encodes Maps, Sets, Dates, bigints and Sequences as plain data, which the wire format accepts.
 
@@ -18,7 +19,7 @@ export function toPlain(value: unknown, place: string, depth = 0): unknown {
     Array.from(items, (item, at) => toPlain(item, `${place}[${at}]`, depth + 1));
   if (Array.isArray(value)) return all(value);
   if (value instanceof Uint8Array) return new Uint8Array(value);
-  if (value instanceof Date) return { [KIND]: 'Date', value: value.getTime() };
+  if (isDate(value)) return { [KIND]: 'Date', value: value.getTime() };
   if (value instanceof Map) return { [KIND]: 'Map', value: all(value) };
   if (value instanceof Set) return { [KIND]: 'Set', value: all(value) };
   if (value instanceof Sequence) return { [KIND]: 'Sequence', value: all(value), start: value.start };

@@ -1,4 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
+import { isDate } from '@synod/statechart/internal';
 
 /** A renaming of a state: a permutation of nodes, and a shift of ordered numbers. */
 export interface StateRenaming {
@@ -88,8 +89,7 @@ function renameInstance(value: Flagged & object, renaming: StateRenaming, field:
     const items = [...value];
     return items.every((item) => each(item) === item) ? value : Sequence.from(items.map(each), value.start);
   }
-  if (value instanceof Date || value instanceof RegExp || value instanceof Error || ArrayBuffer.isView(value))
-    return value;
+  if (isDate(value) || value instanceof RegExp || value instanceof Error || ArrayBuffer.isView(value)) return value;
   if (value['@@__IMMUTABLE_KEYED__@@'] === true) {
     if (value.size === 0) return value;
     const map = value as unknown as { mapEntries(f: (entry: readonly [unknown, unknown]) => unknown): object };

@@ -1,3 +1,5 @@
+import { isPlainDate } from '@synod/statechart/internal';
+
 const ERRORS = [Error, TypeError, RangeError, SyntaxError, ReferenceError, EvalError, URIError, AggregateError];
 
 /**
@@ -30,8 +32,8 @@ export function copyData<T>(value: T): T {
 
 /** Dates and bytes come with their content. */
 function emptyLike(part: object): object | undefined {
+  if (isPlainDate(part)) return new Date(part);
   const prototype = Object.getPrototypeOf(part);
-  if (prototype === Date.prototype) return new Date(part as Date);
   if (prototype === null) return Object.create(null);
   const isOf = (each: { prototype: object }) => each.prototype === prototype;
   if ([Object, Array, Map, Set].some(isOf)) return new prototype.constructor();

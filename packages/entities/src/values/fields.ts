@@ -1,3 +1,4 @@
+import { isDate } from '@synod/statechart/internal';
 import type { EntityFields } from '../contract/store.ts';
 import { storableText } from './values.ts';
 
@@ -13,7 +14,7 @@ export type FieldValues<TFields = EntityFields> = {
 export function storedFieldOf(value: unknown): EntityFields[string] | undefined {
   if (typeof value === 'string') return storableText(value);
   if (typeof value === 'number') return Number.isFinite(value) ? value + 0 : null;
-  if (value instanceof Date) return value.toJSON();
+  if (isDate(value)) return value.toJSON();
   return typeof value === 'boolean' ? value : value == null ? null : undefined;
 }
 

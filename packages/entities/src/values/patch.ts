@@ -1,6 +1,8 @@
 // The difference between two stored values.
 // Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
 
+import { isDate } from '@synod/statechart/internal';
+
 /**
  * Either a new value, or the new length of a collection, the number of unchanged items at its end,
  * and its changed items.
@@ -15,17 +17,20 @@ export type Patch =
  */
 const MAX_DEPTH = 48;
 
-const classOf = (value: unknown): unknown => (typeof value === 'object' && value ? Object.getPrototypeOf(value) : null);
+function classOf(value: unknown): unknown {
+  if (isDate(value)) return Date;
+  return typeof value === 'object' && value ? Object.getPrototypeOf(value) : null;
+}
 
 function itemsOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
-  if (value instanceof Date) return [value.getTime()];
+  if (isDate(value)) return [value.getTime()];
   return value instanceof Map || value instanceof Set ? [...value] : Object.entries(value as object);
 }
 
 function withItems(like: unknown, items: unknown[]): unknown {
   if (Array.isArray(like)) return items;
-  if (like instanceof Date) return new Date(items[0] as number);
+  if (isDate(like)) return new Date(items[0] as number);
   if (like instanceof Set) return new Set(items);
   const entries = items as [string, unknown][];
   return like instanceof Map ? new Map(entries) : Object.fromEntries(entries);

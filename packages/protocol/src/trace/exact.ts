@@ -1,3 +1,4 @@
+import { isDate } from '@synod/statechart/internal';
 import { SecretPolicy } from '../secrets/policy.ts';
 import { Sequence } from '../values/sequence.ts';
 
@@ -70,7 +71,7 @@ class Noter {
 
   #object(value: object, path: Path): void {
     if (value instanceof Uint8Array) return this.#note(path, 'bytes', base64(value));
-    if (value instanceof Date) return this.#note(path, 'Date', Number.isNaN(value.getTime()) ? null : value.getTime());
+    if (isDate(value)) return this.#note(path, 'Date', Number.isNaN(value.getTime()) ? null : value.getTime());
     if (this.#around.has(value)) return this.#note(path, 'opaque', 'a value that contains itself');
     this.#around.add(value);
     const outer = this.#policy;

@@ -1,4 +1,4 @@
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isDate } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
 import { SecretPolicy } from '../secrets/policy.ts';
 
@@ -113,7 +113,7 @@ class PlainJson {
   #shown(value: object, depth: number): unknown {
     if (value instanceof Uint8Array) return `(${value.byteLength} bytes)`;
     if (value instanceof Error) return this.#text(describeError(value));
-    if (value instanceof Date) return Number.isNaN(value.getTime()) ? String(value) : value.toISOString();
+    if (isDate(value)) return Number.isNaN(value.getTime()) ? String(value) : value.toISOString();
     if (this.#around.has(value)) return '(cycle)';
     if (depth > this.#depth || this.#left <= 0) return '…';
     this.#around.add(value);

@@ -1,7 +1,7 @@
 // Libraries for stable serialisation are not used: they confuse maps, sets and class instances, or do not know
 // Immutable.js and `Sequence`.
 
-import { SynodError } from '@synod/statechart/internal';
+import { isDate, SynodError } from '@synod/statechart/internal';
 import { Sequence } from './sequence.ts';
 
 /**
@@ -75,7 +75,7 @@ class Canonical {
     if (Array.isArray(value)) return this.#list('', value);
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null) return this.#record('', value);
-    if (value instanceof Date) return `Date(${value.getTime()})`;
+    if (isDate(value)) return `Date(${value.getTime()})`;
     if (value instanceof RegExp) return `RegExp(${String(value)})`;
     if (value instanceof Error) return `Error(${JSON.stringify(value.name)},${JSON.stringify(value.message)})`;
     if (value instanceof Map) return this.#pairs('Map', value);

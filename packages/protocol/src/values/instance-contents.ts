@@ -1,3 +1,4 @@
+import { isDate } from '@synod/statechart/internal';
 import { builtInStateOf } from './built-in-state.ts';
 import { canonical } from './canonical.ts';
 
@@ -26,8 +27,7 @@ export function isReadable(instance: object): boolean {
 
 /** Lists the class of an instance, what its methods show, and its own fields. */
 export function contentsOf(instance: object): readonly unknown[] {
-  if (instance instanceof Date || instance instanceof RegExp || ArrayBuffer.isView(instance))
-    return [canonical(instance)];
+  if (isDate(instance) || instance instanceof RegExp || ArrayBuffer.isView(instance)) return [canonical(instance)];
   if (instance instanceof ArrayBuffer) return [ArrayBuffer, canonical(new Uint8Array(instance))];
   const shown = shownBy(instance);
   const contents = [instance.constructor, shown.length, ...shown];

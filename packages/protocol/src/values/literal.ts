@@ -1,3 +1,4 @@
+import { isDate } from '@synod/statechart/internal';
 import { isPlainObject } from './plain.ts';
 
 /** The line width of generated code, matching this project's formatter. */
@@ -60,7 +61,7 @@ export class LiteralWriter {
     if (Array.isArray(value)) return this.list('[', value, ']', at);
     if (isPlainObject(value)) return this.#record(value, at);
     if (value instanceof SourceCode) return value.args ? this.call(value.text, value.args, at) : value.text;
-    if (value instanceof Date) return `new Date(${value.toJSON() ? stringLiteral(value.toJSON()) : 'Number.NaN'})`;
+    if (isDate(value)) return `new Date(${value.toJSON() ? stringLiteral(value.toJSON()) : 'Number.NaN'})`;
     if (value instanceof RegExp) return String(value);
     if (value instanceof URL) return `new URL(${this.text(value.href, at)})`;
     if (value instanceof Error) return this.error(value, at);

@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
 import { isPlain } from '@synod/protocol/internal/values';
+import { isDate } from '@synod/statechart/internal';
 
 const MAX_DEPTH = 200;
 
@@ -25,7 +26,7 @@ export class StateFreezer {
   }
 
   #parts(value: object, place: string, depth: number): void {
-    if (value instanceof Uint8Array || value instanceof Date) {
+    if (value instanceof Uint8Array || isDate(value)) {
       this.hasLeftUnfrozen = true;
       return;
     }

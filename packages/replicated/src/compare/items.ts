@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { isPlain } from '@synod/protocol/internal/values';
+import { isDate } from '@synod/statechart/internal';
 import { isImmutable, isIndexed, isKeyed, isRecord } from 'immutable';
 
 // Nodes of different versions compare the hashes of these items. A change needs a new type of question in round.ts.
@@ -12,7 +13,7 @@ function textOfLeaf(value: unknown): string | undefined {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'function') return 'function';
   if (typeof value !== 'object' || value === null) return String(value ?? null);
-  if (value instanceof Date) return `date ${value.getTime()}`;
+  if (isDate(value)) return `date ${value.getTime()}`;
   return value instanceof Uint8Array ? `bytes ${hash('sha256', value)}` : undefined;
 }
 
@@ -51,7 +52,7 @@ function* itemsOf(value: unknown, path: string): Generator<string> {
 /** Returns whether all parts of a value can be read. It yields for each object, so that the caller can pause. */
 function* isTransparent(value: unknown, depth: number): Generator<undefined, boolean> {
   if (typeof value !== 'object' || value === null) return typeof value !== 'function';
-  if (value instanceof Date || value instanceof Uint8Array) return true;
+  if (isDate(value) || value instanceof Uint8Array) return true;
   const entries = depth < MAX_DEPTH ? entriesOf(value) : undefined;
   if (!entries) return false;
   for (const [key, item] of entries) {

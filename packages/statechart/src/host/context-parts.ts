@@ -1,3 +1,4 @@
+import { isDate } from '../dates.ts';
 import { type Fields, isActor, isLink, isPlainObject } from './storable.ts';
 import { itemsOf } from './traits.ts';
 
@@ -126,7 +127,7 @@ export function withAdditions(value: unknown, old: unknown, fresh: unknown): unk
 
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b || isActor(a)) return Object.is(a, b);
-  if (a instanceof Date) return b instanceof Date && Object.is(+a, +b);
+  if (isDate(a)) return isDate(b) && Object.is(+a, +b);
   const [left, right] = [a, b].map((each) => Object(each instanceof Map || each instanceof Set ? itemsOf(each) : each));
   return Object.keys({ ...left, ...right }).every((key) => isSame(left[key], right[key]));
 }

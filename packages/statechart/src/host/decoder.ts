@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import { isDate } from '../dates.ts';
 import type { Address } from '../message.ts';
 import { defineHidden, withSender } from '../sender.ts';
 import type { ActorIdPath } from './record.ts';
@@ -54,7 +55,7 @@ export class StorageDecoder {
     if (value.constructor !== Object) {
       if (value instanceof Set) return new Set(this.#items(itemsOf(value), owner, parts));
       if (value instanceof Map) return addItems(new Map(), this.#items(itemsOf(value), owner, parts));
-      if (value instanceof Date) return new Date(value);
+      if (isDate(value)) return new Date(value);
       if (value instanceof Uint8Array) return new Uint8Array(value);
     }
     const fields: Fields = {};

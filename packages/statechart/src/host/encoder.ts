@@ -1,4 +1,5 @@
 import type { EventObject } from 'xstate';
+import { isDate, isPlainDate } from '../dates.ts';
 import { SynodError } from '../errors.ts';
 import { receivedAt, senderOf } from '../sender.ts';
 import type { InternalActor } from './internals.ts';
@@ -125,7 +126,7 @@ export class StorageEncoder {
   }
 
   #instance(value: object, depth: number): unknown {
-    if (value instanceof Date) return this.#audited(value, new Date(value), depth);
+    if (isDate(value)) return this.#audited(value, new Date(value), depth);
     if (value instanceof Set) return this.#audited(value, new Set(this.#items([...value], depth)), depth);
     if (value instanceof Map) {
       const copy = new Map();
@@ -185,7 +186,7 @@ export class StorageEncoder {
   /** Reports what `copy` lacks, and returns it. */
   #audited(value: object, copy: object, depth: number): object {
     if (!this.#options?.audits) return copy;
-    if (Object.getPrototypeOf(value) !== Object.getPrototypeOf(copy))
+    if (Object.getPrototypeOf(value) !== Object.getPrototypeOf(copy) && !isPlainDate(value))
       this.#lose(depth, `the class ${value.constructor?.name}`);
     if (value instanceof Uint8Array && value.length > AUDITED_BYTES) return copy;
     for (const key of Reflect.ownKeys(value)) {

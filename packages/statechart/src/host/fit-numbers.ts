@@ -1,5 +1,7 @@
 // A migration that reads a field which does not exist computes NaN.
 
+import { isDate } from '../dates.ts';
+
 type Numbers = ReadonlyMap<string, number>;
 
 /** The numbers and dates at any depth of a context, by path. */
@@ -10,7 +12,7 @@ export function numbersIn(context: object): Numbers {
     seen.add(owner);
     for (const [key, value] of owner instanceof Map ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
-      if (typeof value === 'number' || value instanceof Date) numbers.set(path, +value);
+      if (typeof value === 'number' || isDate(value)) numbers.set(path, +value);
       else if (value && typeof value === 'object') visit(value, `${path}.`);
     }
   };

@@ -1,3 +1,4 @@
+import { isDate } from '../dates.ts';
 import { catchRejection } from './contained-logic.ts';
 import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
@@ -85,7 +86,7 @@ export class ErrorSalvage {
   }
 
   #object(value: object, place: string, limit: number, isThrown: boolean): unknown {
-    if (value instanceof Uint8Array || value instanceof Date) return value;
+    if (value instanceof Uint8Array || isDate(value)) return value;
     if (Array.isArray(value)) return this.#items(value, place, limit, isThrown);
     if (value instanceof Map || value instanceof Set) {
       const items = itemsOf(value);

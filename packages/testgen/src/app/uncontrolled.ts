@@ -1,5 +1,5 @@
 import { isObject, isPlain } from '@synod/protocol/internal/values';
-import { contextFactoryOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
+import { contextFactoryOf, isDate, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { unbound } from '../code/captured.ts';
 import { type Callable, isCallable, isNative } from '../code/source.ts';
@@ -115,7 +115,8 @@ function noteStoredGlobals({ options, gaps }: App, fn: Callable, contexts: reado
 /** Names an object, and the functions in it, if the key of a state may not show all of their state. */
 function* hiddenStateOf(value: object): Generator<string> {
   const name = value.constructor?.name || 'objects';
-  const isVisible = [Map, Set, Date, Error, Uint8Array].some((type) => value instanceof type) || isPlain(value);
+  const isVisible =
+    [Map, Set, Error, Uint8Array].some((type) => value instanceof type) || isDate(value) || isPlain(value);
   if (isActorOrSystem(value)) return;
   if (partsOf(value).some(isCallable)) yield 'functions';
   if (!isVisible) yield name;

@@ -1,3 +1,5 @@
+import { isDate } from '@synod/statechart/internal';
+
 /** Returns the context's values at a path. `*` matches every element of an array, map or object. */
 export type ContextLookup = (path: readonly string[]) => readonly unknown[];
 
@@ -43,13 +45,13 @@ export const NUMBER_LENS: FieldLens = {
 export const STRING_LENS: FieldLens = { forth: String, back: (value) => [value] };
 
 export const TIME_LENS: FieldLens = {
-  forth: (value) => (value instanceof Date ? value.getTime() : value),
+  forth: (value) => (isDate(value) ? value.getTime() : value),
   back: (value) => (isNumber(value) && Number.isFinite(value) ? [new Date(value)] : []),
 };
 
 export const DATE_LENS: FieldLens = {
   forth: (value) => (isNumber(value) || typeof value === 'string' ? new Date(value) : value),
-  back: (value) => (value instanceof Date ? [value.getTime(), value, value.toISOString()] : [value]),
+  back: (value) => (isDate(value) ? [value.getTime(), value, value.toISOString()] : [value]),
 };
 
 export const KEYS_LENS: FieldLens = {

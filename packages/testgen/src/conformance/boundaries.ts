@@ -1,5 +1,6 @@
 import { streamOf } from '@synod/protocol';
 import { isPlainObject, type RandomStream } from '@synod/protocol/internal/values';
+import { isDate } from '@synod/statechart/internal';
 import type { Stimulus } from '../steps/test-case.ts';
 import { type GuardComparison, offsetFromBoundary } from './comparisons.ts';
 import type { GivenValues } from './given.ts';
@@ -202,7 +203,7 @@ const fieldResizers = (value: object, isVaried: (key: string) => boolean): reado
 function resizers(value: unknown): readonly Resize[] {
   if (typeof value === 'number') return [(by) => value + by];
   if (typeof value === 'bigint') return [(by) => value + BigInt(by)];
-  if (value instanceof Date) return [(by) => new Date(value.getTime() + by)];
+  if (isDate(value)) return [(by) => new Date(value.getTime() + by)];
   if (typeof value === 'string') return [(by) => resized([...value], by, 'a').join('')];
   if (!Array.isArray(value)) return isPlainObject(value) ? fieldResizers(value, (key) => key !== 'type') : [];
   if (value.length === 0) return [];

@@ -1,5 +1,5 @@
 import { isObject } from '@synod/protocol/internal/values';
-import { unlessThrown } from '@synod/statechart/internal';
+import { isDate, unlessThrown } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { closureOf } from '../code/closure.ts';
 import { astChildren, type Callable, type FunctionNode, parseFunction } from '../code/source.ts';
@@ -87,8 +87,7 @@ function distanceOf(operator: string, operands: readonly unknown[]): number | un
   const [left, right] = operands;
   if (typeof left === 'string' && typeof right === 'string' && /[<>]/.test(operator))
     return left === right ? 0 : left < right ? -1 : 1;
-  if (!operands.every((each) => typeof each === 'number' || typeof each === 'bigint' || each instanceof Date))
-    return undefined;
+  if (!operands.every((each) => typeof each === 'number' || typeof each === 'bigint' || isDate(each))) return undefined;
   const distance = Number(left) - Number(right);
   return Number.isFinite(distance) ? distance : undefined;
 }

@@ -1,5 +1,5 @@
 import { isObject, isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, isPlainDate } from '@synod/statechart/internal';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -94,13 +94,12 @@ const BY_PROTOTYPE = new Map<unknown, ContainerOperations>([
   [Array.prototype, LIST],
   [Set.prototype, SET],
   [Map.prototype, MAP],
-  [Date.prototype, DATE],
   [Uint8Array.prototype, BYTES],
 ]);
 
 /** Returns undefined for objects that cannot be copied: actors, and objects with hidden state. */
 export const containerAccessOf = (value: object): ContainerOperations | undefined =>
-  BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (recordAccessOf(value) || undefined);
+  isPlainDate(value) ? DATE : (BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (recordAccessOf(value) || undefined));
 
 const recordAccessOf = memoizeWeak((value: object): ContainerOperations | false => {
   if (isActorRef(value) || value instanceof ActorStandIn) return false;

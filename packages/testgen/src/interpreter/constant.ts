@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isDate, isPlainDate } from '@synod/statechart/internal';
 import { tryReadProperty } from '../code/term.ts';
 import { asRecord } from '../values/as-record.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -70,7 +71,8 @@ const hasHooks = (value: object): boolean =>
 /** Whether all methods of an instance are those of a global class, such as `Map`, `Error` or `File`. */
 function isOfGlobalClass(value: object): boolean {
   const type = Object.getPrototypeOf(value);
-  if (type === null || asRecord(asRecord(globalThis)[type.constructor?.name]).prototype === type) return true;
+  if (type === null || isPlainDate(value) || asRecord(asRecord(globalThis)[type.constructor?.name]).prototype === type)
+    return true;
   return Reflect.ownKeys(type).length === 1 && Object.hasOwn(type, 'constructor') && isOfGlobalClass(type);
 }
 
@@ -98,7 +100,7 @@ function describeObject(value: object): Value {
   if (isModule(value)) return valueOfForm(new Constant(value));
   if (isActorRef(value)) return FORMS.actor;
   if ('getInitialSnapshot' in value) return valueOfForm(new ConstantCode(value));
-  if (value instanceof Date && isOfGlobalClass(value) && !Number.isNaN(value.getTime())) return FORMS.date;
+  if (isDate(value) && isOfGlobalClass(value) && !Number.isNaN(value.getTime())) return FORMS.date;
   const isPlain = Array.isArray(value) ? isOfGlobalClass(value) : isPlainObject(value) && 'toString' in value;
   const isRead = isPlain && Object.keys(value).length <= MAX_PARTS && !hasHooks(value);
   return isRead ? valueOfForm(new Constant(value)) : opaqueValueOf(value);
@@ -119,7 +121,7 @@ export function outlineOf(value: unknown, depth = 8): string {
   if (typeof value !== 'object' || value === null) return value === null ? 'null' : typeof value;
   if (depth > 0 && Array.isArray(value)) return `[${Array.from(value, (item) => outlineOf(item, depth - 1))}]`;
   // Each step has its own copy of a date, so a cache would only grow.
-  if (value instanceof Date && describeObject(value) === FORMS.date) return 'date';
+  if (isDate(value) && describeObject(value) === FORMS.date) return 'date';
   if (depth === 0 || !isPlainObject(value) || isActorRef(value))
     return [...valueOfObject(value).forms].map(({ kind }) => kind).join('|');
   let text = '{';

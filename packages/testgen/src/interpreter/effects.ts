@@ -1,3 +1,4 @@
+import { DATE_PROTOTYPE } from '@synod/statechart/internal';
 import { Constant } from './constant.ts';
 import { Created } from './created.ts';
 import { EACH, EVERYTHING, EventPlace, type Key } from './place.ts';
@@ -34,8 +35,8 @@ const PROTOTYPES: Readonly<Record<string, object>> = {
   string: String.prototype,
   number: Number.prototype,
   boolean: Boolean.prototype,
-  date: Date.prototype,
-  invalidDate: Date.prototype,
+  date: DATE_PROTOTYPE,
+  invalidDate: DATE_PROTOTYPE,
   object: Object.prototype,
 };
 

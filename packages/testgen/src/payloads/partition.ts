@@ -1,5 +1,5 @@
 import { isPlain } from '@synod/protocol/internal/values';
-import { unlessThrown } from '@synod/statechart/internal';
+import { isDate, unlessThrown } from '@synod/statechart/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
@@ -114,7 +114,7 @@ const emptyOf = (value: unknown): readonly unknown[] =>
 const isMeasure = (value: unknown): boolean =>
   typeof value === 'string'
     ? /^(a*|-?[\d.]+)$/.test(value)
-    : typeof value === 'number' || typeof value === 'bigint' || value instanceof Date || Array.isArray(value);
+    : typeof value === 'number' || typeof value === 'bigint' || isDate(value) || Array.isArray(value);
 
 /** Picks the value at the boundary, which the solver puts first. For a length, it gives a text and then a list. */
 function nearestOf({ path, draw }: FieldConstraint, model: PayloadModel, look: ContextLookup) {

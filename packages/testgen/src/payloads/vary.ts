@@ -1,4 +1,5 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
+import { isDate } from '@synod/statechart/internal';
 import { deepCopy } from '../values/deep-copy.ts';
 import { FORMATS } from './defaults.ts';
 import { collectionKeys, collectionValues } from './lookup.ts';
@@ -34,7 +35,7 @@ export function* variationsOf(
     for (const { value, replace } of parts) {
       if (typeof value === typeof other || value === undefined) yield replace(other);
       if (typeof other !== 'number') continue;
-      if (value instanceof Date) yield replace(new Date(other));
+      if (isDate(value)) yield replace(new Date(other));
       if (typeof value === 'string') yield replace(String(other));
       if (!isLength || !Number.isInteger(other) || other < 0 || other > MAX_LENGTH) continue;
       if (typeof value === 'string') yield replace(value.padEnd(other, value.at(-1) ?? 'a').slice(0, other));
@@ -127,7 +128,7 @@ function withPart(owner: object, key: string, part: unknown): object {
 
 /** Returns the first few numbers and texts in a value, including the keys of its collections. */
 export function hintsIn(value: unknown, depth = 3): readonly unknown[] {
-  if (value instanceof Date) return [value.getTime()];
+  if (isDate(value)) return [value.getTime()];
   if (typeof value !== 'object' || value === null) return [value];
   if (depth === 0 || !(isPlain(value) || value instanceof Map || value instanceof Set)) return [];
   return [...collectionValues(value).slice(0, 16), ...collectionKeys(value)]

@@ -1,3 +1,5 @@
+import { isPlainDate } from '@synod/statechart/internal';
+
 /**
  * Deep-copies arrays, plain objects, maps, sets and dates, so that a machine cannot mutate the original.
  * Other values, such as class instances, are shared because they cannot be copied faithfully.
@@ -34,7 +36,7 @@ function copyOf(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const known = copies.get(value);
   if (known) return known;
-  const empty = EMPTY.get(Object.getPrototypeOf(value))?.(value);
+  const empty = isPlainDate(value) ? new Date(value) : EMPTY.get(Object.getPrototypeOf(value))?.(value);
   if (!empty) return value;
   copies.set(value, empty);
   if (value instanceof Map)
@@ -50,5 +52,4 @@ const EMPTY = new Map<unknown, (value: object) => object>([
   [Array.prototype, (value) => new Array((value as unknown[]).length)],
   [Map.prototype, () => new Map()],
   [Set.prototype, () => new Set()],
-  [Date.prototype, (value) => new Date(value as Date)],
 ]);

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, isDate } from '@synod/statechart/internal';
 import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';
 
@@ -20,7 +20,7 @@ export function encodeReplayValue(value: unknown): unknown {
   if (typeof value === 'number' || typeof value === 'bigint') return tagged(typeof value, String(value));
   if (Array.isArray(value)) return Array.from(value, encodeReplayValue);
   if (isStub(value)) return tagged('returns', [value.result, value.except]);
-  if (value instanceof Date) return tagged('Date', value.toJSON());
+  if (isDate(value)) return tagged('Date', value.toJSON());
   if (value instanceof URL) return tagged('URL', value.href);
   if (value instanceof ActorStandIn) return tagged('actor', [value.id, value.context]);
   if (value instanceof RegExp) return tagged('RegExp', [value.source, value.flags]);

@@ -1,6 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { beginForApp, type PostgresClient, postgresFailedError, queryDurably } from '@synod/runtime/internal/postgres';
+import { isPlainDate } from '@synod/statechart/internal';
 import type { Database } from './database.ts';
 import { resultChangedError } from './errors.ts';
 import type { RunningStatement, WorkCall } from './lock-waits.ts';
@@ -154,7 +155,7 @@ export class WorkSession {
     if (Buffer.isBuffer(value)) return Buffer.from(value);
     const prototype = Object.getPrototypeOf(value);
     if (prototype === Array.prototype) return (value as unknown[]).map((each) => this.#copy(each));
-    if (prototype === Date.prototype) return new Date(value as Date);
+    if (isPlainDate(value)) return new Date(value);
     const { toJSON, toPostgres } = value as Record<string, unknown>;
     if (prototype === Object.prototype && !toJSON && !toPostgres)
       return Object.fromEntries(Object.entries(value as object).map(([key, each]) => [key, this.#copy(each)]));

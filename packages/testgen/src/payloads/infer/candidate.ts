@@ -1,3 +1,5 @@
+import { isDate } from '@synod/statechart/internal';
+
 /** A placeholder for a field's default value, which is present and truthy. */
 export const USE_DEFAULT_VALUE: unique symbol = Symbol('plain');
 
@@ -19,7 +21,7 @@ export function nearbyValues(value: unknown): readonly unknown[] {
     case 'boolean':
       return [!value];
     default:
-      if (value instanceof Date) return [new Date(value.getTime() + 1)];
+      if (isDate(value)) return [new Date(value.getTime() + 1)];
       return [USE_DEFAULT_VALUE, 'a', 1];
   }
 }
@@ -28,7 +30,7 @@ export function nearbyValues(value: unknown): readonly unknown[] {
 function around(value: unknown): { readonly below: readonly unknown[]; readonly above: readonly unknown[] } {
   if (typeof value === 'number') return { below: [value - 1], above: [value + 1] };
   if (typeof value === 'bigint') return { below: [value - 1n], above: [value + 1n] };
-  if (value instanceof Date) return { below: [new Date(value.getTime() - 1)], above: [new Date(value.getTime() + 1)] };
+  if (isDate(value)) return { below: [new Date(value.getTime() - 1)], above: [new Date(value.getTime() + 1)] };
   if (typeof value === 'string') return { below: ['', value.slice(0, -1)], above: [`${value}a`] };
   return { below: [], above: [] };
 }

@@ -1,3 +1,4 @@
+import { isDate } from '@synod/statechart/internal';
 import { encodeFieldPath, type FieldRoot, type FieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import { entryOf } from '../../values/memoize.ts';
 import type { ConditionSolutions } from './constraints.ts';
@@ -8,7 +9,7 @@ export type InferredType = 'string' | 'number' | 'boolean' | 'bigint' | 'list' |
 export function kindOf(value: unknown): InferredType | undefined {
   const type = typeof value;
   if (type === 'string' || type === 'number' || type === 'boolean' || type === 'bigint') return type;
-  return value instanceof Date ? 'date' : Array.isArray(value) ? 'list' : undefined;
+  return isDate(value) ? 'date' : Array.isArray(value) ? 'list' : undefined;
 }
 
 export interface FieldFacts {
