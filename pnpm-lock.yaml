@@ -840,7 +840,7 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
 
-  packages/compiler:
+  packages/compat:
     dependencies:
       '@synod/statechart':
         specifier: workspace:^
@@ -880,7 +880,7 @@ importers:
         version: link:../clocks
       '@synod/compiler':
         specifier: workspace:^
-        version: link:../compiler
+        version: link:../compat
       '@synod/entities':
         specifier: workspace:^
         version: link:../entities

@@ -249,7 +249,9 @@ describe('no other package reads undocumented XState fields', () => {
   const names = [...new Set(FIELDS.map(({ name }) => name))].filter((name) => !common.includes(name));
   const pattern = new RegExp(`\\b(${names.join('|')})\\b`);
   const root = fileURLToPath(new URL('../../..', import.meta.url));
-  const packages = readdirSync(join(root, 'packages')).filter((name) => !['statechart', 'README.md'].includes(name));
+  const packages = readdirSync(join(root, 'packages')).filter(
+    (name) => name !== 'statechart' && existsSync(join(root, 'packages', name, 'package.json')),
+  );
   const workspaces = ['machines', 'runtime', 'inspector', ...packages.map((name) => join('packages', name))];
 
   it.each(workspaces)('%s', (workspace) => {

@@ -30,7 +30,8 @@ async function install(prefix: string, version: string): Promise<void> {
   const copy = join(prefix, 'node_modules/synod');
   const nested = (await readdir(join(ROOT, 'packages'))).map((name) => `packages/${name}`);
   for (const folder of ['machines', 'runtime', 'inspector', ...nested]) {
-    if (!existsSync(join(ROOT, folder, 'dist/.tsbuildinfo'))) continue;
+    // A removed package leaves its `dist` behind.
+    if (!['dist/.tsbuildinfo', 'package.json'].every((file) => existsSync(join(ROOT, folder, file)))) continue;
     for (const part of ['dist', 'package.json'])
       await cp(join(ROOT, folder, part), join(copy, folder, part), {
         recursive: true,

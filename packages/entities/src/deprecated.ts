@@ -1,6 +1,0 @@
-// Released names of `synod/entities` that are not public. They keep working for existing programs.
-
-export type {
-  /** @deprecated Internal. */
-  MAX_ROW_BYTES,
-} from './contract/store.ts';
