@@ -44,8 +44,8 @@ export class DifferenceWatch<State, Command, Answer> {
     const answers = new AnswerHistory(replica.actor);
     const log = logOf(options.system);
     const hasStopped = () => replica.context.unapplied?.index === applier.lastTried;
-    let hasWarned = applier.reusesObjects;
-    if (hasWarned) log?.warn('REPLICATED_STATE_SHARED', cannotCopy(name));
+    let hasWarned = applier.copyProblem !== undefined;
+    if (applier.copyProblem) log?.warn('REPLICATED_STATE_SHARED', cannotCopy(name, applier.copyProblem));
     const source = {
       replica,
       machine: { initial: undefined, apply: applier.run, command, bytes } as RaftStateMachine<State>,
@@ -92,8 +92,8 @@ export class DifferenceWatch<State, Command, Answer> {
   }
 }
 
-const cannotCopy = (name: string) =>
-  `snapshots.restore of "${name}" returns the same objects again, so a change in place can count twice, or without its commit. Let it build a new state, or set isImmutable if apply changes nothing in place.`;
+const cannotCopy = (name: string, problem: string) =>
+  `The snapshots of "${name}" cannot copy its state (${problem}), so a change in place can count twice, or without its commit. Let them build a new state from any state, or set isImmutable if apply changes nothing in place.`;
 
 const tooLargeToCopy = (name: string) =>
   `The state of "${name}" is too large to copy, so it is compared only while no command arrives. Answers are always compared. Set isImmutable if apply changes nothing in place.`;

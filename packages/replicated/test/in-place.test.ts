@@ -120,6 +120,16 @@ it('a restore that uses its objects again is logged, and makes no spare', async 
   expect(cluster.log).toContainEqual(expect.stringContaining('REPLICATED_STATE_SHARED'));
 });
 
+it.each([
+  ['save', { save: (steps: number[]) => [(steps[0] as number).toFixed()], restore: () => [] }],
+  ['restore', { save: (steps: number[]) => steps, restore: (parts: number[]) => [parts.reduce((a, b) => a + b)] }],
+])('a %s that throws for the initial state is logged, and a change in place counts once', async (_, codec) => {
+  const stateMachine = counter([] as number[], (steps, step) => steps.push(step), codec);
+  const cluster = await ReplicatedTestCluster.start({ stateMachine }, ['a']);
+  for (const count of [1, 2, 3]) expect(await cluster.settle(cluster.node('a').execute(1))).toBe(count);
+  expect(cluster.log).toContainEqual(expect.stringMatching(/REPLICATED_STATE_SHARED.*initial state: (Cannot read|Reduce)/));
+});
+
 it("the schema of a snapshot's parts removes no field", async () => {
   const machine = inObject('');
   const { cluster, add, sums } = await start({

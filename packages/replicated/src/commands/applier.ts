@@ -2,6 +2,7 @@ import { sizeOf } from '@synod/machines/internal/raft';
 import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
 import { assert } from '@synod/protocol';
 import { checkSerialisable } from '@synod/runtime/internal';
+import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf, shareObjects } from './copy.ts';
 import { StateFreezer } from './freezer.ts';
@@ -31,8 +32,8 @@ export class CommandApplier<State, Command, Answer> {
   readonly snapshots: Codec<State>;
   /** The index of the last committed command that was passed to `apply`, even if that threw. */
   lastTried = 0;
-  /** Whether `restore` uses its objects again, so that it cannot make a second copy of a state. */
-  readonly reusesObjects: boolean = false;
+  /** Why `snapshots` cannot make a second copy of a state, if they cannot. */
+  readonly copyProblem: string | undefined;
   readonly #machine: AppliedMachine<State, Command, Answer>;
   readonly #codec: Codec<State>;
   readonly #freezer = new StateFreezer();
@@ -46,8 +47,7 @@ export class CommandApplier<State, Command, Answer> {
     this.#machine = machine;
     this.#codec = machine.snapshots ?? packedSnapshots((state) => this.#frozen(state));
     this.#frozen(machine.initial);
-    const copy = () => this.#pin(machine.initial)();
-    if (machine.snapshots && this.#mayChangeInPlace) this.reusesObjects = shareObjects(copy(), copy());
+    if (machine.snapshots && this.#mayChangeInPlace) this.copyProblem = this.#findCopyProblem();
     this.#results = new RehearsedResults(this.run);
     this.#spare = new SpareState({
       apply: this.run,
@@ -90,6 +90,15 @@ export class CommandApplier<State, Command, Answer> {
     this.#spare.suspect();
   }
 
+  #findCopyProblem(): string | undefined {
+    const copy = () => this.#pin(this.#machine.initial)();
+    try {
+      return shareObjects(copy(), copy()) ? 'restore returns the same objects again' : undefined;
+    } catch (error) {
+      return `save or restore throws for the initial state: ${describeError(error)}`;
+    }
+  }
+
   /** Returns a function, to be called once, that gives `state` as it is now. */
   #pin(state: State): () => State {
     if (!this.#copies) return () => state;
@@ -101,14 +110,13 @@ export class CommandApplier<State, Command, Answer> {
   readonly run = (state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] => {
     const machine = this.#machine;
     // The command and the answer may share objects with the state, which must not be frozen if the state is not.
-    const own = machine.snapshots ? copyOf(command) : this.#freezer.freeze(copyOf(command), 'command');
+    // A read gives nothing to the state, so its Dates must not make the freezer ask for copies.
+    const isRead = machine.isRead?.(command);
+    const own = machine.snapshots || isRead ? copyOf(command) : this.#freezer.freeze(copyOf(command), 'command');
     const result = machine.apply(state, own, index);
     assert(Array.isArray(result) && result.length === 2, 'apply must return [state, answer]');
     const [next, answer] = result as readonly [State, Answer];
-    assert(
-      next === state || !machine.isRead?.(command),
-      'apply changed the state for a command that isRead calls a read',
-    );
+    assert(next === state || !isRead, 'apply changed the state for a command that isRead calls a read');
     checkSerialisable(answer, 'the answer');
     assert(sizeOf(answer) <= MAX_PAYLOAD_BYTES, `the answer is larger than ${MAX_PAYLOAD_BYTES} bytes`);
     return [this.#frozen(next), { answer: this.#freezer.freeze(copyOf(answer), 'answer') }];
@@ -138,7 +146,7 @@ export class CommandApplier<State, Command, Answer> {
   }
 
   get #copies(): boolean {
-    return this.#mayChangeInPlace && !this.reusesObjects;
+    return this.#mayChangeInPlace && this.copyProblem === undefined;
   }
 
   #frozen(state: State): State {
