@@ -210,56 +210,66 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
 
   /** `execute` with a signal, which ends the request if it has not left this node. */
   async executeAbortable(input: Command, given?: CommandOptions & Pick<RequestDeadline, 'signal'>): Promise<Answer> {
-    const { command, checked } = this.#check(input);
+    const { command, checked, isLocal } = this.#check(input);
     const options = { ...given, checked };
-    const version = this.#versions.awaitedBy(command);
-    const outcome = await (version === undefined
-      ? this.#replica.execute(command, options)
-      : this.#executeAt(version, command, options)
-    ).catch(explainRefusal);
+    const outcome = await this.#send(command, options, isLocal).catch(explainRefusal);
     if ('error' in outcome) throw commandFailed(outcome.error);
     // Copy it: on the leader, the answer is also part of the replicated state.
     return structuredClone(outcome.answer);
   }
 
-  /**
-   * Executes a command of a version that the log may not require yet.
-   * A read needs only this node's code, so it raises no version.
-   */
-  async #executeAt(version: number, command: Command, options?: CommandOptions): Promise<CommandOutcome<Answer>> {
+  #send(command: Command, options: CommandOptions, isLocal: boolean): Promise<CommandOutcome<Answer>> {
+    const version = this.#versions.awaitedBy(command);
+    if (version === undefined)
+      return isLocal ? this.#readHere(command, options) : this.#replica.execute(command, options);
+    // A read needs only this node's code, so it raises no version.
+    return this.#machine.isRead?.(command)
+      ? this.#readHere(command, options)
+      : this.#executeAt(version, command, options);
+  }
+
+  async #readHere(command: Command, options: CommandOptions): Promise<CommandOutcome<Answer>> {
     const replica = this.#replica;
-    if (this.#machine.isRead?.(command)) {
-      await replica.catchUp(options);
-      return applyCommand(this.#machine, replica.state, command, replica.context.lastApplied)[1];
-    }
-    const timeoutMs = await this.#versions.pass(version, millisecondsOf(options?.timeoutMs, this.#timeoutMs));
-    return replica.execute(command, { ...options, timeoutMs });
+    await replica.catchUp(options);
+    return applyCommand(this.#machine, replica.state, command, replica.context.lastApplied)[1];
+  }
+
+  /** Executes a command of a version that the log may not require yet. */
+  async #executeAt(version: number, command: Command, options: CommandOptions): Promise<CommandOutcome<Answer>> {
+    const timeoutMs = await this.#versions.pass(version, millisecondsOf(options.timeoutMs, this.#timeoutMs));
+    return this.#replica.execute(command, { ...options, timeoutMs });
   }
 
   /**
    * Validates and copies the command. The leader keeps it in its log, where the caller must not be able to change it.
+   * `isLocal`: it is a read that no message can carry, so only this replica can answer it.
    */
-  #check(given: Command): { command: Command } & Pick<RequestDeadline, 'checked'> {
+  #check(given: Command): { command: Command; isLocal: boolean } & Pick<RequestDeadline, 'checked'> {
     checkSerialisable(given, 'the command');
     const input = copyOf(given);
     const result = this.#checker.run(input, hasMixedSchemas(this.#replica.context));
     if ('refusal' in result) throw commandInvalid(result.refusal);
     const { check } = result;
     const command = result.command as Command;
-    if (check?.changed) this.#checkOutput(command);
+    const isLocal = !!check?.changed && this.#checkOutput(command);
     if (this.#machine.bytes(command) > MAX_PAYLOAD_BYTES) throw commandTooLarge();
-    return { command, checked: check && this.#machine.checker && { check, input } };
+    return { command, isLocal, checked: check && this.#machine.checker && { check, input } };
   }
 
-  /** An entry that cannot be sent would stop the group. Released programs with one node may have such commands. */
-  #checkOutput(command: Command): void {
+  /**
+   * Returns whether the command is a read that cannot be sent. An entry that cannot be sent would stop the group, but
+   * released programs with one node may have such commands.
+   */
+  #checkOutput(command: Command): boolean {
     try {
       checkSerialisable(command, "the schema's output");
     } catch (error) {
+      if (this.#machine.isRead?.(command)) return true;
       const { peers, self, leader } = this.#replica.context;
       if (peers.length > 0 || (leader ?? self) !== self) throw error;
       this.#handling.log?.warn('NOT_SERIALISABLE', `No second node can join: ${(error as Error).message}`);
     }
+    return false;
   }
 
   async read<T>(select: (state: State) => T, options?: RequestOptions): Promise<T> {

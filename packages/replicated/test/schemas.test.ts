@@ -73,6 +73,18 @@ describe('the schema of commands', () => {
     for (const name of NAMES) expect([await execute(name, 1), await read(name)]).toEqual([code, []]);
   });
 
+  it.each([
+    ['Date', (input: unknown) => new Date(Number(input))],
+    ['bigint', (input: unknown) => BigInt(Number(input))],
+  ])('may give a read a %s, also on a node that lags', async (_, transform: (input: unknown) => unknown) => {
+    const command = v.pipe(v.unknown(), v.transform(transform));
+    const { cluster, execute } = await start({ command, isRead: () => true, apply: (all, one) => [all, Number(one)] });
+    for (const delayMs of [0, 120]) {
+      cluster.delayMs = delayMs;
+      for (const name of NAMES) expect(await execute(name, '7')).toBe(7);
+    }
+  });
+
   it('may become stricter, also for a node with an empty disk', async () => {
     const { cluster, execute, read, deploy } = await start({ command: v.number() });
     await execute('a', 500);
