@@ -2,7 +2,13 @@
 import { SynodError } from '@synod/protocol';
 import { isProtocol } from '@synod/protocol/internal/define';
 import { logOf } from '@synod/runtime/internal/hosting';
+import type { CoordinationDeps } from './parts.ts';
 import { TOGETHER_MS } from './times.ts';
+
+const LEASE_MS = 5_000;
+const CLOCK_DRIFT_BOUND = 1.1;
+
+type Warn = CoordinationDeps['warn'];
 
 const invalid = (what: string, remedy: string) => new SynodError('OPTION_INVALID', `Invalid ${what}; ${remedy}.`);
 
@@ -12,16 +18,23 @@ const hasMethod = (value: unknown, name: string): boolean => typeof Object(value
 
 const isSignal = (value: unknown): boolean => hasMethod(value, 'addEventListener') && 'aborted' in Object(value);
 
+/** Replaces blank text, as from an environment variable without a value. */
+function unlessBlank(what: string, value: unknown, instead: number | boolean, warn: Warn): unknown {
+  if (typeof value !== 'string' || value.trim() !== '') return value;
+  warn(new SynodError('OPTION_INVALID', `The ${what} is blank, and counts as ${instead}; pass a value, or omit it.`));
+  return instead;
+}
+
 /** Reads a number, which may be the text of an environment variable. NaN for any other value. */
-function numberOf(value: unknown): number {
-  if (typeof value === 'string' && value.trim() !== '') return Number(value);
-  return typeof value === 'number' ? value : Number.NaN;
+function numberOf(what: string, given: unknown, ifBlank: number, warn: Warn): number {
+  const value = unlessBlank(what, given, ifBlank, warn);
+  return typeof value === 'string' || typeof value === 'number' ? Number(value) : Number.NaN;
 }
 
 /** A negative duration is valid, because it may be the time until a deadline that has passed. */
-function durationOf(what: string, value: unknown): number {
+function durationOf(what: string, value: unknown, warn: Warn): number {
   // Releases up to 0.5.0 took null for 0.
-  const ms = value === null ? 0 : numberOf(value);
+  const ms = numberOf(what, value === null ? 0 : value, 0, warn);
   if (Number.isNaN(ms)) throw invalid(what, 'pass a number of milliseconds');
   return ms;
 }
@@ -38,10 +51,11 @@ function signalOf(owner: string, signal: unknown): AbortSignal | undefined {
 }
 
 /** @throws SynodError `OPTION_INVALID`. */
-export function readCoordinateArguments(options: unknown) {
+export function readCoordinateArguments(options: unknown, warn: Warn) {
   const given = optionsOf('coordinate', options);
-  const { system, name, clock, raft, leaseMs: lease = 5_000, clockDriftBound: bound = 1.1 } = given;
-  const [leaseMs, clockDriftBound] = [numberOf(lease), numberOf(bound)];
+  const { system, name, clock, raft, leaseMs: lease = LEASE_MS, clockDriftBound: bound = CLOCK_DRIFT_BOUND } = given;
+  const leaseMs = numberOf('option leaseMs of coordinate', lease, LEASE_MS, warn);
+  const clockDriftBound = numberOf('option clockDriftBound of coordinate', bound, CLOCK_DRIFT_BOUND, warn);
   if (!logOf(system)) throw invalid('option system of coordinate', 'pass the result of await createSystem');
   if (name !== undefined && typeof name !== 'string') throw invalid('option name of coordinate', 'pass a text');
   if (clock !== undefined && !(hasMethod(clock, 'now') && hasMethod(clock, 'setTimer')))
@@ -57,17 +71,18 @@ export function readCoordinateArguments(options: unknown) {
 const FLAGS: readonly unknown[] = [true, 1, '1', 'true', false, 0, null];
 
 /** @throws SynodError `OPTION_INVALID`. */
-export function readElectArguments(job: unknown, options: unknown) {
+export function readElectArguments(job: unknown, options: unknown, warn: Warn) {
   if (typeof job !== 'function') throw invalid('job of elect', 'pass a function as the second argument');
-  const { signal, once = true, togetherMs: together = TOGETHER_MS } = optionsOf('elect', options);
+  const { signal, once: flag = true, togetherMs: together = TOGETHER_MS } = optionsOf('elect', options);
+  const once = unlessBlank('option once of elect', flag, Boolean(flag), warn);
   if (!FLAGS.includes(once)) throw invalid('option once of elect', 'pass true or false');
-  const togetherMs = durationOf('option togetherMs of elect', together);
+  const togetherMs = durationOf('option togetherMs of elect', together, warn);
   if (togetherMs === Number.NEGATIVE_INFINITY) throw invalid('option togetherMs of elect', 'pass a number from 0');
   return { signal: signalOf('elect', signal), once: Boolean(once), togetherMs };
 }
 
 /** Takes all arguments after the name. @throws SynodError `OPTION_INVALID`. */
-export function readLockArguments(given: readonly unknown[]) {
+export function readLockArguments(given: readonly unknown[], warn: Warn) {
   if (given.some((each) => typeof each === 'function'))
     throw invalid(
       'argument of lock, which takes no callback',
@@ -75,11 +90,11 @@ export function readLockArguments(given: readonly unknown[]) {
     );
   // `names.map(cluster.lock)` passes an index and the array.
   const { signal, timeoutMs = 30_000 } = optionsOf('lock', Array.isArray(given[1]) ? {} : given[0]);
-  return { signal: signalOf('lock', signal), timeoutMs: durationOf('option timeoutMs of lock', timeoutMs) };
+  return { signal: signalOf('lock', signal), timeoutMs: durationOf('option timeoutMs of lock', timeoutMs, warn) };
 }
 
 /** Another node may win the election, so `spawn` would refuse these too late. @throws SynodError `OPTION_INVALID`. */
-export function checkSingletonArguments(logic: unknown, options: unknown): void {
+export function checkSingletonArguments(logic: unknown, options: unknown, warn: Warn): void {
   if (!isObject(logic) || !(isProtocol(Object(logic)) || hasMethod(logic, 'transition')))
     throw invalid('machine of singleton', 'pass the result of createMachine, or a protocol, as the second argument');
   const { mailbox, supervision } = optionsOf('singleton', options);
@@ -88,5 +103,6 @@ export function checkSingletonArguments(logic: unknown, options: unknown): void 
   const { capacity } = Object(mailbox);
   const { maxRestarts, withinMs, minDelayMs, maxDelayMs } = Object(supervision);
   for (const [name, value] of Object.entries({ capacity, maxRestarts, withinMs, minDelayMs, maxDelayMs }))
-    if (Number.isNaN(numberOf(value ?? 0))) throw invalid(`option ${name} of singleton`, 'pass a number');
+    if (Number.isNaN(numberOf(`option ${name} of singleton`, value ?? 0, 0, warn)))
+      throw invalid(`option ${name} of singleton`, 'pass a number');
 }

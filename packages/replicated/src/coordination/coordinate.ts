@@ -1,5 +1,5 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
-import type { Protocol } from '@synod/protocol';
+import type { Protocol, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type SpawnOptions, systemClock } from '@synod/runtime';
 import type { SpawnArguments } from '@synod/runtime/internal';
@@ -73,7 +73,8 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const handling = { log: logOf(options?.system) };
   const names = 'system peers join name raft clock leaseMs clockDriftBound';
   checkNodeOptions('coordinate', options, names, { ...handling, within: { raft: RAFT_OPTIONS } });
-  const { leaseMs, clockDriftBound } = readCoordinateArguments(options);
+  const warn = ({ code, message }: SynodError) => handling.log?.warn(code, message);
+  const { leaseMs, clockDriftBound } = readCoordinateArguments(options, warn);
   const { name = 'coordination', leaseMs: _lease, clockDriftBound: _bound, ...rest } = options;
   const { system, clock = systemClock } = rest;
   const { node } = system;
@@ -90,7 +91,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
     node,
     leaseMs,
     clockDriftBound,
-    warn: ({ code, message }) => handling.log?.warn(code, message),
+    warn,
     seenAt: expiry.seenAt,
     isRemoved$,
   });

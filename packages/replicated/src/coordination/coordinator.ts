@@ -25,12 +25,12 @@ export class LeaseCoordinator {
 
   async elect<T>(name: string, job: LeaderJob<T>, options?: ElectOptions): Promise<T | undefined> {
     checkLeaseName(name);
-    return this.elections.elect(`job/${name}`, job, readElectArguments(job, options));
+    return this.elections.elect(`job/${name}`, job, readElectArguments(job, options, this.#parts.warn));
   }
 
   async lock(name: string, ...given: [options?: LockOptions | undefined]): Promise<Lock> {
     checkLeaseName(name);
-    const options = readLockArguments(given);
+    const options = readLockArguments(given, this.#parts.warn);
     return acquireLock({ ...this.#parts, acquirer: this.#acquirer, stop: this.#stop.signal }, name, options);
   }
 

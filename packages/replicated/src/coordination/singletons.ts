@@ -79,7 +79,7 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   const { system, clock, elections, state$, local$ } = parts;
   const { name, logic, options } = definition;
   if (typeof name !== 'string' || !isActorName(name)) throw nameInvalid(String(name));
-  checkSingletonArguments(logic, options);
+  checkSingletonArguments(logic, options, ({ code, message }) => logOf(system)?.warn(code, message));
   checkSpawnOptions(options, internalsOf(system).host);
   // Another node may win the election, so `spawn` would check the machine too late.
   checkSupported(isProtocol(logic) ? logic.machine : logic);

@@ -87,9 +87,6 @@ describe('arguments', () => {
       ['options', elect, 'x', job, controller.signal],
       ['togetherMs', elect, 'x', job, { togetherMs: NaN }],
       ['togetherMs', elect, 'x', job, { togetherMs: -Infinity }],
-      ['togetherMs', elect, 'x', job, { togetherMs: '' }],
-      ['timeoutMs', lock, 'x', { timeoutMs: '' }],
-      ['once', elect, 'x', job, { once: '' }],
       ['once', elect, 'x', job, { once: 'false' }],
       ['signal', elect, 'x', job, { signal: controller }],
       ['callback', lock, 'x', job],
@@ -116,6 +113,22 @@ describe('arguments', () => {
     expect(await settle(alone.elect('x', () => 1, { togetherMs: '100' as never }))).toBe(1);
     await settle(alone.lock('x', { timeoutMs: '1000' as never }));
     await expect(settle(alone.lock('x', { timeoutMs: '0' as never }))).rejects.toMatchObject({ code: 'LOCK_TIMEOUT' });
+  });
+
+  it.each(['', ' '])('may be the blank text %j, with a warning', async (text) => {
+    const [blank, warned] = [text as never, [] as unknown[]];
+    const { a, b, clock, settle } = await cluster(({ text }) =>
+      warned.push(...(text.match(/\w+(?= of \w+ is blank)/) ?? [])),
+    );
+    await settle(a.elect('x', () => 1));
+    await clock.advance(100);
+    expect(await settle(b.elect('x', () => 2, { togetherMs: blank }))).toBe(2);
+    expect(await settle(a.elect('x', () => 3, { once: '' as never }))).toBe(3);
+    const lease = { leaseMs: blank, clockDriftBound: blank };
+    const alone = await settle(coordinate({ system: a.system, clock, peers: [], name: 'other', ...lease }));
+    await settle(alone.lock('x', { timeoutMs: blank }));
+    await settle(alone.singleton('y', createMachine({}), { supervision: { minDelayMs: blank } }));
+    expect(warned).toEqual(['togetherMs', 'once', 'leaseMs', 'clockDriftBound', 'timeoutMs', 'minDelayMs']);
   });
 });
 
