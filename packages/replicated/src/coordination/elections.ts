@@ -83,7 +83,7 @@ export class Elections {
     const since = once ? earliestServingRun(this.#answered.get(name), wallTimeOf(clock), togetherMs) : null;
     const { signal, done } = anySignal([stop, options.signal]);
     const call = { name, since, signal, callerSignal: options.signal, retry };
-    const overruns = new Overruns(once);
+    const overruns = new Overruns();
     let runs = 0;
     try {
       for (; overruns.allowsRepeat; runs++) {
@@ -140,7 +140,7 @@ export class Elections {
 
   async #finish<T>(lease: Lease, { value, wasTold }: Returned<T>, call: Call): Promise<Outcome<T>> {
     const { name, since, callerSignal, retry } = call;
-    const { clock, warn } = this.#parts;
+    const { clock, stop, warn } = this.#parts;
     if (lease.isOver && (wasTold || retry)) return { hasResult: isResult(value) };
     if (!since) {
       await lease.release();
@@ -148,7 +148,7 @@ export class Elections {
     }
     // The job may have listened to its caller's signal instead of its own.
     const isDone = isResult(value) || !(wasTold || callerSignal?.aborted);
-    if (wasTold && !retry && !callerSignal?.aborted) warn(jobAbortedWarning(name, isDone));
+    if (stop.aborted && !retry) warn(jobAbortedWarning(name, isDone));
     if (isDone && !retry) return { value: (await this.#record(lease, call)) ? value : undefined };
     await this.#release(lease, isDone ? wallTimeOf(clock) : null);
     return { value: undefined };

@@ -32,7 +32,7 @@ export const jobAbortedWarning = (key: string, isDone: boolean) =>
   new SynodError(
     'JOB_ABORTED',
     isDone
-      ? `The ${subjectOf(key)} returned a result while its node was stopping, so it counts as done once a majority has recorded it. A job that stops early must throw the reason of its signal.`
+      ? `The ${subjectOf(key)} returned while its node was stopping, and counts as done once a majority has recorded it. Check that it has finished; a job that stops early must throw the reason of its signal.`
       : `The ${subjectOf(key)} returned nothing while its node was stopping, so another node may run it again. A job that has finished must return a result; a lasting leader needs once: false.`,
   );
 

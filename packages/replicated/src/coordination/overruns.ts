@@ -5,31 +5,21 @@ const MAX_OVERRUNS = 3;
 /** An aborted run's result may be partial, so the job is not done. It may be complete, so it is repeated only once. */
 const MAX_RESULTS = 2;
 
-/** A job without `once` is a lasting leader if one of this many runs in a row keeps its lease for `LASTING_MS`. */
+/** A job is a lasting leader if one of this many runs in a row keeps its lease for `LASTING_MS`. */
 const MAX_SHORT_RUNS = 10;
 const LASTING_MS = 600_000;
 
 /**
  * Counts the lost leases of a call that a repeat would probably lose again. A partition heals, so it does not count.
- * Without `once`, only runs in a row count, because a lasting leader must survive occasional pauses.
+ * Only runs in a row count, because a lasting leader must survive occasional pauses.
  */
 export class Overruns {
-  readonly #once: boolean;
   /** For each run that counts, whether it has returned a result. */
   #counted: boolean[] = [];
   #shortRuns = 0;
 
-  constructor(once: boolean) {
-    this.#once = once;
-  }
-
   add({ wasBlocked, renewedForMs }: Lease, hasResult: boolean): void {
-    const wasRenewed = renewedForMs > 0;
-    if (this.#once) {
-      if (wasBlocked || !wasRenewed) this.#counted.push(hasResult);
-      return;
-    }
-    this.#counted = wasBlocked && !wasRenewed ? [...this.#counted, hasResult] : [];
+    this.#counted = wasBlocked && renewedForMs === 0 ? [...this.#counted, hasResult] : [];
     this.#shortRuns = wasBlocked && renewedForMs < LASTING_MS ? this.#shortRuns + 1 : 0;
   }
 

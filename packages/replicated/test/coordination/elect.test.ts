@@ -174,7 +174,21 @@ describe('a job whose node stops', () => {
     await world.clock.advance(5 * LEASE_MS);
     expect(await Promise.all(calls)).toEqual(results);
     if (workMs > 2_000) expect(world.logged.shift()).toMatch(/^a LEASE_ABANDONED.*"x"/);
-    if (results[1]) expect(world.logged).toEqual([expect.stringMatching(/^a JOB_.*"x".* run it again/)]);
+    const entry = results[1] ? /^a JOB_.*"x".* run it again/ : /^a JOB_ABORTED.*"x".* counts as done/;
+    expect(world.logged).toContainEqual(expect.stringMatching(entry));
+    expect(world.logged).toHaveLength(workMs > 2_000 ? 2 : 1);
+  });
+
+  it('is logged as done although its caller has aborted it too', async () => {
+    const world = new LeaseTestCluster();
+    const [{ coordinator }, { run, runs }, caller] = [world.node('a'), job(), new AbortController()];
+    void coordinator.elect('x', run, { signal: caller.signal });
+    await world.clock.advance(100);
+    caller.abort();
+    void coordinator.close();
+    runs[0]?.end('half');
+    await world.clock.advance(100);
+    expect(world.logged).toEqual([expect.stringMatching(/JOB_ABORTED.*"x".* counts as done/)]);
   });
 });
 
@@ -219,9 +233,11 @@ describe('a job that outlasts its lease', () => {
   });
 
   it.each([
-    { minutes: 1, outcome: ['JOB_OUTLASTS_LEASE', 10] },
-    { minutes: 11, outcome: ['still leads', 12] },
-  ])('without once, and blocked after $minutes minutes of each run: $outcome', async ({ minutes, outcome }) => {
+    { once: false, minutes: 1, outcome: ['JOB_OUTLASTS_LEASE', 10] },
+    { once: true, minutes: 1, outcome: ['JOB_OUTLASTS_LEASE', 10] },
+    { once: false, minutes: 11, outcome: ['still leads', 12] },
+    { once: true, minutes: 11, outcome: ['still leads', 12] },
+  ])('blocked after $minutes minutes of each run (once: $once): $outcome', async ({ once, minutes, outcome }) => {
     const world = new LeaseTestCluster();
     const { coordinator, clock, block } = world.node('a', { leaseMs: 60_000 });
     let runs = 0;
@@ -231,7 +247,7 @@ describe('a job that outlasts its lease', () => {
       await block(15 * 60_000);
       return signal.throwIfAborted();
     };
-    const call = coordinator.elect('x', run, { once: false }).catch(({ code }) => code);
+    const call = coordinator.elect('x', run, { once }).catch(({ code }) => code);
     await world.clock.advance(6 * 3_600_000);
     expect([await call, runs]).toEqual(outcome);
   });
@@ -240,6 +256,7 @@ describe('a job that outlasts its lease', () => {
     { fault: 'partition', options: { once: false } },
     { fault: 'pause', options: { once: false } },
     { fault: 'partition', options: {} },
+    { fault: 'pause', options: {} },
   ])('leads again after each $fault, with $options', async ({ fault, options }) => {
     const world = new LeaseTestCluster();
     let [cutUntil, runs] = [0, 0];

@@ -97,8 +97,8 @@ export class RandomCallers {
     const endedAt = await coordination
       .elect(name, job, { once, togetherMs, signal: this.#signal() })
       .catch((error: unknown) => {
-        // No fault of the network may end a lasting leader.
-        const mayGiveUp = runs >= (isStubborn ? 2 : 3) && (once || plan.blocking > 0 || plan.faults.includes('pause'));
+        // No fault of the network may end a call.
+        const mayGiveUp = runs >= (isStubborn ? 2 : 3) && (plan.blocking > 0 || plan.faults.includes('pause'));
         throw mayGiveUp && isSynodError(error, 'JOB_OUTLASTS_LEASE') ? JOB_FAILED : error;
       });
     if (endedAt === undefined) return oracle.skipped(key, incarnation, once ? since : Number.POSITIVE_INFINITY);
