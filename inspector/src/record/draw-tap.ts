@@ -1,4 +1,5 @@
 import type { Draws } from '@synod/protocol/internal/trace';
+import { replaceProperty } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { dateWithClock } from './clock.ts';
 
@@ -26,17 +27,6 @@ function draw<T>(kind: keyof Draws, real: () => T): T {
   return real();
 }
 
-/** Replaces a property, and returns the function that restores it. A later replacement by the app stays. */
-function patch(owner: object, key: string, value: unknown): () => void {
-  const own = Object.getOwnPropertyDescriptor(owner, key);
-  Reflect.defineProperty(owner, key, { value, writable: true, configurable: true });
-  return () => {
-    if (Reflect.get(owner, key) !== value) return;
-    if (own) Reflect.defineProperty(owner, key, own);
-    else Reflect.deleteProperty(owner, key);
-  };
-}
-
 type Method = (...args: unknown[]) => unknown;
 
 /** Passes the calls of a method through `apply`, if it exists. A proxy keeps the method's name and length. */
@@ -46,7 +36,7 @@ function patchCalls(
   apply: (real: Method, self: unknown, args: unknown[]) => unknown,
 ) {
   const real: unknown = owner && Reflect.get(owner, key);
-  return owner && typeof real === 'function' ? [patch(owner, key, new Proxy(real as Method, { apply }))] : [];
+  return owner && typeof real === 'function' ? [replaceProperty(owner, key, new Proxy(real as Method, { apply }))] : [];
 }
 
 function patchMethod(owner: object | undefined, key: string, kind: keyof Draws): void {
@@ -99,7 +89,7 @@ function replaceDate(): void {
   const real = Date;
   const clock = (kind: keyof Draws) => () => draw(kind, () => real.now());
   const proxy = dateWithClock(real, clock('now'), clock('date'));
-  undoes.push(patch(globalThis, 'Date', proxy), patch(real.prototype, 'constructor', proxy));
+  undoes.push(replaceProperty(globalThis, 'Date', proxy), replaceProperty(real.prototype, 'constructor', proxy));
 }
 
 function install(tap: DrawTap | undefined): void {

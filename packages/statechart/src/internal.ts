@@ -115,6 +115,7 @@ export * from './play/player.ts';
 export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
+export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';

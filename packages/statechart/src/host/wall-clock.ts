@@ -1,5 +1,7 @@
 // Lets `Date` show the time of a host's clock while a machine's own functions run.
 
+import { replaceProperty } from '../replace-property.ts';
+
 type WallClock = () => number;
 
 let current: WallClock | undefined;
@@ -31,11 +33,14 @@ function patchDate(): () => void {
   const patched = new Proxy(own, {
     construct: (target, args, made) => Reflect.construct(target, args.length > 0 ? args : [now()], made),
   });
-  const install = (type: DateConstructor, read: WallClock) => {
-    isPatched = type !== own;
-    own.now = read;
-    globalThis.Date = own.prototype.constructor = type;
+  const undoes = [
+    replaceProperty(own, 'now', now),
+    replaceProperty(own.prototype, 'constructor', patched),
+    replaceProperty(globalThis, 'Date', patched),
+  ];
+  isPatched = true;
+  return () => {
+    isPatched = false;
+    for (const undo of undoes) undo();
   };
-  install(patched, now);
-  return () => install(own, ownNow);
 }

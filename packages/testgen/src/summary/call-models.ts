@@ -1,3 +1,4 @@
+import { DATE_PROTOTYPE } from '@synod/statechart/internal';
 import { isCallee } from '../code/callee.ts';
 import { PURE_GLOBALS } from '../code/globals.ts';
 import { tryReadProperty } from '../code/term.ts';
@@ -35,7 +36,7 @@ export const CHANGING_METHODS: ReadonlySet<string> = new Set(
 );
 
 const METHOD_NAMES: ReadonlySet<string> = new Set([
-  ...[Array, String, Number, Date, Map, Set, RegExp, Object].flatMap(({ prototype }) =>
+  ...[Array, String, Number, { prototype: DATE_PROTOTYPE }, Map, Set, RegExp, Object].flatMap(({ prototype }) =>
     Object.getOwnPropertyNames(prototype),
   ),
   ...['getSnapshot', 'matches', 'can', 'hasTag'],

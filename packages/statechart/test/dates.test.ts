@@ -1,0 +1,47 @@
+import { runInNewContext } from 'node:vm';
+import { afterEach, describe, expect, test, vi } from 'vitest';
+import { VirtualEnvironment } from '../src/ambient/environment.ts';
+import { withVirtualEnvironment } from '../src/ambient/within.ts';
+import { isDate, isPlainDate } from '../src/dates.ts';
+import { StorageEncoder } from '../src/host/encoder.ts';
+import { withWallClock } from '../src/host/wall-clock.ts';
+
+const RealDate = Date;
+class Birthday extends Date {}
+
+afterEach(() => void vi.useRealTimers());
+
+const descriptors = () => [
+  Object.getOwnPropertyDescriptor(globalThis, 'Date'),
+  ...[Date, Date.prototype, RealDate, RealDate.prototype].map((each) =>
+    Object.entries(Object.getOwnPropertyDescriptors(each)),
+  ),
+];
+
+describe.each<[string, () => unknown]>([
+  ['the real Date', () => {}],
+  ['fake timers', () => vi.useFakeTimers()],
+  ['setSystemTime', () => vi.setSystemTime(1_000)],
+])('with %s', (_, replaceDate) => {
+  test('dates are recognised, whenever and wherever they were made', () => {
+    const [earlier, foreign] = [new Date(5), runInNewContext('new Date(5)')];
+    replaceDate();
+    expect([earlier, foreign, new Date(5)].map(isPlainDate)).toEqual([true, true, true]);
+    expect([isDate(new Birthday()), isPlainDate(new Birthday())]).toEqual([true, false]);
+    expect([null, 5, { getTime() {} }, Object.create(null), runInNewContext('({})')].filter(isDate)).toEqual([]);
+    expect(new StorageEncoder('bill', () => undefined).value([earlier], 'input')).toEqual([new Date(5)]);
+  });
+
+  test.each<[string, (step: () => void) => void]>([
+    ["a host's clock", (step) => withWallClock(() => 7, step)],
+    ['a virtual environment', (step) => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), step)],
+  ])('a step under %s restores Date exactly, also if it throws', (_, run) => {
+    replaceDate();
+    const before = descriptors();
+    const fail = () => {
+      throw new Error(`at ${Date.now()}`);
+    };
+    expect(() => run(fail)).toThrow(/^at (7|1767787200000)$/);
+    expect(descriptors()).toEqual(before);
+  });
+});
