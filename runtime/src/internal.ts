@@ -3,6 +3,7 @@
 export { outsideAsyncContext } from './async-context.ts';
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
+export { isPackableDate, keepingDates, withDatesOf } from './msgpack-dates.ts';
 export { unpackText } from './msgpack-text.ts';
 export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';

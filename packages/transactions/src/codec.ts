@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SynodError } from '@synod/protocol';
-import { checkSerialisable, unpackText } from '@synod/runtime/internal';
+import { checkSerialisable, keepingDates, unpackText, withDatesOf } from '@synod/runtime/internal';
 import { Packr } from 'msgpackr';
 
 const rows = new Packr({ useRecords: false, copyBuffers: true });
 
 // With `useRecords`, plain objects and Maps keep their types.
-const operations = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
+const operations = keepingDates(
+  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
+);
 
 /** The result shares its memory with other results, so copy it to keep it for long. */
 export const pack = (value: unknown): Uint8Array => rows.pack(value);
@@ -31,7 +33,7 @@ export function packOperation(resource: string, operation: unknown): Uint8Array 
   let cause: unknown;
   try {
     const bytes = new Uint8Array(operations.pack(operation));
-    if (isPlain(operation) || isDeepStrictEqual(unpackOperation(bytes), operation)) return bytes;
+    if (isPlain(operation) || isDeepStrictEqual(unpackOperation(bytes), withDatesOf(Date, operation))) return bytes;
   } catch (error) {
     cause = error;
   }

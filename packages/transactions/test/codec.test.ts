@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { pack, packOperation, unpack, unpackOperation } from '../src/codec.ts';
 
 const cycle: Record<string, unknown> = {};
@@ -21,3 +21,10 @@ test.each([{ call() {} }, { price: new (class Money {})() }, { text: '\ud800'.re
     expect(() => packOperation('stock@a', operation)).toThrow(expect.objectContaining({ code: 'NOT_SERIALISABLE' }));
   },
 );
+
+test('an operation may have a date that was made before a test replaced Date', () => {
+  const operation = { at: [new Date(5)] };
+  vi.setSystemTime(0);
+  onTestFinished(() => void vi.useRealTimers());
+  expect(unpackOperation(packOperation('stock@a', operation))).toEqual({ at: [new Date(5)] });
+});

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { assert } from '@synod/protocol';
 import { Packr, RESERVE_START_SPACE } from 'msgpackr';
+import { keepingDates } from '../msgpack-dates.ts';
 import { unpackText } from '../msgpack-text.ts';
 
 /*
@@ -128,7 +129,9 @@ export function parseKey(key: Buffer): ParsedKey {
 
 // msgpackr's record structures are written inline, so objects and Maps stay distinct and each payload is
 // self-contained.
-const packr = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
+const packr = keepingDates(
+  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
+);
 
 const CRC_BYTES = 4;
 

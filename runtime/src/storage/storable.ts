@@ -1,6 +1,7 @@
 import { Sequence, SynodError } from '@synod/protocol';
 import type { DurableChange } from '@synod/protocol/internal/host';
-import { AssertionError, isDate } from '@synod/statechart/internal';
+import { AssertionError } from '@synod/statechart/internal';
+import { isPackableDate } from '../msgpack-dates.ts';
 
 const MAX_DEPTH = 500;
 
@@ -30,7 +31,7 @@ function assertStorable(value: unknown, what: string, depth = 0): void {
       assertStorable(key, what, depth + 1);
       assertStorable(item, what, depth + 1);
     }
-  } else if (!(value instanceof Uint8Array) && !isDate(value)) {
+  } else if (!(value instanceof Uint8Array) && !isPackableDate(value)) {
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
       const kind = value.constructor?.name ?? 'a class';

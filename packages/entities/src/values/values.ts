@@ -1,5 +1,5 @@
 import type { Message } from '@synod/protocol';
-import { unpackText } from '@synod/runtime/internal';
+import { keepingDates, unpackText } from '@synod/runtime/internal';
 import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { Packr } from 'msgpackr';
 import { TRAITS_TYPE } from '../releases/hosts.ts';
@@ -11,7 +11,9 @@ import { WithSource } from './with-source.ts';
 export const MAX_VALUE_BYTES = 1_000_000;
 
 // With `useRecords`, plain objects and Maps keep their types when decoded, as in the runtime's storage.
-const packr = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
+const packr = keepingDates(
+  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
+);
 
 const writer = new RecordWriter(packr);
 

@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
 import { isPlain } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { isPackableDate } from '@synod/runtime/internal';
 
 const MAX_DEPTH = 200;
 
@@ -26,7 +26,7 @@ export class StateFreezer {
   }
 
   #parts(value: object, place: string, depth: number): void {
-    if (value instanceof Uint8Array || isDate(value)) {
+    if (value instanceof Uint8Array || isPackableDate(value)) {
       this.hasLeftUnfrozen = true;
       return;
     }

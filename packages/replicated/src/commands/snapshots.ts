@@ -1,5 +1,5 @@
 import type { StateMachine } from '@synod/machines/raft';
-import { unpackText } from '@synod/runtime/internal';
+import { keepingDates, unpackText } from '@synod/runtime/internal';
 import { Packr } from 'msgpackr';
 import * as v from 'valibot';
 
@@ -7,7 +7,9 @@ import * as v from 'valibot';
 const PART_BYTES = 262_144;
 
 // With `useRecords`, plain objects and Maps keep their types when decoded, as in the runtime's storage.
-const packr = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
+const packr = keepingDates(
+  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
+);
 
 /** Snapshots of plain data, Maps, Sets, Dates, bigints and bytes. `received` is applied to each restored state. */
 export const packedSnapshots = <State>(

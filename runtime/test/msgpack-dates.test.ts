@@ -1,0 +1,21 @@
+/** @module-tag slow */
+
+import { execFileSync } from 'node:child_process';
+import { runInNewContext } from 'node:vm';
+import { expect, test } from 'vitest';
+import { assertStorableChange } from '../src/storage/storable.ts';
+
+test('a record keeps its dates if a test had replaced Date when msgpackr loaded', () => {
+  const program = `const Real = Date;
+    globalThis.Date = class extends Real {};
+    const { addChecksum, decodeRecord, encodeRecord } = await import('${new URL('../dist/storage/records.js', import.meta.url)}');
+    globalThis.Date = Real;
+    const [key, value] = [Buffer.from('k'), { at: [new Date(5)], byId: new Map([[1, new Set([new Date(6)])]]) }];
+    console.log(util.isDeepStrictEqual(decodeRecord(key, addChecksum(key, encodeRecord(value))), value));`;
+  expect(execFileSync(process.execPath, ['--input-type=module', '-e', program], { encoding: 'utf8' })).toMatch('true');
+});
+
+test('a date of another realm is refused, and not stored as text', () => {
+  const value: Date = runInNewContext('new Date(5)');
+  expect(() => assertStorableChange('bill', { kind: 'value', field: 'at', value })).toThrow('cannot be stored');
+});
