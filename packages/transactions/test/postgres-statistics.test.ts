@@ -12,7 +12,7 @@ import {
   startPostgresServer,
   statementsAddedBy,
 } from '@synod/test-support/postgres';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { DecisionStore } from '../src/decisions.ts';
 import { postgresDecisions, postgresResource, transactions } from '../src/index.ts';
 import { resourceOn, type Work } from './postgres-support.ts';
@@ -57,6 +57,34 @@ describe.skipIf(lacksPostgres)('transactions in pg_stat_statements', { timeout: 
       await run(1);
       expect(await statementsAddedBy(server, () => run(2))).toEqual([]);
       expect(await bank.prepared()).toEqual([]);
+    },
+  );
+
+  it.for(['direct', 'pooled'])(
+    'leaves no timer on a %s connection whose queries a tracer copies',
+    async (way, { skip }) => {
+      skip(way === 'pooled' && lacksPgbouncer);
+      const pool = postgresPool(way === 'pooled' ? await startPgbouncer(server, { size: 1 }) : server.url);
+      let ownObjects = 0;
+      pool.on('connect', (client) => {
+        const { query } = client;
+        client.query = (first: { text?: string; submit?: unknown }, ...rest: unknown[]) => {
+          if (first.submit) ownObjects++;
+          return Reflect.apply(query, client, [first.text ? { ...first, text: `${first.text} /**/` } : first, ...rest]);
+        };
+      });
+      const [set, clear] = [vi.spyOn(globalThis, 'setTimeout'), vi.spyOn(globalThis, 'clearTimeout')];
+      onTestFinished(() => void vi.restoreAllMocks());
+      const bank = resourceOn(pool, `traced-${way}`);
+      await bank.prepared();
+      await bank.prepare('1', () => {});
+      await bank.commit('1');
+      // The server refuses the repeated decision.
+      await bank.commit('1');
+      const long = set.mock.results.filter((_, at) => set.mock.calls[at]?.[1] === 2 ** 31 - 1);
+      const cleared = new Set(clear.mock.calls.flat());
+      expect(new Set(long.map(({ value }) => cleared.has(value)))).toEqual(new Set([true]));
+      expect(ownObjects > 0).toBe(way === 'pooled');
     },
   );
 

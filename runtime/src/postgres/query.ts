@@ -32,8 +32,8 @@ export const sqlStateOf = (error: unknown): string => String((error as { cause?:
 
 export const isLockTimeout = (error: unknown): boolean => sqlStateOf(error) === '55P03';
 
-/** Bypasses the app's type parsers. */
-const AS_TEXT = { getTypeParser: () => String };
+/** Returns rows as lists of text, and so bypasses the app's type parsers. */
+const AS_TEXT = { rowMode: 'array', types: { getTypeParser: () => String } };
 
 export function postgresFailedError(cause: unknown, definite: boolean): SynodError {
   const what = definite ? 'Cannot get a connection to PostgreSQL' : 'A query to PostgreSQL failed';
@@ -65,12 +65,11 @@ export async function queryDurably(
   const events = client as unknown as EventEmitter;
   events.on('notice', onNotice);
   try {
-    const config = { text, values, rowMode: 'array', types: AS_TEXT };
     // `pg.native` cannot send single messages of the protocol.
     const results =
       settings && 'connection' in client
-        ? await queryWithSettings(client, text, settings).then(() => ({ rows: [] }))
-        : await client.query(config);
+        ? await queryWithSettings(client, text, settings, AS_TEXT).then(() => ({ rows: [] }))
+        : await client.query({ text, values, ...AS_TEXT });
     if (!isDurable) throw new Error('the wait for a synchronous standby was cancelled');
     return Array.isArray(results) ? results.flatMap(({ rows }) => rows) : results.rows;
   } finally {

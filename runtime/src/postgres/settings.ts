@@ -37,26 +37,47 @@ function send(wire: Wire, statements: string[][], end: 'flush' | 'sync'): void {
   wire.stream.uncork?.();
 }
 
+/** The driver takes a `query_timeout` of 0 for the pool's limit. */
+const UNLIMITED = { query_timeout: 2 ** 31 - 1 };
+
+/** The clients for which no direct connection to the server could be shown. */
+const pooled = new WeakSet<PostgresClient>();
+
 /**
  * Changes the session's settings, runs one statement that returns no rows, and restores the settings.
  * The pool's `query_timeout` does not apply. After a failure, the caller must close the connection.
- *
- * A pooler keeps a client on one server connection until the message Sync, which is sent only with the restoration.
- * If the client leaves before that, the pooler closes the server connection. So no other client gets the settings.
+ * `format` makes the driver return rows as lists of text.
  */
 export async function queryWithSettings(
-  client: PostgresClient & { pipeline?: boolean },
+  client: PostgresClient & { pipeline?: boolean; processID?: number },
   text: string,
   settings: PostgresSettings,
+  format: object,
 ): Promise<void> {
+  const query = (text: string, ...values: unknown[]) => client.query({ ...format, ...UNLIMITED, text, values });
+  if (!pooled.has(client)) {
+    // A pooler tells its clients a process id of its own, so this changes nothing behind one.
+    const { rows } = await query(`${CHANGE} AND pg_backend_pid() = $2`, JSON.stringify(settings), client.processID);
+    if (rows.length > 0) {
+      await query(text);
+      await query(RESTORE, JSON.stringify(Object.fromEntries(rows as [string, string][])));
+      return;
+    }
+    pooled.add(client);
+  }
   if (!client.pipeline) return submit(client, text, settings);
   // In its pipeline mode, the driver refuses a query with two round trips. The empty query waits for all earlier ones.
-  await client.query({ text: '', values: [] });
+  await query('');
   client.pipeline = false;
   await submit(client, text, settings);
   client.pipeline = true;
 }
 
+/**
+ * A pooler keeps a client on one server connection until the message Sync, with which each ordinary query ends.
+ * This one sends it only with the restoration. If the client leaves before that, the pooler closes the server
+ * connection. So no other client gets the settings.
+ */
 function submit(client: PostgresClient, text: string, settings: PostgresSettings): Promise<void> {
   const statements = [[CHANGE, JSON.stringify(settings)], ...COMMIT, [text], ...COMMIT];
   const previous: Record<string, string> = {};
@@ -65,9 +86,8 @@ function submit(client: PostgresClient, text: string, settings: PostgresSettings
     const query = {
       text,
       values: [],
-      // The driver takes 0 for the pool's limit.
-      query_timeout: 2 ** 31 - 1,
-      // The driver wraps this function, to clear its timer.
+      ...UNLIMITED,
+      // The driver wraps this function to clear its timer. It may do so in a tracer's copy, which is then `this`.
       callback: (error?: unknown) => (error ? reject(error) : resolve()),
       submit: (wire: Wire) => send(wire, statements, 'flush'),
       handleDataRow({ fields: [name, value] }: { fields: [string, string] }) {
@@ -76,8 +96,12 @@ function submit(client: PostgresClient, text: string, settings: PostgresSettings
       handleCommandComplete(_: unknown, wire: Wire) {
         if (++completed === statements.length) send(wire, [[RESTORE, JSON.stringify(previous)]], 'sync');
       },
-      handleError: (error: unknown): void => query.callback(error),
-      handleReadyForQuery: (): void => query.callback(),
+      handleError(error: unknown) {
+        this.callback(error);
+      },
+      handleReadyForQuery() {
+        this.callback();
+      },
     };
     Promise.resolve(client.query(query)).catch(reject);
   });
