@@ -59,6 +59,7 @@ const NODES = [
   'disciplinedClock',
   'entities',
   'postgresDecisions',
+  'postgresResource',
   'postgresStore',
   'replicate',
   'replicatedStore',

@@ -57,7 +57,7 @@ async function host(machine: AnyStateMachine, pool: PostgresPool, options: Parti
   const [nodes, logs] = [new MemoryNodes({}), [] as string[]];
   const system = await nodes.start('a', { log: ({ code }) => void logs.push(code) });
   onTestFinished(() => nodes.shutdown());
-  const store = postgresStore(pool);
+  const store = postgresStore(pool, { otherPools: [admin] });
   const jobs = await entities({ system, name: `job${kinds}`, machine, store, shards: 1, handOverMs: 0, ...options });
   const crash = async () => {
     await nodes.kill('a');

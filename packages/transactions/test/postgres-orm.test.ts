@@ -9,7 +9,7 @@ import { drizzle } from 'drizzle-orm/node-postgres';
 import { integer, pgTable, text } from 'drizzle-orm/pg-core';
 import { Kysely, PostgresDialect } from 'kysely';
 import type pg from 'pg';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { postgresResource, type Resource, transactions } from '../src/index.ts';
 import { ADD, add, sharedDatabase } from './postgres-support.ts';
 
@@ -67,8 +67,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     ],
     ['uses its client, then the pool', (client, pool) => client.query('SELECT').then(() => pool.query(ADD)), [OUTSIDE]],
     ['uses the pool, and refuses', (_, pool) => pool.query(ADD).then(() => false), [OUTSIDE]],
-    ['uses an unknown pool', () => db.sql(ADD), [OUTSIDE, UNUSED]],
-    ['uses its client, then an unknown pool', (client) => client.query('SELECT').then(() => db.sql(ADD)), [OUTSIDE]],
+    ['uses an unknown pool', () => db.sql(ADD), [UNUSED]],
     ['drops a lazy query', (client) => void drizzleUpdate(client), [UNUSED]],
     ['returns a lazy query that runs when it is awaited', (client) => drizzleUpdate(client), []],
     ['refuses without a query', () => false, []],
@@ -76,6 +75,25 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     const { run, logged } = await start(work);
     await run();
     expect(logged).toEqual(codes);
+  });
+
+  it('logs a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
+    const [pool, other] = [postgresPool(db.server.url), postgresPool(db.server.url)];
+    const driver: pg.Pool = Object.getPrototypeOf(Object.getPrototypeOf(pool));
+    const work = (client: pg.PoolClient) => add(client).then(() => other.query('SELECT'));
+    const { run, logged } = await host(postgresResource(pool, work, { otherPools: [other] }));
+    expect(String(driver.connect)).toContain('_pendingQueue');
+    // A tracer may start after Synod.
+    const traced = vi.spyOn(driver, 'connect');
+    onTestFinished(() => traced.mockRestore());
+    await run();
+    expect(logged).toEqual([OUTSIDE]);
+    expect(traced.mock.contexts).toContain(other);
+  });
+
+  it.each([[{}], [['postgres://']]])('refuses %j as otherPools', (otherPools) => {
+    const open = () => postgresResource(postgresPool(db.server.url), add, { otherPools: otherPools as never });
+    expect(open).toThrow('otherPools must be a list of pools');
   });
 
   it("logs a query on another resource's pool", async () => {

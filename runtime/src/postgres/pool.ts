@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import { processWide } from '@synod/statechart/internal';
+import { processWide, replaceProperty, SynodError } from '@synod/statechart/internal';
 import { AbandonedSessions } from './abandoned.ts';
 import { isLockTimeout, type PostgresQuery, postgresFailedError } from './query.ts';
 import type { PostgresSettings } from './settings.ts';
@@ -42,6 +42,10 @@ function ignoreErrors(client: PostgresClient): void {
   client.on('error', ignore);
 }
 
+/** A `pg.Client` also has `connect`. */
+export const isPool = (pool: { connect?: unknown; totalCount?: unknown } | undefined): boolean =>
+  typeof pool?.connect === 'function' && typeof pool.totalCount === 'number';
+
 /** The driver's own class, since the constructor of an app's subclass may take other arguments. */
 function driverClassOf(pool: object): PoolClass | undefined {
   const prototype = Object.getPrototypeOf(pool);
@@ -77,25 +81,50 @@ function connectUnobserved(pool: DriverPool): Promise<PostgresClient> {
 
 type RequestListener = (pool: object, isFull: boolean) => void;
 
-const listenersOf = new WeakMap<PoolClass, Set<RequestListener>>();
+/** The wrapper of a pool's `connect`, the method that it calls, and its listeners. */
+interface Observation {
+  readonly wrapper: unknown;
+  inner(): DriverPool['connect'];
+  readonly listeners: Set<RequestListener>;
+}
+
+const observations = processWide('postgresObservations', () => new WeakMap<object, Observation>());
+
+function observe(pool: DriverPool): Observation {
+  const own = Object.hasOwn(pool, 'connect') ? pool.connect : undefined;
+  // A tracer may replace the method of the class later.
+  const inner = () => own ?? Object.getPrototypeOf(pool).connect;
+  const listeners = new Set<RequestListener>();
+  const wrapper = new Proxy(pool.connect, {
+    apply(_, self, args) {
+      const isFull = pool.totalCount - pool.idleCount + pool.waitingCount >= Number(pool.options?.max);
+      if (!requests.isOwn) for (const listener of listeners) listener(pool, isFull);
+      return Reflect.apply(inner(), self, args);
+    },
+  });
+  replaceProperty(pool, 'connect', wrapper);
+  return { wrapper, inner, listeners };
+}
 
 /**
- * Calls `listener` within each request of the app for a connection, on all pools with the driver of `sample`.
- * That includes `pool.query`.
+ * Calls `listener` within each request of the app for a connection of `pools`. That includes `pool.query`.
  * A pool's events cannot serve for this, because they may fire within another caller's `release`.
+ * @throws SynodError `POSTGRES_INVALID`.
  */
-export function observeRequests(sample: PostgresPool, listener: RequestListener): void {
-  const Pool = driverClassOf(sample);
-  if (!Pool) return;
-  const listeners = listenersOf.get(Pool) ?? new Set();
-  if (listeners.has(listener)) return;
-  listenersOf.set(Pool, listeners.add(listener));
-  const { connect } = Pool.prototype;
-  Pool.prototype.connect = function (this: DriverPool, ...args: unknown[]) {
-    if (!requests.isOwn)
-      listener(this, this.totalCount - this.idleCount + this.waitingCount >= Number(this.options.max));
-    return Reflect.apply(connect, this, args);
-  };
+export function observeRequests(pools: readonly PostgresPool[], listener: RequestListener): void {
+  if (!Array.isArray(pools) || !pools.every(isPool))
+    throw new SynodError('POSTGRES_INVALID', 'otherPools must be a list of pools; pass [pool] for a pg.Pool.');
+  for (const pool of pools) {
+    const observation = observations.get(pool) ?? observe(pool as DriverPool);
+    observations.set(pool, observation);
+    observation.listeners.add(listener);
+  }
+}
+
+/** The method that a pool would have without `observeRequests`. */
+function unobservedConnectOf(pool: DriverPool): unknown {
+  const observation = observations.get(pool);
+  return observation?.wrapper === pool.connect ? observation.inner() : pool.connect;
 }
 
 /** Gets connections from the app's pool, or from spare pools with the same settings while the app's is full. */
@@ -159,7 +188,7 @@ export class PostgresConnections {
   connect(purpose: Purpose, timeoutMs: number): Promise<PostgresClient> {
     const pool = this.#pool;
     // The driver hands an idle connection over before any timer could fire.
-    if (pool.connect === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
+    if (unobservedConnectOf(pool) === this.#Pool?.prototype.connect && pool.idleCount > pool.waitingCount)
       return this.fromPool(timeoutMs);
     return new Promise((resolve, reject) => {
       let isOver = false;

@@ -2,7 +2,6 @@ import {
   connectionsOf,
   createPostgresQuery,
   endSessions,
-  observeRequests,
   ownLimitsSql,
   type PostgresClient,
   type PostgresPool,
@@ -15,7 +14,6 @@ import { withAdvice } from './errors.ts';
 import { LockWaits } from './lock-waits.ts';
 import { Pooler } from './pooler.ts';
 import { Tracking } from './tracking.ts';
-import { WorkReport } from './work-report.ts';
 
 /** Outside `prepare`, a query waits this many milliseconds for its response, and at least as long for a connection. */
 const TIMEOUT_MS = 5_000;
@@ -49,7 +47,6 @@ function createDatabase(pool: PostgresPool): Database {
   const connections = connectionsOf(pool);
   // Spare connections close when idle, and do not keep the process alive.
   connections.retain();
-  observeRequests(pool, WorkReport.poolUsed);
   let connectMs = TIMEOUT_MS;
   const send = <Row>(
     purpose: 'decision' | 'sessions',

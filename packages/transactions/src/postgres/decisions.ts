@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { assert, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { type PostgresPool, sqlArray, sqlText } from '@synod/runtime/internal/postgres';
+import { isPool, type PostgresPool, sqlArray, sqlText } from '@synod/runtime/internal/postgres';
 import type { DecisionStore, NewRecord, RecordChange, StoredRecord } from '../decisions.ts';
 import type { Decision, Decisions } from '../types.ts';
 import { batching } from './batches.ts';
@@ -174,7 +174,7 @@ export function postgresDecisions(pool: PostgresPool, options: PostgresDecisions
       'Invalid options of postgresDecisions; pass an object, such as { schema }.',
     );
   const { schema = DEFAULT_SCHEMA } = options;
-  if (typeof pool?.connect !== 'function' || typeof pool.totalCount !== 'number')
+  if (!isPool(pool))
     throw new SynodError('POSTGRES_INVALID', 'postgresDecisions needs a pool; pass new pg.Pool({ connectionString }).');
   if (typeof schema !== 'string' || !/^[\w-]{1,63}$/.test(schema))
     throw new SynodError('POSTGRES_INVALID', 'Invalid option schema; use 1 to 63 letters, digits, "_" or "-".');

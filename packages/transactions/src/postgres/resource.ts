@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
-import type { PostgresPool } from '@synod/runtime/internal/postgres';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { isPool, observeRequests, type PostgresPool } from '@synod/runtime/internal/postgres';
 import { type CallDetails, detailsOf, type Prepared } from '../call.ts';
 import { packOperation, unpackOperation } from '../codec.ts';
 import type { Resource, ResourceCall } from '../types.ts';
@@ -60,12 +61,18 @@ const NOTHING_HELD = { async commit() {}, async abort() {} };
 export function postgresResource<Operation = unknown, Client = QueryClient>(
   pool: PoolOf<Client>,
   work: (client: Client, operation: Operation, id: string) => unknown,
+  options: {
+    /** The app's further pools. If `work` uses one of them, or `pool`, the node logs `POSTGRES_WORK_OUTSIDE`. */
+    readonly otherPools?: readonly PostgresPool[];
+  } = {},
 ): Required<Resource<Operation>> {
-  if (typeof pool?.connect !== 'function' || typeof pool.totalCount !== 'number' || typeof work !== 'function')
+  checkNodeOptions('postgresResource', options, 'otherPools');
+  if (!isPool(pool) || typeof work !== 'function')
     throw new SynodError(
       'POSTGRES_INVALID',
       'postgresResource needs a pool and a function; pass new pg.Pool({ connectionString }) and async (client, operation) => { … }.',
     );
+  for (const pools of [options.otherPools ?? [], [pool as PostgresPool]]) observeRequests(pools, WorkReport.poolUsed);
   const database = openDatabase(pool as PostgresPool);
   const keys = new Keys(database);
   const branches = new Map<string, Pick<Branch, 'commit' | 'abort'>>();

@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
+import { BEGIN_BRIEFLY, connectionsOf, isPool, type PostgresPool } from '@synod/runtime/internal/postgres';
 import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
 import { postgresMigration, schema1Limitation, schema2Migration } from '../../releases/postgres.ts';
@@ -20,6 +20,7 @@ import { postgresRows } from './rows.ts';
 import { postgresSchema } from './schema.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
+import { watchPools } from './sql-outside.ts';
 import { postgresSqlRuns } from './sql-runs.ts';
 import { schemaNumberOf } from './version.ts';
 
@@ -32,6 +33,8 @@ export interface PostgresStoreOptions {
   readonly schema?: string;
   /** Milliseconds to wait for a connection, and then for a response before discarding the connection. Default 5,000. */
   readonly timeoutMs?: number;
+  /** The app's further pools. If `fromSql` uses one of them, or the store's, the host logs `POSTGRES_WORK_OUTSIDE`. */
+  readonly otherPools?: readonly PostgresPool[];
 }
 
 const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
@@ -45,12 +48,13 @@ const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresE
  * @throws SynodError `POSTGRES_INVALID`. Opening it may also throw `POSTGRES_FAILED` or `POSTGRES_SCHEMA_VERSION`.
  */
 export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): EntityStore {
-  checkNodeOptions('postgresStore', options, 'schema timeoutMs');
+  checkNodeOptions('postgresStore', options, 'schema timeoutMs otherPools');
   const { schema = 'synod', timeoutMs = 5_000 } = options;
-  if (typeof pool?.connect !== 'function' || typeof pool.totalCount !== 'number')
+  if (!isPool(pool))
     throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
   if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
     throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
+  watchPools(options.otherPools ?? []);
   const stores = storesOfPool(pool);
   const key = `${schema} ${timeoutMs}`;
   const store = stores.get(key) ?? createStore(pool, schema, timeoutMs);

@@ -10,9 +10,11 @@ function poolUsed(): void {
   if (onPoolUsed && running.has(onPoolUsed)) onPoolUsed();
 }
 
-/** Runs `work`, and notices if it asks a pool for a connection. No rollback would undo the statements there. */
+export const watchPools = (pools: readonly PostgresPool[]): void => observeRequests(pools, poolUsed);
+
+/** Runs `work`, and notices if it asks a watched pool for a connection. No rollback would undo its statements. */
 export async function noticingPools<T>(pool: PostgresPool, work: () => Promise<T>, onPoolUsed: () => void): Promise<T> {
-  observeRequests(pool, poolUsed);
+  watchPools([pool]);
   running.add(onPoolUsed);
   try {
     return await current.run(onPoolUsed, work);
