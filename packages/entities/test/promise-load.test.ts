@@ -146,8 +146,10 @@ describe('a deadline of a promise with a queue', () => {
 });
 
 describe('a pause', () => {
-  async function retryTimes() {
+  async function retryTimes(isVirtual = false) {
     test = new TestInstances();
+    const { advance: _, ...plain } = test.clock;
+    await test.start('a', { clock: isVirtual ? test.clock : plain });
     const { times, charge } = timed(down);
     await create(await open(charge, { attempts: 2, backoffMs: 10_000 }), 20);
     await test.clock.advance(20_000);
@@ -160,6 +162,11 @@ describe('a pause', () => {
     expect(Math.min(...times)).toBeGreaterThanOrEqual(10_000);
     expect(Math.max(...times)).toBeLessThan(15_010);
     expect(await retryTimes()).toEqual(times);
+  });
+
+  it('is exact on a virtual clock', async () => {
+    const times = await retryTimes(true);
+    expect(times.map((ms) => Math.floor(ms / 10))).toEqual(Array(20).fill(1_000));
   });
 
   it('that an error names outlasts a crash', async () => {

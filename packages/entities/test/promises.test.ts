@@ -275,9 +275,8 @@ describe('the option `actors`', () => {
     await test.kill('a');
     const { after } = await open(machine, options, 'b');
     expect((await after(100_000))?.value).toBe('failed');
-    // Jitter adds up to a half.
     const pauses = times.slice(1).map((ms, at) => (ms - (times[at] as number)) / (10_000 * 2 ** at));
-    expect(pauses.map((share) => share >= 1 && share < 1.51)).toEqual([true, true, true]);
+    expect(pauses.map((share) => share >= 1 && share < 1.01)).toEqual([true, true, true]);
   });
 
   it.each([

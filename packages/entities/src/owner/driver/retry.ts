@@ -27,11 +27,15 @@ export async function mayRetry(row: RowView, { retryIf }: PromisePolicy, error: 
   }
 }
 
-/** The pause after a failure, in milliseconds. Its random part keeps calls that have failed together apart. */
+/**
+ * The pause after a failure, in milliseconds. Its random part keeps calls that have failed together apart.
+ * A `VirtualClock` gets none, because its test must know how far to advance it.
+ */
 export async function pauseAfter(row: RowView, policy: PromisePolicy, failures: number, error: unknown) {
   const backoffMs = backoffOf(policy, failures);
   const leastMs = (await namedPause(row, policy, error)) ?? backoffMs;
-  return Math.ceil(leastMs + (row.host.context.internals.host.random() * backoffMs) / 2);
+  const { clock, random } = row.host.context.internals.host;
+  return Math.ceil('advance' in clock ? leastMs : leastMs + (random() * backoffMs) / 2);
 }
 
 async function namedPause({ host: { context } }: RowView, { retryAfterMs }: PromisePolicy, error: unknown) {
