@@ -18,7 +18,11 @@ const MAX_PAUSE_MS = 300_000;
  */
 const DEAD_LEASES = 2;
 
-const INSUFFICIENT_PRIVILEGE = '42501';
+export const INSUFFICIENT_PRIVILEGE = '42501';
+
+/** Schema 2 lacks `created_at`. The data of a row has that time too. */
+export const SCHEMA_2_COLUMNS =
+  'shard, revision, wake_at, state_hash, id, status, states, data, updated_at, entered_at, version, error, fields';
 
 /**
  * For schema 1, whose procedure does not do this: a true condition that lets the warning of a commit reach the client.

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
 import { describe, expect, it } from 'vitest';
-import { type Entities, importEntities } from '../../src/index.ts';
+import { type Entities, exportEntities, importEntities } from '../../src/index.ts';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { createDeployment } from './deployment.ts';
 
@@ -53,6 +53,27 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
       });
     },
   );
+
+  it('survives an import by a role that may not migrate, which refuses messages from SQL', async () => {
+    const { start, site, logs } = await createDeployment('restricted postgres', await loadLast());
+    const { open, system } = await start('a', NEW_BUILD);
+    const [pool, from] = [postgresPool(site.databaseUrl), join(site.directory, 'export')];
+    const source = NEW_BUILD.postgresStore(pool, { schema: 'source' });
+    const original = await open('order', machineOf(NEW_BUILD), { store: source });
+    const wanted = [['a', (await original.get('a').create()).updatedAt]];
+    await original.close();
+    const url = Object.assign(new URL(site.databaseUrl), { username: 'app' }).href;
+    const copy = async () => {
+      await exportEntities({ system, store: source, to: from });
+      return importEntities({ system, store: NEW_BUILD.postgresStore(postgresPool(url)), from });
+    };
+    await pool.query(`SELECT source.entity_send('order', 'a', '{"type": "PAY"}')`);
+    await expect(copy()).rejects.toMatchObject({ code: 'ENTITY_UNSUPPORTED' });
+    await pool.query('DELETE FROM source.entity_inbox');
+    expect(await copy()).toMatchObject({ entities: 1 });
+    expect(logs.map(({ code }) => code)).toEqual(['POSTGRES_MIGRATION_NEEDED']);
+    expect(await timesOf(await open('order', machineOf(NEW_BUILD)))).toEqual(wanted);
+  });
 
   it('orders lists on schema 2, and reaches its column through an import or migrateAll', async () => {
     const { start, site } = await createDeployment('restricted postgres', await loadLast());
