@@ -212,6 +212,55 @@ describe('a live list', () => {
     for (const list of lists) expect(list.getState().items?.map(({ snapshot }) => snapshot.title)).toContain('new');
   });
 
+  it('keeps its rows in place with refreshMs 0, until the page writes or asks', async () => {
+    const { world, a, connect, pass, set } = await start([{}, {}, {}]);
+    const { client } = connect();
+    const list = subscribed(createEntityList(client, 'some', { params: {}, refreshMs: 0, pageSize: 3 }));
+    await pass(1_000);
+    await set('t0', { project: 'other' });
+    await world.settle(a.get('t3').create({}));
+    await pass(1_000);
+    await set('t0', { title: 'new' });
+    await pass(320_000, 1_000);
+    expect([idsOf(list), list.getState().connection]).toEqual([['t0', 't1', 't2'], 'live']);
+    expect(list.getState().items?.[0]?.snapshot.title).toBe('new');
+    const write = () =>
+      connect()
+        .client.get('t1')
+        .send({ type: 'SET', to: { title: 'own' } });
+    for (const [at, renew] of [write, list.refresh, list.loadMore].entries()) {
+      void renew();
+      await pass(1_000);
+      const ids = range(3).map((index) => `t${at + index + 1}`);
+      expect(idsOf(list)).toEqual(ids);
+      await world.settle(a.get(`t${at + 4}`).create({}));
+      await set(ids[0] as string, { project: 'other' });
+      await pass(1_000);
+      expect(idsOf(list)).toEqual(ids);
+    }
+  });
+
+  it('drops the rows that the user may no longer see, also with refreshMs 0', async () => {
+    const { world, a, admins, connect, pass, set } = await start([{}, {}, {}, { reader: 'bob' }]);
+    admins.add('ann');
+    const { client } = connect();
+    const lists = [
+      subscribed(createEntityList(client, 'some', { params: {}, refreshMs: 0 })),
+      subscribed(createEntityList(client, 'forAdmins', { refreshMs: 0 })),
+      subscribed(createEntityList(client, 'ofProject', { params: { project: 'p' }, refreshMs: 0 })),
+    ];
+    await pass(1_000);
+    await set('t0', { project: 'other' });
+    await world.settle(a.get('t1').delete());
+    await pass(2_000);
+    const shown = () => lists.map((list) => idsOf(list)?.sort().join());
+    expect(shown()).toEqual(['t0,t2,t3', 't0,t2,t3', 't2,t3']);
+    admins.clear();
+    await set('t0', { reader: 'bob' });
+    await pass(17_000, 500);
+    expect(shown()).toEqual(['t2', undefined, 't2']);
+  });
+
   it('follows rights that change without an entity', async () => {
     const { admins, connect, pass } = await start([{ rank: 2 }, { rank: 1 }, { reader: 'bob' }]);
     const { client, ofProject } = connect();

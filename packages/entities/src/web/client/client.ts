@@ -1,6 +1,6 @@
 import { checkOptions } from '@synod/statechart/internal';
 import type { ServedApi, ViewedEntity } from '../wire.ts';
-import { createEntry, type Entry, firstState } from './entry.ts';
+import { callListeners, createEntry, type Entry, firstState } from './entry.ts';
 import type { Endpoint } from './http.ts';
 import { createStream, type Watcher } from './stream.ts';
 import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions, LiveWriteOptions } from './types.ts';
@@ -10,6 +10,9 @@ export const CLIENT_OPTIONS = 'headers fetch timeoutMs liveWhenHidden';
 
 /** The most unused entities whose last revision the client remembers. */
 const MAX_IDLE = 1_000;
+
+/** Each is called after a write of any client, which may change the lists of any kind. */
+export const writeListeners = new Set<() => void>();
 
 /** A list on a client's stream. The client imports no code of lists, so a page without them loads none. */
 export interface FollowedList {
@@ -77,6 +80,11 @@ export function clientOf(endpoint: Endpoint): Client {
     });
   }
 
+  function answered(): void {
+    reconcileSoon();
+    callListeners(writeListeners);
+  }
+
   function setList(id: string, list: FollowedList | undefined): void {
     if (list) lists.set(id, list);
     else lists.delete(id);
@@ -108,7 +116,7 @@ export function clientOf(endpoint: Endpoint): Client {
       const entry = use();
       seed(entry);
       const written = entry.write(prepareWrite(endpoint, method, id, value, options), method === 'PUT');
-      written.then(reconcileSoon, reconcileSoon);
+      written.then(answered, answered);
       for (const list of lists.values()) list.noteWrite(id, written, () => viewedOf(entry));
       return written;
     };

@@ -1,6 +1,7 @@
 import { type ListRequest, type ListUpdate, PING_MS, type TaggedItem, type ViewedEntity } from '../wire.ts';
-import type { Client, FollowedList } from './client.ts';
+import { type Client, type FollowedList, writeListeners } from './client.ts';
 import { clientError, deniesAccess, problemError } from './errors.ts';
+import { KeptRows } from './kept-rows.ts';
 import { applyUpdate, ListItems } from './list-items.ts';
 import { readPages } from './list-pages.ts';
 import type { Watcher } from './stream.ts';
@@ -25,6 +26,9 @@ export class ListFollower implements FollowedList {
   #request: ListRequest;
   #items: ListItems;
   #content: Content | undefined;
+  /** Set if only the page renews the rows. The answer to a request that is made after `#renewal` was set does so. */
+  readonly #kept: KeptRows | undefined;
+  #renewal: object | undefined;
   #error: EntityClientError | undefined;
   #connection: LiveListState['connection'] = 'connecting';
   /** The limit of the last request that was answered or has failed. */
@@ -38,18 +42,21 @@ export class ListFollower implements FollowedList {
   #nextPoll: Timer;
   #isStopped = false;
 
-  constructor(client: Client, request: ListRequest, publishState: (state: LiveListState) => void) {
+  constructor(client: Client, request: ListRequest, publishState: (state: LiveListState) => void, keepsRows: boolean) {
     this.#client = client;
     this.#request = request;
     this.#publishState = publishState;
     this.#answeredLimit = request.limit;
     this.#items = new ListItems(client);
+    this.#kept = keepsRows ? new KeptRows(client, () => this.#publish()) : undefined;
+    if (keepsRows) writeListeners.add(this.#renew);
     client.setList(this.#id, this);
   }
 
   stop(): void {
     this.reset();
     this.#isStopped = true;
+    writeListeners.delete(this.#renew);
     this.#client.setList(this.#id, undefined);
     for (const resolve of this.#refreshes) resolve();
   }
@@ -58,7 +65,7 @@ export class ListFollower implements FollowedList {
     clearTimeout(this.#lease);
     this.#stopPolling();
     this.#items = new ListItems(this.#client);
-    this.#content = undefined;
+    this.#setContent(undefined);
     this.#error = undefined;
     this.#answeredLimit = this.#request.limit;
     this.#publish('connecting');
@@ -66,14 +73,14 @@ export class ListFollower implements FollowedList {
 
   setLimit(limit: number): void {
     this.#request = { ...this.#request, limit };
-    this.#client.reread(this.#id);
+    this.#renew();
     this.#publish();
   }
 
   refresh(): Promise<void> {
     return new Promise((resolve) => {
       this.#refreshes.add(resolve);
-      this.#client.reread(this.#id);
+      this.#renew();
     });
   }
 
@@ -94,6 +101,7 @@ export class ListFollower implements FollowedList {
   watch(): Watcher {
     const request = this.#request;
     const refreshes = [...this.#refreshes];
+    const renewal = this.#renewal;
     const dropAnswers = this.#items.markAnswers();
     /** The items to which the next update refers. */
     let known: readonly TaggedItem[] = [];
@@ -111,7 +119,7 @@ export class ListFollower implements FollowedList {
       isCurrent = !!content && !content.isLate;
       if (content) dropAnswers();
       // The items stay during an outage.
-      if (content || (error && deniesAccess(error))) this.#content = content;
+      if (content || (error && deniesAccess(error))) this.#setContent(content, renewal);
       this.#error = content?.error ? problemError(content.error) : error;
       this.#answeredLimit = request.limit;
       renew(true);
@@ -144,6 +152,20 @@ export class ListFollower implements FollowedList {
         },
       },
     };
+  }
+
+  readonly #renew = (): void => {
+    this.#renewal = {};
+    this.#client.reread(this.#id);
+  };
+
+  /** `renewal` is the one that the content's request has seen. */
+  #setContent(content: Content | undefined, renewal?: object): void {
+    const isRenewed = renewal !== undefined && renewal === this.#renewal;
+    if (isRenewed) this.#renewal = undefined;
+    if (isRenewed || !content || !this.#content) this.#kept?.renew(content?.items ?? []);
+    else this.#kept?.update(content.items, !!content.hasRows && !this.#polling);
+    this.#content = content;
   }
 
   /** Reads the list once, and later opens a new stream, which may reach a newer handler. */
@@ -188,12 +210,13 @@ export class ListFollower implements FollowedList {
     if (ms !== undefined && !this.#isStopped) this.#lease = setTimeout(() => this.#publish('reconnecting'), ms);
   }
 
-  #publish(connection = this.#connection): void {
+  #publish(ofList = this.#connection): void {
     if (this.#isStopped) return;
     const content = this.#content;
-    this.#connection = connection;
+    this.#connection = ofList;
+    const connection = this.#kept?.isBehind ? 'reconnecting' : ofList;
     this.#publishState({
-      items: content && this.#items.join(content.items, !!content.hasRows, connection),
+      items: content && this.#items.join(this.#kept?.rows ?? content.items, !!content.hasRows, connection),
       hasMore: content?.hasMore ?? false,
       isLoadingMore: this.#request.limit > this.#answeredLimit,
       count: content?.count,

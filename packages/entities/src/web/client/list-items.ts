@@ -1,4 +1,4 @@
-import type { ListUpdate, TaggedItem, ViewedEntity } from '../wire.ts';
+import type { ListUpdate, TaggedItem, ViewedEntity, ViewedItem } from '../wire.ts';
 import type { EntityClientError, LiveEntities, LiveListItem } from './types.ts';
 
 /** The page's own writes to one entity. */
@@ -50,7 +50,7 @@ export class ListItems {
   }
 
   /** An answer has the entity's main view, so it cannot stand for an item that `hasRows`. */
-  join(rows: readonly TaggedItem[], hasRows: boolean, connection: LiveListItem['connection']): readonly LiveListItem[] {
+  join(rows: readonly ViewedItem[], hasRows: boolean, connection: LiveListItem['connection']): readonly LiveListItem[] {
     const before = new Map(this.#items.map((item) => [item.id, item]));
     const items = rows.map((row): LiveListItem => {
       const { id } = row;

@@ -75,7 +75,7 @@ export function createEntityList(
   function follow(): ListFollower {
     const request = { name: String(name), ...JSON.parse(json as string), limit: limit() };
     if (refreshMs && Number.isFinite(refreshMs)) request.refreshMs = refreshMs;
-    return new ListFollower(client as Client, request, publish);
+    return new ListFollower(client as Client, request, publish, refreshMs === 0 || refreshMs === Infinity);
   }
 
   function stopIfUnused(): void {

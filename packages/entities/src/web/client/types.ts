@@ -131,6 +131,7 @@ export interface LiveListOptions {
   /**
    * The interval at which the server checks the user's rights and the query while no entity changes.
    * It is kept between 1,000 and the default of 15,000.
+   * With 0, the rows stay in place until the page writes, or calls `refresh` or `loadMore`.
    */
   readonly refreshMs?: number | undefined;
 }
