@@ -1,6 +1,5 @@
 // For Synod's other packages. This entry is not published.
 
-export { outsideAsyncContext } from './async-context.ts';
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
 export { isPackableDate, keepingDates, withDatesOf } from './msgpack-dates.ts';

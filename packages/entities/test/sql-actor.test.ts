@@ -1,6 +1,7 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { createSystem } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import {
@@ -357,4 +358,15 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     await until(() => expect(refused).toHaveBeenCalledWith(expect.objectContaining({ code: '40001' })));
     expect(await count()).toBe(1);
   });
+
+test('sees the async context of its request', async () => {
+  const scope = new AsyncLocalStorage<string>();
+  onTestFinished(() => scope.disable());
+  const machine = jobOf(({ client }) => client.query(ADD).then(() => scope.getStore()));
+  const { jobs } = await host(machine, postgresPool(server.url));
+  const ids = range(8).map(String);
+  await Promise.all(ids.map((id) => scope.run(id, () => jobs.get(id).create(undefined))));
+  const outcomes = await Promise.all(ids.map((id) => outcomeOf(jobs.get(id))));
+  expect(outcomes).toMatchObject(ids.map((output) => ({ output })));
+});
 });

@@ -51,8 +51,6 @@ export const cancelTurn = (turn: unknown): void => {
 
 export const afterMicrotasks = (): Promise<void> => new Promise((resolve) => void nextTurn(resolve));
 
-export const outsideAsyncContext = (work: () => void): void => work();
-
 /** Leaves objects out: the console shows them, and code that hides their credentials would add 3 kB to each page. */
 export const describeLogged = (value: unknown): string => (Object(value) === value ? '(object)' : String(value));
 

@@ -3,7 +3,6 @@
  * one.
  */
 
-import { AsyncResource } from 'node:async_hooks';
 import { isUtf8 } from 'node:buffer';
 import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { plainJson } from '@synod/protocol/internal/trace';
@@ -38,11 +37,6 @@ export const cancelTurn = (turn: unknown): void => clearImmediate(turn as NodeJS
  */
 export const afterMicrotasks = (): Promise<void> =>
   new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
-
-const startOfProcess = new AsyncResource('synod');
-
-/** Runs `work` without the caller's values of `AsyncLocalStorage`, which would reach all that it starts. */
-export const outsideAsyncContext = (work: () => void): void => startOfProcess.runInAsyncScope(work);
 
 const LOG_LIMITS = { depth: 5, items: 20, characters: 1_000, values: 200 };
 

@@ -8,6 +8,7 @@ import type { EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import { readHistory } from '../history/read.ts';
 import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
+import { AsyncContext, requestContexts } from '../shared/async-context.ts';
 import {
   entityDoneError,
   entityLabel,
@@ -178,6 +179,7 @@ export class EntityHandle {
       const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
       if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
       if (options !== undefined) this.#addOptions(operation, options);
+      if (operation.event ?? operation.input) requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
     } catch (error) {
       return Promise.reject(error);

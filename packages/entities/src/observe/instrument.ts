@@ -2,7 +2,6 @@ import { sdkTracer } from '@synod/replicated/internal/observe';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntitiesParts } from '../client/parts.ts';
 import type { EntityTable } from '../contract/store.ts';
-import type { EntityOperation } from '../requests/requests.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { EntityCounts, EntityHistograms } from './metrics.ts';
 import { reportOutcome } from './outcomes.ts';
@@ -55,11 +54,11 @@ function observedRequest({ calls, owner, counts, histograms, spans }: ObservedPa
   const { clock, name } = owner;
   const request = calls.request.bind(calls);
   return (id, operation, ...rest) => {
-    const send = (sent: EntityOperation) => request(id, sent, ...rest);
+    const send = () => request(id, operation, ...rest);
     // A poll continues a watch, and lasts until the entity changes.
-    if (operation.type === 'poll') return send(operation);
+    if (operation.type === 'poll') return send();
     const [label, began] = [operation.sender ? 'message' : operation.type, clock.now()];
-    return reportOutcome(spans ? spans.request(label, operation, send) : send(operation), (outcome) => {
+    return reportOutcome(spans ? spans.request(label, operation, send) : send(), (outcome) => {
       counts.requests.add(label, outcome);
       histograms.requests.observe(clock.now() - began, `${name} ${label}`);
     });

@@ -43,15 +43,15 @@ export class EntitySpans {
   }
 
   /** Sends a request in a span that covers all its tries. */
-  request<T>(label: string, operation: EntityOperation, send: (operation: EntityOperation) => Promise<T>): Promise<T> {
+  request<T>(label: string, operation: EntityOperation, send: () => Promise<T>): Promise<T> {
     // An outbox stores no trace context, and the active one may belong to an unrelated request.
     const span = this.#start(label, SpanKind.CLIENT, operation.sender ? ROOT_CONTEXT : context.active());
     const isSampled = span.spanContext().traceFlags & TraceFlags.SAMPLED;
     if (isSampled && operation.event)
       span.setAttribute('synod.event', (unpackArgument(operation.event) as Message).type);
-    const sent = isSampled ? { ...operation, traceparent: traceparentOf(span.spanContext()) } : operation;
+    if (isSampled) operation.traceparent = traceparentOf(span.spanContext());
     // The queues and timers that this request starts also serve other requests, so they must not inherit its context.
-    const answered = context.with(ROOT_CONTEXT, () => send(sent));
+    const answered = context.with(ROOT_CONTEXT, send);
     return reportOutcome(answered, (outcome) => endSpan(span, outcome));
   }
 

@@ -2,6 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { Observable, type ObservedValueOf, type Subscriber } from 'rxjs';
 import type { Entities } from '../api/types.ts';
+import { AsyncContext } from '../shared/async-context.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
 
 /** The open entities of one call of `entities`. */
@@ -80,7 +81,10 @@ export class ReloadableKind {
    */
   async call<T>(use: (api: Entities) => T | Promise<T>): Promise<T> {
     const held = this.#held;
-    if (held) return new Promise((resolve) => held.push(() => resolve(this.call(use))));
+    if (held) {
+      const context = new AsyncContext();
+      return new Promise((resolve) => held.push(() => resolve(context.run(() => this.call(use)))));
+    }
     const api = this.current;
     try {
       return await use(api);

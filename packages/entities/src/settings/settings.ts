@@ -4,6 +4,7 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
+import { AsyncContext } from '../shared/async-context.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
 import { readPromisePolicies } from './promise-policies.ts';
@@ -42,6 +43,8 @@ export interface EntitySettings
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
   readonly startUp: StartUp;
+  /** The context of the call of `entities`. */
+  readonly asyncContext: AsyncContext;
   readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
@@ -114,6 +117,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     system,
     actors,
     startUp,
+    asyncContext: new AsyncContext(),
     internals: internalsOf(system),
     clock,
     warn,

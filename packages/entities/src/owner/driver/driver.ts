@@ -237,7 +237,8 @@ export class Driver implements WriteListener {
   }
 
   #carryOut(): ActivationEvent {
-    const undo = this.#machine.carryOut();
+    // A commit also serves other entities, so it may end in the async context of any caller.
+    const undo = this.row.host.context.asyncContext.run(() => this.#machine.carryOut());
     if (!this.isClosed) this.#current = resolveAll(this.#current);
     if (!undo) return this.#isParked ? { ...ACTED, isParked: true } : ACTED;
     this.#undo = { ...undo, timeline: this.row.timeline };

@@ -1,12 +1,11 @@
-import { address, type Message } from '@synod/protocol';
+import type { Message } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import {
   type ActorStep,
   type CellDriver,
   type CellHold,
-  DrivenCell,
+  type DrivenCell,
   type DrivenPromise,
-  internalsOf,
   type MigrationsAt,
   type RestoredPromises,
 } from '@synod/runtime/internal/hosting';
@@ -15,7 +14,8 @@ import type { HistoryEntry } from '../../history/format.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { droppedOf, withDropped } from '../../row/dropped.ts';
 import type { EntityState } from '../../row/state.ts';
-import { entityActorName, idOfRow } from '../../values/ids.ts';
+import { requestContexts } from '../../shared/async-context.ts';
+import { idOfRow } from '../../values/ids.ts';
 import { createPatch } from '../../values/patch.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
@@ -23,6 +23,7 @@ import { deletionOf } from '../step/deletion.ts';
 import { requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
+import { EntityCell } from './entity-cell.ts';
 import { withoutSecrets } from './logged-error.ts';
 import { parkingOf } from './parking.ts';
 import { EntityPromises } from './promises.ts';
@@ -138,12 +139,10 @@ export class EntityMachine implements CellDriver {
    * If work in progress fails again, the machine restarts, and `cause` is not rejected.
    */
   start(input: unknown, cause: StepCause & { resolve(): void }): void {
-    const { host, id, state } = this.#row;
-    const { system, name, machine, version, migrate } = host.context;
-    const at = address(entityActorName(name, idOfRow(id)), system.node);
+    const { state } = this.#row;
     this.kill();
     this.starting = cause;
-    this.#cell = new DrivenCell(internalsOf(system), at, machine, { input, version, migrate, driver: this });
+    this.#cell = new EntityCell(this.#row, input, this);
     this.#cell.register();
     const isRestart = state.actor && state.isBusy;
     this.take(this.#cell.takeFirst(isRestart ? undefined : cause));
@@ -246,6 +245,7 @@ export class EntityMachine implements CellDriver {
       return undefined;
     }
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
+    this.#runner?.contexts.noteStep(effects, cause?.request && requestContexts.get(cause.request.operation));
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];

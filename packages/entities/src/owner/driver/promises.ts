@@ -10,6 +10,7 @@ import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';
 import type { PromiseCall } from './call.ts';
 import { CallTurn } from './call-turn.ts';
+import { PromiseContexts } from './promise-contexts.ts';
 import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
 import { SqlCall, type SqlEntity } from './sql-call.ts';
@@ -25,6 +26,7 @@ type PromiseActor = DrivenPromise['actor'];
 /** Decides when the promises of one entity call their functions. */
 export class EntityPromises {
   readonly memory: RunMemory;
+  readonly contexts = new PromiseContexts();
   readonly #entity: SqlEntity;
   /** The actors whose next call waits. A hand-over does not wait for them. */
   readonly waiting = new WeakMap<object, CallWait>();
@@ -218,13 +220,16 @@ export class EntityPromises {
     const { host, label } = this.#row;
     // A call that begins at once cannot wait for this write, because the next event could stop it.
     if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
-    if (isSqlActor(start.actor.logic)) return new SqlCall(this.#entity, id, start, timeoutMs);
+    const context = this.contexts.of(start.actor) ?? host.context.asyncContext;
+    if (isSqlActor(start.actor.logic)) return new SqlCall(this.#entity, id, start, context, timeoutMs);
     if (this.#interrupted.delete(start.actor))
       host.context.warn(
         'ENTITY_PROMISE_REPEATED',
         `The promise "${nameOfPromise(start)}" of ${label} starts again, because no result of its last start was stored.`,
       );
-    return this.memory.call(id, start, timeoutMs);
+    // A lazy query begins when its `then` is called.
+    const create: typeof start.create = (args) => context.run(() => Promise.resolve(start.create(args)));
+    return this.memory.call(id, { ...start, create }, timeoutMs);
   }
 
   /** Stores whether the next call of a promise has yet to begin, so that the next owner can tell a repetition. */

@@ -7,6 +7,7 @@ import type { AnyActorRef } from 'xstate';
 import type { SqlRuns, SqlTransaction } from '../../contract/sql-runs.ts';
 import type { EntityWrite } from '../../contract/store.ts';
 import { packWithSqlResult } from '../../row/sql-results.ts';
+import type { AsyncContext } from '../../shared/async-context.ts';
 import { copyData } from '../../values/copy.ts';
 import { packResult, unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
@@ -67,6 +68,7 @@ export class SqlCall {
   readonly #entity: SqlEntity;
   readonly #id: string;
   readonly #start: DrivenPromise;
+  readonly #context: AsyncContext;
   readonly #limitMs: number;
   #hold: CellHold | undefined;
   #timers: Timer[] = [];
@@ -75,10 +77,11 @@ export class SqlCall {
   /** The number of transactions during which the row has changed, and the duration of the last one. */
   #overtaken = { count: 0, ms: 0 };
 
-  constructor(entity: SqlEntity, id: string, start: DrivenPromise, limitMs = DEFAULT_LIMIT_MS) {
+  constructor(entity: SqlEntity, id: string, start: DrivenPromise, context: AsyncContext, limitMs = DEFAULT_LIMIT_MS) {
     this.#entity = entity;
     this.#id = id;
     this.#start = start;
+    this.#context = context;
     this.#limitMs = limitMs;
     const done = this.#repeat();
     this.ended = done.catch(() => {});
@@ -144,7 +147,8 @@ export class SqlCall {
       // A call may change its input in place.
       const call = (client: unknown) =>
         sqlFunctionOf(actor.logic)?.({ client, input: copyData(args.input), signal } as never);
-      const result = packResult(name, await unlessAborted(transaction.run(call), signal));
+      const running = this.#context.run(() => transaction.run(call));
+      const result = packResult(name, await unlessAborted(running, signal));
       this.#cancelTimers();
       await this.#holdMachine(signal);
       if (row.state !== before) this.#overtaken = { count: this.#overtaken.count + 1, ms: clock.now() - begunAt };

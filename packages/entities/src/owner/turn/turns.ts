@@ -1,4 +1,3 @@
-import { outsideAsyncContext } from '@synod/runtime/internal';
 import type { EntityResult } from '../../requests/requests.ts';
 import { mustSpillReceipts, spillReceipts } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
@@ -17,7 +16,7 @@ export interface TurnsListener {
 
 /**
  * Handles the requests and tasks of an entity in groups called turns. One turn runs at a time.
- * Turns and commits serve many callers, so they run in the async context of none.
+ * Turns and commits serve many callers, so they run in the async context of the call of `entities`.
  */
 export class Turns implements WorkListener {
   /** False while it waits for the load, and until its last turn has ended. */
@@ -43,7 +42,7 @@ export class Turns implements WorkListener {
 
   /** No turn begins before `load` has resolved. */
   startAfter(load: () => Promise<void>): void {
-    outsideAsyncContext(() => this.#continueAfter(load(), () => this.#next()));
+    this.#entity.row.host.context.asyncContext.run(() => this.#continueAfter(load(), () => this.#next()));
   }
 
   add(work: QueuedWork): void {
@@ -51,7 +50,7 @@ export class Turns implements WorkListener {
     if (!this.isIdle) return;
     this.isIdle = false;
     // The other requests of the batch join the turn.
-    outsideAsyncContext(() => void RESOLVED.then(() => this.#next()));
+    this.#entity.row.host.context.asyncContext.run(() => void RESOLVED.then(() => this.#next()));
   }
 
   /** Answers all queued work but the first. */

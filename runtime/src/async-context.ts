@@ -1,4 +1,0 @@
-import { outsideAsyncContext as ofPlatform } from '#platform';
-
-// A re-export would put `#platform` into the declarations, where TypeScript's `node10` resolution cannot find it.
-export const outsideAsyncContext: (work: () => void) => void = ofPlatform;
