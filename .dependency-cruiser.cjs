@@ -59,6 +59,9 @@ function orderOfFolders(name, page = 'DESIGN.md') {
 const ON_NODE =
   '^runtime/src/(index|internal|node-deprecated|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(memory|memory-table|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
 
+/** The modules of entities that a page loads. */
+const IN_PAGES = '^packages/entities/src/(web/(client/)?[^/]+|progress/(logs|shown)[.]ts)$';
+
 module.exports = {
   forbidden: [
     ...forbidden,
@@ -79,6 +82,13 @@ module.exports = {
       severity: 'error',
       from: { path: '^packages/entities/src/web/server/' },
       to: { path: '^packages/entities/src/web/client/' },
+    },
+    {
+      name: 'entity-client-imports-no-server',
+      comment: 'a page must load no code of the server',
+      severity: 'error',
+      from: { path: IN_PAGES },
+      to: { path: '^packages/entities/src/', pathNot: IN_PAGES },
     },
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     {

@@ -135,9 +135,9 @@ describe('the async context of a promise', () => {
     const { test, machine, request } = await start();
     await test.start('b', { reuse: 'async-context' });
     const system = test.nodes.system('b');
-    const load = (store?: Promise<EntityStore>) => entities({ system, name: 'other', machine, store });
+    const load = (store?: EntityStore) => entities({ system, name: 'other', machine, store });
     const jobs = (await test.settle(load())) as Entities;
-    const reloaded = load(test.sleep(1_000).then(localStore));
+    const reloaded = load({ open: (options) => test.sleep(1_000).then(() => localStore().open(options)) });
     await test.clock.advance(500);
     const create = (id: number) => () => jobs.get(`${id}`).create({ id, isBusy: true });
     expect(await request(...range(4).map(create))).toEqual(own('go'));

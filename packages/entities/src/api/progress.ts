@@ -1,6 +1,6 @@
 import { processWide } from '@synod/statechart/internal';
+import type { AttemptProgress, WithOthers } from '../progress/logs.ts';
 import { entityInvalidError } from '../shared/errors.ts';
-import type { AttemptProgress, WithOthers } from '../web/progress.ts';
 
 /** Reports the progress of one attempt. No function waits for a reader. Items and values travel as JSON. */
 export interface ProgressReporter<TValue = unknown, TItem = unknown> {

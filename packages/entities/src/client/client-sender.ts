@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
-import { keptProgress } from '../requests/progress.ts';
+import { keptProgress } from '../progress/cursor.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests/requests.ts';
 import { needsRetry, notHandled } from '../requests/results.ts';
 import { loadDropped } from '../row/dropped.ts';

@@ -1,9 +1,9 @@
 import type { Clock } from '@synod/runtime';
 import type { Subscriber } from 'rxjs';
 import type { EntityProgress } from '../api/progress.ts';
-import { packCursor, progressAfter } from '../requests/progress.ts';
+import { packCursor, progressAfter } from '../progress/cursor.ts';
+import { attemptOf, type ProgressLog, progressByName } from '../progress/logs.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
-import { attemptOf, type ProgressLog, progressByName } from '../web/progress.ts';
 
 /** Reports within this many milliseconds after an update are joined. */
 const JOIN_MS = 50;

@@ -1,6 +1,7 @@
 import * as v from 'valibot';
-import { countSchema, entityBatchSchema, textSchema } from '../requests/requests.ts';
+import { entityBatchSchema } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import { countSchema, textSchema } from '../values/schemas.ts';
 
 // The questions that the actor `NAME.requests` answers.
 

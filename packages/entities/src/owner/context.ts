@@ -10,7 +10,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedInbox } from '../table/batched-inbox.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { SpaceRules } from '../table/full-disk.ts';
-import type { HostProgress } from './progress/host-progress.ts';
+import type { HostProgress } from './host-progress.ts';
 import type { ReceiverVersions } from './receiver-versions.ts';
 
 /** Gives an entity access to the table and the requests of a named entity type on this instance. */

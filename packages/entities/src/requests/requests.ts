@@ -6,6 +6,7 @@ import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { EntityStatus } from '../contract/store.ts';
 import { resultOrLast } from '../releases/hosts.ts';
 import { isEntityId } from '../values/ids.ts';
+import { countSchema, textSchema } from '../values/schemas.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from '../values/values.ts';
 
 // The requests that an instance sends to the owner of an entity, and their results.
@@ -21,8 +22,6 @@ export const LONG_POLL_MS = 5_000;
  */
 export const maxServedOf = ({ maxActive }: { readonly maxActive: number }): number => Math.ceil(maxActive / 2);
 
-export const countSchema = v.custom<number>((value) => Number.isSafeInteger(value) && (value as number) >= 0);
-export const textSchema = v.custom<string>((value) => typeof value === 'string' && value.length <= 1_024);
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
 
 const operation = v.object({

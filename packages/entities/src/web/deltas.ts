@@ -1,4 +1,4 @@
-import type { ProgressChange } from './progress.ts';
+import type { ProgressChange } from '../progress/logs.ts';
 
 // The messages that build on earlier ones of the same stream. A reader asks for them with `deltas` in its request.
 

@@ -1,6 +1,6 @@
 // The protocol between `serveEntities` and its client. Browsers load this file, so it imports only types.
 
-import type { ProgressLog } from './progress.ts';
+import type { ProgressLog } from '../progress/logs.ts';
 
 /** The last segment of a path that names no entity. `BASE/-?id=ID` reaches any id, and `POST BASE/-` opens a stream. */
 export const NO_ID = '-';

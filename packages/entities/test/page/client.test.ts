@@ -782,6 +782,7 @@ it.each([
   const source = `export { ${name} } from '@synod/entities/${entry}';`;
   const plugins = [{ name: 'app', load: (id: string) => (id.endsWith('app.ts') ? source : null) }];
   const { code, moduleIds, imports } = await bundle('app.ts', { minify: true, external: ['react'], plugins });
-  expect(moduleIds.filter((id) => !/web\/(client\/|[^/]+$)|check-options|app.ts/.test(id))).toEqual([]);
+  const forPages = /web\/(client\/|[^/]+$)|progress\/(logs|shown)\.|check-options|app.ts/;
+  expect(moduleIds.filter((id) => !forPages.test(id))).toEqual([]);
   expect([...(code.includes('loadMore') ? ['lists'] : []), ...imports]).toEqual(parts);
 });

@@ -1,13 +1,13 @@
 import type { Message } from '@synod/protocol';
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import {
-  type ActorStep,
-  type CellDriver,
-  type CellHold,
-  type DrivenCell,
-  type DrivenPromise,
-  type MigrationsAt,
-  type RestoredPromises,
+import type {
+  ActorStep,
+  CellDriver,
+  CellHold,
+  DrivenCell,
+  DrivenPromise,
+  MigrationsAt,
+  RestoredPromises,
 } from '@synod/runtime/internal/hosting';
 import type { ActorRecord, DroppedFields } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from '../../history/format.ts';

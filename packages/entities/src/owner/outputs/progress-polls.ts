@@ -1,9 +1,9 @@
-import type { ProgressCursor } from '../../requests/progress.ts';
+import type { ProgressBuffer } from '../../progress/buffer.ts';
+import type { ProgressCursor } from '../../progress/cursor.ts';
+import { changesSince, type ProgressChange } from '../../progress/logs.ts';
 import { LONG_POLL_MS } from '../../requests/requests.ts';
 import type { EntityState } from '../../row/state.ts';
-import { changesSince, type ProgressChange } from '../../web/progress.ts';
 import type { RowView } from '../context.ts';
-import type { ProgressBuffer } from '../progress/buffer.ts';
 import { pause } from './pause.ts';
 
 /** A step that has ended a promise, with the progress just before it. */

@@ -1,10 +1,10 @@
-import { unpackCursor } from '../../requests/progress.ts';
+import { unpackCursor } from '../../progress/cursor.ts';
+import { changesNothing } from '../../progress/logs.ts';
 import { type EntityOperation, type EntityResult, LONG_POLL_MS, type StoredSnapshot } from '../../requests/requests.ts';
 import { ABSENT_ENTITY, type EntityState } from '../../row/state.ts';
 import { viewedSnapshotOf } from '../../row/view.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { idOfRow } from '../../values/ids.ts';
-import { changesNothing } from '../../web/progress.ts';
 import type { RowView } from '../context.ts';
 import { pause } from './pause.ts';
 import { ProgressPolls } from './progress-polls.ts';

@@ -11,7 +11,7 @@ import { rowIdOf, shardOfRow } from '../../values/ids.ts';
 import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import type { CallWait } from '../driver/waits.ts';
-import { HostProgress } from '../progress/host-progress.ts';
+import { HostProgress } from '../host-progress.ts';
 import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';

@@ -1,5 +1,5 @@
 import { followText } from '#streamed-text';
-import type { ProgressLog } from '../progress.ts';
+import type { ProgressLog } from '../../progress/logs.ts';
 import { HEARTBEAT_MS, type ListRequest, type ListUpdate, type StreamMessage } from '../wire.ts';
 import { createDeltaDecoder } from './delta-decoder.ts';
 import { problemError, retryDelayOf, unreachableError } from './errors.ts';

@@ -1,5 +1,5 @@
+import { applyChanges, type ProgressLog, positionOf } from '../../progress/logs.ts';
 import type { DeltaMessage, JsonPatch } from '../deltas.ts';
-import { applyChanges, type ProgressLog, positionOf } from '../progress.ts';
 import { MAX_STREAM_IDS, type StreamMessage } from '../wire.ts';
 
 /** The view is kept as text, because the page may change the objects that it gets. */

@@ -1,5 +1,5 @@
+import { EntryProgress, NO_PROGRESS } from '../../progress/shown.ts';
 import type { ViewedEntity } from '../wire.ts';
-import { EntryProgress, NO_PROGRESS } from './entry-progress.ts';
 import { deniesAccess, isOverLimit, isTransient } from './errors.ts';
 import type { Watcher } from './stream.ts';
 import type { EntityClientError, LiveEntityState } from './types.ts';

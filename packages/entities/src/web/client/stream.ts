@@ -1,4 +1,4 @@
-import type { ProgressLog } from '../progress.ts';
+import type { ProgressLog } from '../../progress/logs.ts';
 import { HEARTBEAT_MS, MAX_STREAM_IDS, type StreamedEntity } from '../wire.ts';
 import { type ListReceiver, type Reader, readStream } from './connection.ts';
 import { idError, isOverLimit, problemError, retryDelayOf } from './errors.ts';

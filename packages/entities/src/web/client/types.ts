@@ -1,4 +1,4 @@
-import type { AttemptProgress, WithOthers } from '../progress.ts';
+import type { AttemptProgress, WithOthers } from '../../progress/logs.ts';
 import type { EntityProblem, ServedTypes, ViewedEntity } from '../wire.ts';
 
 type HeaderValues = Readonly<Record<string, string>>;

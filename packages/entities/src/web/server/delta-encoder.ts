@@ -1,8 +1,14 @@
 import * as v from 'valibot';
-import { positionsSchema } from '../../requests/progress.ts';
+import { positionsSchema } from '../../progress/cursor.ts';
+import {
+  changesNothing,
+  changesSince,
+  type ProgressLog,
+  type ProgressPosition,
+  positionOf,
+} from '../../progress/logs.ts';
 import { fingerprint } from '../../values/ids.ts';
 import type { DeltaMessage } from '../deltas.ts';
-import { changesNothing, changesSince, type ProgressLog, type ProgressPosition, positionOf } from '../progress.ts';
 import { MAX_STREAM_IDS } from '../wire.ts';
 import { createJsonPatch } from './json-patch.ts';
 import { invalidField } from './problems.ts';

@@ -1,7 +1,7 @@
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { RUNS, type SnapshotCopy } from '../../client/snapshot-copy.ts';
-import { progressIdOf } from '../../requests/progress.ts';
-import type { ProgressLog } from '../progress.ts';
+import { progressIdOf } from '../../progress/cursor.ts';
+import type { ProgressLog } from '../../progress/logs.ts';
 import type { ViewedEntity } from '../wire.ts';
 import { appError, type EntityService, isDenial } from './service.ts';
 

@@ -3,7 +3,7 @@ import type { AnyStateMachine, EventFrom, InputFrom } from 'xstate';
 import type { EntityListQuery } from '../../api/list-types.ts';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { EntityFields } from '../../contract/store.ts';
-import type { AttemptProgress, ProgressPosition, WithOthers } from '../progress.ts';
+import type { AttemptProgress, ProgressPosition, WithOthers } from '../../progress/logs.ts';
 import type { ListRequest, ServedApi, ServedTypes, ViewedEntity } from '../wire.ts';
 
 /** A request, and the second argument with which the app has passed it to the handler. */

@@ -3,11 +3,11 @@ import type { Timer } from '@synod/runtime';
 import { Subscription } from 'rxjs';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SnapshotCopy } from '../../client/snapshot-copy.ts';
-import { packCursor, progressAfter } from '../../requests/progress.ts';
+import { packCursor, progressAfter } from '../../progress/cursor.ts';
+import type { ProgressLog } from '../../progress/logs.ts';
 import { LONG_POLL_MS } from '../../requests/requests.ts';
 import { stateIfReadable } from '../../row/state.ts';
 import { rowIdOf } from '../../values/ids.ts';
-import type { ProgressLog } from '../progress.ts';
 import { UpdatePace } from './pace.ts';
 import type { EntityService } from './service.ts';
 

@@ -1,4 +1,4 @@
-import type { ProgressLog } from '../../web/progress.ts';
+import type { ProgressLog } from './logs.ts';
 
 /** An item counts this many bytes beyond its JSON, because small ones take far more memory than text. */
 const ITEM_BYTES = 16;

@@ -1,11 +1,11 @@
 import { describeError } from '@synod/statechart/internal';
-import { type ProgressReporter, REPORTER, signalGivers } from '../../api/progress.ts';
-import { progressIdOf } from '../../requests/progress.ts';
-import type { EntityState } from '../../row/state.ts';
-import type { EntitySettings } from '../../settings/settings.ts';
-import { attached } from '../../shared/attached.ts';
-import { entityInvalidError } from '../../shared/errors.ts';
-import { ProgressBuffer } from './buffer.ts';
+import { type ProgressReporter, REPORTER, signalGivers } from '../api/progress.ts';
+import { ProgressBuffer } from '../progress/buffer.ts';
+import { progressIdOf } from '../progress/cursor.ts';
+import type { EntityState } from '../row/state.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { attached } from '../shared/attached.ts';
+import { entityInvalidError } from '../shared/errors.ts';
 
 /** The most bytes of progress of one entity, and of all kinds of a system. The first must fit into one message. */
 const MAX_ENTITY_BYTES = 1_000_000;

@@ -1,7 +1,6 @@
-import { attemptOf, type ProgressLog, progressByName } from '../progress.ts';
-import type { LiveEntityState } from './types.ts';
+import { type AttemptProgress, attemptOf, type ProgressLog, progressByName, type WithOthers } from './logs.ts';
 
-export const NO_PROGRESS: LiveEntityState['progress'] = Object.freeze({});
+export const NO_PROGRESS: Readonly<Partial<Record<string, WithOthers<AttemptProgress>>>> = Object.freeze({});
 
 /** The progress that belongs to the view which a page shows of one entity. */
 export class EntryProgress {
