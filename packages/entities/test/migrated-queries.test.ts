@@ -80,6 +80,22 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     expect(logs).toEqual([]);
   });
 
+  test('for a replaced name finds the entities that are still stored with it', async () => {
+    const { deploy, logs } = await deployments(kind);
+    await put(await deploy(flat('cart', 'paid')), { 1: 'cart', 2: 'cart', 3: 'paid' });
+    const orders = await deploy(flat('bag', 'paid'), { version: 2, migrate: { 1: { states: { cart: 'bag' } } } });
+    await orders.get('2').send({ type: 'bag' });
+    for (const more of [{}, { enteredBefore: Infinity }]) {
+      const query = { state: 'cart', ...more };
+      expect((await read(orders, query)).rows).toMatchObject([{ id: '1', states: ['cart'] }]);
+      expect((await read(orders, { ...query, orderBy: 'createdAt' })).ids).toEqual(['1']);
+      expect(await orders.count(query)).toMatchObject({ total: 1, states: { cart: 1 } });
+    }
+    expect([(await read(orders, { state: 'bag' })).ids, logs]).toEqual([['1', '2'], []]);
+    await orders.migrateAll();
+    expect((await read(orders, { state: 'cart' })).ids).toEqual([]);
+  });
+
   test('follows moved substates, new substates and new regions, and keeps the times of renamed states', async () => {
     const { deploy } = await deployments(kind);
     const paying = { initial: 'card', states: { card: {}, bank: {}, cash: {} } };

@@ -6,6 +6,7 @@ import { groupPages, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 import type { StateMap } from './state-map.ts';
 
 // Answers queries as if all rows were migrated. It reads only their columns.
+// A query for a state that this machine lacks gets the rows as they are stored.
 
 type ReadPage = (
   state: string | undefined,
@@ -85,6 +86,7 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
 
   async function searchMigrated(search: NonNullable<QueriedTable['search']>, query: SearchQuery) {
     const { isByStay, after: from, limit: size, ...filter } = query;
+    if (map.isForeign(filter.state)) return search(query);
     if (filter.state === undefined || isCurrent()) return migrated(await search(query));
     if (isByStay) return longestStays(pagesOfRows(table, filter), query);
     // The store would take the time of the stored state.
@@ -96,6 +98,7 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
 
   async function groupMigrated(groups: NonNullable<QueriedTable['groups']>, filter: RowFilter) {
     const { state, enteredBefore } = filter;
+    if (map.isForeign(state)) return groups(filter);
     if (state === undefined || isCurrent()) return (await groups(filter)).map((group) => map.migrated(group));
     if (enteredBefore !== undefined) return groupPages(pagesOfRows(table, filter));
     // One call counts each row once, also if it is migrated meanwhile.
@@ -107,6 +110,7 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
   const table: QueriedTable = {
     limitation: () => stored.limitation?.(),
     async list(query) {
+      if (map.isForeign(query.state)) return stored.list(query);
       if (query.state === undefined || isCurrent()) return migrated(await stored.list(query));
       return pageOf(query.state, { state: query.state }, query.after, query.limit, (state, after, limit) =>
         stored.list({ ...query, state, after, limit }),
@@ -114,6 +118,7 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
     },
     async ordered(query) {
       const { state } = query.filter;
+      if (map.isForeign(state)) return stored.ordered?.(query);
       if (state !== undefined && !isCurrent()) return orderedPageOf(stored, map, state, query);
       const rows = await stored.ordered?.(query);
       return rows && migrated(rows);

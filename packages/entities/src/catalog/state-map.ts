@@ -10,6 +10,7 @@ import {
 import type { RowGroup } from '../contract/store.ts';
 import { pathsOfValue } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import { hasStatePath } from './conditions.ts';
 
 /** A row, or a group of rows. */
 type Columns = Pick<RowGroup, 'states' | 'details'> & { readonly status: RowGroup['status'] | null };
@@ -55,6 +56,11 @@ export class StateMap {
 
   get renamesStates(): boolean {
     return Object.values(this.#settings.migrate ?? {}).some(({ states }) => states);
+  }
+
+  /** Whether only another version of the machine can have `state`. */
+  isForeign(state: string | undefined): boolean {
+    return state !== undefined && !hasStatePath(this.#settings.machine.config as object, state);
   }
 
   fateOf({ states, status, details }: Columns): StateFate {
