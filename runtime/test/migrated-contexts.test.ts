@@ -199,11 +199,13 @@ describe('a reference to a child', () => {
     expect(children.c.getSnapshot().context.pings).toBe(1);
   });
 
-  it('fails the restore if a copy lacks its fields', async () => {
-    const { deploy } = await stored(machine);
-    await expect(deploy([{ context: () => ({ list: [{ ref: {} }] }) }])).rejects.toThrow(
-      'reference to an actor in list',
-    );
+  it('is dropped if another object replaces it, and can be recovered', async () => {
+    const { deploy, codes } = await stored(machine);
+    const replace = { context: () => ({ list: [{ ref: { id: 'c' } }] }) };
+    await deploy([replace]);
+    expect(codes()).toEqual(['CONTEXT_DROPPED']);
+    const { context, children } = (await deploy([replace, { recover: (_, dropped) => dropped[1] }])).getSnapshot();
+    expect(context.list[0].ref).toBe(children.c);
   });
 });
 
@@ -218,7 +220,6 @@ describe('the schema of a context', () => {
       code: 'SNAPSHOT_MISMATCH',
       message: expect.stringMatching(/^(?!.*forty).*refuses context.cents/),
     });
-    await expect(deploy([{}], withSchema(cents))).rejects.toThrow('context.cents');
     expect((await deploy([], withSchema(cents))).getSnapshot().context).toEqual({ price: 'forty' });
   });
 
@@ -233,15 +234,40 @@ describe('the schema of a context', () => {
     expect(codes()).toEqual(['MIGRATION_INVALID']);
   });
 
-  it('must be synchronous', async () => {
-    const { deploy } = await stored(holding({}));
-    await expect(deploy([{}], withSchema(v.objectAsync({})))).rejects.toThrow('use a synchronous schema');
+  const filled = v.pipe(v.string(), v.nonEmpty());
+  const form = v.object({ mail: filled, phone: v.optional(filled) });
+
+  it.each<[string, object, Convert | undefined, unknown]>([
+    ['is a draft', { mail: '' }, undefined, form],
+    ['lacks a field', {}, undefined, form],
+    ['is a draft that gains an empty field', { mail: '' }, (old) => ({ ...old, phone: '' }), form],
+    ['is a nested draft', { a: { mail: '' } }, ({ a }) => ({ a: { ...a, phone: '1' } }), v.object({ a: form })],
+    ['fails as a whole', { mail: '' }, (old) => ({ ...old, tip: 0 }), v.custom(() => false)],
+    ['makes it throw', { mail: '' }, undefined, v.custom(throws)],
+    ['has an asynchronous one', {}, undefined, v.objectAsync({})],
+  ])('only warns of a context that %s', async (_, before, context, schema) => {
+    const { deploy, codes } = await stored(holding(before));
+    const actor = await deploy([context ? { context } : {}], withSchema(schema));
+    expect([actor.getSnapshot().context, codes()]).toEqual([context?.(before) ?? before, ['MACHINE_CHANGED']]);
+  });
+
+  it('takes an initial value for a draft, also from a migration', async () => {
+    const { deploy } = await stored(holding({ address: '' }));
+    const machine = holding({}, { context: { mail: '' } }, { schemas: { context: form } });
+    const actor = await deploy([{ context: ({ address }) => ({ mail: address }) }], machine);
+    expect(actor.getSnapshot().context).toEqual({ mail: '' });
+  });
+
+  it.each<Convert>([() => ({}), () => ({ mail: 5 }), (old) => ({ mail: old.mial })])('refuses %s', async (context) => {
+    const { deploy } = await stored(holding({ mail: 'a' }));
+    await expect(deploy([{ context }], withSchema(form))).rejects.toThrow('refuses context.mail');
   });
 
   it('is checked for a child machine', async () => {
     const parent = (child: AnyStateMachine) => holding({}, { invoke: { src: 'child' } }, { actors: { child } });
     const { deploy } = await stored(parent(holding({})));
-    await expect(deploy([{}], parent(withSchema(cents)))).rejects.toThrow('context.cents');
+    const actors = { child: { context: () => ({ cents: 'forty' }) } };
+    await expect(deploy([{ actors }], parent(withSchema(cents)))).rejects.toThrow('context.cents');
   });
 });
 

@@ -89,15 +89,18 @@ describe('a default of the schema', () => {
     expect((await deploy([{}])).getSnapshot().context).toEqual(expected);
   });
 
-  it('is refused if a transform has changed or moved it', async () => {
-    const { deploy } = await stored(holding({ items: [{ id: 1 }, { id: 2, note: 'a' }] }));
+  it('is left out with a warning if a transform has changed or moved it', async () => {
+    const context = { items: [{ id: 1 }, { id: 2, note: 'a' }] };
     const item = v.object({ id: v.number(), note: v.optional(v.string()) });
     const reversed = v.pipe(
       v.array(item),
       v.transform((all) => all.toReversed()),
     );
-    await expect(deploy([{}], withSchema({ items: reversed }))).rejects.toThrow('"items"');
-    await expect(deploy([{}], withSchema({ tip: v.pipe(zero, v.transform(String)) }))).rejects.toThrow('"tip"');
+    for (const entries of [{ items: reversed }, { tip: v.pipe(zero, v.transform(String)) }]) {
+      const { deploy, codes } = await stored(holding(context));
+      const actor = await deploy([{}], withSchema(entries));
+      expect([actor.getSnapshot().context, codes()]).toEqual([context, ['MACHINE_CHANGED']]);
+    }
   });
 });
 

@@ -215,18 +215,24 @@ describe('a deadline', () => {
   });
 
   it.each([
-    [{}, 1, 'has fired'],
-    [{ 1000: 2000 }, 1, undefined],
-    [{ 1000: null }, 2, undefined],
-  ])('or a delay that has fired gets a new key only by an entry: %j', async (delays, count, error) => {
-    const host = await startHost();
-    await (await host.deploy(whole('1000'))).create();
-    await host.advance(DAY);
-    const plan = await host.deploy(whole('2000'), { version: 2, migrate: { 1: { delays } } });
-    await host.advance(DAY);
-    const snapshot = await plan.getSnapshot();
-    expect([snapshot?.context.runs.length, snapshot?.error?.match(/has fired/)?.[0]]).toEqual([count, error]);
-  });
+    [{}, 1, ['MACHINE_CHANGED']],
+    [{ 1000: 2000 }, 1, []],
+    [{ 1000: null }, 2, []],
+  ])(
+    'or a delay that has fired runs under a new key only if it is mapped to null: %j',
+    async (delays, count, codes) => {
+      const host = await startHost();
+      await (await host.deploy(whole('1000'))).create();
+      await host.advance(DAY);
+      const options = { version: 2, migrate: { 1: { delays } } };
+      await host.deploy(whole('2000'), options);
+      await host.advance(DAY);
+      const plan = await host.deploy(whole('2000'), options);
+      expect(await plan.send({ type: 'PING' })).toMatchObject({ status: 'active' });
+      await host.advance(DAY);
+      expect([(await host.runs()).length, host.codes()]).toEqual([count, codes]);
+    },
+  );
 
   const later = (old: Args['context']) => ({ ...old, periodEnd: END + 9 * DAY });
 
@@ -365,7 +371,7 @@ describe('a schedule', () => {
 describe('an invalid delay', () => {
   const values = [Number.NaN, undefined, null, '1000', new Date(END)];
   const invalid = values.flatMap((value) => [
-    () => value,
+    ...(value == null ? [] : [() => value]),
     deadline(() => (value instanceof Date ? 'soon' : value) as never),
   ]);
   const places = (delay: unknown) => [
@@ -385,6 +391,30 @@ describe('an invalid delay', () => {
       await expect(plan.send({ type: 'GO' })).rejects.toMatchObject({ code: 'EVENT_REFUSED', message });
       expect((await plan.getSnapshot())?.value).toBe('idle');
     }
+  });
+
+  it.each([undefined, null, () => undefined, () => null])('%s fires in its step, with one warning', async (bad) => {
+    for (const waiting of places(bad)) {
+      const host = await startHost();
+      const states = { done: { on: { GO: 'waiting' } }, waiting: { ...waiting, on: { DUE: 'done' } } };
+      const plan = await host.deploy(chart({ initial: 'done', states }, { delays: { bad } }), { idleMs: 1 });
+      await plan.create();
+      for (const _ of ['first', 'second']) {
+        await plan.send({ type: 'GO' });
+        expect((await plan.getSnapshot())?.value).toBe('done');
+        await host.advance(HOUR);
+      }
+      expect(host.logs).toMatchObject([{ code: 'DELAY_INVALID' }]);
+    }
+  });
+
+  it.each(['absent', null])('that is undefined in a restore fires with one warning, by the entry %s', async (to) => {
+    const host = await startHost();
+    await (await host.deploy(renewing(DAY))).create();
+    const machine = renewing('absent').provide({ delays: { absent: () => undefined as never } });
+    await host.deploy(machine, { version: 2, migrate: { 1: { delays: { [DAY]: to } } } });
+    await host.advance(1);
+    expect([await host.runs(), host.logs]).toMatchObject([[START], [{ code: 'MACHINE_CHANGED' }]]);
   });
 
   it('after a promise parks the entity, and the promise runs once', async () => {

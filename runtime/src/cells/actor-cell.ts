@@ -9,6 +9,7 @@ import {
   HostedActor,
   type HostedTimer,
   inRealTime,
+  isNewWarning,
   type PromiseStart,
   type RestoreResult,
   restoreActor,
@@ -155,8 +156,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.host.warn('EFFECT_FAILED', text, error);
   }
 
-  warn(code: string, text: string): void {
-    this.host.warn(code, text);
+  warn(code: string, text: string, { once = false } = {}): void {
+    if (!once || isNewWarning(this.host.tracer, this.protocol.machine, text)) this.host.warn(code, text);
   }
 
   /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */

@@ -50,14 +50,14 @@ export function without(value: unknown, paths: readonly string[], removed: unkno
 export function missingParts(
   before: unknown,
   after: unknown,
-  found: (path: readonly string[], old: unknown, replacement: unknown) => void,
+  found: (path: readonly string[], old: unknown) => void,
   path: readonly string[] = [],
 ): unknown {
   const [parts, others] = [partsOf(before), partsOf(after)];
   if (before === undefined) return undefined;
   if (!parts || !others || isList(before) !== isList(after)) {
     const isLost = after === undefined || !!parts?.length || (isLink(before) && !isLink(after));
-    if (isLost) found(path, before, after);
+    if (isLost) found(path, before);
     return isLost ? before : undefined;
   }
   // An object as the key of a Map has been copied, so it is matched by its position.

@@ -27,8 +27,14 @@ interface Scheduler {
 export const implementationOf = ({ implementations }: AnyStateMachine, delay: unknown): unknown =>
   typeof delay === 'string' ? implementations.delays[delay] : delay;
 
+export const delayLabelOf = ({ id }: AnyStateMachine, delay: unknown): string =>
+  `${typeof delay === 'string' ? `The delay "${delay}"` : 'A delay'} of the machine "${id}"`;
+
+export const ABSENT_DELAY = 'is undefined or null, and fires at once; if that is intended, return 0';
+
 /**
  * Computes the timer of a delay that starts at `now`. A schedule skips the times up to `firedAt`.
+ * Returns undefined if the delay is `undefined` or `null`.
  * @throws SynodError `DELAY_INVALID`.
  */
 export function timingOf(
@@ -37,7 +43,7 @@ export function timingOf(
   args: readonly unknown[],
   now: number,
   firedAt = now,
-): Timing {
+): Timing | undefined {
   const given = implementationOf(machine, delay);
   const until = dueAtOf(given);
   if (until) {
@@ -48,12 +54,12 @@ export function timingOf(
   const length: unknown = typeof given === 'function' ? given(...args) : given;
   if (typeof length === 'number' && !Number.isNaN(length))
     return { delayMs: Math.max(0, length), dueAt: now + Math.max(0, length) };
-  const name = `${typeof delay === 'string' ? `The delay "${delay}"` : 'A delay'} of the machine "${machine.id}"`;
-  const fault =
-    given === undefined
-      ? 'is unknown; add it to setup({ delays })'
-      : `is ${kindOfNonNumber(length)}; return milliseconds, or use deadline() for a date`;
-  throw new SynodError('DELAY_INVALID', `${name} ${fault}.`);
+  const isUnknown = typeof delay === 'string' && !(delay in machine.implementations.delays);
+  if (length == null && !isUnknown) return undefined;
+  const fault = isUnknown
+    ? 'is unknown; add it to setup({ delays })'
+    : `is ${kindOfNonNumber(length)}; return milliseconds, or use deadline() for a date`;
+  throw new SynodError('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${fault}.`);
 }
 
 /** The types of the events that a machine delays by a deadline or a schedule. */

@@ -98,7 +98,7 @@ export class ContextConverter {
     return new ContextConverter(this.#stored, this.#from, this.#now).convert(context, migrations, owner, '');
   }
 
-  /** Returns what is lost without a declaration. Throws if the result has a damaged copy of a reference. */
+  /** Returns what is lost without a declaration. */
   #compare(before: unknown, after: unknown, drops: readonly string[], place: Omit<ContextPath, 'path'>): unknown {
     for (const path of drops) {
       const [old, still]: [unknown[], unknown[]] = [[], []];
@@ -108,10 +108,8 @@ export class ContextConverter {
         this.remaining.push({ ...place, path: [path] });
     }
     const seen = new Set<string>();
-    return missingParts(without(before, drops), after, (path, old, replacement) => {
+    return missingParts(without(before, drops), after, (path, old) => {
       if (isLink(old) && hasLink(after, old)) return;
-      if (isLink(old) && Object(replacement) === replacement)
-        throw new Error(`"context" of a migration damages the reference to an actor in ${path.join('.')}; pass it on`);
       if (!seen.has(String(path))) this.undeclared.push({ ...place, path });
       seen.add(String(path));
     });

@@ -1,9 +1,11 @@
 import type { AnyMachineSnapshot } from 'xstate';
-import { isSame, withDefaults } from './context-parts.ts';
+import { unlessThrown } from '../errors.ts';
+import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import type { SnapshotRecord } from './record.ts';
+import { isPlainObject } from './storable.ts';
 
 /**
  * Migrates the context of a machine with `convert`. If the machine's context is an object, its new fields get their
@@ -33,36 +35,62 @@ interface SchemaResult {
   readonly issues?: readonly { readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] }[];
 }
 
+type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string };
+
 /**
  * Gives a context the defaults of the Standard Schema in `setup({ schemas: { context } })`, and returns the top-level
- * fields that got one. Throws if the context does not fit.
+ * fields that got one. Throws if the schema refuses only values that migrations have made. Any other problem is a
+ * `doubt`. `stored` returns the context before the migrations.
  */
-export function fitSchema(snapshot: AnyMachineSnapshot): readonly string[] {
+export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): SchemaFit {
   const { machine, context } = snapshot;
-  const validate = (value: unknown) => Object(machine.schemas).context?.['~standard']?.validate(value);
-  const output = outputOf(validate(context), machine);
-  const filled = Object(withDefaults(context, output));
+  const [schema, name] = [Object(machine.schemas).context?.['~standard'], `schemas.context of "${machine.id}"`];
+  if (!schema) return {};
+  const result = resultOf(() => schema.validate(context));
+  if (!result) return { doubt: `${name} throws or returns a promise, so it checks nothing; use a synchronous schema` };
+  if (result.issues) {
+    const paths = result.issues.map(({ path = [] }) =>
+      Array.from(path, (part) => (typeof part === 'object' ? part.key : part)),
+    );
+    // The message has only paths, because the text of an issue may quote a secret.
+    const shown = [...new Set(paths.map((path) => ['context', ...path].map(String).join('.')))].slice(0, 5).join(', ');
+    const before = Object(stored());
+    const isDraft = [before, { ...before, ...machine.config.context }].some((own) =>
+      paths.some((path) => isKept(valueAt(own, path), valueAt(context, path))),
+    );
+    if (!isDraft) throw new Error(`after the migration, ${name} refuses ${shown}`);
+    return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
+  }
+  const filled = Object(withDefaults(context, result.value));
   const added = Object.keys(filled).filter((field) => !Object.is(filled[field], context[field]));
-  if (added.length === 0) return added;
+  if (added.length === 0) return {};
   // A default changes nothing in the output. Anything else that the context lacks has come from a transform.
-  const again: SchemaResult = validate(filled);
-  const transformed = added.find((field) => again.issues || !isSame(Object(again.value)[field], Object(output)[field]));
+  const again = resultOf(() => schema.validate(filled));
+  const transformed = added.find(
+    (field) => again?.issues || !isSame(Object(again?.value)[field], Object(result.value)[field]),
+  );
   if (transformed)
-    throw new Error(`schemas.context of "${machine.id}" transforms what "${transformed}" lacks; add that in "context"`);
+    return {
+      doubt: `it gets no defaults, because ${name} transforms what "${transformed}" lacks; add them in "context"`,
+    };
   snapshot.context = filled;
-  return added;
+  return { added };
 }
 
-/** The message has only paths, because the text of an issue may quote a secret. */
-function outputOf(result: SchemaResult | Promise<unknown> | undefined, machine: { readonly id: string }): unknown {
-  if (result && 'then' in result) {
-    result.then(undefined, () => {});
-    throw new Error(`schemas.context of "${machine.id}" returns a promise; use a synchronous schema`);
-  }
-  if (!result?.issues) return result?.value;
-  const paths = result.issues.map(({ path = [] }) =>
-    ['context', ...Array.from(path, (part) => String(typeof part === 'object' ? part.key : part))].join('.'),
-  );
-  const shown = [...new Set(paths)].slice(0, 5).join(', ');
-  throw new Error(`after the migration, schemas.context of "${machine.id}" refuses ${shown}`);
+/** Undefined if the schema throws or is asynchronous. */
+function resultOf(validate: () => SchemaResult | Promise<unknown>): SchemaResult | undefined {
+  const result = unlessThrown(validate);
+  return result && 'then' in result ? void result.then(undefined, () => {}) : result;
 }
+
+const MISSING = Symbol('missing');
+
+/** A path ends early at a value that is no object or array, such as a Map. */
+const valueAt = (context: unknown, path: readonly PropertyKey[]): unknown =>
+  path.reduce((owner, key) => {
+    if (!isPlainObject(owner) && !Array.isArray(owner)) return owner;
+    return key in owner ? Reflect.get(owner, key) : MISSING;
+  }, context);
+
+/** Whether a value has at most gained fields. */
+const isKept = (before: unknown, after: unknown): boolean => isSame(withAdditions(before, before, after), after);

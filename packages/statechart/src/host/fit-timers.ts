@@ -29,14 +29,15 @@ export interface MigratedTimer {
 }
 
 /**
- * Returns the stored timers to keep, and the delays that have no timer yet. Throws if an `after` timer belongs to no
- * active state.
+ * Returns the stored timers to keep, and the delays that have no timer yet. A delay is `doubtful` instead if its state
+ * has lost a timer that has fired, because it may be that timer under a new key.
+ * Throws if an `after` timer belongs to no active state.
  */
 export function migrateTimers(
   fitting: SnapshotToRestore,
   active: readonly MachineStateNode[],
   stored: readonly TimerRecord[],
-): { kept: MigratedTimer[]; missing: DelayedTransition[] } {
+): { kept: MigratedTimer[]; missing: DelayedTransition[]; doubtful: DelayedTransition[] } {
   const delays: DelayedTransition[] = [];
   for (const { after } of active)
     for (const delay of after) if (delays.at(-1)?.eventType !== delay.eventType) delays.push(delay);
@@ -78,19 +79,23 @@ export function migrateTimers(
         `its timer "${timer.id}" belongs to no "after" of an active state; give the new delay, or null, in "delays"`,
       );
   }
-  const missing = delays.filter((delay) => !present.includes(delay) && !(fitting.isOld && mayHaveFired(delay)));
-  for (const id of fitting.snapshot.ended ?? []) if (matchOf(id) === undefined) checkFired(fitting, id, missing);
-  return { kept, missing };
+  const gained = delays.filter((delay) => !present.includes(delay) && !(fitting.isOld && mayHaveFired(delay)));
+  const lost = (fitting.snapshot.ended ?? [])
+    .filter((id) => id.startsWith(AFTER_TIMER_PREFIX) && matchOf(id) === undefined)
+    .flatMap((id) => readingsOf(fitting, id));
+  const doubtful = gained.filter(({ source }) => lost.some(({ state }) => state === source));
+  return { kept, missing: gained.filter((delay) => !doubtful.includes(delay)), doubtful };
 }
 
-/** Throws if a state has lost a timer that has fired, and gained one. That may be the same timer under a new key. */
-function checkFired(fitting: SnapshotToRestore, id: string, gained: readonly DelayedTransition[]): void {
-  if (!id.startsWith(AFTER_TIMER_PREFIX)) return;
+/** The ways to split the id of an `after` timer. Both the key of the delay and the id of the state may contain dots. */
+function readingsOf(fitting: SnapshotToRestore, id: string) {
+  const readings: { storedKey: string; state: MachineStateNode | undefined }[] = [];
   for (let dot = id.indexOf('.', AFTER_TIMER_PREFIX.length); dot > 0; dot = id.indexOf('.', dot + 1))
-    if (gained.some(({ source }) => source === migratedStateOf(fitting, id.slice(dot + 1))))
-      throw new Error(
-        `its timer "${id}" has fired, and its state now has another; give the new delay, or null, in "delays"`,
-      );
+    readings.push({
+      storedKey: id.slice(AFTER_TIMER_PREFIX.length, dot),
+      state: migratedStateOf(fitting, id.slice(dot + 1)),
+    });
+  return readings;
 }
 
 /**
@@ -121,10 +126,8 @@ function matchKey(
   id: string,
   delaysFor: (state: MachineStateNode | undefined) => readonly DelayedTransition[],
 ) {
-  // Both the key of the delay and the id of the state may contain dots.
-  for (let dot = id.indexOf('.', AFTER_TIMER_PREFIX.length); dot > 0; dot = id.indexOf('.', dot + 1)) {
-    const state = migratedStateOf(fitting, id.slice(dot + 1));
-    const keys: (string | null)[] = [id.slice(AFTER_TIMER_PREFIX.length, dot)];
+  for (const { storedKey, state } of readingsOf(fitting, id)) {
+    const keys: (string | null)[] = [storedKey];
     for (const migration of fitting.migrations) {
       const next = migrationEntry(migration.delays, keys.at(-1) ?? '');
       if (next !== undefined) keys.push(next === null ? null : String(next));

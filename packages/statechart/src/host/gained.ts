@@ -5,10 +5,10 @@ import { type Timing, timingOf } from './delays.ts';
 import type { ActiveInvoke } from './fit-children.ts';
 import { stateLabelOf } from './fit-states.ts';
 import type { DelayedTransition } from './fit-timers.ts';
-import type { InternalActor } from './internals.ts';
+import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { withWallClock } from './wall-clock.ts';
 
-// Sets up the delays and invokes that the states of a restored actor have gained.
+// Sets up the delays, invokes and eventless transitions that the states of a restored actor have gained.
 
 export const INIT: EventObject = { type: 'xstate.init' };
 
@@ -41,11 +41,20 @@ export function timingAfter(
   { delay, source }: DelayedTransition,
   startedAt: number,
   firedAt: number | undefined,
-): Timing {
+): Timing | undefined {
   const { machine } = actor._snapshot as AnyMachineSnapshot;
   const compute = () => timingOf(machine, delay, [argumentsOf(actor)], startedAt, firedAt);
   return explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, () =>
     withWallClock(() => startedAt, compute),
+  );
+}
+
+/** Whether an `always` transition may leave the restored states. Only after a migration can a guard newly pass. */
+export function hasNewAlways({ _snapshot: snapshot }: InternalActor, isMigrated: boolean): boolean {
+  if (!isMachineSnapshot(snapshot)) return false;
+  const { _nodes: active } = snapshot;
+  return active.some(({ always }) =>
+    always?.some(({ guard, target }) => (!guard || isMigrated) && target?.some((to) => !active.includes(to))),
   );
 }
 

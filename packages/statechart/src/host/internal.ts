@@ -39,6 +39,7 @@ export {
   describeRemaining,
   describeUnhandled,
   describeUnrecovered,
+  isNewWarning,
   warnOfAdditions,
   warnOfRestore,
 } from './restore-warnings.ts';

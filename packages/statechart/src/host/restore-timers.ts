@@ -1,7 +1,8 @@
 import type { EventObject } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
-import type { Timing } from './delays.ts';
+import { ABSENT_DELAY, type Timing } from './delays.ts';
+import { stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, mayHaveFired } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
 import type { InternalActor } from './internals.ts';
@@ -83,7 +84,7 @@ export class RestoredTimers {
   /** Starts the timer of a delay that an active state has gained. Returns false if its deadline has already fired. */
   add(source: InternalActor, delay: DelayedTransition): boolean {
     const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
-    const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule);
+    const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule) ?? { delayMs: 0, dueAt: this.#now };
     const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
     const hasFired = this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix));
     // A state that its deadline leaves would wait for ever without it.
@@ -94,6 +95,13 @@ export class RestoredTimers {
       );
     this.all.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
     return true;
+  }
+
+  /** Reports a gained delay that may have fired under another key. */
+  skip({ delay, source }: DelayedTransition): void {
+    this.doubts.push(
+      `its new timer "${delay}" is not started, because ${stateLabelOf(source)} has lost a timer that has fired; in "delays", map the old key to the new one, or to null if they are two timers`,
+    );
   }
 
   arm(scheduler: UndoableScheduler): void {
@@ -111,9 +119,13 @@ export class RestoredTimers {
     const firstAfter = (at: number) => timingAfter(source, delay, startedAt, Math.max(this.#fired?.schedule ?? at, at));
     // A delay that becomes a schedule does not make up for its past times.
     const next = firstAfter(Math.min(this.#now, dueAt - 1));
+    if (!next) {
+      this.doubts.push(`its delay "${delay.delay}" ${ABSENT_DELAY}`);
+      return { delayMs: 0, dueAt: startedAt };
+    }
     if (!isDeadline || !next.isDeadline || time !== undefined || next.time !== undefined) return next;
     // The waiting run of a schedule moves to a time near its old one, so that its period has one run.
-    const later = firstAfter(dueAt - 1);
-    return later.dueAt === dueAt ? later : firstAfter(2 * dueAt - later.dueAt - 1);
+    const later = firstAfter(dueAt - 1) as Timing;
+    return later.dueAt === dueAt ? later : (firstAfter(2 * dueAt - later.dueAt - 1) as Timing);
   }
 }

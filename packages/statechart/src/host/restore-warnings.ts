@@ -22,23 +22,26 @@ const MAX_WARNINGS = 100;
 
 const warnedBySystem = new WeakMap<object, WeakMap<object, Set<string>>>();
 
+/** Whether `text` is a new warning for a machine in `system`. */
+export function isNewWarning(system: object, machine: object, text: string): boolean {
+  const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
+  const warned = machines.get(machine) ?? new Set();
+  if (warned.has(text) || warned.size >= MAX_WARNINGS) return false;
+  warnedBySystem.set(system, machines.set(machine, warned.add(text)));
+  return true;
+}
+
 /**
  * Logs what a restore has found that may be a mistake in a migration, but may also be intended.
  * The findings that most of its actors would share are logged once for each machine in `system`.
  */
 export function warnOfRestore(name: string, restored: RestoreResult, log: OptionLog, system: object): void {
-  const { unhandled, notNumbers, unjudged, timerDoubts, contexts, actor } = restored;
+  const { unhandled, notNumbers, unjudged, timerDoubts, schemaDoubts, contexts, actor } = restored;
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
-  const once = (code: string, text: string) => {
-    const machines = warnedBySystem.get(system) ?? new WeakMap<object, Set<string>>();
-    const warned = machines.get(actor.root.logic) ?? new Set();
-    if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
-    warnedBySystem.set(system, machines.set(actor.root.logic, warned.add(text)));
-    warn(code, text);
-  };
+  const once = (code: string, text: string) => isNewWarning(system, actor.root.logic, text) && warn(code, text);
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
-  for (const text of timerDoubts) once('MACHINE_CHANGED', text);
+  for (const text of [...timerDoubts, ...schemaDoubts]) once('MACHINE_CHANGED', text);
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));
   for (const each of contexts?.undeclared ?? []) once('CONTEXT_DROPPED', describeDrop(each));
   for (const each of contexts?.unrecovered ?? []) once('CONTEXT_DROPPED', describeUnrecovered(each));

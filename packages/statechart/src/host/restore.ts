@@ -9,7 +9,7 @@ import { fitContext, fitSchema } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
-import { addChild, explained, INIT } from './gained.ts';
+import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
@@ -60,6 +60,8 @@ export interface RestoreResult {
   readonly unjudged: readonly string[];
   /** Describes the timers whose time may not be what the user expects. */
   readonly timerDoubts: readonly string[];
+  /** Describes the contexts that a schema has not accepted, or has not completed. */
+  readonly schemaDoubts: readonly string[];
   readonly timers: RestoredTimers['all'];
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
@@ -114,6 +116,7 @@ class Restoration implements RestoreResult {
   readonly notNumbers: string[] = [];
   readonly unjudged: string[] = [];
   readonly timerDoubts: readonly string[];
+  readonly schemaDoubts: string[] = [];
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
   readonly migrationsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.migrations ?? [];
@@ -153,9 +156,7 @@ class Restoration implements RestoreResult {
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks || from < to)
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
-    if (from < to)
-      for (const { _snapshot: own, _parent } of [...this.#actors.values()].map(({ actor }) => actor))
-        if (isMachineSnapshot(own) && (own.status === 'active' || !_parent)) this.#addFields(fitSchema(own));
+    if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan.path);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
   }
 
@@ -169,7 +170,7 @@ class Restoration implements RestoreResult {
       this.#timers.arm(this.actor.scheduler);
       this.actor.startRestored();
       // Sending `INIT` triggers only `always` transitions.
-      for (const { actor } of this.#actors.values()) if (this.#hasNewAlways(actor)) actor.send(INIT);
+      for (const { actor } of this.#actors.values()) if (hasNewAlways(actor, this.#isMigrated)) actor.send(INIT);
     });
   }
 
@@ -177,12 +178,12 @@ class Restoration implements RestoreResult {
     for (const field of fields) this.added.push(`the context field "${field}"`);
   }
 
-  #hasNewAlways({ _snapshot: snapshot }: InternalActor): boolean {
-    if (!isMachineSnapshot(snapshot)) return false;
-    const { _nodes: active } = snapshot;
-    return active.some(({ always }) =>
-      always?.some(({ guard, target }) => (!guard || this.#isMigrated) && target?.some((to) => !active.includes(to))),
-    );
+  #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, path: ActorIdPath): void {
+    if (!isMachineSnapshot(snapshot) || (snapshot.status !== 'active' && _parent)) return;
+    const stored = () => this.#links.linked(this.#copiers.get(keyOf(path))?.('context'));
+    const { added = [], doubt } = fitSchema(snapshot, stored);
+    this.#addFields(added);
+    if (doubt) this.schemaDoubts.push(doubt);
   }
 
   #decode(stored: SnapshotRecord, path: ActorIdPath, traits: ValueTraits | undefined): SnapshotRecord {
@@ -225,7 +226,8 @@ class Restoration implements RestoreResult {
     this.#addFields(added);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
-    const { kept: timers, missing: delays } = migrateTimers(fitting, active, this.#timers.storedOf(path));
+    const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
+    for (const delay of doubtful) this.#timers.skip(delay);
     const children: RestorePlan['children'] = [];
     snapshot.children = {};
     if (snapshot.ended) delete snapshot.ended;

@@ -1,6 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
-import { implementationOf, type Timing, timingOf } from './delays.ts';
+import { ABSENT_DELAY, delayLabelOf, implementationOf, type Timing, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
 import type { StepTransaction } from './transaction.ts';
@@ -32,8 +32,8 @@ export interface TimerHost {
   wallTime(): number;
   /** Passes the timer to `HostedActor.fire` after `ms` milliseconds, between two steps. */
   setTimer(timer: HostedTimer, ms: number): { cancel(): void };
-  /** Logs a likely mistake in the machine. */
-  warn?(code: string, text: string): void;
+  /** Logs a likely mistake in the machine. With `once`, it does so once for all actors of the machine. */
+  warn?(code: string, text: string, options?: { readonly once: boolean }): void;
 }
 
 interface Armed {
@@ -86,11 +86,13 @@ export class UndoableScheduler {
 
   /**
    * Computes a delay that starts now. A host that stores its actor refuses invalid delays.
-   * Other hosts leave all but deadlines to XState, and get undefined.
+   * Returns undefined to leave the delay to XState: an absent one, and in other hosts all but deadlines.
    */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
     if (!this.#host.defersEffects && !dueAtOf(implementationOf(machine, delay))) return undefined;
-    return timingOf(machine, delay, args, this.#host.wallTime(), this.fired?.schedule);
+    const timing = timingOf(machine, delay, args, this.#host.wallTime(), this.fired?.schedule);
+    if (!timing) this.#host.warn?.('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${ABSENT_DELAY}.`, { once: true });
+    return timing;
   }
 
   /** XState calls this for the delays that it has computed. */

@@ -206,12 +206,19 @@ function expectLog({ world, logged }: BillingFleet, codes: readonly string[]): P
   return world.within(SETTLE_MS, 'whatever waits or is dropped is logged', problem);
 }
 
-/** The codes of which the log must have one after a mistake, unless a schema refuses it. */
+/** The codes of which the log must have one after a mistake, if the machine has no schema. */
 const SIGNS: Record<Mistake, readonly string[]> = {
   'forgotten field': ['ENTITY_PARKED'],
   'dropped field': ['CONTEXT_DROPPED'],
   // The restore fails if it has to compute a changed delay from the remains.
   'partial context': ['CONTEXT_DROPPED', 'ENTITY_PARKED'],
+};
+
+/** A schema parks what a migration has spoilt. A field that was never stored may be that of a draft. */
+const SIGNS_OF_SCHEMA: typeof SIGNS = {
+  'forgotten field': ['MACHINE_CHANGED', 'ENTITY_PARKED'],
+  'dropped field': ['ENTITY_PARKED'],
+  'partial context': ['ENTITY_PARKED'],
 };
 
 /** Deploys a wrong migration, and then its repair. Some subscriptions may sleep through it. */
@@ -223,7 +230,7 @@ async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
   // A fixed delay does not read the forgotten field.
   const isNoticed = fleet.plan.hasSchema || mistake !== 'forgotten field' || fleet.releases.shapeOf().form !== 'fixed';
   if (isNoticed && random.chance(0.7)) {
-    await expectLog(fleet, fleet.plan.hasSchema ? ['ENTITY_PARKED'] : SIGNS[mistake]);
+    await expectLog(fleet, (fleet.plan.hasSchema ? SIGNS_OF_SCHEMA : SIGNS)[mistake]);
     await fleet.world.sleep(random.between(0, PERIOD_MS));
   }
   await deploy(stage, repaired);
