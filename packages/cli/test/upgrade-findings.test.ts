@@ -122,6 +122,35 @@ it('dropped has a field that a repair does not put back', async () => {
   expect(await listed('dropped', machine, machine, typo, { recover: [1] })).toHaveLength(1);
 });
 
+describe('unconverted', () => {
+  const holding = (context: object, options = {}): AnyStateMachine => setup(options).createMachine({ context });
+  const [before, total] = [holding({ total: 9 }), 'the context field "total", which the new machine lacks'];
+
+  it.each<[string, object, Migration, string[]]>([
+    ['is renamed', { sum: 0 }, {}, [total]],
+    ['is removed', {}, {}, [total]],
+    ['is renamed beside a conversion', { sum: 0, tax: 0 }, { context: (old) => ({ ...old, tax: 1 }) }, [total]],
+    ['is converted', { sum: 0 }, { context: (old) => ({ sum: old.total }) }, []],
+    ['is copied', { sum: 0 }, { context: (old) => ({ ...old, sum: old.total }) }, []],
+    ['begins as undefined', { total: undefined, sum: 0 }, {}, []],
+  ])('judges a field that %s', async (_, context, migration, expected) => {
+    expect(await listed('unconverted', before, holding(context), migration)).toEqual(expected);
+  });
+
+  it('has a renamed field of a child machine', async () => {
+    const parent = (child: AnyStateMachine) => chart({}, { invoke: { src: 'child' } }, { actors: { child } });
+    expect(await listed('unconverted', parent(before), parent(holding({ sum: 0 })), {})).toEqual([
+      'the context field "total" of "child", which the new machine lacks',
+    ]);
+  });
+
+  it('has a stored value that only the new schema refuses', async () => {
+    const strict = holding({ total: 9 }, { schemas: { context: v.object({ total: v.literal(10) }) } });
+    expect(await listed('unconverted', before, strict, {})).toEqual([expect.stringContaining('refuses context.total')]);
+    expect(await listed('unconverted', strict, strict, {})).toEqual([]);
+  });
+});
+
 it('added has a default of the schema', async () => {
   const after = chart({}, {}, { schemas: { context: v.object({ credit: v.optional(v.number(), 0) }) } });
   expect(await listed('added', chart({}), after, {})).toEqual(['the context field "credit"']);

@@ -55,7 +55,7 @@ export interface EntityUpgradeReport {
   readonly outdated: readonly UpgradeFinding[];
   readonly different: readonly UpgradeFinding[];
   readonly unchecked: readonly UpgradeFinding[];
-  /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
+  /** The stored values that stay as they are, although they may need a conversion. */
   readonly unconverted: readonly UpgradeFinding[];
   /** The context fields that a migration drops without naming them in `drops`, or that `recover` does not put back. */
   readonly dropped: readonly UpgradeFinding[];

@@ -46,11 +46,13 @@ function withoutField(value: unknown, field: string): unknown {
 }
 
 /** The initial context of a machine, for given and generated inputs. */
-interface InitialFields {
+export interface InitialFields {
   /** The fields that have a value for every input, or for every given one. */
   readonly fields: readonly string[];
   /** The other fields that it always has, except those that are always undefined. */
   readonly optional: readonly string[];
+  /** The fields that it has for any input, even if they are undefined. Undefined if no input starts the machine. */
+  readonly names: readonly string[] | undefined;
   /** Whether it takes over any field of the input, as `{ ...input }` does. */
   readonly isOpen: boolean;
 }
@@ -74,6 +76,7 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
   return {
     fields,
     optional,
+    names: contexts.length > 0 ? [...new Set(contexts.flatMap(Object.keys))] : undefined,
     isOpen: tried.some((input) => unknown in Object(contextFor({ ...Object(input), [unknown]: 1 }))),
   };
 }

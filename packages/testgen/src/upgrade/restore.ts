@@ -24,6 +24,7 @@ import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { initialFieldsOf } from './generated.ts';
+import { leftFieldsOf } from './left-fields.ts';
 import { missingTimersOf } from './missing-timers.ts';
 
 export type Restored = RestoreResult;
@@ -84,8 +85,11 @@ export function restorerOf(
       ),
     ];
   };
-  const restoreInOld = (record: ActorRecord) =>
-    unlessThrown(() => restoreActor(machine.id, old.machine, record, old, IDLE_HOST));
+  const restoreInOld = (record: ActorRecord, version = old.version) =>
+    unlessThrown(() => restoreActor(machine.id, old.machine, record, { ...old, version }, IDLE_HOST));
+  /** The old machine's schema has the same doubts about a draft. A restore asks it only for a higher version. */
+  const newSchemaDoubts = (record: ActorRecord, { schemaDoubts }: Restored) =>
+    schemaDoubts.filter((each) => !restoreInOld(record, options.version)?.schemaDoubts.includes(each));
   const checkValues = (record: ActorRecord, { actor }: Restored): void => {
     const isConverted = migrationsFrom(record.machineVersion ?? 1, options).some(convertsContext);
     const before = isConverted && restoreInOld(record)?.actor.snapshot.context;
@@ -109,9 +113,11 @@ export function restorerOf(
       restored,
       unconverted: [
         ...unconvertedValues(restored),
+        ...leftFieldsOf(record, restored, old.machine, fieldsOf),
         ...optional,
         ...remaining.map(describeRemaining),
         ...restored.timerDoubts,
+        ...newSchemaDoubts(record, restored),
       ],
       dropped: [
         ...undeclared.map(

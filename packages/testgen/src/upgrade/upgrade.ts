@@ -61,7 +61,7 @@ export interface UpgradeReport {
   readonly isComplete: boolean;
   /** The timers, invokes and context fields that a restore adds. */
   readonly added: readonly string[];
-  /** The stored values that stay as they are, although a migration has `context`, `events` or `drops`. */
+  /** The stored values that stay as they are, although they may need a conversion. */
   readonly unconverted: readonly string[];
   /** The context fields that a migration drops without naming them in `drops`, or that `recover` does not put back. */
   readonly dropped: readonly string[];
