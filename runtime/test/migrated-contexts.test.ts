@@ -251,6 +251,12 @@ describe('the schema of a context', () => {
     expect([actor.getSnapshot().context, codes()]).toEqual([context?.(before) ?? before, ['MACHINE_CHANGED']]);
   });
 
+  it('refuses a draft in which a migration spoils a stored value', async () => {
+    const { deploy } = await stored(holding({ mail: '', phone: '1' }));
+    const context: Convert = (old) => ({ ...old, phone: 1 });
+    await expect(deploy([{ context }], withSchema(form))).rejects.toThrow('context.phone');
+  });
+
   it('takes an initial value for a draft, also from a migration', async () => {
     const { deploy } = await stored(holding({ address: '' }));
     const machine = holding({}, { context: { mail: '' } }, { schemas: { context: form } });

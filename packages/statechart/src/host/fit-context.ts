@@ -35,11 +35,12 @@ interface SchemaResult {
   readonly issues?: readonly { readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] }[];
 }
 
+type Path = readonly PropertyKey[];
 type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string };
 
 /**
  * Gives a context the defaults of the Standard Schema in `setup({ schemas: { context } })`, and returns the top-level
- * fields that got one. Throws if the schema refuses only values that migrations have made. Any other problem is a
+ * fields that got one. Throws if the schema refuses a context that is no draft. Any other problem is a
  * `doubt`. `stored` returns the context before the migrations.
  */
 export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): SchemaFit {
@@ -55,9 +56,12 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
     // The message has only paths, because the text of an issue may quote a secret.
     const shown = [...new Set(paths.map((path) => ['context', ...path].map(String).join('.')))].slice(0, 5).join(', ');
     const before = Object(stored());
-    const isDraft = [before, { ...before, ...machine.config.context }].some((own) =>
-      paths.some((path) => isKept(valueAt(own, path), valueAt(context, path))),
-    );
+    const isOwn = (path: Path) =>
+      [before, { ...before, ...machine.config.context }].some((own) =>
+        isKept(valueAt(own, path), valueAt(context, path)),
+      );
+    // A draft has a refused value of the machine's own making. It may gain further such fields, but lose none.
+    const isDraft = paths.some(isOwn) && paths.every((path) => isOwn(path) || valueAt(before, path) === MISSING);
     if (!isDraft) throw new Error(`after the migration, ${name} refuses ${shown}`);
     return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
   }
@@ -86,7 +90,7 @@ function resultOf(validate: () => SchemaResult | Promise<unknown>): SchemaResult
 const MISSING = Symbol('missing');
 
 /** A path ends early at a value that is no object or array, such as a Map. */
-const valueAt = (context: unknown, path: readonly PropertyKey[]): unknown =>
+const valueAt = (context: unknown, path: Path): unknown =>
   path.reduce((owner, key) => {
     if (!isPlainObject(owner) && !Array.isArray(owner)) return owner;
     return key in owner ? Reflect.get(owner, key) : MISSING;
