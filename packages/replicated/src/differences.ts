@@ -1,9 +1,10 @@
 import { isForeign } from '@synod/machines/internal/raft';
 import type { RaftContext, StateMachine as RaftStateMachine } from '@synod/machines/raft';
-import { type Address, actorOf, address, isSynodError, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, address, isSynodError, nodeOf, SynodError } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
+import type { SchemaChecker } from './commands/schema.ts';
 import { AnswerHistory } from './compare/answers.ts';
 import { ReplicaComparer } from './compare/comparer.ts';
 import {
@@ -31,6 +32,10 @@ interface WatchOptions<State> extends Pick<ReplicaOptions, 'system' | 'clock'> {
 export class DifferenceWatch<State, Command, Answer> {
   readonly #comparer: ReplicaComparer<State>;
   readonly #started: Promise<void>;
+  readonly #checker: SchemaChecker;
+  readonly #outdated: () => SynodError;
+  /** The number of doubtful commands that a comparison has covered. */
+  #comparedCommands = 0;
   /** The fields of the replica's status that are about comparisons. */
   status: Pick<ReplicaStatus, 'comparison' | 'difference'> = {};
 
@@ -38,8 +43,11 @@ export class DifferenceWatch<State, Command, Answer> {
     options: WatchOptions<State>,
     machine: AdaptedMachine<State, Command, Answer>,
     replica: Replica<State, Command, unknown>,
+    checker: SchemaChecker,
   ) {
     const name = actorOf(replica.actor.address);
+    this.#checker = checker;
+    this.#outdated = () => schemaOutdated(name, replica.node);
     const { applier, command, bytes } = machine;
     const answers = new AnswerHistory(replica.actor);
     const log = logOf(options.system);
@@ -86,11 +94,32 @@ export class DifferenceWatch<State, Command, Answer> {
     });
   }
 
+  /**
+   * Call before answering from this replica's state. If the replica has applied a command that its own schema refuses,
+   * the answer counts only if the replicas do not differ.
+   */
+  async confirmRead(): Promise<void> {
+    const { doubtfulCommands } = this.#checker;
+    if (doubtfulCommands > this.#comparedCommands) {
+      await this.#started;
+      await this.#comparer.compare();
+      this.#comparedCommands = Math.max(this.#comparedCommands, doubtfulCommands);
+    }
+    if (doubtfulCommands > 0 && this.status.difference) throw this.#outdated();
+  }
+
   async close(): Promise<void> {
     await this.#started;
     await this.#comparer.close();
   }
 }
+
+const schemaOutdated = (name: string, node: string) =>
+  new SynodError(
+    'REPLICATED_CODE_OUTDATED',
+    `${node} has applied a command of "${name}" that its own schema refuses, and the replicas now differ. It answers no reads; start it with the newer code. If it still differs, rebuild it.`,
+    { details: { name, node } },
+  );
 
 const cannotCopy = (name: string, problem: string) =>
   `The snapshots of "${name}" cannot copy its state (${problem}), so a change in place can count twice, or without its commit. Let them build a new state from any state, or set isImmutable if apply changes nothing in place.`;

@@ -139,7 +139,7 @@ export async function startReplicated<State, Command, Answer>(
       `"${name}" is stored in memory, so a restart can lose acknowledged commands or give a lock two holders; pass a storage on disk to createSystem.`,
     );
   rest.system.beforeShutdown(() => replica.handOver());
-  const differences = isUsers ? new DifferenceWatch(options, machine, replica) : undefined;
+  const differences = isUsers ? new DifferenceWatch(options, machine, replica, checker) : undefined;
   const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences });
   return { replicated, actor: replica.actor };
 }
@@ -213,6 +213,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     const { command, checked, isLocal } = this.#check(input);
     const options = { ...given, checked };
     const outcome = await this.#send(command, options, isLocal).catch(explainRefusal);
+    if (this.#machine.isRead?.(command)) await this.#differences?.confirmRead();
     if ('error' in outcome) throw commandFailed(outcome.error);
     // Copy it: on the leader, the answer is also part of the replicated state.
     return structuredClone(outcome.answer);
@@ -276,7 +277,9 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     checkOptions('read', options, 'timeoutMs', this.#handling);
     if (typeof select !== 'function') throw selectInvalid();
     await this.#replica.catchUp(options);
-    return select(this.#replica.state);
+    const selected = select(this.#replica.state);
+    await this.#differences?.confirmRead();
+    return selected;
   }
 
   status(): ReplicaStatus {

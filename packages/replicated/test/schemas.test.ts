@@ -154,6 +154,42 @@ it.each([
   for (const name of NAMES) expect(await read(name)).toEqual([{ at: 1, note: '' }]);
 });
 
+describe.each([
+  ['a range of zod', z.number().positive()],
+  ['a range of valibot', v.pipe(v.number(), v.minValue(1))],
+  ['a refinement', z.number().refine((amount) => amount > 0)],
+])('a replica that refuses a refund only by %s', (_, amount) => {
+  const isRead = (one: unknown) => one === 1;
+  const booking = (book: (one: number) => unknown): Partial<Journal> => ({
+    isRead,
+    apply: (all, one) => (isRead(one) ? [all, all] : [[...all, book(one as number)], null]),
+  });
+  const sales = booking((one) => ({ sold: one }));
+  const refunds = booking((one) => (one < 0 ? { refunded: -one } : { sold: one }));
+
+  async function refundBeside(next: Partial<Journal>) {
+    const started = await start({ ...sales, command: amount });
+    await started.deploy({ ...next, command: z.number().int() }, 'b');
+    await started.deploy({ ...next, command: z.number().int() }, 'c');
+    await started.execute('c', 500);
+    await started.execute('c', -200);
+    return started;
+  }
+
+  it('gives no wrong totals, and answers again with the newer code', async () => {
+    const { execute, read, deploy } = await refundBeside(refunds);
+    const booked = [{ sold: 500 }, { refunded: 200 }];
+    expect([await read('a'), await execute('a', 1), await read('b')]).toEqual([OUTDATED, OUTDATED, booked]);
+    await deploy({ ...refunds, command: z.number().int() }, 'a');
+    expect(await read('a')).toEqual(booked);
+  });
+
+  it('goes on if the newer code only has a wider schema', async () => {
+    const { read } = await refundBeside(sales);
+    expect(await read('a')).toEqual([{ sold: 500 }, { sold: -200 }]);
+  });
+});
+
 it('a union that refuses its own output can gain a command, and lose it in a rollback', async () => {
   const unionOf = (...types: string[]) => ({ command: v.union(types.map(ofValibot)) });
   const { cluster, execute, read, deploy } = await start(unionOf('pay', 'tip'));

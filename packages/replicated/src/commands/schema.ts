@@ -51,11 +51,13 @@ function changedPaths(input: unknown, output: unknown): string[][] {
 const valueAt = (value: unknown, path: Path): unknown =>
   path.reduce((part, key) => (part as Record<string, unknown>)[key], value);
 
-/** The paths at which a schema refuses the shape of a value. */
-function refusedPaths(schema: StandardSchemaV1, value: unknown): Path[] {
+/** The paths at which a schema refuses the shape of a value, and those at which a range or a refinement refuses it. */
+function refusedPaths(schema: StandardSchemaV1, value: unknown): { shape: Path[]; values: Path[] } {
   const { vendor } = schema['~standard'];
-  const { issues = [] } = validate(schema, value);
-  return issues.filter((issue) => !isAboutValue(vendor, issue)).flatMap((issue) => pathsOf(vendor, issue));
+  const paths = { shape: [] as Path[], values: [] as Path[] };
+  for (const issue of validate(schema, value).issues ?? [])
+    paths[isAboutValue(vendor, issue) ? 'values' : 'shape'].push(...pathsOf(vendor, issue));
+  return paths;
 }
 
 const startsWith = (path: Path, start: Path): boolean => start.every((key, at) => path[at] === key);
@@ -70,6 +72,11 @@ interface CheckedMachine {
 export class SchemaChecker implements CommandChecker {
   readonly schema: string | null;
   readonly version: number;
+  /**
+   * Counts the commands of other schemas that a range or a refinement of this one refuses. They are applied: the rule
+   * may depend on the time, or the other schema may only be wider. But `apply` may misread them.
+   */
+  doubtfulCommands = 0;
   readonly #schema: StandardSchemaV1 | undefined;
 
   constructor({ command, version = 1, apply }: CheckedMachine) {
@@ -91,7 +98,7 @@ export class SchemaChecker implements CommandChecker {
     const changed = changedPaths(input, command);
     const check = { schema, ...(version > 1 && { version }) };
     if (changed.length === 0) return { command, check };
-    if (isMixed) return { command, check: { ...check, changed: refusedPaths(this.#schema, command) } };
+    if (isMixed) return { command, check: { ...check, changed: refusedPaths(this.#schema, command).shape } };
     const isReshaped = changed.some((path) => valueAt(input, path) !== undefined);
     return { command, check: { ...check, changed, ...(isReshaped && { isReshaped }) } };
   }
@@ -113,7 +120,9 @@ export class SchemaChecker implements CommandChecker {
    */
   refusalOf(command: unknown, { schema, version = 1, changed = [], isReshaped }: CommandCheck): string | undefined {
     if (!this.#schema || schema === this.schema) return undefined;
-    const paths = refusedPaths(this.#schema, command).filter((path) => !changed.some((part) => startsWith(path, part)));
+    const { shape, values } = refusedPaths(this.#schema, command);
+    if (values.length > 0) this.doubtfulCommands++;
+    const paths = shape.filter((path) => !changed.some((part) => startsWith(path, part)));
     const certain = paths.find((path) => !changed.some((part) => startsWith(part, path)));
     if (certain) return `its schema refuses the command${certain.length > 0 ? ` at ${certain.join('.')}` : ''}`;
     if (paths.length === 0 || isReshaped || version !== this.version) return undefined;
