@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
 import { emptyDirectory } from '@synod/test-support/command/synod';
-import { describeBuilds, importOld, OLD_RELEASES, type OldRelease } from '@synod/test-support/old-build';
+import { describeBuilds, importOld, OLD_RELEASES, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -24,6 +24,12 @@ const list: StateMachine<readonly number[], number, number> = {
   initial: [],
   apply: (numbers, next) => [[...numbers, next], numbers.length + 1],
 };
+
+/** A schema that turns euros into cents. */
+const command = v.pipe(
+  v.number(),
+  v.transform((euros) => 100 * euros),
+);
 
 const load = async (release: OldRelease): Promise<Build> => ({
   ...(await importOld(release, 'runtime/dist/index.js')),
@@ -99,37 +105,53 @@ describe.each(OLD_RELEASES)('groups that $version stored', (release) => {
   });
 });
 
-describeBuilds(
-  'a schema that changes commands, beside $version',
-  OLD_RELEASES.filter(({ version }) => version === '0.5.0'),
-  (release) => {
-    const command = v.pipe(
-      v.number(),
-      v.transform((euros) => 100 * euros),
-    );
-
-    it.each(['old', 'new'])('runs once if the %s release leads', async (leading) => {
-      const old = await load(release);
-      const urls = new Map<string, string | undefined>();
-      async function start(node: string, build: Build, join: boolean) {
-        const transport = build.createWebSocketTransport({ cluster: 'till', peers: (peer) => urls.get(peer) });
-        const system = await build.createSystem({ node, transport, log: false });
-        onTestFinished(() => system.kill());
-        urls.set(node, transport.url);
-        // The follower must not take over, even on a busy computer.
-        const raft = { electionTimeoutMs: [join ? 60_000 : 500, join ? 90_000 : 1_000] } as const;
-        return build.replicate({ system, peers: [], join, raft, stateMachine: { ...list, command }, ...PATIENT });
-      }
-      const leader = await start('a', leading === 'old' ? old : NEW_BUILD, false);
-      await leader.execute(1);
-      const follower = await start('b', leading === 'old' ? NEW_BUILD : old, true);
-      await leader.changeMembers({ add: ['b'] });
-      await follower.execute(2);
-      await leader.execute(3);
-      for (const node of [leader, follower]) expect(await node.read((all) => all)).toEqual([100, 200, 300]);
+it.for(releasesFrom('0.6.0'))(
+  'commands that a schema has changed under $version are not changed again',
+  async (release) => {
+    async function start(build: Build, directory: string) {
+      const storage = build.createLmdbStorage({ cluster: 'till', directory });
+      const system = await build.createSystem({ node: 'a', storage, log: false });
+      const kill = () => system.kill().then(() => storage.close());
+      onTestFinished(kill);
+      return {
+        kill,
+        till: await build.replicate({ system, peers: [], stateMachine: { ...list, command }, ...PATIENT }),
+      };
+    }
+    const archive = new URL(`released/${release.version}/schema.tar.br`, import.meta.url);
+    const { directory } = await releasedData(archive, async (directory) => {
+      const { till, kill } = await start(await load(release), directory);
+      for (const euros of [1, 2]) await till.execute(euros);
+      await kill();
     });
+    const { till } = await start(NEW_BUILD, directory);
+    await till.execute(3);
+    expect(await till.read((all) => all)).toEqual([100, 200, 300]);
   },
 );
+
+describeBuilds('a schema that changes commands, beside $version', releasesFrom('0.5.0'), (release) => {
+  it.each(['old', 'new'])('runs once if the %s release leads', async (leading) => {
+    const old = await load(release);
+    const urls = new Map<string, string | undefined>();
+    async function start(node: string, build: Build, join: boolean) {
+      const transport = build.createWebSocketTransport({ cluster: 'till', peers: (peer) => urls.get(peer) });
+      const system = await build.createSystem({ node, transport, log: false });
+      onTestFinished(() => system.kill());
+      urls.set(node, transport.url);
+      // The follower must not take over, even on a busy computer.
+      const raft = { electionTimeoutMs: [join ? 60_000 : 500, join ? 90_000 : 1_000] } as const;
+      return build.replicate({ system, peers: [], join, raft, stateMachine: { ...list, command }, ...PATIENT });
+    }
+    const leader = await start('a', leading === 'old' ? old : NEW_BUILD, false);
+    await leader.execute(1);
+    const follower = await start('b', leading === 'old' ? NEW_BUILD : old, true);
+    await leader.changeMembers({ add: ['b'] });
+    await follower.execute(2);
+    await leader.execute(3);
+    for (const node of [leader, follower]) expect(await node.read((all) => all)).toEqual([100, 200, 300]);
+  });
+});
 
 describeBuilds('groups of $version', OLD_RELEASES, (release) => {
   it('upgrade node by node, and keep each command and the order of tokens', async () => {

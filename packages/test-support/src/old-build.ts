@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { describe } from 'vitest';
 import { GIT, ROOT, runInCleanShell } from './command/packed.ts';
@@ -9,15 +9,18 @@ export const OLD_RELEASES = [
   { version: '0.3.0', commit: 'cc537b1f3f6c3e88f46f302c2d23c51172ebf741', comparesReplicas: true },
   { version: '0.4.0', commit: '516ba78e733adef08a0b78cfdb9f77709de00276', comparesReplicas: true },
   { version: '0.5.0', commit: '846355f1aefc881b0cef51ad7fb77d72d47211fc', comparesReplicas: true },
+  { version: '0.6.0', commit: 'eecd946f3bb89679413e76099e64e863404db504', comparesReplicas: true },
 ] as const;
 export type OldRelease = (typeof OLD_RELEASES)[number];
+
+export const LAST_RELEASE = OLD_RELEASES.at(-1) as OldRelease;
 
 const hasCommit = ({ commit }: OldRelease): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, env: { ...process.env, ...GIT } }).status ===
   0;
 
 /** For `skipIf`: true in a shallow clone, and in a copy without the history. In CI, a missing commit fails the test. */
-const lacksOldBuild = !process.env.CI && !OLD_RELEASES.every(hasCommit);
+export const lacksOldBuild = !process.env.CI && !OLD_RELEASES.every(hasCommit);
 
 /** The old releases from `version` on. */
 export const releasesFrom = (version: OldRelease['version']): OldRelease[] =>
@@ -35,6 +38,13 @@ export const needsBuildOf = (version: OldRelease['version']) => ({
 /** Declares a suite that runs the build of a release, for each of `releases`. `title` may contain `$version`. */
 export function describeBuilds(title: string, releases: readonly OldRelease[], suite: (release: OldRelease) => void) {
   for (const release of releases) describe.each([release])(title, needsBuildOf(release.version), suite);
+}
+
+/** Writes the files of a release that match `patterns` into `folder`. */
+export function extractFiles({ commit }: OldRelease, patterns: readonly string[], folder: string): void {
+  const options = { cwd: ROOT, env: { ...process.env, ...GIT }, maxBuffer: 2 ** 30 };
+  const input = execFileSync('git', ['archive', commit, '--', ...patterns], options);
+  execFileSync('tar', ['--extract'], { cwd: folder, input });
 }
 
 const builds = new Map<string, Promise<string>>();

@@ -1,7 +1,9 @@
+import { deadline } from '@synod/protocol';
+import { cron } from '@synod/protocol/cron';
 import * as runtime from '@synod/runtime';
 import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import * as xstate from 'xstate';
-import { entities, exportEntities, sendToEntity } from '../../src/index.ts';
+import { entities, exportEntities, fromSql, sendToEntity, sqlSender } from '../../src/index.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { replicatedStore } from '../../src/stores/replicated/index.ts';
 
@@ -11,15 +13,19 @@ export const RELEASES = releasesFrom('0.3.0');
 export const NEW_BUILD = {
   runtime,
   xstate,
+  cron,
+  deadline,
   entities,
   exportEntities,
+  fromSql,
   sendToEntity,
+  sqlSender,
   postgresSchema,
   postgresStore,
   replicatedStore,
 };
 
-/** The exports that an app uses. */
+/** The exports that an app uses. An old build has only those of its release. */
 export type Build = typeof NEW_BUILD;
 
 /** Loads a release into this process, with its own dependencies. The default is 0.3.0. */
@@ -30,6 +36,8 @@ export async function loadOldBuild(release = RELEASES[0] as OldRelease): Promise
   return {
     runtime: await load('runtime/dist/index.js'),
     xstate: await load('runtime/node_modules/xstate/dist/xstate.cjs.mjs'),
+    ...(await load('packages/protocol/dist/index.js')),
+    ...(releasesFrom('0.6.0').includes(release) && (await load('packages/protocol/dist/cron.js'))),
     ...(await load('packages/entities/dist/index.js')),
     ...(await store('postgres')),
     ...(await store('replicated')),

@@ -12,7 +12,7 @@ import { createDeployment } from './deployment.ts';
 const machineOf = ({ xstate }: Build) =>
   xstate.createMachine({ initial: 'open', states: { open: { on: { PAY: 'paid' } }, paid: {} } });
 
-const loadLast = () => loadOldBuild(releasesFrom('0.5.0')[0]);
+const loadOld = () => loadOldBuild(releasesFrom('0.5.0')[0]);
 
 async function timesOf(orders: Entities): Promise<unknown[]> {
   const times: unknown[] = [];
@@ -24,7 +24,7 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
   it.for(['local', 'replicated', 'postgres'] as const)(
     'survives steps of 0.5.0, and is never made up (%s)',
     async (kind) => {
-      const old = await loadLast();
+      const old = await loadOld();
       const { start } = await createDeployment(kind, old);
       async function deploy<T>(build: Build, use: (orders: Entities) => Promise<T>): Promise<T> {
         const { open, system, kill } = await start('a', build);
@@ -76,7 +76,7 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
   });
 
   it('orders lists on schema 2, and reaches its column through an import or migrateAll', async () => {
-    const { start, site } = await createDeployment('restricted postgres', await loadLast());
+    const { start, site } = await createDeployment('restricted postgres', await loadOld());
     const { open, system } = await start('a', NEW_BUILD);
     const orders = await open('order', machineOf(NEW_BUILD));
     const wanted: unknown[] = [];

@@ -2,8 +2,8 @@
 /** @module-tag clusters */
 
 import type { Migration } from '@synod/runtime';
-import { releasesFrom } from '@synod/test-support/old-build';
-import { describe, expect, it } from 'vitest';
+import { describeBuilds, releasesFrom } from '@synod/test-support/old-build';
+import { expect, it } from 'vitest';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { createDeployment, type Instance } from './deployment.ts';
 
@@ -11,7 +11,7 @@ const TOUCH = { type: 'TOUCH' };
 const wipe: Migration = { context: ({ note }) => ({ text: note.toUpperCase() }) };
 const recover: Migration = { recover: (_, dropped) => ({ ...dropped[1] }), drops: ['text'] };
 
-describe.each(releasesFrom('0.5.0'))('dropped fields beside $version', (release) => {
+describeBuilds('dropped fields beside $version', releasesFrom('0.5.0'), (release) => {
   it.each([5, 900_000])('of %i bytes survive its steps, and not its deletions', async (bytes) => {
     const old = await loadOldBuild(release);
     const { start } = await createDeployment('local', old);

@@ -2,7 +2,7 @@
 /** @module-tag clusters */
 
 import { setTimeout } from 'node:timers/promises';
-import { describeBuilds } from '@synod/test-support/old-build';
+import { describeBuilds, releasesFrom } from '@synod/test-support/old-build';
 import { expect, it, onTestFinished } from 'vitest';
 import type { Entities } from '../../src/index.ts';
 import { shardOfRow } from '../../src/values/ids.ts';
@@ -184,6 +184,7 @@ const receivedBy = async (journals: Journals, id: string) => (await journals.get
 
 describeBuilds('instances of $version under load', RELEASES, (release) => {
   const hasOldSchema = release.version === '0.3.0';
+  const hasCurrentSchema = releasesFrom('0.6.0').includes(release);
 
   it.for(SHARED_STORES)('upgrade and roll back one at a time, on the %s store', async (kind) => {
     const old = await loadOldBuild(release);
@@ -214,7 +215,7 @@ describeBuilds('instances of $version under load', RELEASES, (release) => {
     await expect.poll(isSchemaMigrated).toBe(hasOldSchema ? kind === 'postgres' : kind.endsWith('postgres'));
     await expect
       .poll(() => logs.some(({ code }) => code === 'POSTGRES_MIGRATION_NEEDED'))
-      .toBe(kind === 'restricted postgres');
+      .toBe(kind === 'restricted postgres' && !hasCurrentSchema);
     await app.burst('c', 'journal', 'new');
     const sharing = await app.createAt('c', 'sharing');
     await app.replace('c', NEW_BUILD);

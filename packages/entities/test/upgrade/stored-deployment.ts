@@ -49,7 +49,7 @@ export async function storedDeployment<Notes>(
   release: OldRelease,
   source: Source,
   name: string,
-  write: (restart: Restart, old: Build) => Promise<Notes>,
+  write: (restart: Restart, old: Build, site: Site) => Promise<Notes>,
 ) {
   const kind = source === 'exported' ? 'local' : source;
   // The role of the app does not change what is stored.
@@ -60,7 +60,7 @@ export async function storedDeployment<Notes>(
   const { directory, notes, offsetMs } = await releasedData(archive, async (directory) => {
     const [old, site] = [await loadOldBuild(release), await createSite(writtenTo, directory)];
     const { restart, stop, first } = instancesAt(site, 0);
-    const written = await write(restart, old);
+    const written = await write(restart, old, site);
     if (source === 'exported') await old.exportEntities({ system: first().system, to: join(directory, EXPORT) });
     await stop();
     if (source === 'exported') await rm(join(directory, 'a'), { recursive: true });

@@ -15,11 +15,11 @@ const machineOf = ({ xstate }: Build) =>
 
 const HOUR = 3_600_000;
 
-const loadLast = () => loadOldBuild(releasesFrom('0.5.0')[0]);
+const loadOld = () => loadOldBuild(releasesFrom('0.5.0')[0]);
 
 describe.skipIf(lacksPostgres)('beside 0.5.0', needsBuildOf('0.5.0'), () => {
   it('a host migrates the schema, both use the same keys, and the view shows a rollback to 0.5.0', async () => {
-    const old = await loadLast();
+    const old = await loadOld();
     const { start, logs, site } = await createDeployment('postgres', old);
     const pool = postgresPool(site.databaseUrl);
     const first = await (await start('a', old)).open('order', machineOf(old));
@@ -50,7 +50,7 @@ describe.skipIf(lacksPostgres)('beside 0.5.0', needsBuildOf('0.5.0'), () => {
   });
 
   it('a host of 0.5.0 resumes an entity that a change without a version has parked, when its timer is due', async () => {
-    const old = await loadLast();
+    const old = await loadOld();
     const { start } = await createDeployment('postgres', old);
     const timed = ({ xstate }: Build, state: string) =>
       xstate.createMachine({ initial: state, states: { [state]: { after: { [HOUR]: 'paid' } }, paid: {} } });
@@ -65,7 +65,7 @@ describe.skipIf(lacksPostgres)('beside 0.5.0', needsBuildOf('0.5.0'), () => {
   });
 
   it("a role that may not migrate gets a warning, and needs no new grant after the owner's migration", async () => {
-    const { start, logs, site } = await createDeployment('restricted postgres', await loadLast());
+    const { start, logs, site } = await createDeployment('restricted postgres', await loadOld());
     const orders = await (await start('a', NEW_BUILD)).open('order', machineOf(NEW_BUILD));
     await orders.get('1').create();
     expect(logs).toMatchObject([{ code: 'POSTGRES_MIGRATION_NEEDED', text: expect.stringContaining('schema 3') }]);
