@@ -22,6 +22,8 @@ export interface OwnerFacts {
   readonly epoch: number;
   /** All of the owner's writes up to this version are known. Some later ones may be known too. */
   readonly version: number;
+  /** The highest `version` before the last full fetch began. */
+  readonly reached?: number;
   /**
    * Death certificates up to this version may be missing.
    * It exceeds `version` only while an outdated replica fetches everything again.
@@ -43,6 +45,15 @@ export const emptyOwnerFacts = (epoch: number, floor = 0): OwnerFacts => ({
   facts: NO_FACTS,
   forgotten: 0,
 });
+
+/** An empty copy that replaces `life`, and remembers what the replica had seen before it forgot the owner. */
+export const emptyCopy = (life: OwnerFacts | undefined, epoch: number, floor = 0): OwnerFacts => ({
+  ...emptyOwnerFacts(epoch, floor),
+  ...(life?.seen && { seen: life.seen }),
+});
+
+/** The highest version that a copy has had. A missing write up to it was deleted or overwritten. */
+export const highestVersion = ({ version, reached = 0 }: OwnerFacts): number => Math.max(version, reached);
 
 /**
  * Whether the owner is forgotten and this epoch is not newer than the forgotten one.
@@ -147,12 +158,12 @@ export const lastWriteDelta = (
 
 /**
  * The facts to apply a delta to. A new epoch starts empty.
- * A full fetch starts at version 0, and keeps the values until it reaches them.
+ * A full fetch starts at version 0, and keeps the facts until it reaches them.
  */
 function baseFor(life: OwnerFacts | undefined, { epoch, from, floor }: Delta): OwnerFacts {
-  if (!life || isLaterEpoch(epoch, life.epoch)) return { ...life, ...emptyOwnerFacts(epoch, from === 0 ? floor : 0) };
+  if (!life || isLaterEpoch(epoch, life.epoch)) return emptyCopy(life, epoch, from === 0 ? floor : 0);
   if (from > 0 || floor <= Math.max(life.version, life.floor)) return life;
-  return { ...withoutCertificatesUpTo(life, floor), version: 0, floor };
+  return { ...life, version: 0, reached: highestVersion(life), floor };
 }
 
 /** Keys that a part of a full fetch covers but does not contain. The owner has deleted or overwritten their values. */
@@ -178,8 +189,7 @@ function visibleChanges(
 
 /**
  * Applies a delta; returns undefined if it has nothing new. For each key the later version wins, in any order of
- * arrival. `version` advances only up to the first gap. A missing fact at or below `version` was deleted, and is not
- * restored.
+ * arrival. `version` advances only up to the first gap. A missing fact up to `highestVersion` is not restored.
  */
 export function applyDelta(
   life: OwnerFacts | undefined,
@@ -195,17 +205,12 @@ export function applyDelta(
   const facts = base.facts.withMutations((all) => {
     for (const key of omitted) all.delete(key);
     for (const { key, value, version } of delta.entries)
-      if (version > (all.get(key)?.version ?? base.version))
+      if (version > (all.get(key)?.version ?? highestVersion(base)))
         all.set(key, { value, version, rounds: value === null ? retentionRounds : 0 });
   });
   const version = isWithoutGap ? Math.max(base.version, delta.to) : base.version;
   if (base === life && facts === base.facts && version === base.version) return undefined;
   const next = withRoomFor(withFewCertificates({ ...base, version, facts }, base.version), 0);
-  if (next.facts.size > MAX_FACTS && version > base.version) {
-    // Facts beyond the version may be outdated, and must not block the fetch that replaces them.
-    const trimmed = { ...next, facts: next.facts.filter((fact) => fact.version <= version) };
-    return { life: trimmed, changes: factChanges(visibleFacts(life), visibleFacts(trimmed)) };
-  }
   const { seen: _, ...caughtUp } = next;
   const keys = [...omitted, ...delta.entries.map(({ key }) => key)];
   const hasCaughtUp = next.seen?.epoch === next.epoch && !isHidden(next);
@@ -231,6 +236,13 @@ export function withFewCertificates(life: OwnerFacts, before: number): OwnerFact
 /** Discards the certificates if `count` more facts would exceed the limit. */
 export const withRoomFor = (life: OwnerFacts, count: number): OwnerFacts =>
   life.facts.size + count > MAX_FACTS ? withoutCertificatesUpTo(life, life.version) : life;
+
+/** Whether a copy exceeds the limit. Facts after a gap count separately, so they never block those that fill it. */
+export function hasTooManyFacts(life: OwnerFacts): boolean {
+  if (life.facts.size <= MAX_FACTS) return false;
+  const afterGap = life.facts.count(({ version }) => version > highestVersion(life));
+  return Math.max(afterGap, life.facts.size - afterGap) > MAX_FACTS;
+}
 
 /** Caches the maps of facts that have no certificate, so that an idle round does not read them. */
 const withoutCertificate = new WeakSet<FactsByKey>();

@@ -65,7 +65,7 @@ function learnOne(context: ReplicaContext, delta: Delta): ReplicaOutcome | undef
   const learnt = facts.applyDelta(known, delta, context.settings.retentionRounds);
   if (!learnt) return undefined;
   const { life } = learnt;
-  if (life.facts.size > MAX_FACTS)
+  if (facts.hasTooManyFacts(life))
     return {
       emit: [
         refusalEvent('FACTS_TOO_MANY', `${delta.owner} tells more than ${MAX_FACTS} facts; take some back there.`),

@@ -1,6 +1,6 @@
 import type { ReplicaContext } from './context.ts';
 import { UNKNOWN_EPOCH } from './epochs.ts';
-import { emptyOwnerFacts, factChanges, NO_FACTS, type OwnerFacts, visibleFacts } from './facts.ts';
+import { emptyCopy, emptyOwnerFacts, factChanges, NO_FACTS, type OwnerFacts, visibleFacts } from './facts.ts';
 import { act, factChangedEvents } from './outcome.ts';
 import { isPeer, peersOf } from './peers.ts';
 
@@ -12,14 +12,12 @@ export const isStranger = (context: ReplicaContext, owner: string): boolean =>
 
 /** The entry that remains of a forgotten owner. With a complete list of peers it has no version, so digests omit it. */
 function tombstoneOf({ peers, settings }: ReplicaContext, life: OwnerFacts): OwnerFacts {
-  const forgotten = settings.retentionRounds;
-  if (!peers.isComplete) return { ...life, facts: NO_FACTS, forgotten };
   const { epoch, floor, facts, seen } = life;
   const known = Math.max(life.version, floor, seen?.epoch === epoch ? seen.version : 0);
   const version = facts.reduce((latest, fact) => Math.max(latest, fact.version), known);
   return {
-    ...emptyOwnerFacts(UNKNOWN_EPOCH),
-    forgotten,
+    ...(peers.isComplete ? emptyOwnerFacts(UNKNOWN_EPOCH) : { ...life, facts: NO_FACTS }),
+    forgotten: settings.retentionRounds,
     seen: epoch === UNKNOWN_EPOCH && seen ? seen : { epoch, version },
   };
 }
@@ -43,12 +41,8 @@ export const ownerActions = {
   meet: act('gossip.peers', (context, event) => {
     const peers = { ...peersOf(event.peers, context.self), ...(event.complete && { isComplete: true }) };
     let { lives } = context;
-    for (const [owner, life] of context.lives) {
-      if (life.forgotten === 0 || !isPeer(peers, owner)) continue;
-      lives = life.seen
-        ? lives.set(owner, { ...emptyOwnerFacts(UNKNOWN_EPOCH), seen: life.seen })
-        : lives.delete(owner);
-    }
+    for (const [owner, life] of context.lives)
+      if (life.forgotten > 0 && isPeer(peers, owner)) lives = lives.set(owner, emptyCopy(life, UNKNOWN_EPOCH));
     const now = { ...context, peers, lives };
     const strangers = [...lives.keys()].filter((owner) => isStranger(now, owner));
     const { change, emit } = forgetOwners(now, strangers.sort());

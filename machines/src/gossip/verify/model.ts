@@ -22,7 +22,7 @@ import {
 // ring. The schedule decides when, and which messages arrive.
 
 /** `count` sites in a ring. */
-function ring(count: number, role: string, input: object) {
+export function ring(count: number, role: string, input: object) {
   const addresses = upTo(count).map(at);
   return addresses.map((self, index) => ({
     address: self,
@@ -31,9 +31,9 @@ function ring(count: number, role: string, input: object) {
   }));
 }
 
-const at = (node: number) => address('gossip', `n${node}`);
+export const at = (node: number) => address('gossip', `n${node}`);
 
-const put = (node: number, key: string, value: string | null): ExternalRequest => ({
+export const put = (node: number, key: string, value: string | null): ExternalRequest => ({
   to: at(node),
   event: { type: 'gossip.put', key, value } as ExternalRequest['event'],
 });
@@ -100,8 +100,8 @@ export const gossipModels: readonly Model[] = [
       properties: replicaProperties,
     }),
     expected: [
-      { nodes: 2, distinct: 13_340, depth: 17 },
-      { nodes: 3, distinct: 1_640_679, depth: 34 },
+      { nodes: 2, distinct: 14_138, depth: 17 },
+      { nodes: 3, distinct: 1_978_631, depth: 37 },
     ],
   },
   {
@@ -116,8 +116,8 @@ export const gossipModels: readonly Model[] = [
       properties: replicaProperties,
     }),
     expected: [
-      { nodes: 2, distinct: 11_511, depth: 17 },
-      { nodes: 3, distinct: 326_882, depth: 29 },
+      { nodes: 2, distinct: 12_345, depth: 17 },
+      { nodes: 3, distinct: 382_932, depth: 31 },
     ],
   },
   {
@@ -136,8 +136,8 @@ export const gossipModels: readonly Model[] = [
       properties: [...replicaProperties, refetchesAllFacts],
     }),
     expected: [
-      { nodes: 2, distinct: 5_184, depth: 16 },
-      { nodes: 3, distinct: 107_592, depth: 31 },
+      { nodes: 2, distinct: 6_026, depth: 19 },
+      { nodes: 3, distinct: 158_860, depth: 34 },
     ],
   },
   {
@@ -150,7 +150,7 @@ export const gossipModels: readonly Model[] = [
       timerMayFire: inTurns(count),
       properties: [...replicaProperties, convergence(3)],
     }),
-    expected: [{ nodes: 2, distinct: 44_884, depth: 20 }],
+    expected: [{ nodes: 2, distinct: 45_039, depth: 22 }],
   },
   {
     name: 'merkle-convergence',
@@ -166,7 +166,7 @@ export const gossipModels: readonly Model[] = [
       timerMayFire: inTurns(count),
       properties: [...replicaProperties, convergence(3)],
     }),
-    expected: [{ nodes: 2, distinct: 13_161, depth: 22 }],
+    expected: [{ nodes: 2, distinct: 13_301, depth: 26 }],
   },
   {
     name: 'membership',
@@ -184,8 +184,8 @@ export const gossipModels: readonly Model[] = [
       properties: replicaProperties,
     }),
     expected: [
-      { nodes: 2, distinct: 10_414, depth: 21 },
-      { nodes: 3, distinct: 906_270, depth: 39 },
+      { nodes: 2, distinct: 13_177, depth: 22 },
+      { nodes: 3, distinct: 1_236_342, depth: 39 },
     ],
   },
   {
@@ -201,7 +201,7 @@ export const gossipModels: readonly Model[] = [
       network: lossy,
       properties: [...replicaProperties, membersOnly],
     }),
-    expected: [{ nodes: 2, distinct: 807, depth: 18 }],
+    expected: [{ nodes: 2, distinct: 839, depth: 18 }],
   },
   {
     name: 'refetch',
@@ -215,7 +215,7 @@ export const gossipModels: readonly Model[] = [
       network: { ...lossy, capacity: 2 },
       properties: [...replicaProperties, refetchesAllFacts],
     }),
-    expected: [{ nodes: 2, distinct: 119_931, depth: 28 }],
+    expected: [{ nodes: 2, distinct: 151_671, depth: 28 }],
   },
   {
     name: 'forgery',

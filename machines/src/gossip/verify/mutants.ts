@@ -198,6 +198,23 @@ export const gossipMutants: readonly Mutant[] = [
     check: { model: 'refetch', nodes: 2 },
   },
   {
+    name: 'refetches-removed-facts',
+    mistake: 'When a full fetch starts over, a replica forgets how far it had come, and accepts facts that it removed.',
+    source: 'A bug in Synod 0.6.0',
+    role: 'replica',
+    mutate: replacing({
+      learn: act('Delta', (context, { deltas, from }) => {
+        const lives = context.lives.map((life, owner) => {
+          const floor = deltas.find((delta) => delta.owner === owner && delta.from === 0)?.floor ?? 0;
+          return floor > Math.max(life.version, life.floor) ? { ...life, version: 0, reached: 0, floor } : life;
+        });
+        return applyDeltas({ ...context, lives }, deltas, from);
+      }),
+    }),
+    violates: ['No Return'],
+    check: { model: 'second-source', nodes: 3 },
+  },
+  {
     name: 'removed-too-early',
     mistake: 'A site stops spreading a rumour after the first cycle, regardless of the feedback.',
     source: 'Demers et al. §1.4: after k contacts that were unnecessary',

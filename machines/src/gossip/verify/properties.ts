@@ -3,7 +3,7 @@ import type { StateProperty, StepProperty } from '@synod/protocol/internal/defin
 import { describeFirstPair, listOf, namesOf } from '../../_shared/evidence.ts';
 import type { ReplicaContext } from '../context.ts';
 import { isLaterEpoch } from '../epochs.ts';
-import type { Fact, OwnerFacts } from '../facts.ts';
+import { type Fact, highestVersion, type OwnerFacts } from '../facts.ts';
 import { isStranger } from '../owners.ts';
 import type { RumorContext } from '../rumor-context.ts';
 
@@ -150,11 +150,26 @@ export const versionsNeverDecrease: StepProperty = {
       if (now.floor < old.floor || (now.version < old.version && now.floor === old.floor)) return false;
       for (const [key, { version }] of old.facts) {
         const fact = now.facts.get(key);
-        if (fact ? fact.version < version : version > now.floor) return false;
+        if (fact ? fact.version < version : version > Math.min(now.floor, highestVersion(now))) return false;
       }
     }
     return true;
   },
+};
+
+/** A copy gains a key only beyond the highest version that it has had. By Growth, it loses one only up to there. */
+const noReturn: StepProperty = {
+  name: 'No Return',
+  about: 'A replica never takes back a fact that it has removed or skipped.',
+  source: 'Demers et al. §2: old copies spread deleted items back',
+  kind: 'step',
+  holds: (before, after) =>
+    after.role !== 'replica' ||
+    (before as Replica).context.lives.every((old, owner) => {
+      const now = (after as Replica).context.lives.get(owner);
+      if (now === old || now?.epoch !== old.epoch || now.forgotten > 0) return true;
+      return now.facts.every(({ version }, key) => old.facts.has(key) || version > highestVersion(old));
+    }),
 };
 
 /** A replica that knows all members holds facts only of these. */
@@ -170,7 +185,7 @@ export const membersOnly: StateProperty = {
 };
 
 /** The safety properties of replicas. */
-export const replicaProperties: readonly Property[] = [validity, summary, versionsNeverDecrease];
+export const replicaProperties: readonly Property[] = [validity, summary, versionsNeverDecrease, noReturn];
 
 /** Whether every running replica has exactly the facts of each running owner. */
 export function areReplicasEqual(nodes: readonly NodeView[]): boolean {

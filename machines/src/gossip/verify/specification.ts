@@ -3,6 +3,7 @@ import { replicaProtocol, rumorProtocol } from '../protocol.ts';
 import { replicaCases, rumorCases } from './cases.ts';
 import { gossipModels } from './model.ts';
 import { gossipMutants } from './mutants.ts';
+import { secondSource } from './second-source.ts';
 import { gossipSimulations } from './simulation.ts';
 
 /** The specification of gossip: rumour mongering and anti-entropy. */
@@ -10,7 +11,7 @@ export const specification = defineSpecification({
   name: 'gossip',
   title: 'Gossip',
   roles: { rumor: rumorProtocol, replica: replicaProtocol },
-  models: gossipModels,
+  models: [...gossipModels, secondSource],
   simulations: gossipSimulations,
   mutants: gossipMutants,
   cases: { rumor: rumorCases, replica: replicaCases },
