@@ -8,7 +8,6 @@ export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';
 export type { NodeIdentity } from './transport/identify.ts';
 export type { MemoryNetworkOptions } from './transport/memory.ts';
-export { HEAD_BYTES, MessagePackWriter } from './transport/pack.ts';
 export { checkSerialisable } from './transport/serialisable.ts';
 export type { TransportStats } from './transport/stats.ts';
 export type { EventOf, SpawnArguments } from './typing.ts';

@@ -19,7 +19,7 @@ const NUMBER = new DataView(new ArrayBuffer(8));
 const encoder = new TextEncoder();
 
 /** Appends values to a buffer as MessagePack. A value that does not fit is moved to a new buffer. */
-export class MessagePackWriter {
+class Writer {
   bytes: Uint8Array;
   at = 0;
   /** The offset of the current value. */
@@ -33,24 +33,24 @@ export class MessagePackWriter {
 
   pack(value: unknown): Uint8Array {
     this.#start = this.at;
-    this.value(value);
+    this.#value(value);
     return this.bytes.subarray(this.#start, this.at);
   }
 
-  protected value(value: unknown): void {
-    this.reserve(HEAD_BYTES);
-    if (typeof value === 'string') this.text(value);
-    else if (typeof value === 'number') this.number(value);
+  #value(value: unknown): void {
+    this.#reserve(HEAD_BYTES);
+    if (typeof value === 'string') this.#text(value);
+    else if (typeof value === 'number') this.#number(value);
     else if (typeof value === 'boolean') this.bytes[this.at++] = value ? 0xc3 : 0xc2;
     else if (value === null) this.bytes[this.at++] = 0xc0;
-    else if (value === undefined) this.tagged(0xd4, 2, 0);
-    else if (Array.isArray(value)) this.array(value);
+    else if (value === undefined) this.#tagged(0xd4, 2, 0);
+    else if (Array.isArray(value)) this.#array(value);
     else if (ArrayBuffer.isView(value)) this.#binary(value as Uint8Array);
     else if (typeof value === 'object') this.#map(value as Readonly<Record<string, unknown>>);
     else assert(false, 'only plain data is packed');
   }
 
-  protected number(value: number): void {
+  #number(value: number): void {
     if (value >>> 0 === value) {
       if (value < 0x80) this.bytes[this.at++] = value;
       else this.#sized(0xcc, value, value);
@@ -66,10 +66,10 @@ export class MessagePackWriter {
     }
   }
 
-  protected text(text: string): void {
+  #text(text: string): void {
     const { length } = text;
     if (length <= SHORT_TEXT) {
-      this.reserve(1 + length);
+      this.#reserve(1 + length);
       const { bytes, at } = this;
       let bits = 0;
       for (let index = 0; index < length; index++) {
@@ -87,12 +87,12 @@ export class MessagePackWriter {
   }
 
   #anyText(text: string): void {
-    this.reserve(HEAD_BYTES + text.length);
+    this.#reserve(HEAD_BYTES + text.length);
     const head = this.at - this.#start;
     // Guess the header size as if the text were ASCII. Other text may have to be shifted.
     const guessed = textHeadBytes(text.length);
     this.at += guessed;
-    for (let rest = text; rest !== ''; this.reserve(3 * rest.length)) {
+    for (let rest = text; rest !== ''; this.#reserve(3 * rest.length)) {
       const { read, written } = encoder.encodeInto(rest, this.bytes.subarray(this.at));
       this.at += written;
       rest = rest.slice(read);
@@ -107,17 +107,17 @@ export class MessagePackWriter {
   #binary(given: Uint8Array): void {
     const value = this.#replace?.(given) ?? given;
     this.#sized(0xc4, value.length, value.length);
-    this.reserve(value.length);
+    this.#reserve(value.length);
     copyInto(this.bytes, this.at, value);
     this.at += value.length;
   }
 
-  protected array(items: readonly unknown[]): void {
+  #array(items: readonly unknown[]): void {
     const { length } = items;
     if (length < 0x10) this.bytes[this.at++] = 0x90 | length;
-    else if (length < 0x1_0000) this.tagged(0xdc, 2, length);
-    else this.tagged(0xdd, 4, length);
-    for (let index = 0; index < length; index++) this.value(items[index]);
+    else if (length < 0x1_0000) this.#tagged(0xdc, 2, length);
+    else this.#tagged(0xdd, 4, length);
+    for (let index = 0; index < length; index++) this.#value(items[index]);
   }
 
   #map(fields: Readonly<Record<string, unknown>>): void {
@@ -126,8 +126,8 @@ export class MessagePackWriter {
     // Within `for … in`, V8 reads a field without looking its name up.
     for (const key in fields) {
       if (!hasOwn.call(fields, key)) continue;
-      this.text(key);
-      this.value(fields[key]);
+      this.#text(key);
+      this.#value(fields[key]);
       count++;
     }
     if (count < 0x10) this.bytes[this.#start + head] = 0x80 | count;
@@ -137,13 +137,13 @@ export class MessagePackWriter {
   #longMapHead(head: number, count: number): void {
     const length = count < 0x1_0000 ? 2 : 4;
     const end = this.#backTo(head, length);
-    this.tagged(length === 2 ? 0xde : 0xdf, length, count);
+    this.#tagged(length === 2 ? 0xde : 0xdf, length, count);
     this.at = end;
   }
 
   /** Seeks to a header in the current value, and widens it by `more` bytes. Returns the offset at which to continue. */
   #backTo(head: number, more: number): number {
-    this.reserve(more);
+    this.#reserve(more);
     const end = this.at;
     this.at = this.#start + head;
     if (more > 0) this.bytes.copyWithin(this.at + more, this.at, end);
@@ -155,19 +155,19 @@ export class MessagePackWriter {
    * `most`.
    */
   #sized(tag8: number, value: number, most: number): void {
-    if (most < 0x100) this.tagged(tag8, 1, value);
-    else if (most < 0x1_0000) this.tagged(tag8 + 1, 2, value);
-    else this.tagged(tag8 + 2, 4, value);
+    if (most < 0x100) this.#tagged(tag8, 1, value);
+    else if (most < 0x1_0000) this.#tagged(tag8 + 1, 2, value);
+    else this.#tagged(tag8 + 2, 4, value);
   }
 
-  protected tagged(tag: number, length: number, value: number): void {
+  #tagged(tag: number, length: number, value: number): void {
     const { bytes, at } = this;
     bytes[at] = tag;
     for (let index = length, rest = value; index > 0; index--, rest >>= 8) bytes[at + index] = rest;
     this.at = at + 1 + length;
   }
 
-  protected reserve(length: number): void {
+  #reserve(length: number): void {
     if (this.at + length > this.bytes.length) this.#move(length);
   }
 
@@ -184,7 +184,7 @@ const textHeadBytes = (length: number) => (length < 0x20 ? 1 : length < 0x100 ? 
 
 const hasOwn = Object.prototype.hasOwnProperty;
 
-const shared = new MessagePackWriter(allocate(0));
+const shared = new Writer(allocate(0));
 
 /**
  * Encodes a value that `checkSerialisable` accepts. The result is a view of a larger buffer, so do not keep it for
@@ -202,4 +202,4 @@ export function pack(value: unknown): Uint8Array {
  * fit.
  */
 export const packInto = (target: Uint8Array, value: unknown, replace?: ReplaceBinary): Uint8Array =>
-  new MessagePackWriter(target, replace).pack(value);
+  new Writer(target, replace).pack(value);

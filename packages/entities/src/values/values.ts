@@ -4,8 +4,6 @@ import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statech
 import { Packr } from 'msgpackr';
 import { TRAITS_TYPE } from '../releases/hosts.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
-import { RecordWriter } from './record-writer.ts';
-import { WithSource } from './with-source.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
 export const MAX_VALUE_BYTES = 1_000_000;
@@ -15,14 +13,12 @@ const packr = keepingDates(
   new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
 );
 
-const writer = new RecordWriter(packr);
-
 /** Copies the result, which would otherwise be a Buffer that shares its memory and that no transport accepts. */
-export const packBytes = (value: unknown): Uint8Array => new Uint8Array(writer.pack(value));
+export const packBytes = (value: unknown): Uint8Array => new Uint8Array(packr.pack(value));
 
 /** Like `packBytes` without the copy, for bytes that are not kept. */
 export function packTransient(value: unknown): Uint8Array {
-  const { buffer, byteOffset, length } = writer.pack(value);
+  const { buffer, byteOffset, length } = packr.pack(value);
   return new Uint8Array(buffer, byteOffset, length);
 }
 
@@ -81,22 +77,10 @@ function packEncoded(name: string, what: string, value: unknown, options?: { err
   const encoder = new StorageEncoder(name, () => undefined, options);
   const encoded = encoder.value(value, what);
   const traits = encoder.traitsOf(encoded);
-  if (traits) return withTraits(packBytes(encoded), traits);
-  return what === 'event' ? WithSource.attach(packBytes(encoded), encoded) : packBytes(encoded);
+  return traits ? withTraits(packBytes(encoded), traits) : packBytes(encoded);
 }
 
-/**
- * V8 keeps up to 64 bytes on its heap, and would move them out when msgpackr asks for their buffer. A copy costs less.
- */
-const scratch = new Uint8Array(64);
-
 export function unpackArgument(bytes: Uint8Array): unknown {
-  const source = WithSource.take(bytes);
-  if (source) return decodeStored(source);
-  if (bytes.length <= scratch.length && bytes[0] !== EXTENSION_TAG) {
-    scratch.set(bytes);
-    return decodeStored(packr.unpack(scratch, bytes.length));
-  }
   if (bytes[0] !== EXTENSION_TAG || bytes[HEADER_BYTES - 1] !== TRAITS_TYPE) return decodeStored(unpackBytes(bytes));
   const end = HEADER_BYTES + new DataView(bytes.buffer, bytes.byteOffset).getUint32(1);
   return decodeStored(unpackBytes(bytes.subarray(end)), unpackBytes(bytes.subarray(HEADER_BYTES, end)) as ValueTraits);

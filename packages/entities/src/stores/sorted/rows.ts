@@ -15,13 +15,13 @@ import type { EntityDetails, EntityRow, EntityWrite } from '../../contract/store
 import { withCreationTime } from '../../row/creation.ts';
 import { needsSpace } from '../../table/full-disk.ts';
 import { ExtraChanges } from './history.ts';
-import { NEWLINE, withJsonLine } from './json-line.ts';
 import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './keys.ts';
 
 type Columns = Omit<EntityRow, 'data'>;
 
 /** Keys have a limited length, so longer states share an index key. */
 const STATE_UNITS = 100;
+const NEWLINE = 10;
 export const STATUSES = ['active', 'done', 'parked'];
 /** The columns of a row whose own ones cannot be read. Its revision is higher than any that it had. */
 const DAMAGED = { shard: -1, revision: 2 ** 40, status: 'parked', states: [], wakeAt: null } as const;
@@ -64,7 +64,7 @@ function encodeRow(
 ): Uint8Array {
   const values: unknown[] = [shard, revision, status, states, wakeAt];
   if (details) values.push(packDetails(details));
-  return withJsonLine(values, data);
+  return Buffer.concat([Buffer.from(`${JSON.stringify(values)}\n`), data]);
 }
 
 function decodeRow(id: string, bytes: Uint8Array): EntityRow {
