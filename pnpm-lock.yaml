@@ -1022,9 +1022,6 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
-      msgpackr:
-        specifier: 'catalog:'
-        version: 2.1.3
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2
@@ -1317,9 +1314,6 @@ importers:
       immutable:
         specifier: 'catalog:'
         version: 5.2.1
-      msgpackr:
-        specifier: 'catalog:'
-        version: 2.1.3
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2

@@ -2,10 +2,11 @@
 
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
-export { isPackableDate, keepingDates, withDatesOf } from './msgpack-dates.ts';
+export { isPackableDate, withDatesOf } from './msgpack-dates.ts';
 export { unpackText } from './msgpack-text.ts';
 export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';
+export { packValue, unpackValue } from './stored-values.ts';
 export type { NodeIdentity } from './transport/identify.ts';
 export type { MemoryNetworkOptions } from './transport/memory.ts';
 export { checkSerialisable } from './transport/serialisable.ts';

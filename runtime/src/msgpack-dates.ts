@@ -1,8 +1,6 @@
 // msgpackr writes a date as text, unless it is an instance of the class that was `Date` when the library loaded.
 
-import { DATE_PROTOTYPE, isDate, isPlainDate } from '@synod/statechart/internal';
-
-let LoadedDate: DateConstructor | undefined;
+import { isDate, isPlainDate } from '@synod/statechart/internal';
 
 /** Refuses the dates of other realms, which msgpackr does not recognise. */
 export const isPackableDate = (value: object): boolean => value instanceof Object && isDate(value);
@@ -18,12 +16,4 @@ export function withDatesOf(type: DateConstructor, value: unknown): unknown {
   const copy: Record<string, unknown> = Array.isArray(value) ? Object.assign(Object([]), value) : { ...value };
   for (const key of Object.keys(copy)) copy[key] = copyOf(copy[key]);
   return copy;
-}
-
-/** Lets a new `Packr` write all dates, even if a test had replaced `Date` when msgpackr loaded. */
-export function keepingDates<T extends { pack(value: unknown, options?: number): unknown }>(packr: T): T {
-  LoadedDate ??= Date;
-  const [type, pack] = [LoadedDate, packr.pack.bind(packr)];
-  if (type.prototype !== DATE_PROTOTYPE) packr.pack = (value, options) => pack(withDatesOf(type, value), options);
-  return packr;
 }

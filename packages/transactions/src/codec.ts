@@ -1,14 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SynodError } from '@synod/protocol';
-import { checkSerialisable, keepingDates, unpackText, withDatesOf } from '@synod/runtime/internal';
+import { checkSerialisable, packValue, unpackText, unpackValue, withDatesOf } from '@synod/runtime/internal';
 import { Packr } from 'msgpackr';
 
 const rows = new Packr({ useRecords: false, copyBuffers: true });
-
-// With `useRecords`, plain objects and Maps keep their types.
-const operations = keepingDates(
-  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
-);
 
 /** The result shares its memory with other results, so copy it to keep it for long. */
 export const pack = (value: unknown): Uint8Array => rows.pack(value);
@@ -17,7 +12,7 @@ export const unpack = (bytes: Uint8Array): unknown => unpackText(rows, bytes);
 
 /** A Buffer in the operation gets the class of the input. */
 export const unpackOperation = ({ buffer, byteOffset, length }: Uint8Array): unknown =>
-  unpackText(operations, Buffer.from(buffer, byteOffset, length));
+  unpackValue(Buffer.from(buffer, byteOffset, length));
 
 function isPlain(operation: unknown): boolean {
   try {
@@ -32,7 +27,7 @@ function isPlain(operation: unknown): boolean {
 export function packOperation(resource: string, operation: unknown): Uint8Array {
   let cause: unknown;
   try {
-    const bytes = new Uint8Array(operations.pack(operation));
+    const bytes = new Uint8Array(packValue(operation));
     if (isPlain(operation) || isDeepStrictEqual(unpackOperation(bytes), withDatesOf(Date, operation))) return bytes;
   } catch (error) {
     cause = error;

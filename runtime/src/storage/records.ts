@@ -1,8 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { assert } from '@synod/protocol';
-import { Packr, RESERVE_START_SPACE } from 'msgpackr';
-import { keepingDates } from '../msgpack-dates.ts';
-import { unpackText } from '../msgpack-text.ts';
+import { RESERVE_START_SPACE } from 'msgpackr';
+import { packValue, unpackValue } from '../stored-values.ts';
 
 /*
  * Keys, in their order on disk:
@@ -127,17 +126,11 @@ export function parseKey(key: Buffer): ParsedKey {
   return { part, actor: key.toString('utf8', 1, first), field: key.toString('utf8', first + 1, second) };
 }
 
-// msgpackr's record structures are written inline, so objects and Maps stay distinct and each payload is
-// self-contained.
-const packr = keepingDates(
-  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
-);
-
 const CRC_BYTES = 4;
 
 /** Encodes a record without its checksum. Many records are removed before they reach LMDB, and never need one. */
 export function encodeRecord(content: unknown): Buffer {
-  const record = packr.pack(content, RESERVE_START_SPACE | CRC_BYTES);
+  const record = packValue(content, RESERVE_START_SPACE | CRC_BYTES) as Buffer;
   record.writeUInt32LE(0, 0);
   return record;
 }
@@ -157,7 +150,7 @@ export function checkRecord(key: Buffer, record: Buffer): Buffer {
 }
 
 /** The content of a record, its checksum verified. */
-export const decodeRecord = (key: Buffer, record: Buffer): unknown => unpackText(packr, checkRecord(key, record));
+export const decodeRecord = (key: Buffer, record: Buffer): unknown => unpackValue(checkRecord(key, record));
 
 export const encodeHead = (head: FieldHead): Buffer =>
   encodeRecord(head.kind === 'value' ? [0, head.stale, head.value] : [1, head.stale, head.length, head.start]);
@@ -191,6 +184,6 @@ export function encodeBytesHead(value: Uint8Array): Buffer {
 /** The value of a head that holds bytes. It does not verify the checksum, and does not copy a Buffer. */
 export function decodeBytesHead(record: Buffer): Uint8Array {
   const width = record.length > CRC_BYTES + 4 ? record.readUInt32BE(CRC_BYTES) - BYTES_HEAD : -1;
-  if (width < 0 || width > 2) return (unpackText(packr, record.subarray(CRC_BYTES)) as [0, [], Uint8Array])[2];
+  if (width < 0 || width > 2) return (unpackValue(record.subarray(CRC_BYTES)) as [0, [], Uint8Array])[2];
   return record.subarray(CRC_BYTES + 4 + (1 << width));
 }

@@ -1,28 +1,22 @@
 import type { Message } from '@synod/protocol';
-import { keepingDates, unpackText } from '@synod/runtime/internal';
+import { packValue, unpackValue } from '@synod/runtime/internal';
 import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
-import { Packr } from 'msgpackr';
 import { TRAITS_TYPE } from '../releases/hosts.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
 export const MAX_VALUE_BYTES = 1_000_000;
 
-// With `useRecords`, plain objects and Maps keep their types when decoded, as in the runtime's storage.
-const packr = keepingDates(
-  new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true }),
-);
-
 /** Copies the result, which would otherwise be a Buffer that shares its memory and that no transport accepts. */
-export const packBytes = (value: unknown): Uint8Array => new Uint8Array(packr.pack(value));
+export const packBytes = (value: unknown): Uint8Array => new Uint8Array(packValue(value));
 
 /** Like `packBytes` without the copy, for bytes that are not kept. */
 export function packTransient(value: unknown): Uint8Array {
-  const { buffer, byteOffset, length } = packr.pack(value);
+  const { buffer, byteOffset, length } = packValue(value);
   return new Uint8Array(buffer, byteOffset, length);
 }
 
-export const unpackBytes = (bytes: Uint8Array): unknown => unpackText(packr, bytes);
+export const unpackBytes = unpackValue;
 
 export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
   new StorageDecoder().value(value, [], traits);

@@ -1,0 +1,20 @@
+import { DATE_PROTOTYPE } from '@synod/statechart/internal';
+import { Packr } from 'msgpackr';
+import { withDatesOf } from './msgpack-dates.ts';
+import { unpackText } from './msgpack-text.ts';
+
+// These options are a part of the stored formats. With `useRecords`, plain objects and Maps keep their types. The
+// records' structures are written inline, so each value is self-contained.
+const packr = new Packr({ useRecords: true, moreTypes: true, useBigIntExtension: true, copyBuffers: true });
+
+/** The only class that msgpackr writes as a date. A test may have replaced `Date` before the library loaded. */
+const LoadedDate = Date;
+
+/**
+ * Encodes plain data, Maps, Sets, Dates, bigints and bytes. `flags` are those of msgpackr's `pack`.
+ * The result shares its memory with other results, so copy it to keep it for long.
+ */
+export const packValue = (value: unknown, flags?: number): Uint8Array =>
+  packr.pack(LoadedDate.prototype === DATE_PROTOTYPE ? value : withDatesOf(LoadedDate, value), flags);
+
+export const unpackValue = (bytes: Uint8Array): unknown => unpackText(packr, bytes);
