@@ -3,12 +3,12 @@ import type { RowFilter, RowGroup } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import { pauseAfter } from '../shared/pace.ts';
 import { groupRows, type QueriedTable, totalOf } from './rows.ts';
 import type { StateMap } from './state-map.ts';
 
-/** The least time between two counts that nobody waits for, in milliseconds, and as a multiple of their duration. */
-const MIN_PAUSE_MS = 60_000;
-const PAUSE_FACTOR = 100;
+/** The pause between two counts that nobody waits for. */
+const PACE = { factor: 100, minMs: 60_000 };
 
 interface Count {
   readonly groups: readonly RowGroup[];
@@ -117,6 +117,6 @@ export class VersionCensus {
     const { clock, version } = this.#settings;
     const [seal, began] = [this.#seal, clock.now()];
     const groups = (await groupRows(this.#stored, {})).filter(({ details }) => details?.version !== version);
-    return { groups, seal, began, renewAt: clock.now() + Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (clock.now() - began)) };
+    return { groups, seal, began, renewAt: clock.now() + pauseAfter(clock.now() - began, PACE) };
   }
 }

@@ -4,6 +4,7 @@ import { describeError } from '@synod/statechart/internal';
 import type { EntityTable } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { EntityHost, OwnerContext } from '../owner/context.ts';
+import { pauseAfter } from '../shared/pace.ts';
 import type { KindRows } from './kind-rows.ts';
 import { totalOf } from './rows.ts';
 import { type Sleepers, waitingIn } from './sleepers.ts';
@@ -12,9 +13,8 @@ import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from
 /** The hosts' versions must stay the same for this many milliseconds, so that a restart raises no alarm. */
 const SETTLE_MS = 30_000;
 
-/** The least pause while anything is stranded, in milliseconds and as a multiple of the duration of a look. */
-const RECHECK_MS = 300_000;
-const PAUSE_FACTOR = 100;
+/** The pause between two looks while anything is stranded. */
+const PACE = { factor: 100, minMs: 300_000 };
 
 /** A line names this many states. */
 const MAX_STATES = 5;
@@ -122,7 +122,7 @@ export class StrandedMonitor {
       // A host that has lost its lease has logged the outage.
       if (!isOutdated() && this.#host.serves(0)) this.#context.warn('ENTITY_STORE_UNAVAILABLE', text);
     }
-    if (!isOutdated()) this.#schedule(Math.max(RECHECK_MS, PAUSE_FACTOR * (clock.now() - began)));
+    if (!isOutdated()) this.#schedule(pauseAfter(clock.now() - began, PACE));
   }
 
   /** Logs what has changed. Returns whether anything is stranded. */

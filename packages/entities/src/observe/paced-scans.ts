@@ -1,14 +1,14 @@
 import { describeError } from '@synod/statechart/internal';
+import { pauseAfter } from '../shared/pace.ts';
 
 // These times are in real milliseconds, because a person waits for them.
 
 /** How long a query waits for a scan. The page then asks again. */
 const WAIT_MS = 1_000;
 
-/** The pause before a scan is repeated, as a multiple of its duration. It is shorter once for an outdated result. */
-const PAUSE_FACTOR = 20;
-const OUTDATED_PAUSE_FACTOR = 3;
-const MIN_PAUSE_MS = 1_000;
+/** The pause before a scan is repeated. It is shorter once for an outdated result. */
+const PACE = { factor: 20, minMs: 1_000 };
+const OUTDATED_PACE = { ...PACE, factor: 3 };
 
 /** A result counts as watched for this long after a query. */
 const WATCHED_MS = 3_000;
@@ -57,8 +57,7 @@ export class PacedScans {
 
   #isDue({ askedAt: now, endedAt, tookMs, isOutdated }: Scan): boolean {
     const watched = [...this.#scans.values()].filter(({ askedAt }) => now - askedAt < WATCHED_MS).length;
-    const factor = isOutdated ? OUTDATED_PAUSE_FACTOR : PAUSE_FACTOR;
-    return now - endedAt >= Math.max(MIN_PAUSE_MS, factor * tookMs * watched);
+    return now - endedAt >= pauseAfter(tookMs * watched, isOutdated ? OUTDATED_PACE : PACE);
   }
 
   async #run(scan: Scan, run: () => Promise<unknown>): Promise<void> {

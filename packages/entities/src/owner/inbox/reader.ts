@@ -3,6 +3,7 @@ import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import { inboxReaderOf } from '../../releases/hosts.ts';
+import { pauseAfter } from '../../shared/pace.ts';
 import { Slots } from '../../shared/slots.ts';
 import type { BatchedInbox } from '../../table/batched-inbox.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
@@ -17,13 +18,9 @@ const MAX_QUEUED = 10_000;
 
 const PAGE = 512;
 
-/** The bounds of the pause before a failed delivery is repeated, in milliseconds. */
+/** The first pause before a failed delivery is repeated, in milliseconds. It grows to the pause between sweeps. */
 const RETRY_MS = 100;
-const MAX_RETRY_MS = 5_000;
-
-/** With many waiting receivers, the pause is this many times as long as a sweep, up to a limit in milliseconds. */
-const PAUSE_PER_SWEEP = 10;
-const MAX_PAUSE_MS = 30_000;
+const SWEEP_PACE = { factor: 10, minMs: 5_000, maxMs: 30_000 };
 
 /**
  * Finds the receivers in this host's shards for which the app has committed messages.
@@ -136,9 +133,9 @@ export class InboxReader {
     const { clock, warn } = this.#host.context;
     if (storeError) warn('ENTITY_STORE_UNAVAILABLE', describeError(storeError));
     const now = clock.now();
-    const firstAt = now - this.#failures.lastAt > 2 * MAX_PAUSE_MS ? now : this.#failures.firstAt;
+    const firstAt = now - this.#failures.lastAt > 2 * SWEEP_PACE.maxMs ? now : this.#failures.firstAt;
     this.#failures = { firstAt, lastAt: now };
-    const longestMs = Math.min(MAX_PAUSE_MS, Math.max(MAX_RETRY_MS, PAUSE_PER_SWEEP * this.#sweepMs));
+    const longestMs = pauseAfter(this.#sweepMs, SWEEP_PACE);
     const retry = () => {
       this.#retry = undefined;
       void this.#sweep();
