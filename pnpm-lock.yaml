@@ -174,6 +174,9 @@ catalogs:
     fossil-delta:
       specifier: ^2.0.0
       version: 2.0.0
+    get-port:
+      specifier: ^7.1.0
+      version: 7.2.0
     get-tsconfig:
       specifier: ^4.14.8
       version: 4.14.8
@@ -953,6 +956,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
       github-slugger:
         specifier: 'catalog:'
         version: 2.0.0
@@ -3887,6 +3893,10 @@ packages:
   get-intrinsic@1.3.2:
     resolution: {integrity: sha512-o5Gl5nl0wVPUgfrwuy7ALBD75jqN3BmAYUmd0+nn5OiRaJByHKuJJBh2VTqny43STuxj3UPsjXnXPzBklwpLYQ==}
     engines: {node: '>= 0.4'}
+
+  get-port@7.2.0:
+    resolution: {integrity: sha512-afP4W205ONCuMoPBqcR6PSXnzX35KTcJygfJfcp+QY+uwm3p20p1YczWXhlICIzGMCxYBQcySEcOgsJcrkyobg==}
+    engines: {node: '>=16'}
 
   get-proto@1.0.1:
     resolution: {integrity: sha512-sTSfBjoXBp89JvIKIefqw7U2CCebsc74kiY6awiGogKtoSGbgjYE/G/+l9sF3MWFPNc9IcoOC4ODfKHfxFmp0g==}
@@ -6877,6 +6887,8 @@ snapshots:
       has-symbols: 1.1.0
       hasown: 2.0.4
       math-intrinsics: 1.1.0
+
+  get-port@7.2.0: {}
 
   get-proto@1.0.1:
     dependencies:

@@ -82,6 +82,7 @@ catalog:
   fossil-delta: ^2.0.0
   get-tsconfig: ^4.14.8
   globals: ^17.15.1
+  get-port: ^7.1.0
   github-slugger: ^2.0.0
   hashring: ^3.2.0
   hono: ^4.13.19

@@ -8,8 +8,8 @@ import { GIT, packTarball, ROOT, runInCleanShell } from '@synod/test-support/com
 import { emptyDirectory, LONG_TIMEOUT_ARGS, startCommand } from '@synod/test-support/command/synod';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
+import { expectReleasedNames } from '@synod/test-support/released-names';
 import { describe, expect, it } from 'vitest';
-import { missingValues, releasedNames, typeErrors } from './support/released-names.ts';
 
 // Installs Synod in an empty folder, as a user would. Needs the registry, and uses the npm and Node that run this test.
 
@@ -155,18 +155,6 @@ async function bundles(folder: string): Promise<void> {
   expect(page.match(/node_modules\/immutable\/.*|function defineProtocol/g)).toBeNull();
 }
 
-async function importsReleasedNames(folder: string): Promise<void> {
-  // The declarations of the WebSocket servers import these types.
-  await runInCleanShell(folder, 'npm', 'install', '--no-audit', '@types/ws@8');
-  const released = await releasedNames();
-  for (const condition of ['node', 'browser']) {
-    const lines = released.filter((line) => line.condition === condition);
-    expect(lines).not.toEqual([]);
-    expect.soft(await typeErrors(folder, condition, lines), `types in ${condition}`).toBe('');
-    expect.soft(await missingValues(folder, condition, lines), `missing values in ${condition}`).toBe('');
-  }
-}
-
 describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
   const works = async (folder: string) => {
     expect(JSON.parse(await runInCleanShell(folder, 'npx', 'synod', 'check', '2pc', '--json'))).toMatchObject({
@@ -223,7 +211,9 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await works(folder);
     await bundles(folder);
     if (!lacksPostgres) await bundlesForPostgres(folder);
-    await importsReleasedNames(folder);
+    // The declarations of the WebSocket servers import these types.
+    await runInCleanShell(folder, 'npm', 'install', '--no-audit', '@types/ws@8');
+    await expectReleasedNames(folder);
   });
 
   it.runIf(isRepository)(

@@ -5,8 +5,8 @@ import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { releasedNames } from '@synod/test-support/released-names';
 import { expect, it, onTestFinished } from 'vitest';
-import { releasedNames } from './support/released-names.ts';
 
 const run = promisify(execFile);
 const file = (path: string): string => fileURLToPath(new URL(path, import.meta.url));

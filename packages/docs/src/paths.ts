@@ -14,18 +14,18 @@ export const SECTIONS = { tutorials: 'Tutorials', guides: 'Guides', algorithms: 
 const IGNORED = /^(\.|node_modules$|dist$|test$|template$|coverage$|mine)/;
 
 /** The files below a folder, except tests, dependencies and build output. */
-export function filesBelow(folder: string): string[] {
-  return readdirSync(join(ROOT, folder), { withFileTypes: true })
+export function filesBelow(folder: string, root = ROOT): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true })
     .filter(({ name }) => !IGNORED.test(name))
     .flatMap((entry) => {
       const path = folder === '' ? entry.name : `${folder}/${entry.name}`;
-      return entry.isDirectory() ? filesBelow(path) : [path];
+      return entry.isDirectory() ? filesBelow(path, root) : [path];
     })
     .sort();
 }
 
 /** Every Markdown file of the repository is a page. */
-export const pageFiles = (): string[] => filesBelow('').filter((file) => file.endsWith('.md'));
+export const pageFiles = (root = ROOT): string[] => filesBelow('', root).filter((file) => file.endsWith('.md'));
 
 /** The path of a Markdown file on the site: `packages/kv/API.md` is `manual/packages/kv/api.md`. */
 export function sitePath(file: string): string {

@@ -2,7 +2,7 @@
 /** @module-tag clusters */
 
 import { existsSync, readFileSync } from 'node:fs';
-import { cp, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join, posix, resolve } from 'node:path';
 import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
 import { emptyDirectory } from '@synod/test-support/command/synod';
@@ -14,27 +14,13 @@ import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';
 import { namesByImport } from '../src/reference/api-names.ts';
 import { type Snippet, snippets } from '../src/snippets.ts';
-import { commandWords, withSmallBounds } from './support/commands.ts';
-import { followPage, needsDatabase, typeErrors } from './support/play.ts';
-import { appForCommands, importInApp, installedApp, installedSynod, uninstall } from './support/project.ts';
+import { followPage, needsDatabase } from './support/play.ts';
+import { importInApp, installedApp, uninstall } from './support/project.ts';
+import { at, byFile, isCode, runCode, runCommands, typeErrorsOfSnippets } from './support/run-snippets.ts';
 import { shell } from './support/shell.ts';
 
 const all = snippets();
 const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
-const at = ({ file, line }: Snippet) => `${file}:${line}`;
-const byFile = (some: Snippet[]) =>
-  [...new Set(some.map(({ file }) => file))].map((file) => [file, some.filter((each) => each.file === file)] as const);
-
-/**
- * Commands that run in a separate process, each with the output that shows success. The process is stopped at that
- * output.
- */
-const IN_A_TERMINAL = [
-  [/^synod inspect(?!.* --export)/, /http:\/\/127\.0\.0\.1:\d+\/.*Ctrl-C/s],
-  [/^synod mutants/, /^\d+ of \d+ jobs|^Counterexamples/m],
-  [/^synod experiment flp/, /^\d+ of \d+ settings|^Wrote flp/m],
-  [/^node -p/, /dashboard\.json$/m],
-] as const;
 
 afterAll(uninstall);
 
@@ -63,18 +49,7 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
     it.skipIf(lacksPostgres && needsDatabase(blocks))(`follows ${file}`, () => followPage(file, blocks));
 
   for (const snippet of having('evaluated'))
-    it(`runs the code of ${at(snippet)}`, async (context) => {
-      const [{ SnippetHost }, { REAL_TIME, PAGE_SETUPS }, { REMOTE_SETUPS }] = await Promise.all([
-        import('./support/evaluate.ts'),
-        import('./support/settings.ts'),
-        import('./support/remote.ts'),
-      ]);
-      const host = new SnippetHost(!REAL_TIME.test(snippet.file + snippet.text));
-      const remote = REMOTE_SETUPS.find(([code]) => code.test(snippet.text));
-      const setUp = PAGE_SETUPS[snippet.file] ?? PAGE_SETUPS[posix.join(posix.dirname(snippet.file), 'README.md')];
-      const scope = await (remote ? remote[1](host, context) : setUp?.(host, snippet.text));
-      await host.evaluate(snippet.text, scope ?? {});
-    });
+    it(`runs the code of ${at(snippet)}`, (context) => runCode(snippet, context));
 
   it('runs the blocks of packages/kv/API.md as one program', async () => {
     const { SnippetHost } = await import('./support/evaluate.ts');
@@ -99,15 +74,7 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
   });
 
   for (const [file, commands] of byFile(having('command')))
-    it(`runs the commands of ${file}`, async () => {
-      const folder = await appForCommands(commands);
-      await cp(join(ROOT, 'packages/examples/src'), join(folder, 'packages/examples/src'), { recursive: true });
-      for (const { text, info } of commands) {
-        if (info !== '') continue;
-        const [, sign] = IN_A_TERMINAL.find(([pattern]) => pattern.test(text)) ?? [];
-        await (sign ? runsUntil(folder, text, sign) : runsBounded(folder, text));
-      }
-    });
+    it(`runs the commands of ${file}`, () => runCommands(commands));
 });
 
 it('the installed package has the pages that the command names', { tags: 'exhaustive' }, async () => {
@@ -159,45 +126,7 @@ it('the installed package exports every value that a snippet imports from it', {
   expect(await node.status, node.output).toBe(0);
 });
 
-async function runsUntil(folder: string, command: string, sign: RegExp): Promise<void> {
-  const running = shell(folder, command.replace(/^synod mutants.*/, '$& --workers 1'));
-  expect(await running.shows(sign), `${command}\n${running.output}`).toBe(true);
-  await running.stop();
-}
-
-async function runsBounded(folder: string, command: string): Promise<void> {
-  const args = withSmallBounds(commandWords(command).slice(1)).map((word) =>
-    /^[\w/.-]+\.[a-z]+(#\w+)?$/.test(word) ? join(folder, word) : word,
-  );
-  const { code, err } = await installedSynod(...args);
-  // Many of these commands show a violation, and a bounded search is incomplete.
-  const statuses = /^(check|sim|replay|property|mutate)$/.test(args[0] ?? '') ? [0, 1, 3] : [0];
-  expect(statuses, `${command}\n${err}`).toContain(code);
-  expect(err, command).not.toMatch(/^error /m);
-}
-
-// These examples run against stubs, which would not notice invalid options.
-it('examples that name remote hosts pass the type check', { tags: 'exhaustive' }, async () => {
-  const [folder, { fillPlaceholders }] = [await installedApp(), await import('./support/evaluate.ts')];
-  const known = {
-    runtime: 'createSystem createWebSocketTransport',
-    kv: 'createKvNode createKvServer',
-    'kv/client': 'createKvClient',
-    ntp: 'disciplinedClock',
-  };
-  const files: string[] = [];
-  for (const snippet of having('evaluated').filter(({ text }) =>
-    /10\.0\.0\.\d|\w\.example\b|:7500|playCluster/.test(text),
-  )) {
-    const imports = Object.entries(known).flatMap(([path, names]) =>
-      names
-        .split(' ')
-        .map((name) => (snippet.text.includes('import ') ? '' : `import { ${name} } from 'synod/${path}';\n`)),
-    );
-    files.push(`${at(snippet).replace(/\W/g, '-')}.ts`);
-    await writeFile(join(folder, files.at(-1) ?? ''), fillPlaceholders(snippet.text) + imports.join(''));
-  }
-  // Ignore variables that only the page's prose defines, and missing third-party packages.
-  const isExpected = /error TS(2304|2552|18004|2307: Cannot find module '(?!@?synod))/;
-  expect((await typeErrors(folder, files, { strict: false })).filter((error) => !isExpected.test(error))).toEqual([]);
+// Some snippets run against stubs, which would not notice invalid options.
+it('each snippet passes the type check', { tags: 'exhaustive' }, async () => {
+  expect(await typeErrorsOfSnippets(all.filter(isCode))).toEqual([]);
 });

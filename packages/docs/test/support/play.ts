@@ -13,6 +13,9 @@ const EXAMPLE_DATABASE = 'postgres://localhost/shop';
 export const needsDatabase = (blocks: readonly FencedBlock[]): boolean =>
   blocks.some(({ text }) => text.includes(EXAMPLE_DATABASE));
 
+/** Options for `typeErrors`. */
+export const FOR_BUNDLER = { module: 'ESNext', moduleResolution: 'Bundler', jsx: 'react-jsx' };
+
 /** Returns TypeScript's errors for these files of a project. */
 export async function typeErrors(folder: string, files: readonly string[], options = {}): Promise<string[]> {
   const compilerOptions = {
@@ -47,7 +50,7 @@ function missingOutput(output: string, expected: string): string | undefined {
 /**
  * Does what a reader of a page does, from top to bottom, in a new project. `README.md` of this package has the rules.
  */
-export async function followPage(file: string, blocks: readonly FencedBlock[]): Promise<void> {
+export async function followPage(file: string, blocks: readonly FencedBlock[], checkout = ROOT): Promise<void> {
   const folder = await installedApp();
   const databaseUrl = needsDatabase(blocks) ? (await startPostgres()).url : '';
   const written = new Set<string>();
@@ -56,7 +59,9 @@ export async function followPage(file: string, blocks: readonly FencedBlock[]): 
   for (const { language, info, text, line } of blocks) {
     const [at, path] = [`${file}:${line}`, join(folder, info)];
     if (language === 'sh') {
-      const script = text.replaceAll(EXAMPLE_DATABASE, databaseUrl).replaceAll('cp -r /path/to/synod', `cp -r ${ROOT}`);
+      const script = text
+        .replaceAll(EXAMPLE_DATABASE, databaseUrl)
+        .replaceAll('cp -r /path/to/synod', `cp -r ${checkout}`);
       const command = shell(folder, script.replace(/^(npm install|npm init|pnpm add)\b.*$/gm, ''));
       [last, isRunning] = [command, info === 'background'];
       if (!isRunning) expect((await command.status) !== 0, `${at} fails\n${command.output}`).toBe(info === 'fails');

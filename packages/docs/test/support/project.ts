@@ -32,7 +32,7 @@ async function install() {
   await runInCleanShell(ROOT, 'sh', '-c', `cp -R --parents package.json ${included.join(' ')} "$0"`, installed);
   await runInCleanShell(installed, 'sh', '-c', `rm -f ${excluded.join(' ')}`);
   for (const name of Object.keys(dependencies)) await link(installed, name, join(ROOT, 'node_modules', name));
-  for (const name of ['react', 'react-dom', 'vite'])
+  for (const name of ['react', 'react-dom', '@types/react', '@types/react-dom', '@types/ws', 'vite'])
     await link(folder, name, join(ROOT, 'inspector/node_modules', name));
   await addTools(folder, join(installed, bin.synod));
   // Vitest does not transform files in `dist`, so this module's imports resolve through Node, as an app's do.
@@ -79,8 +79,8 @@ export const installedSynod = async (...args: string[]) => (await sharedInstalla
 async function addTools(folder: string, main: string): Promise<void> {
   for (const name of ['xstate', 'valibot', 'jiti', 'ws', 'msgpackr', '@opentelemetry', '@statelyai'])
     await link(folder, name, join(MODULES, name));
-  for (const name of ['pg', '@types/pg', 'hono', '@hono']) await link(folder, name, join(MODULES, name));
-  for (const name of ['vitest', 'typescript', '@types/node'])
+  for (const name of ['pg', '@types/pg', 'hono', '@hono', 'get-port']) await link(folder, name, join(MODULES, name));
+  for (const name of ['vitest', 'typescript', '@types/node', 'croner'])
     await link(folder, name, join(ROOT, name === 'typescript' ? 'packages/testgen' : '', 'node_modules', name));
   await link(folder, '@playwright', join(ROOT, 'packages/examples/node_modules/@playwright'));
   const programs = {

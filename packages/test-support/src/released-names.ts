@@ -1,6 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
+import { expect } from 'vitest';
+import { ROOT, runInCleanShell } from './command/packed.ts';
 
 const LISTS = join(ROOT, 'packages/cli/test/fixtures/released/names');
 
@@ -29,22 +30,33 @@ const typesUsing = ({ path, kind, names }: Line): string[] =>
   });
 
 /** Compiles a use of each name in `app`, and returns the errors. */
-export async function typeErrors(app: string, condition: string, lines: readonly Line[]): Promise<string> {
+async function typeErrors(app: string, condition: string, lines: readonly Line[]): Promise<string> {
   const types = [...new Set(lines.flatMap(typesUsing))];
   await writeFile(join(app, 'names.ts'), types.map((type, at) => `export type T${at} = ${type};\n`).join(''));
   const flags = `--ignoreConfig --noEmit --strict --module nodenext --types node --customConditions ${condition}`;
   const args = [...flags.split(' '), '--checkers', '1', 'names.ts'];
-  return runInCleanShell(app, 'node_modules/typescript7/bin/tsc', ...args).catch(({ stdout, message }) =>
+  return runInCleanShell(app, join(ROOT, 'node_modules/.bin/tsc'), ...args).catch(({ stdout, message }) =>
     String(stdout || message).replace(/^names\.ts\((\d+),\d+\)/gm, (_, line) => `${types[line - 1]}`),
   );
 }
 
 /** Imports each path in `app`, and returns a line for each missing value. */
-export async function missingValues(app: string, condition: string, lines: readonly Line[]): Promise<string> {
+async function missingValues(app: string, condition: string, lines: readonly Line[]): Promise<string> {
   const program = `for (const { path, kind, names } of ${JSON.stringify(lines.filter(({ kind }) => !kind?.startsWith('type')))}) {
     const module = await import(path, kind === 'json' ? { with: { type: 'json' } } : {});
     for (const name of names) if (module[name.split('<')[0]] === undefined) console.log(path, name);
   }`;
   await writeFile(join(app, 'names.js'), program);
   return runInCleanShell(app, 'node', `--conditions=${condition}`, 'names.js');
+}
+
+/** Imports each name of each release in `app`, which has the package and `@types/ws`. */
+export async function expectReleasedNames(app: string): Promise<void> {
+  const released = await releasedNames();
+  for (const condition of ['node', 'browser']) {
+    const lines = released.filter((line) => line.condition === condition);
+    expect(lines).not.toEqual([]);
+    expect.soft(await typeErrors(app, condition, lines), `types in ${condition}`).toBe('');
+    expect.soft(await missingValues(app, condition, lines), `missing values in ${condition}`).toBe('');
+  }
 }

@@ -1,0 +1,63 @@
+// The manual and the examples of the last release, as its commit has them.
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { extractFiles, LAST_RELEASE, lacksOldBuild } from '@synod/test-support/old-build';
+import { lacksPostgres } from '@synod/test-support/postgres';
+import { afterAll, expect, it } from 'vitest';
+import { DOCS, pageFiles } from '../../src/paths.ts';
+import { type Snippet, snippets } from '../../src/snippets.ts';
+import { followPage, needsDatabase } from './play.ts';
+import { uninstall } from './project.ts';
+import { byFile } from './run-snippets.ts';
+
+export const EXAMPLES = 'packages/examples';
+const API_EXAMPLES = `${DOCS}/examples`;
+
+/** Extracts the files into `checkout`, until the test file ends. Without the git history, that folder stays empty. */
+export function lastRelease() {
+  const checkout = mkdtempSync(join(tmpdir(), 'synod-release-'));
+  afterAll(async () => {
+    rmSync(checkout, { recursive: true });
+    await uninstall();
+  });
+  if (!lacksOldBuild) extractFiles(LAST_RELEASE, ['*.md', 'tsconfig.base.json', EXAMPLES, API_EXAMPLES], checkout);
+  const all = snippets(pageFiles(checkout), (file) => readFileSync(join(checkout, file), 'utf8'));
+  const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
+  return { checkout, all, having };
+}
+
+const runsTool = ({ language, text }: Snippet) => language === 'sh' && /npx (synod|vitest)/.test(text);
+
+/** Removes the expected output of tools, whose wording may change. Their exit statuses still count. */
+function withoutToolOutput(blocks: readonly Snippet[]): Snippet[] {
+  let isOfTool = false;
+  return blocks.filter((block) => {
+    if (block.language === 'sh') isOfTool = runsTool(block);
+    return block.language !== 'text' || !isOfTool;
+  });
+}
+
+/** Declares a test for each walkthrough that runs the command `synod`, or for each that does not. */
+export function followPages(
+  { checkout, having }: ReturnType<typeof lastRelease>,
+  { withCommand }: { withCommand: boolean },
+  counts: { 'snippets run': number },
+): void {
+  for (const [file, blocks] of byFile(having('played'))) {
+    if (blocks.some(({ text }) => text.includes('npx synod')) !== withCommand) continue;
+    it.skipIf(lacksPostgres && needsDatabase(blocks))(`follows ${file}`, async () => {
+      await followPage(file, withoutToolOutput(blocks), checkout);
+      counts['snippets run'] += blocks.filter(({ language }) => language !== 'text').length;
+    });
+  }
+}
+
+/** Declares the last test of a file, which prints the counts, and fails if one is zero. */
+export function reportCounts(counts: Readonly<Record<string, number>>): void {
+  it.skipIf(lacksOldBuild)('has tested something of each kind', () => {
+    const summary = Object.entries(counts).map(([what, count]) => `${count} ${what}`);
+    process.stdout.write(`Of ${LAST_RELEASE.version}: ${summary.join(', ')}.\n`);
+    expect(Object.values(counts)).not.toContain(0);
+  });
+}
