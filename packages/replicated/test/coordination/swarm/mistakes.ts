@@ -33,13 +33,13 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a holder counts its lease from the answer instead of the request',
-    firstSeed: 207,
+    firstSeed: 413,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation((parts) => leaseEndOf(parts, parts.clock.now())),
   },
   {
     mistake: 'a holder ignores the drift of clocks',
-    firstSeed: 93,
+    firstSeed: 119,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation(({ leaseMs }, requestedAt) => requestedAt + leaseMs),
   },
@@ -97,7 +97,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'an aborted job returns its result, but does not count as done',
-    firstSeed: 116,
+    firstSeed: 122,
     violates: 'a returned run is done',
     inject: () =>
       vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
