@@ -1,34 +1,43 @@
-// The tests of vitest.config.ts in parts. A file's tag names its part, and a file without such a tag is in `units`.
+// `npm run test:all`: all test files. `--shard` divides them by their durations.
+import { relative } from 'node:path';
 import { BaseSequencer } from 'vitest/node';
+import { root } from './.scripts/run.mjs';
+import { divide, secondsOf } from './.scripts/shares.mjs';
 import { testFiles } from './.scripts/test-files.mjs';
 import config from './vitest.config.ts';
 
-/** Real processes and browsers would time out for lack of CPU with more workers. */
-const PROCESSES = { maxWorkers: 2, sequence: { groupOrder: 1 } };
+const pathOf = ({ moduleId }) => relative(root, moduleId);
 
-const PARTS = {
-  browser: PROCESSES,
-  clusters: PROCESSES,
-  package: PROCESSES,
-  isolated: { isolate: true, sequence: { groupOrder: 2 } },
-  units: { sequence: { groupOrder: 2 } },
-};
+class ByDuration extends BaseSequencer {
+  async shard(specifications) {
+    const { index, count } = this.ctx.config.shard;
+    const share = new Set(divide(specifications.map(pathOf), count)[index - 1]);
+    return specifications.filter((each) => share.has(pathOf(each)));
+  }
 
-const partOf = (tags) => tags.find((tag) => Object.hasOwn(PARTS, tag)) ?? 'units';
-
-/** Starts the long files first. A fresh checkout has no cached durations, and could run them last, on one core. */
-class LongestFirst extends BaseSequencer {
+  /** Starts the long files first, so that the run does not end with one of them on one core. */
   async sort(specifications) {
-    const long = testFiles((tags) => tags.includes('exhaustive') || tags.includes('release'));
-    const isLong = ({ moduleId }) => long.some((path) => moduleId.endsWith(`/${path}`));
-    return (await super.sort(specifications)).sort((a, b) => isLong(b) - isLong(a));
+    return specifications.toSorted((a, b) => secondsOf(pathOf(b)) - secondsOf(pathOf(a)));
   }
 }
 
-const { globalSetup: _once, ...shared } = config.test;
-const projects = Object.entries(PARTS).map(([name, own]) => ({
-  ...config,
-  test: { ...shared, ...own, name, include: testFiles((tags) => partOf(tags) === name) },
-}));
+const { TIME_LIMIT_MINUTES } = process.env;
+const provide = TIME_LIMIT_MINUTES ? { deadline: Date.now() + TIME_LIMIT_MINUTES * 60_000 } : {};
 
-export default { ...config, test: { ...config.test, projects, sequence: { sequencer: LongestFirst } } };
+// Real processes and browsers would time out for lack of CPU with more workers.
+const { globalSetup: _once, ...common } = { ...config.test, provide, maxWorkers: 2, testTimeout: 900_000 };
+
+const project = (name, isolate) => ({
+  ...config,
+  test: { ...common, name, isolate, include: testFiles((tags) => tags.includes('isolated') === isolate) },
+});
+
+export default {
+  ...config,
+  test: {
+    ...config.test,
+    reporters: ['./.scripts/reporters/durations.mjs', ...config.test.reporters],
+    projects: [project('shared', false), project('isolated', true)],
+    sequence: { sequencer: ByDuration },
+  },
+};

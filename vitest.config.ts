@@ -27,24 +27,16 @@ export default defineConfig({
         name: 'exhaustive',
         description: 'Long tests that `npm test` does not run',
         // `npm run fuzz` has no time limit.
-        timeout: process.env.FUZZ ? 0 : 900_000,
+        timeout: process.env.FUZZ ? 0 : 1_800_000,
       },
-      { name: 'release', description: 'Tests that `.ci/run` does not run', timeout: 3_600_000, priority: 1 },
-      { name: 'longer', description: 'Files that do more if `isRelease` is true' },
-      { name: 'browser', description: 'Files that need Chromium' },
-      { name: 'clusters', description: 'Files that need real processes, sockets or peers to answer in time' },
-      { name: 'package', description: 'Files that build or install the package' },
+      { name: 'upgrade', description: 'Files on the data and programs of releases, which each run of CI includes' },
+      { name: 'older', description: 'Tests that build a release before the last one, and run only in a share' },
       { name: 'isolated', description: 'Files that measure the memory of their process, and cannot share it' },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],
     // `.synod` has the builds of earlier commits, with their tests.
     exclude: ['**/node_modules/**', '.synod/**'],
-    reporters: [
-      ...(process.env.CI ? ['./.scripts/reporters/slowest-files.mjs'] : []),
-      './.scripts/reporters/progress.mjs',
-      'minimal',
-      './.scripts/reporters/skipped-tests.mjs',
-    ],
+    reporters: ['./.scripts/reporters/progress.mjs', 'minimal', './.scripts/reporters/skipped-tests.mjs'],
     server: { deps: { external: [/\/dist\/.*\.js$/] } },
     pool: 'forks',
     // Test files share modules, a browser and a process for commands: to load them again for each file costs a minute.

@@ -2,9 +2,9 @@
 import { TEST_FOLDERS, testFiles } from './.scripts/test-files.mjs';
 import config from './vitest.config.ts';
 
-const SLOW = ['slow', 'exhaustive', 'release'];
+const SLOW = ['slow', 'exhaustive'];
 
-const files = testFiles(() => true);
+const files = testFiles();
 const include = testFiles((tags) => !tags.some((tag) => SLOW.includes(tag)));
 
 const hasTest = (some, folder) => some.some((file) => file.startsWith(`${folder}/`));

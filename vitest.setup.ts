@@ -1,4 +1,17 @@
-import { afterEach, beforeEach, expect, vi } from 'vitest';
+import fc from 'fast-check';
+import { afterEach, beforeEach, expect, inject, vi } from 'vitest';
+import { SEED } from './packages/test-support/src/few.ts';
+
+fc.configureGlobal({ seed: SEED });
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** The time after which a share of CI starts no further test. */
+    deadline?: number;
+  }
+}
+
+beforeEach(({ skip }) => skip(vi.getRealSystemTime() > (inject('deadline') ?? Infinity), 'the time limit has passed'));
 
 // The commands that tests run must not annotate Synod's own workflow.
 delete process.env.GITHUB_ACTIONS;

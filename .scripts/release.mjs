@@ -1,4 +1,4 @@
-// `npm run release -- VERSION`: runs `npm run test:release`, sets the version, closes the changelog's section,
+// `npm run release -- VERSION`: runs `.ci/run all`, sets the version, closes the changelog's section,
 // records the exported names, commits and tags. It pushes nothing.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
@@ -25,8 +25,7 @@ if (git('status', '--porcelain') !== '') refuse('There are changes that are not 
 if (git('tag', '--list', `v${version}`) !== '') refuse(`The tag v${version} exists; choose another version.`);
 if (!notes?.trim())
   refuse('CHANGELOG.md has nothing under "## Unreleased"; write what this release changes for users.');
-if (spawnSync('npm', ['run', '--silent', 'test:release'], { stdio: 'inherit' }).status !== 0)
-  refuse('npm run test:release failed; nothing was released.');
+if (spawnSync('.ci/run', ['all'], { stdio: 'inherit' }).status !== 0) refuse('.ci/run all failed; nothing was released.');
 
 replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "${old}"`, `"version": "${version}"`);
 replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);

@@ -1,13 +1,14 @@
-// `npm test`: runs the quick checks and tests. `--all` runs all of them, and `--release` runs the tests that `.ci/run`
-// leaves out. Other arguments go to Vitest.
+// `npm test`: runs the quick checks and tests. `--all` runs all tests, and `--upgrade` and `--share` run those parts of
+// `.ci/run`. Other arguments go to Vitest.
 import { bootstrap } from './bootstrap.mjs';
 import { elapsed, phase, run } from './run.mjs';
+import { commitCount, divide, shareAt, shareCount, totalSeconds } from './shares.mjs';
+import { testFiles } from './test-files.mjs';
 
 const ALL = '--config=vitest.all.config.mjs';
-const SUITES = { '--all': [ALL], '--release': [ALL, '--tags-filter=release || longer'] };
-const QUICK_SUITE = '--config=vitest.quick.config.mjs';
-const suite = process.argv.find((argument) => Object.hasOwn(SUITES, argument));
-const filters = process.argv.slice(2).filter((argument) => argument !== suite);
+
+/** A share starts no test after this time. It ends much earlier, unless the recorded durations are too short. */
+const SHARE_LIMIT = { TIME_LIMIT_MINUTES: '18' };
 
 const QUICK_CHECKS = [
   ['biome', 'check', '.'],
@@ -16,21 +17,42 @@ const QUICK_CHECKS = [
   ['node', '.scripts/manifest.mjs', '--check'],
   ['node', '.scripts/docs.mjs', '--check'],
 ];
-const SLOW_CHECKS = [
-  ['tsc', '-p', 'tsconfig.test.json'],
-  ['node', '.scripts/examples.mjs', '--check'],
-  ['depcruise', '--config', '.dependency-cruiser.cjs', 'packages', 'machines', 'runtime', 'inspector'],
-];
 
-const check = (commands) =>
-  phase('lint, types and generated files', () =>
-    Promise.all(commands.map(([name, ...args]) => run(name, args, { quiet: true }))),
+const vitest = (args, env) => run('vitest', ['run', ...args], { tolerate: true, env });
+
+async function runQuick(filters) {
+  if (filters.length > 0) return vitest(['--tags-filter=!exhaustive', ...filters]);
+  await phase('lint, types and generated files', () =>
+    Promise.all(QUICK_CHECKS.map(([name, ...args]) => run(name, args, { quiet: true }))),
   );
+  return vitest(['--tags-filter=!exhaustive', '--config=vitest.quick.config.mjs']);
+}
 
+async function runShare() {
+  const files = testFiles();
+  const count = shareCount(files);
+  const number = shareAt(commitCount(), count);
+  const share = divide(files, count)[number - 1];
+  const shard = `--shard=${number}/${count}`;
+  const code = await vitest([ALL, shard], SHARE_LIMIT);
+  const minutes = Math.round((totalSeconds(files) - totalSeconds(share)) / 2 / 60);
+  process.stdout.write(
+    `This was share ${number} of ${count}, with ${share.length} test files. To repeat it: npm run test:all -- ${shard}\n` +
+      `Left out: the other shares, with ${files.length - share.length} files and about ${minutes} minutes. ` +
+      '`.ci/run all` runs them too.\n',
+  );
+  return code;
+}
+
+const SUITES = {
+  '--all': (filters) => vitest([ALL, ...filters]),
+  '--upgrade': () => vitest([ALL, '--tags-filter=!older', ...testFiles((tags) => tags.includes('upgrade'))]),
+  '--share': runShare,
+};
+
+const args = process.argv.slice(2);
+const suite = args.find((argument) => Object.hasOwn(SUITES, argument));
 await bootstrap();
-const isWhole = filters.length === 0;
-if (isWhole && suite !== '--release') await check(suite ? [...QUICK_CHECKS, ...SLOW_CHECKS] : QUICK_CHECKS);
-const choice = suite ? SUITES[suite] : ['--tags-filter=!exhaustive && !release', ...(isWhole ? [QUICK_SUITE] : [])];
-const code = await run('vitest', ['run', ...choice, ...filters], { tolerate: true });
+const code = await (SUITES[suite] ?? runQuick)(args.filter((argument) => argument !== suite));
 process.stderr.write(`${code === 0 ? 'all is well' : 'the tests failed'} (${elapsed()}, Node ${process.version})\n`);
 process.exit(code);

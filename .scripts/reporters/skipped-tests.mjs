@@ -1,15 +1,17 @@
-// A reporter for Vitest that says why `npm test` has skipped tests, and which command runs them. It fails a run in
-// which every test was skipped.
+// A reporter for Vitest that says which tests were skipped, and why. It fails a run in which every test was skipped.
 const were = (count) => `${count.toLocaleString('en-US')} ${count === 1 ? 'test was' : 'tests were'}`;
 
 export default class SkippedTests {
-  #isQuickRun = false;
+  /** The tag whose tests this run leaves out. */
+  #tagLeftOut;
   #filesLeftOut = 0;
+  #hasNameFilter = false;
 
   /** @param {import('vitest/node').Vitest} vitest */
   onInit({ config }) {
-    this.#isQuickRun = config.tagsFilter?.join() === '!exhaustive && !release' && !config.testNamePattern;
+    this.#tagLeftOut = /^!(\w+)$/.exec(config.tagsFilter?.join() ?? '')?.[1];
     this.#filesLeftOut = config.provide?.filesLeftOut ?? 0;
+    this.#hasNameFilter = config.testNamePattern !== undefined;
   }
 
   /** @param {readonly import('vitest/node').TestModule[]} modules */
@@ -20,15 +22,24 @@ export default class SkippedTests {
       process.stdout.write('No test has run. `npm run test:all` runs the tests with any tag.\n');
       process.exitCode = 1;
     }
-    if (!this.#isQuickRun) return;
+    if (this.#hasNameFilter) return;
     const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);
-    const slow = skipped.filter(({ tags }) => tags.includes('exhaustive') || tags.includes('release')).length;
+    const others = skipped.filter(({ tags }) => !tags.includes(this.#tagLeftOut));
+    const tagged = skipped.length - others.length;
     const files = this.#filesLeftOut > 0 ? `, and ${this.#filesLeftOut} files were not loaded` : '';
-    if (slow > 0 || files)
-      process.stdout.write(`${were(slow)} skipped as slow${files}. \`npm run test:all\` runs the slow tests.\n`);
-    if (skipped.length > slow)
+    if (tagged > 0 || files)
       process.stdout.write(
-        `${were(skipped.length - slow)} skipped for lack of a program, platform or user account. See "CI" in CONTRIBUTING.md.\n`,
+        `${were(tagged)} skipped for the tag ${this.#tagLeftOut}${files}. \`npm run test:all\` runs them.\n`,
       );
+    if (others.length > 0) process.stdout.write(`${were(others.length)} skipped for other reasons:\n${reasons(others)}`);
   }
+}
+
+/** A line for each file and reason. */
+function reasons(tests) {
+  const lines = tests.map((test) => {
+    const reason = test.result().note ?? 'needs another program, platform or user account';
+    return `  ${test.module.relativeModuleId}: ${reason}\n`;
+  });
+  return [...new Set(lines)].join('');
 }

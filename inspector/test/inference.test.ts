@@ -59,7 +59,7 @@ const CASES: readonly Case[] = [
 it.each(CASES)('inferred transitions match the real ones: $what', async (each) => {
   const sequence = fc.array(fc.constantFrom(...each.events), { minLength: 30, maxLength: 30 });
   let steps = 0;
-  for (const run of fc.sample(sequence, { seed: 42, numRuns: 30 })) {
+  for (const run of fc.sample(sequence, 30)) {
     const { taken, inferred } = await watchTwice(each, run);
     expect(inferred).toEqual(taken);
     steps += taken.filter(({ transitions }) => transitions.length > 0).length;

@@ -51,7 +51,6 @@ it('the rows hold both lists in order, under different paths', () => {
       expect(rows.filter(({ change }) => change !== 'removed').map(({ value }) => value)).toEqual(now);
       expect(new Set(rows.map(({ path }) => path)).size).toBe(rows.length);
     }),
-    { seed: 1 },
   );
 });
 

@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { SEED } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import {
@@ -112,7 +113,7 @@ function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
 it("outcomes agree with XState's microsteps on random machines", { tags: 'exhaustive' }, () => {
   vi.spyOn(console, 'warn').mockImplementation(() => {});
   const covered = new Set<string>();
-  for (let seed = 0; seed < 100; seed++) {
+  for (let seed = SEED; seed < SEED + 100; seed++) {
     const subject = randomMachine(seed);
     const real = realSteps(subject);
     const { actor, records } = observeApp(subject.machine);

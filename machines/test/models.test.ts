@@ -5,7 +5,7 @@ import { few, isRelease } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 
-/** The limit on states. `npm run test:release` checks all listed sizes. */
+/** The limit on states in `npm test`. `npm run test:all` checks all listed sizes. */
 const SMALL = 50_000;
 const table = specifications.flatMap(({ name, roles, models }) =>
   few(models, 2).flatMap((model) => {

@@ -154,7 +154,7 @@ function modelOf(program: Program, expected: ReadonlySet<string>): CheckConfigur
   };
 }
 
-function compare(seed: number, numRuns: number): void {
+function compare(numRuns: number): void {
   const options = fc.record({
     order: fc.constantFrom('breadth', 'depth'),
     memo: fc.constantFrom(0, 5, 1_000),
@@ -166,9 +166,9 @@ function compare(seed: number, numRuns: number): void {
     const reached = properties.filter(({ kind, verdict }) => kind === 'sometimes' && verdict === 'holds');
     expect(reached.map(({ name }) => name)).toEqual([...expected]);
   });
-  fc.assert(agrees, { seed, numRuns });
+  fc.assert(agrees, { numRuns });
 }
 
-it('the checker reaches exactly what brute force reaches', () => compare(1, 60));
+it('the checker reaches exactly what brute force reaches', () => compare(60));
 
-it('the checker agrees with brute force on more protocols', { tags: ['exhaustive'] }, () => compare(2, 300));
+it('the checker agrees with brute force on more protocols', { tags: ['exhaustive'] }, () => compare(360));

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 /** @module-tag clusters */
 
+import { SEED } from '@synod/test-support/few';
 import { spawn, spawnSync } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -124,15 +124,13 @@ async function upgrade(site: TestDeployment): Promise<void> {
 const lack = networkLacks();
 
 describe(`hosts set up as in OPERATE.md${lack ? ` (skipped: ${lack})` : ''}`, () => {
-  const seed = randomInt(2 ** 31);
-
   it.skipIf(lack)(
     'lose no write and return no wrong value during a partition, a shard move, a node replacement and an upgrade',
     { tags: 'release', timeout: 1_200_000 },
     async () => {
       const site = await createTestDeployment();
       await found(site);
-      const load = await startLoad(site, seed);
+      const load = await startLoad(site, SEED);
       load.use(1, 2, 3);
       const steps = [() => cutOff(site, load, 1), addAndMove, killAndReplace, upgrade];
       for (const step of steps) await load.writesMore().then(() => step(site, load));
@@ -141,8 +139,8 @@ describe(`hosts set up as in OPERATE.md${lack ? ` (skipped: ${lack})` : ''}`, ()
 
       const options = { nodes: 5, shards: 8, clients: 4, seconds: 0, faults: [] };
       const header = { format: 'synod-torture', version: 1, store: 'kv', lengthMs: 0, isComplete: true } as const;
-      const judgement = await judgeRun({ header: { ...header, seed, options }, records: operations });
-      expect({ ...judgement, problems }, `seed ${seed}`).toMatchObject({
+      const judgement = await judgeRun({ header: { ...header, seed: SEED, options }, records: operations });
+      expect({ ...judgement, problems }, `seed ${SEED}`).toMatchObject({
         verdict: 'linearizable',
         violations: [],
         problems: [],

@@ -12,8 +12,8 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
   const cwd = await emptyDirectory();
   const versioned = ['package.json', 'runtime/package.json', 'packages/terminal/src/version.ts', 'README.md'];
   for (const file of [...versioned, 'packages/docs/api-report/names.txt']) await cp(join(ROOT, file), join(cwd, file));
-  await mkdir(join(cwd, '.scripts'));
-  await writeFile(join(cwd, '.scripts/test.mjs'), 'process.exitCode = Number(process.env.STATUS_OF_TESTS);');
+  await mkdir(join(cwd, '.ci'));
+  await writeFile(join(cwd, '.ci/run'), '#!/bin/sh\n[ "$*" = all ] && exit $STATUS_OF_TESTS\n', { mode: 0o755 });
   await writeFile(join(cwd, 'CHANGELOG.md'), '## Unreleased\n\n### Added\n\n- Locks.\n\n## 0.0.1\n');
   const env = {
     PATH: process.env.PATH,
@@ -31,7 +31,7 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
   expect(release('99.0.0').stderr).toMatch(/not committed/);
   git('commit', '-m', 'Start');
   expect(release('0.0.9').stderr).toMatch(/or a later one/);
-  expect(release('99.0.0').stderr).toMatch(/test:release failed/);
+  expect(release('99.0.0').stderr).toMatch(/\.ci\/run all failed/);
   expect(git('tag') + git('status', '--porcelain')).toBe('');
   env.STATUS_OF_TESTS = '0';
 

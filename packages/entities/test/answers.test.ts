@@ -77,7 +77,7 @@ it('a stored patch turns any value into any other', () => {
       const patch = unpackBytes(packBytes(createPatch(before, after))) as Patch;
       expect(packBytes(applyPatch(before, patch))).toEqual(packBytes(after));
     }),
-    { numRuns: 300, seed: 1 },
+    { numRuns: 300 },
   );
 });
 

@@ -63,7 +63,7 @@ describe('the outcome of an event', () => {
     const handlers = fc.dictionary(fc.constantFrom('a.b', 'a.*', '*', 'c'), fc.array(transition, { maxLength: 2 }), {
       maxKeys: 2,
     });
-    const charts = fc.sample(fc.array(handlers, { minLength: 5, maxLength: 5 }), { numRuns: 150, seed: 1 });
+    const charts = fc.sample(fc.array(handlers, { minLength: 5, maxLength: 5 }), { numRuns: 150 });
     const states = charts.map(([on, left, leaf, inactive, right]) => ({
       type: 'parallel',
       on,

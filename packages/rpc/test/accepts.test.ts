@@ -27,7 +27,7 @@ describe.each(FRAMES)('the fast validator for $type frames', (frame) => {
 
   it('accepts no frame that Valibot refuses', () => {
     const without = keys.map((key) => Object.fromEntries(Object.entries(frame).filter(([name]) => name !== key)));
-    const values = [...NUMBERS, ...OTHERS, ...fc.sample(fc.anything(), { numRuns: 50, seed: 1 })];
+    const values = [...NUMBERS, ...OTHERS, ...fc.sample(fc.anything(), { numRuns: 50 })];
     const changed = keys.flatMap((key) => values.map((value) => ({ ...frame, [key]: value })));
     expect([...without, ...changed, ...values].filter((each) => accepts(each) && !v.is(schema, each))).toEqual([]);
   });

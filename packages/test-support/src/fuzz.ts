@@ -1,12 +1,10 @@
 import fc from 'fast-check';
-import { fewRuns } from './few.ts';
+import { fewRuns, SEED } from './few.ts';
 
-/**
- * Options for fuzzing a parser, with a fixed seed. `npm run fuzz` does FUZZ times as many runs, and prints its seed.
- */
+/** Options for fuzzing a parser. `npm run fuzz` does FUZZ times as many runs. */
 export const fuzzRuns = (runs: number): { readonly numRuns: number; readonly seed: number } => ({
   numRuns: fewRuns(runs).numRuns * Number(process.env.FUZZ ?? 1),
-  seed: Number(process.env.FUZZ_SEED ?? 1),
+  seed: SEED,
 });
 
 const place = fc.noBias(fc.nat());

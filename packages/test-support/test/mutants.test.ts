@@ -1,60 +1,16 @@
-/** @module-tag isolated */
-
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { existsSync, readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { mutantsOf, pathOf, read } from './mutants/find.ts';
 
-interface Mutant {
-  readonly fault: string;
-  readonly violates: string;
-  /** A seed that is known to find the fault. The test tries later seeds if it no longer does. */
-  readonly seed: number;
-  /** Limits a run to the ingredients that the fault needs. */
-  readonly plan?: object;
-  readonly edits: readonly { readonly file: string; readonly from: string }[];
-}
-
-const pathOf = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
-const read = (file: string) => readFileSync(pathOf(file), 'utf8');
-const mutants = ['bank', 'cluster', 'deployments', 'entities', 'subscriptions', 'transactions', 'wallets'].flatMap(
-  (simulation) =>
-    Object.entries<Mutant>(JSON.parse(read(`packages/test-support/src/simulation/${simulation}/mutants.json`))).map(
-      ([name, mutant]) => ({ ...mutant, name, simulation }),
-    ),
-);
-
-const simulate = (...args: string[]) =>
-  new Promise<{ violations: { seed: number; property: string }[] }>((resolve, reject) =>
-    execFile(process.execPath, [pathOf('.scripts/simulate.mjs'), '--json', ...args], (error, stdout) =>
-      stdout ? resolve(JSON.parse(stdout)) : reject(error),
-    ),
-  );
+const SOURCES = pathOf('packages/test-support/src/simulation');
+const simulations = readdirSync(SOURCES).filter((name) => existsSync(`${SOURCES}/${name}/mutants.json`));
 
 it('each edit of a mutant matches one place in the source', () => {
   expect.hasAssertions();
-  for (const { name, edits } of mutants)
+  for (const { name, edits } of simulations.flatMap(mutantsOf))
     for (const { file, from } of edits) expect(read(file).split(from).length - 1, `${name}: ${from}`).toBe(1);
 });
 
-/** Runs without a mutant need no bundle of their own, so they share this process and its compiled code. */
-async function violationWithoutMutant(simulation: string, seed: number, plan: object) {
-  const { drawPlan } = await import(`../src/simulation/${simulation}/plan.ts`);
-  const { runPlan } = await import(`../src/simulation/${simulation}/run.ts`);
-  return (await runPlan({ ...drawPlan(seed), ...plan })).violation;
-}
-
-/** The runs that pass without a mutant. */
-const passed = new Set<string>();
-
-it.for(mutants)('the simulation $simulation finds the mutant $name', { tags: ['release'] }, async (mutant) => {
-  const { simulation, name, seed, violates, plan = {} } = mutant;
-  const base = [simulation, '--plan', JSON.stringify(plan)];
-  const { violations } = await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300');
-  const violation = violations[0] ?? expect.fail('no seed finds the mutant');
-  expect(violation.property).toBe(violates);
-  const run = [...base, violation.seed].join();
-  if (passed.has(run)) return;
-  expect(await violationWithoutMutant(simulation, violation.seed, plan)).toBeUndefined();
-  passed.add(run);
+it.each(simulations)('a test searches for the mutants of %s', (name) => {
+  expect(read(`packages/test-support/test/mutants/${name}.test.ts`)).toContain(`findsItsMutants('${name}')`);
 });

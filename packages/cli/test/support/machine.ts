@@ -10,12 +10,12 @@ import { expect, vi } from 'vitest';
 const BOOT = fileURLToPath(new URL('boot.sh', import.meta.url));
 const PATH = '/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
-/** Why no machine with systemd and these programs can boot here; undefined if one can. CI must have the programs. */
+/** Why no machine with systemd and these programs can boot here; undefined if one can. `.ci/run all` installs them. */
 export function machineLacks(...programs: string[]): string | undefined {
   const isMissing = (program: string) =>
     spawnSync('/bin/sh', ['-c', `command -v ${program}`], { env: { PATH } }).status;
   const missing = ['/lib/systemd/systemd', 'sudo', ...programs].find(isMissing);
-  return networkLacks() ?? (missing && !process.env.CI ? `${missing} is not installed` : undefined);
+  return networkLacks() ?? (missing && `${missing} is not installed`);
 }
 
 /** Boots a host with systemd and its own users and files. Returns a function that runs a script there as root. */

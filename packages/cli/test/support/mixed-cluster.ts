@@ -1,4 +1,4 @@
-import { randomInt } from 'node:crypto';
+import { SEED } from '@synod/test-support/few';
 import { join } from 'node:path';
 import type { KvStatus } from '@synod/kv';
 import { createKvAdmin } from '@synod/kv/internal';
@@ -42,7 +42,6 @@ export class MixedCluster {
   /** The last process of each node. */
   readonly #nodes = new Map<string, Running>();
   readonly #logs: string[] = [];
-  readonly #seed = randomInt(2 ** 31);
   readonly #recorder = new OperationRecorder();
   readonly #keys = new KeyPool();
   readonly #over = new AbortController();
@@ -65,7 +64,7 @@ export class MixedCluster {
     for (const node of joiners) await node.saw(/NODE_JOINED/);
     expect(await waitForAgreement(cluster.#apis)).toBeUndefined();
     const [recorder, keys, { signal }] = [cluster.#recorder, cluster.#keys, cluster.#over];
-    cluster.#load = runClients({ seed: cluster.#seed, clients: 4, apis: () => cluster.#apis, recorder, keys, signal });
+    cluster.#load = runClients({ seed: SEED, clients: 4, apis: () => cluster.#apis, recorder, keys, signal });
     onTestFinished(() => cluster.#endLoad());
     return cluster;
   }
@@ -208,8 +207,8 @@ export class MixedCluster {
     expect(this.#logs.filter((line) => MISUNDERSTOOD.test(line))).toEqual([]);
     const options = { nodes: 3, clients: 4, seconds: 0, faults: [], ...(this.#shards > 1 && { shards: this.#shards }) };
     const header = { format: 'synod-torture', version: 1, store: 'kv', lengthMs: 0, isComplete: true } as const;
-    const history = { header: { ...header, seed: this.#seed, options }, records: recorder.operations };
-    expect(await judgeRun(history), `seed ${this.#seed}`).toMatchObject({ verdict: 'linearizable', violations: [] });
+    const history = { header: { ...header, seed: SEED, options }, records: recorder.operations };
+    expect(await judgeRun(history), `seed ${SEED}`).toMatchObject({ verdict: 'linearizable', violations: [] });
   }
 
   /** A leader that stops hands over to the follower with the longest log, so the other follower is paused meanwhile. */

@@ -96,7 +96,6 @@ function testContent(create: CreateStore): void {
     const model = new Map<string, EntityRow>();
     const batches = fc.sample(fc.uniqueArray(randomWrite, { selector: ({ id }) => id }), {
       numRuns: 80,
-      seed: 1,
       unbiased: true,
     });
     for (const [at, batch] of batches.entries()) {
@@ -118,7 +117,7 @@ function testContent(create: CreateStore): void {
   test('updateOwnership matches the pure function on random updates', async () => {
     const tables = await (await create())('order');
     let model = emptyOwnershipTable(SHARDS);
-    for (const [at, update] of fc.sample(randomUpdate, { numRuns: 80, seed: 1 }).entries()) {
+    for (const [at, update] of fc.sample(randomUpdate, { numRuns: 80 }).entries()) {
       model = updateOwnership(model, update);
       expect(await tables[at % 2]?.updateOwnership(update)).toEqual(model);
     }

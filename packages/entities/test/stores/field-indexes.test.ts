@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { SEED } from '@synod/test-support/few';
 import { randomBytes } from 'node:crypto';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
@@ -32,7 +33,7 @@ const randomChange = fc.record({
 /** The rows that a store must hold. */
 class Model {
   readonly rows = new Map<string, EntityWrite>();
-  #seed = 0;
+  #seed = SEED - 1;
 
   async change(table: EntityTable, count = 100): Promise<void> {
     const changes = fc.sample(randomChange, { seed: ++this.#seed, numRuns: count, unbiased: true });

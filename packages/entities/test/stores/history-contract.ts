@@ -32,7 +32,7 @@ export function testHistoryContract(create: CreateStore): void {
   test('history changes only together with its row', async () => {
     const [one, other] = await (await create())('order');
     const model = new Map<string, { revision: number; records: HistoryRow[] }>();
-    for (const [at, write] of fc.sample(randomWrite, { numRuns: 50, seed: 1, unbiased: true }).entries()) {
+    for (const [at, write] of fc.sample(randomWrite, { numRuns: 50, unbiased: true }).entries()) {
       const { id, step, token, from } = write;
       const { revision = 0, records = [] } = model.get(id) ?? {};
       const put = historyRows(write.first, write.count, `é${at}`);

@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { SEED } from '@synod/test-support/few';
 import { randomBytes } from 'node:crypto';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import fc from 'fast-check';
@@ -60,7 +61,7 @@ const valueIn = ({ details }: EntitySummary, by: RowOrder['by']) =>
 /** The rows that a store must hold. */
 class Model {
   readonly #rows = new Map<string, EntityWrite>();
-  #seed = 0;
+  #seed = SEED - 1;
 
   async change(table: EntityTable, count: number): Promise<string[]> {
     const changes = fc.sample(randomChange, { seed: ++this.#seed, numRuns: count, unbiased: true });

@@ -1,3 +1,4 @@
+import { SEED } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { groupRows, searchRows } from '../../src/catalog/rows.ts';
@@ -102,12 +103,12 @@ export function testQueryContract(create: CreateStore, queries = 120): void {
     // The second writes replace all columns.
     for (const revision of [1, 2]) {
       rows = fc
-        .sample(randomRow, { seed: revision, numRuns: IDS.length })
+        .sample(randomRow, { seed: SEED - 1 + revision, numRuns: IDS.length })
         .map((row, at) => ({ ...row, id: IDS[at] as string }));
       expect(await writer.commit(rows.map((row) => entityWrite(row.id, { ...row, revision })))).toEqual([]);
     }
     let answered = 0;
-    for (const query of fc.sample(randomQuery, { seed: 1, numRuns: queries, unbiased: true })) {
+    for (const query of fc.sample(randomQuery, { numRuns: queries, unbiased: true })) {
       const [wanted, found] = [rows.filter((row) => passes(row, query)), await searchAll(table, query)];
       expect(
         found.toSorted((a, b) => IDS.indexOf(a.id) - IDS.indexOf(b.id)),

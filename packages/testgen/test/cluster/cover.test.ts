@@ -39,7 +39,7 @@ describe('minimum set cover', () => {
           new Set(all.flatMap(({ covers }) => [...covers])),
         );
       }),
-      { seed: 5, numRuns: 200 },
+      { numRuns: 200 },
     );
   });
 

@@ -45,7 +45,7 @@ it('finds the same final states as a search of all permutations', () => {
     fc.constantFrom(0, 0, 1, 1, undefined),
   );
   const start = { world: subject.start(undefined).world, ids: new IdBindings({}) };
-  const sizes = fc.sample(fc.array(call, { minLength: 2, maxLength: 5 }), { seed: 1, numRuns: 400 }).map((drawn) => {
+  const sizes = fc.sample(fc.array(call, { minLength: 2, maxLength: 5 }), { numRuns: 400 }).map((drawn) => {
     let now = 0;
     const calls = drawn.map(([type, gap, duration, value], client): Call => {
       now += 1 + gap;

@@ -5,7 +5,7 @@ import { expect } from 'vitest';
 const MAX_SEEDS = 1_000;
 
 interface Campaign<TPlan> {
-  /** Cheap seeds that together cover `required`. They come first, unless `FUZZ_SEED` is set. */
+  /** Cheap seeds that together cover `required`. They come first, unless `FUZZ_SEED` chooses another start than 1. */
   readonly seeds: readonly number[];
   /** The least number of seeds in `npm run test:all`. */
   readonly runs: number;
@@ -37,7 +37,7 @@ export async function runCampaign<TPlan>({
   const gaps = () => [...required, ...(minutes >= 10 ? rare : [])].filter((name) => !counts.has(name));
   const isDue = (done: number) =>
     done < numRuns || performance.now() < end || (done < MAX_SEEDS && disagreements.length === 0 && gaps().length > 0);
-  const chosen = process.env.FUZZ_SEED ? [] : seeds;
+  const chosen = first === 1 ? seeds : [];
   for (let done = 0; isDue(done); done++) {
     const seed = chosen[done] ?? first + done - chosen.length;
     const plan = planOf(seed);

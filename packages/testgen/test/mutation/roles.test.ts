@@ -8,7 +8,7 @@ import { CHART_OPERATORS } from '../../src/mutation/kinds.ts';
 import { mutationScore } from '../../src/mutation/score.ts';
 import { casesOf } from '../../src/protocols/cases.ts';
 
-/** The roles tested by default, which take about a second. `npm run test:release` adds the roles in `SURVIVORS`. */
+/** The roles tested by default, which take about a second. `npm run test:all` adds the roles in `SURVIVORS`. */
 const DEFAULT = [
   'lamport-mutex process',
   'paxos acceptor',

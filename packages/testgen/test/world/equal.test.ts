@@ -63,7 +63,7 @@ describe('createSubject behaves like XState', () => {
         }
         await play(machineAdapter(machine), { input, start: start.seen, steps });
       }),
-      { seed: 1, numRuns: 140 },
+      { numRuns: 140 },
     );
     // Every reachable transition must have been taken, or it was not compared.
     expect([...untaken].sort()).toEqual(never);

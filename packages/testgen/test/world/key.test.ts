@@ -114,7 +114,7 @@ describe('the key of a state', () => {
         texts.set(number, text);
         numbers.set(text, number);
       }),
-      { seed: 1, numRuns: 500 },
+      { numRuns: 500 },
     );
   });
 

@@ -63,5 +63,5 @@ it('keys are equal exactly if the selected parts have equal contents and share t
       );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  fc.assert(property, { numRuns: 300 });
 });

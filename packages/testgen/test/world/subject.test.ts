@@ -188,7 +188,7 @@ describe('createSubject', () => {
         expect(again.map(({ key }) => key)).toEqual(keys);
         expect(first.map(({ value, timers, status }) => JSON.stringify([value, timers, status]))).toEqual(views);
       }),
-      { seed: 1, numRuns: 10 },
+      { numRuns: 10 },
     );
   });
 });
