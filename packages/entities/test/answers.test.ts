@@ -81,6 +81,13 @@ it('a stored patch turns any value into any other', () => {
   );
 });
 
+it('a stored patch keeps equal objects in a Set, and equal keys of a Map, apart', () => {
+  const set = (count: number) => new Set(range(count).map(() => ({ seat: 1 })));
+  const map = (count: number) => new Map(range(count).map(() => [{ seat: 1 }, 'held']));
+  for (const collection of [set, map])
+    expect(applyPatch(collection(1), createPatch(collection(1), collection(2)))).toHaveProperty('size', 2);
+});
+
 it('an undo that lands late does not erase a step that was acknowledged meanwhile', async () => {
   const test = new TestInstances();
   const audit = vi.fn().mockImplementationOnce(() => {

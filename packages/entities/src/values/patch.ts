@@ -2,6 +2,7 @@
 // Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
 
 import { isDate } from '@synod/statechart/internal';
+import { copyData } from './copy.ts';
 
 /**
  * Either a new value, or the new length of a collection, the number of unchanged items at its end,
@@ -87,7 +88,11 @@ export function applyPatch(from: unknown, patch: Patch | undefined): unknown {
   if (!patch || patch.length === 1) return patch ? patch[0] : from;
   const [length, tail, changes] = patch;
   const old = itemsOf(from);
-  const items = Array.from({ length }, (_, at) => old.at(at < length - tail ? at : at - length));
+  const items = Array.from({ length }, (_, at) => {
+    if (at >= length - tail) return old.at(at - length);
+    // An item that the tail uses too needs a copy, or a Set or Map would take both for one.
+    return at < old.length - tail ? old[at] : copyData(old[at]);
+  });
   for (const [at, change] of changes) items[at] = applyPatch(items[at], change);
   return withItems(from, items);
 }
