@@ -77,7 +77,7 @@ const leavesOf = ({ _nodes }: AnyMachineSnapshot) =>
   _nodes.filter(({ type }) => type === 'atomic' || type === 'final').map(({ id }) => id);
 
 /** What XState does with each event, without the inspector. */
-function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
+function realSteps({ machine, ids, seen, types }: ReturnType<typeof randomMachine>) {
   const actor = createActor(machine).start();
   return types.map((type) => {
     Object.assign(seen, { actions: [], hasRefused: false });
@@ -103,7 +103,8 @@ function realSteps({ machine, seen, types }: ReturnType<typeof randomMachine>) {
       handled: seen.actions.length > 0,
       ignored: isTaken,
       refused: seen.hasRefused,
-      unhandled: (machine.events as string[]).includes(type),
+      // `machine.events` would lack an event whose only transitions have no target and no action.
+      unhandled: ids.some((id) => machine.getStateNodeById(id).transitions.has(type)),
     };
     const kind = Object.entries(kinds).find(([, holds]) => holds)?.[0] ?? 'unknown';
     return { kind, route: [from.sort(), to.sort(), via.sort()], actions: [...seen.actions] };
