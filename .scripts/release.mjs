@@ -25,7 +25,8 @@ if (git('status', '--porcelain') !== '') refuse('There are changes that are not 
 if (git('tag', '--list', `v${version}`) !== '') refuse(`The tag v${version} exists; choose another version.`);
 if (!notes?.trim())
   refuse('CHANGELOG.md has nothing under "## Unreleased"; write what this release changes for users.');
-if (spawnSync('.ci/run', ['all'], { stdio: 'inherit' }).status !== 0) refuse('.ci/run all failed; nothing was released.');
+if (spawnSync('.ci/run', ['all'], { stdio: 'inherit' }).status !== 0)
+  refuse('.ci/run all failed; nothing was released.');
 
 replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "${old}"`, `"version": "${version}"`);
 replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);

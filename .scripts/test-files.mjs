@@ -16,4 +16,5 @@ const TEST_FILES = (await Promise.all([...TEST_FOLDERS, 'machines/src'].map(file
   .map((path) => ({ path, tags: tagsOf(path) }));
 
 /** The paths of the test files whose tags pass `accepts`. */
-export const testFiles = (accepts = () => true) => TEST_FILES.filter(({ tags }) => accepts(tags)).map(({ path }) => path);
+export const testFiles = (accepts = () => true) =>
+  TEST_FILES.filter(({ tags }) => accepts(tags)).map(({ path }) => path);

@@ -31,7 +31,8 @@ export default class SkippedTests {
       process.stdout.write(
         `${were(tagged)} skipped for the tag ${this.#tagLeftOut}${files}. \`npm run test:all\` runs them.\n`,
       );
-    if (others.length > 0) process.stdout.write(`${were(others.length)} skipped for other reasons:\n${reasons(others)}`);
+    if (others.length > 0)
+      process.stdout.write(`${were(others.length)} skipped for other reasons:\n${reasons(others)}`);
   }
 }
 

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { useBrowser } from '@synod/test-support/browser';
 import type { Locator } from 'playwright-core';

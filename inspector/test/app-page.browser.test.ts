@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { expectAccessible } from '@synod/test-support/axe';
 import { showView, useBrowser } from '@synod/test-support/browser';

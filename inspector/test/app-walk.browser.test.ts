@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { createWebSocketInspector } from '@statelyai/inspect';
 import { showView, useBrowser, viewChoices } from '@synod/test-support/browser';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';

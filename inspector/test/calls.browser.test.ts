@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { connect, defineInterface, serve } from '@synod/rpc';

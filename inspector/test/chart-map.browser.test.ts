@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { entities } from '@synod/entities';
 import { streamOf } from '@synod/protocol';

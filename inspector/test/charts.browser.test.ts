@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { type Chart, chartOf, type TraceRecord } from '@synod/protocol';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { protocol as raft } from '@synod/machines/raft';
 import { chartOf, type TraceRecord } from '@synod/protocol';

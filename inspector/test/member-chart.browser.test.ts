@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { swim } from '@synod/machines/swim';
 import { encodeTrace, type TraceRecord } from '@synod/protocol';

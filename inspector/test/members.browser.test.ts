@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { showView, useBrowser } from '@synod/test-support/browser';
 import { connectPublisher, fakeMemberReport, fakeSpawn } from '@synod/test-support/inspector';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { protocol as raft } from '@synod/machines/raft';
 import type { TraceRecord } from '@synod/protocol';

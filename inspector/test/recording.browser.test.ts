@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { recordElements, showView, stopClock, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';

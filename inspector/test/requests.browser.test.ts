@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { traceHeader } from '@synod/protocol/internal/trace';

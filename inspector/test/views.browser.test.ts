@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import type { TraceRecord } from '@synod/protocol';
 import { showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/test-support/browser';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,7 +1,5 @@
-/** @module-tag longer */
-
 import { check } from '@synod/checker';
-import { few, isRelease } from '@synod/test-support/few';
+import { few, isExhaustive } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 
@@ -10,7 +8,7 @@ const SMALL = 50_000;
 const table = specifications.flatMap(({ name, roles, models }) =>
   few(models, 2).flatMap((model) => {
     const small = model.expected.filter(({ distinct }) => distinct <= SMALL);
-    return (isRelease ? model.expected : few(small)).map((expected) => ({ name, roles, model, expected }));
+    return (isExhaustive ? model.expected : few(small)).map((expected) => ({ name, roles, model, expected }));
   }),
 );
 

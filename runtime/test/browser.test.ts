@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { randomUUID } from 'node:crypto';
 import { fileURLToPath } from 'node:url';

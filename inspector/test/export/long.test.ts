@@ -1,15 +1,14 @@
 /** @module-tag exhaustive */
 /** @module-tag isolated */
-/** @module-tag longer */
 
 import type { TraceRecord } from '@synod/protocol';
-import { isRelease } from '@synod/test-support/few';
+import { isExhaustive } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { otel, perfetto, shiviz } from '../../src/export/index.ts';
 import type { Records } from '../../src/export/records.ts';
 
 // Release runs use a million records, to check that an export's memory does not grow with them.
-const RECORDS = isRelease ? 1_000_000 : 40_000;
+const RECORDS = isExhaustive ? 1_000_000 : 40_000;
 
 /** Two nodes that exchange messages. The records are generated lazily. */
 const pingPong: Records = {

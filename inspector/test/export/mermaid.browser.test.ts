@@ -1,10 +1,8 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
-/** @module-tag longer */
 
 import { createRequire } from 'node:module';
 import { useBrowser } from '@synod/test-support/browser';
-import { few, isRelease } from '@synod/test-support/few';
+import { few, isExhaustive } from '@synod/test-support/few';
 import type { Page } from 'playwright-core';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { descendantsOf, statesOf } from '../../src/export/chart-parts.ts';
@@ -20,7 +18,7 @@ const MERMAID = createRequire(import.meta.url).resolve('@mermaid-js/tiny/dist/me
 
 // Release runs check all charts.
 const CHARTS = Object.entries(charts).filter(
-  ([name]) => isRelease || ['raft server', 'parallel', 'hostile names'].includes(name),
+  ([name]) => isExhaustive || ['raft server', 'parallel', 'hostile names'].includes(name),
 );
 
 /** A state, transition or note as parsed by Mermaid. */

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -151,7 +150,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   it.for([
     { store: 'synod', drivers: ['synod'] },
     { store: 'etcd', drivers: ['etcd', 'grpc'] },
-  ])('kv measures $store', { tags: 'release' }, async ({ store, drivers }, { skip }) => {
+  ])('kv measures $store', { tags: 'exhaustive' }, async ({ store, drivers }, { skip }) => {
     skip(store === 'etcd' && !hasEtcd && !process.env.CI, 'there is no etcd on the PATH');
     const cases = ['--cases', 'put:2,get:2:1024'];
     const report = await bench('kv', '--store', store, '--rounds', '1', '--seconds', '0.1', ...cases);

@@ -59,7 +59,7 @@ describe.each(systems)('the $name system', (system) => {
   });
 });
 
-describe('the ticket page', { tags: 'release' }, () => {
+describe('the ticket page', { tags: 'exhaustive' }, () => {
   const open = useBrowser();
 
   it('shows each bug in a browser, and agrees with its model without one', async (context) => {

@@ -1,10 +1,9 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
 import { MAIN, startCommandWith } from '@synod/test-support/command/synod';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 
 const moduleOf = (config: string, rest = '') =>
@@ -19,7 +18,7 @@ function run(folder: string, args: readonly string[], env = {}) {
   return startCommandWith(process.execPath, ['--import', prelude, MAIN, ...args], undefined, folder).ended;
 }
 
-describe.each(sample(['a.mjs', '.']))('synod check %s', (target) => {
+describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
   const check = (text: string, ...flags: string[]) => run(appFolder({ 'a.mjs': text }), ['check', target, ...flags]);
 
   it('prints the finding first and once, and then one line for each kind of assumption', async () => {

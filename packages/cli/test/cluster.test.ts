@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory, LONG_TIMEOUT_ARGS, runCluster, startCommand, WITHIN } from '@synod/test-support/command/synod';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import type { SynodError } from '@synod/protocol';
 import { emptyDirectory, runCluster, runOnSmallDisk, WITHIN } from '@synod/test-support/command/synod';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { join } from 'node:path';
 import type { DoctorFinding } from '@synod/cluster/doctor/finding';
@@ -44,7 +43,7 @@ describe('real processes', { tags: 'exhaustive' }, () => {
   });
 
   it('"synod node" logs JSON, exports OpenTelemetry spans, and lets synod doctor find all nodes from one address', {
-    tags: 'release',
+    tags: 'exhaustive',
   }, async () => {
     const directory = await emptyDirectory();
     const named = (name: string) => ['--name', name, '--data', join(directory, name)];

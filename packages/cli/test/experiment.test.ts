@@ -22,7 +22,7 @@ describe('synod experiment', () => {
   });
 });
 
-describe('the page of an experiment', { tags: 'release' }, () => {
+describe('the page of an experiment', { tags: 'exhaustive' }, () => {
   it.each(names)('%s: its SVG and text blocks match the output of the command', async (name) => {
     const picture = join(await emptyDirectory(), 'picture.svg');
     const { code, out } = await synod('experiment', name, '--svg', picture);

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { join } from 'node:path';
 import { createKvClient } from '@synod/kv/client';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

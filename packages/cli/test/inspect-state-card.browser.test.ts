@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { PAGE_TIMEOUT_MS, showView, useBrowser, viewChoices } from '@synod/test-support/browser';
 import { emptyDirectory, runCluster } from '@synod/test-support/command/synod';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag package */
 
 import { spawnSync } from 'node:child_process';
 import { cp, mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/promises';
@@ -218,7 +217,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
 
   it.runIf(isRepository)(
     'installs from a git tag, and runs the command and the documented examples',
-    { tags: 'release' },
+    { tags: 'exhaustive' },
     async () => {
       const clone = await emptyDirectory();
       await runInCleanShell(ROOT, 'git', 'clone', '--bare', '.', clone);
@@ -227,7 +226,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     },
   );
 
-  it('installs the packed package with the documented pnpm command', { tags: 'release' }, async () => {
+  it('installs the packed package with the documented pnpm command', { tags: 'exhaustive' }, async () => {
     const guide = await readFile(join(ROOT, 'packages/docs/guides/install.md'), 'utf8');
     const [, command = ''] = /^pnpm (add .*)$/m.exec(guide) ?? [];
     const file = await packTarball();
@@ -245,7 +244,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     });
   });
 
-  it('generates tests that ts-jest type-checks and runs in CommonJS', { tags: 'release' }, async () => {
+  it('generates tests that ts-jest type-checks and runs in CommonJS', { tags: 'exhaustive' }, async () => {
     const folder = await emptyDirectory();
     const jest = { preset: 'ts-jest/presets/js-with-ts', transformIgnorePatterns: ['/node_modules/(?!synod/)'] };
     const modules = { module: 'commonjs', moduleResolution: 'node10', esModuleInterop: true };
@@ -283,7 +282,7 @@ await system.kill();`;
 
 it.each(['npm install', 'npx --yes pnpm@12 add'])(
   'a request produces spans when the OpenTelemetry SDK of OBSERVE.md is installed with %s',
-  { tags: 'release', timeout: 600_000 },
+  { tags: 'exhaustive', timeout: 600_000 },
   async (install) => {
     const [, sdk] =
       /npm install (@opentelemetry.*)/.exec(await readFile(join(ROOT, 'packages/kv/OBSERVE.md'), 'utf8')) ?? [];

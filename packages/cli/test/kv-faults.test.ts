@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

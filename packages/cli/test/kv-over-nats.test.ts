@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { emptyDirectory, runCluster, runInOwnProcess } from '@synod/test-support/command/synod';
 import { startNatsServer } from '@synod/test-support/nats-server';

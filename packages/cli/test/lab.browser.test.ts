@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, isAbsolute, join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag package */
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

@@ -1,7 +1,5 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
-import { SEED } from '@synod/test-support/few';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -11,6 +9,7 @@ import type { KvMember } from '@synod/kv/internal';
 import { VERSION } from '@synod/terminal/version';
 import { ADMIN_HOST, networkLacks } from '@synod/test-support/command/network';
 import { createTestDeployment, manualBlock, type TestDeployment } from '@synod/test-support/command/site';
+import { SEED } from '@synod/test-support/few';
 import type { RecordedOperation } from '@synod/torture/history';
 import { judgeRun } from '@synod/torture/judge';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -126,7 +125,7 @@ const lack = networkLacks();
 describe(`hosts set up as in OPERATE.md${lack ? ` (skipped: ${lack})` : ''}`, () => {
   it.skipIf(lack)(
     'lose no write and return no wrong value during a partition, a shard move, a node replacement and an upgrade',
-    { tags: 'release', timeout: 1_200_000 },
+    { tags: 'exhaustive', timeout: 1_200_000 },
     async () => {
       const site = await createTestDeployment();
       await found(site);

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';

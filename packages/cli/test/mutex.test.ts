@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { join } from 'node:path';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import type { NodeInfo } from '@synod/cluster/launcher/managed-cluster';

@@ -1,6 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag package */
-/** @module-tag release */
 
 import { cp, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
-/** @module-tag package */
-/** @module-tag release */
+/** @module-tag exhaustive */
 
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

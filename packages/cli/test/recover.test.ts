@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import { cp, lstat, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag upgrade */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag upgrade */
 
 import { execFile } from 'node:child_process';
 import { copyFile, mkdir, readdir, rm, writeFile } from 'node:fs/promises';

@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag upgrade */
 
 import { cp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -42,7 +41,7 @@ describe('"Repair a replica" of OPERATE.md', { tags: 'exhaustive' }, () => {
     await expect.poll(doctor, WITHIN).toMatchObject({ code: 0, out: expect.stringMatching(EQUAL) });
   });
 
-  it('works under "synod node", with shards', { tags: 'release' }, async () => {
+  it('works under "synod node", with shards', { tags: 'exhaustive' }, async () => {
     const home = await emptyDirectory();
     const named = (name: string) => ['--name', name, '--data', join(home, name)];
     const start = async (name: string, ...flags: string[]) => {

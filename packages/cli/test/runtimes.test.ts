@@ -1,5 +1,4 @@
-/** @module-tag package */
-/** @module-tag release */
+/** @module-tag exhaustive */
 
 import { delimiter, join } from 'node:path';
 import { packTarball, ROOT, runInCleanShell } from '@synod/test-support/command/packed';

@@ -1,5 +1,4 @@
-/** @module-tag package */
-/** @module-tag release */
+/** @module-tag exhaustive */
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /** @module-tag slow */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { readKvBackup } from '@synod/kv';
 import type { KvClient } from '@synod/kv/internal';

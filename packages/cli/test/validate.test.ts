@@ -1,6 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
-/** @module-tag longer */
 
 import { createReadStream } from 'node:fs';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
@@ -15,7 +13,7 @@ import { requestHandlerProtocol } from '@synod/replicated/internal/replica';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, runCluster, synod, WITHIN } from '@synod/test-support/command/synod';
 import { KeyWriter } from '@synod/test-support/command/writer';
-import { isRelease } from '@synod/test-support/few';
+import { isExhaustive } from '@synod/test-support/few';
 import { alterations, renumberRecords, seededDraw, transitionRefsIn } from '@synod/test-support/validator/alter';
 import { asReadFromFile, judgeAsFile } from '@synod/test-support/validator/simulated';
 import { openTrace } from '@synod/validator';
@@ -23,9 +21,9 @@ import { judgeTraces, mergeTraces, type TraceReader } from '@synod/validator/int
 import { describe, expect, it } from 'vitest';
 
 // Before a release, a cluster under load for a minute, with more faults.
-const ROUNDS = isRelease ? 6 : 1;
+const ROUNDS = isExhaustive ? 6 : 1;
 /** Only this many leading records are altered, because each alteration needs a validation up to its position. */
-const ALTERED = isRelease ? 20_000 : 3_000;
+const ALTERED = isExhaustive ? 20_000 : 3_000;
 const protocol = [raft(kvStore), requestHandlerProtocol()] as unknown as Protocol[];
 
 const open = (files: readonly string[]): Promise<TraceReader[]> =>
@@ -40,13 +38,13 @@ async function record(): Promise<readonly string[]> {
   const endpoints = (await cluster.nodes()).flatMap(({ api }) => api ?? []);
   const client = createKvClient({ endpoints, timeoutMs: WITHIN.timeout });
   const writer = new KeyWriter(endpoints, 'w');
-  if (isRelease) writer.start();
+  if (isExhaustive) writer.start();
   let written = 0;
   for (let round = 0; round < ROUNDS; round++) {
     const goesOn = async () => {
       const before = writer.acknowledged.size;
       for (let put = 0; put < 8; put++) await client.put(`key-${written++ % 5}`, String(written));
-      if (isRelease) await expect.poll(() => writer.acknowledged.size, WITHIN).toBeGreaterThan(before + 120);
+      if (isExhaustive) await expect.poll(() => writer.acknowledged.size, WITHIN).toBeGreaterThan(before + 120);
     };
     await goesOn();
     const leader = await cluster.leader();

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -100,7 +99,7 @@ describe.skipIf(lacksPostgres)('a run of the agent', () => {
     await expect.poll(() => ann.rows('My runs')).toEqual(['hang Cancelled', 'A letter Approved']);
   });
 
-  it('returns its credit after a time-out, and does not start without one', { tags: 'release' }, async (context) => {
+  it('returns its credit after a time-out, and does not start without one', { tags: 'exhaustive' }, async (context) => {
     const { pool, balance, startServer } = await deploy(200);
     const ann = await visit(context, (await startServer()).url, 'ann');
     await ann.start('hang');

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag package */
 
 import { runInCleanShell } from '@synod/test-support/command/packed';
 import { beforeAll, describe, expect, it } from 'vitest';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag package */
 
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

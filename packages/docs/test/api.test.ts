@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag package */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+
 // Real processes run the files of the guide "Commit in two databases". SQL alone judges the result.
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -263,7 +263,9 @@ describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 24
     await audit(servers, new Map([['rent', { from: 'ann', to: 'bob', cents: 300, decision: 'commit' }]]));
   });
 
-  it('keeps its money while instances without disks are paused, killed and replaced', { tags: 'release' }, async () => {
+  it('keeps its money while instances without disks are paused, killed and replaced', {
+    tags: 'exhaustive',
+  }, async () => {
     const servers = await startServers();
     const pools = { a: postgresPool(servers.a.url), b: postgresPool(servers.b.url) };
     const bank = await openBank(servers);
@@ -305,7 +307,7 @@ describe.skipIf(lacksPostgres)('a bank on two PostgreSQL servers', { timeout: 24
 
   it.for(['two-phase', 'three-phase'])(
     'keeps its money through crashes, with %s commit',
-    { tags: 'release' },
+    { tags: 'exhaustive' },
     async (protocol) => {
       const servers = await startServers();
       const bank = await openBank(servers, protocol);

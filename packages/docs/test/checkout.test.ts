@@ -1,5 +1,4 @@
-/** @module-tag package */
-/** @module-tag release */
+/** @module-tag exhaustive */
 
 import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';

@@ -1,6 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
-/** @module-tag clusters */
+
 // Runs the readmes' cluster commands. Each page gets a separate network namespace, so the documented addresses and
 // ports work unchanged.
 import { spawnSync } from 'node:child_process';
@@ -9,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { createNetwork, networkLacks } from '@synod/test-support/command/network';
 import { manualBlock } from '@synod/test-support/command/site';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type Snippet, snippets } from '../src/snippets.ts';
 import { appForCommands, uninstall } from './support/project.ts';
@@ -104,7 +103,7 @@ const lack = networkLacks();
 afterAll(uninstall);
 
 describe.skipIf(lack)(`documented cluster commands${lack ? ` (skipped: ${lack})` : ''}`, { timeout: 900_000 }, () => {
-  it.for(sample([...new Set(all.map(({ file }) => file))], 3))('succeed in %s', async (file) => {
+  it.for(few([...new Set(all.map(({ file }) => file))], 3))('succeed in %s', async (file) => {
     const own = all.filter((each) => each.file === file);
     const type = await terminals(await appForCommands(own));
     for (const command of BEFORE[file] ?? []) await type(command);

@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+
 // The commands in the manual of the last release run with the current package.
 import { LAST_RELEASE, lacksOldBuild } from '@synod/test-support/old-build';
 import { describe, it } from 'vitest';

@@ -1,5 +1,6 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+/** @module-tag upgrade */
+
 // The programs in the manual of the last release, and its examples, run and compile with the current package.
 import { readdirSync } from 'node:fs';
 import { cp, symlink } from 'node:fs/promises';

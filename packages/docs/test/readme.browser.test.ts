@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
+
 import { useBrowser } from '@synod/test-support/browser';
 import { expect, it } from 'vitest';
 import { read } from '../src/pages.ts';

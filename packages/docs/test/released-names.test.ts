@@ -1,4 +1,5 @@
 /** @module-tag exhaustive */
+/** @module-tag upgrade */
 
 import { expectReleasedNames } from '@synod/test-support/released-names';
 import { afterAll, it } from 'vitest';

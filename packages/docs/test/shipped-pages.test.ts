@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag package */
+
 import { posix } from 'node:path';
 import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
 import { expect, it } from 'vitest';

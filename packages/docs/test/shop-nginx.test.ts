@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

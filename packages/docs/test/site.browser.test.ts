@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
+
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';

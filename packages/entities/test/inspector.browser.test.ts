@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { readFile } from 'node:fs/promises';
 import { startInspector } from '@synod/inspector';

@@ -1,10 +1,9 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
 import { specification } from '@synod/machines/entity-activation';
 import { activationMachine } from '@synod/machines/internal/entity-activation';
 import { type Chart, chartOf } from '@synod/protocol';
-import { isRelease } from '@synod/test-support/few';
+import { isExhaustive } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
 import { trackEntities } from './model-replay/real-owner.ts';
 import { createdRow, Replay } from './model-replay/replay.ts';
@@ -17,13 +16,13 @@ const transitionsIn = ({ transitions, states }: Chart['root']): string[] => [
   ...states.flatMap(transitionsIn),
 ];
 
-const timeout = isRelease ? 3_600_000 : 300_000;
+const timeout = isExhaustive ? 3_600_000 : 300_000;
 
 it("the real owner sends the same loads, commits and answers as the models' owner", { timeout }, async () => {
   trackEntities();
   const created = await createdRow();
   // The short version takes each `situation` of an owner, in any one model. The long one takes each edge.
-  const goalOf = (edge: Edge) => (isRelease ? edge : edge.step.situation);
+  const goalOf = (edge: Edge) => (isExhaustive ? edge : edge.step.situation);
   // The steps of the store and the clients have no situation.
   const reached = new Set<unknown>([undefined]);
   const required = new Set(transitionsIn(chartOf(activationMachine).root));
@@ -50,7 +49,7 @@ it("the real owner sends the same loads, commits and answers as the models' owne
     [...required].filter((each) => !replayed.has(each)),
     'models, faults and transitions without a replay',
   ).toEqual([]);
-  const covered = `${reached.size - 1} ${isRelease ? 'edges' : 'situations of an owner'}`;
+  const covered = `${reached.size - 1} ${isExhaustive ? 'edges' : 'situations of an owner'}`;
   process.stdout.write(`The real owner has followed ${runs} runs, with ${covered}.\n`);
   // States, edges, and situations of an owner. Then the edges that are left out: see `ModelGraph.leftOut`.
   expect(`\n${sizes.join('\n')}\n`).toMatchInlineSnapshot(`

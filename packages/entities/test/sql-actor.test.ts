@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createSystem } from '@synod/runtime';

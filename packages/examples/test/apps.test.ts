@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag package */
 
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

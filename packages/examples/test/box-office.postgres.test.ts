@@ -1,9 +1,7 @@
 /** @module-tag slow */
-/** @module-tag clusters */
-/** @module-tag longer */
 
 import { fileURLToPath } from 'node:url';
-import { isRelease } from '@synod/test-support/few';
+import { isExhaustive } from '@synod/test-support/few';
 import { lacksPostgres, startPostgresServer } from '@synod/test-support/postgres';
 import { explore, loadTypes, propertyTest } from '@synod/testgen';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -37,16 +35,16 @@ describe.skipIf(lacksPostgres)('a service on PostgreSQL', { tags: 'exhaustive' }
   });
 
   it('raises no alarm with three clients if it is correct', async ({ annotate }) => {
-    const runs = isRelease ? 1_000 : 10;
+    const runs = isExhaustive ? 1_000 : 10;
     const { concurrency } = await propertyTest(boxOffice, { ...optionsFor(), clients: 3, runs });
     expect(concurrency).toMatchObject({ comparesResults: true, timeouts: 0 });
-    if (isRelease) await annotate(`commands overlapped in ${concurrency?.decided} of ${runs} runs`);
+    if (isExhaustive) await annotate(`commands overlapped in ${concurrency?.decided} of ${runs} runs`);
   });
 
-  describe.each<Bug>(isRelease ? BUGS : ['lost-update'])('with the bug %s', (bug) => {
-    if (isRelease) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 10 }));
+  describe.each<Bug>(isExhaustive ? BUGS : ['lost-update'])('with the bug %s', (bug) => {
+    if (isExhaustive) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 10 }));
 
-    it.for(isRelease ? [1, 2, 3] : [3])('fails with three clients and seed %i', async (seed, { annotate }) => {
+    it.for(isExhaustive ? [1, 2, 3] : [3])('fails with three clients and seed %i', async (seed, { annotate }) => {
       const [start, found] = [performance.now(), new AbortController()];
       // A seed does not fix the timing, so the test allows far more runs than it needs. It skips the shrinking.
       const { failure, runs } = await explore(
@@ -56,7 +54,7 @@ describe.skipIf(lacksPostgres)('a service on PostgreSQL', { tags: 'exhaustive' }
       );
       expect(String(failure?.race?.commands.map(({ send }) => send.type).sort())).toMatch(RACES[bug]);
       const seconds = Math.round((performance.now() - start) / 1_000);
-      if (isRelease) await annotate(`found in run ${runs}, after ${seconds} s`);
+      if (isExhaustive) await annotate(`found in run ${runs}, after ${seconds} s`);
     });
   });
 

@@ -1,9 +1,8 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import type { PayloadOptions } from '@synod/testgen';
 import { CHART_OPERATORS, createPayloads, generateTests, loadMachine, mutationScore } from '@synod/testgen';
 import { describe, expect, it } from 'vitest';
@@ -43,7 +42,7 @@ describe.each(names)('%s', (name) => {
   });
 });
 
-it.each(sample(names))('%s: pair coverage kills every mutant of the chart’s paths', async (name) => {
+it.each(few(names))('%s: pair coverage kills every mutant of the chart’s paths', async (name) => {
   const { machine, ...options } = await load(name);
   const { scores, survivors, equivalent, idle } = await mutationScore(machine, {
     coverage: ['pairs'],

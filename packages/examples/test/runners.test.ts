@@ -30,7 +30,7 @@ const runNode = (cwd: string, args: readonly string[], env = {}) =>
 
 it.skipIf(!CHROMIUM_OPTIONS.executablePath && !process.env.CI)(
   'tests for Playwright pass on the ticket page, and fail on a planted bug',
-  { tags: 'release' },
+  { tags: 'exhaustive' },
   async () => {
     // Playwright would compile the workspace's packages, because they are not below node_modules.
     const config = {

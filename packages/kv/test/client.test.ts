@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';

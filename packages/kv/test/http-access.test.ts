@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createHash } from 'node:crypto';
 import type { LogEntry } from '@synod/runtime';

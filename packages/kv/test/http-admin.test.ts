@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
 import { describe, expect, it, onTestFinished } from 'vitest';

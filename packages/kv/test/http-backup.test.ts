@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { EventEmitter, once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createHttpCluster, expectProblem, type HttpCluster, request } from '@synod/test-support/kv/http-cluster';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { once } from 'node:events';
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { once } from 'node:events';
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect, type Socket } from 'node:net';

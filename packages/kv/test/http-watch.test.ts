@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createHttpCluster, type HttpCluster, request, until } from '@synod/test-support/kv/http-cluster';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';

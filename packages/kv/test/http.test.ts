@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import {
   createHttpCluster,
   expectProblem,

@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -64,7 +64,7 @@ async function expectAllResults(servers: string[], fault = async () => {}): Prom
 }
 
 describe('a job on a cluster of three servers gets each result once', { timeout: 180_000 }, () => {
-  it("if its stream's leader stays down, and so does the next job", { tags: 'release' }, async (context) => {
+  it("if its stream's leader stays down, and so does the next job", { tags: 'exhaustive' }, async (context) => {
     const { servers, jobStream, kill } = await startCluster(context);
     await expectAllResults(servers, async () => {
       const { config, cluster } = await jobStream();
@@ -80,7 +80,7 @@ describe('a job on a cluster of three servers gets each result once', { timeout:
     await expectAllResults(servers);
   });
 
-  it('if the only replica of its stream stays down', { tags: 'release' }, async (context) => {
+  it('if the only replica of its stream stays down', { tags: 'exhaustive' }, async (context) => {
     const { servers, streams, jobStream, kill } = await startCluster(context);
     await expectAllResults(servers, async () => {
       const { config } = await jobStream();

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { readFileSync } from 'node:fs';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { packValue } from '@synod/runtime/internal/wire';

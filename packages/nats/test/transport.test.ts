@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { startNatsServer } from '@synod/test-support/nats-server';

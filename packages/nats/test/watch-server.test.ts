@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import type { NatsConnection } from '@nats-io/transport-node';
 import { createVirtualClock } from '@synod/runtime';
 import { expect, it, vi } from 'vitest';

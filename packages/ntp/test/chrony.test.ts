@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { spawn, spawnSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createSocket } from 'node:dgram';
 import { clockOffsetOf, fakeServer, fastClock, startTestClock, trueTime } from '@synod/test-support/ntp';

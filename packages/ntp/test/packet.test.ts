@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { describe, expect, it } from 'vitest';
 import { decodePacket, encodePacket } from '../src/packet.ts';
 import { fromTimestamp, toTimestamp } from '../src/timestamp.ts';

@@ -127,7 +127,9 @@ it.each([
   const stateMachine = counter([] as number[], (steps, step) => steps.push(step), codec);
   const cluster = await ReplicatedTestCluster.start({ stateMachine }, ['a']);
   for (const count of [1, 2, 3]) expect(await cluster.settle(cluster.node('a').execute(1))).toBe(count);
-  expect(cluster.log).toContainEqual(expect.stringMatching(/REPLICATED_STATE_SHARED.*initial state: (Cannot read|Reduce)/));
+  expect(cluster.log).toContainEqual(
+    expect.stringMatching(/REPLICATED_STATE_SHARED.*initial state: (Cannot read|Reduce)/),
+  );
 });
 
 it("the schema of a snapshot's parts removes no field", async () => {

@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { fileURLToPath } from 'node:url';
 import { useBrowser } from '@synod/test-support/browser';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createConnection, createServer, type Socket } from 'node:net';

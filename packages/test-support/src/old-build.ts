@@ -28,11 +28,11 @@ export const releasesFrom = (version: OldRelease['version']): OldRelease[] =>
 
 /**
  * The options of a test or suite that runs the build of a release.
- * CI builds only the last release, and `npm run test:release` also builds the others.
+ * The core of CI builds only the last release, and leaves the others to the shares.
  */
 export const needsBuildOf = (version: OldRelease['version']) => ({
   skip: lacksOldBuild,
-  tags: releasesFrom(version).length > 1 ? ['exhaustive', 'release'] : ['exhaustive'],
+  tags: releasesFrom(version).length > 1 ? ['exhaustive', 'older'] : ['exhaustive'],
 });
 
 /** Declares a suite that runs the build of a release, for each of `releases`. `title` may contain `$version`. */

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { emptyDirectory, startCommand, synod } from '@synod/test-support/command/synod';
@@ -69,7 +67,7 @@ describe('synod torture kv --shards', () => {
   });
 
   it('conserves money while shards move, nodes die and others are upgraded', {
-    tags: 'release',
+    tags: 'exhaustive',
   }, async () => {
     const directory = await emptyDirectory();
     const file = join(directory, 'history.jsonl');

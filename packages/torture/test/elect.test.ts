@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { refused } from '@synod/test-support/command/refused';
@@ -41,7 +39,7 @@ describe('synod torture elect', () => {
   });
 
   it('finds no two nodes running the job at once under kills, pauses and partitions', {
-    tags: 'release',
+    tags: 'exhaustive',
   }, async () => {
     const directory = await emptyDirectory();
     const run = ['torture', 'elect', '--seconds', '15', '--faults', 'kill,pause,partition', '--seed', '2', '--json'];

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { readdir } from 'node:fs/promises';
 import { refused } from '@synod/test-support/command/refused';
@@ -220,7 +219,7 @@ describe('synod torture entities', () => {
     },
   );
 
-  it('loses no step in a failover to a synchronous standby', { tags: 'release' }, async () => {
+  it('loses no step in a failover to a synchronous standby', { tags: 'exhaustive' }, async () => {
     const run = 'torture entities --store postgres --seconds 3 --faults db-failover --seed 1 --json';
     const { out } = await startCommand(run.split(' '), undefined, await emptyDirectory()).ended;
     const report = JSON.parse(out);

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { expect, it } from 'vitest';
 import { FaultTarget } from '../src/target.ts';
 

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';

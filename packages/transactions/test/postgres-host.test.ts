@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { readFileSync } from 'node:fs';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { lacksPgbouncer, lacksPostgres, postgresPool, startPgbouncer } from '@synod/test-support/postgres';
 import pg from 'pg';

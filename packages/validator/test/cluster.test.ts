@@ -39,7 +39,7 @@ describe('the trace of a cluster of five under load and faults', () => {
     }
   });
 
-  it('is refused after each of a hundred random alterations', { tags: 'release' }, () => {
+  it('is refused after each of a hundred random alterations', { tags: 'exhaustive' }, () => {
     const all = alterations(transitionRefsIn(lines));
     for (let seed = 1; seed <= 100; seed++) {
       const draw = seededDraw(seed);

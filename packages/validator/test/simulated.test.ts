@@ -1,8 +1,7 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { simulate } from '@synod/simulator';
-import { isRelease } from '@synod/test-support/few';
+import { isExhaustive } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import {
   asReadFromFile,
@@ -15,8 +14,8 @@ import {
 import { describe, expect, it } from 'vitest';
 
 // Before a release, more seeds and longer runs.
-const SEEDS = isRelease ? [1, 2, 3, 4, 5, 6] : [1];
-const SECONDS = isRelease ? 10 : 2;
+const SEEDS = isExhaustive ? [1, 2, 3, 4, 5, 6] : [1];
+const SECONDS = isExhaustive ? 10 : 2;
 
 it('an older trace without chart documentation or guard results is valid', async () => {
   const specification = await specificationOf('raft');

@@ -1,9 +1,8 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { TypeProcess } from '@synod/testgen/internal/types';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { CheckProcess } from '../src/check/process.ts';
@@ -113,7 +112,7 @@ it('replaces a process in which a module has left something', async () => {
   const files = Object.fromEntries(leftovers.map((code, at) => [`${at}.mjs`, showing('process.pid', code)]));
   const { idOf } = checkerOf({ ...files, 'list.mjs': 'export default [];' });
   let last = '';
-  for (const at of sample([...leftovers.keys()], 4)) {
+  for (const at of few([...leftovers.keys()], 4)) {
     const pid = await idOf(`${at}.mjs`);
     expect(pid, leftovers[at - 1]).not.toBe(last);
     last = pid;

@@ -69,7 +69,7 @@ it('undoes each change of the run in turn', async () => {
   expect(player.state.canReturn).toBe(false);
 });
 
-it('undoes a step that loops after a save', { tags: 'release' }, async () => {
+it('undoes a step that loops after a save', { tags: 'exhaustive' }, async () => {
   const config = '{ on: { SET: { guard: ({ event }) => { while (event.n === LOOP); return true; }, actions: [] } } }';
   const text = moduleOf(config, 'const LOOP = 0; export const cases = { events: { SET: [{ n: 1 }] } };');
   const { player, take, save } = play(text);

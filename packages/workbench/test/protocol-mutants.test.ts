@@ -1,12 +1,11 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
 import { check } from '@synod/checker';
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { Specification } from '@synod/protocol';
 import { type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { simulate } from '@synod/simulator';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { type ClaimCounts, falseClaims, reportOf } from '@synod/test-support/why/report';
 import { describe, expect, it } from 'vitest';
@@ -19,7 +18,7 @@ import { counterexampleFile } from '../src/saved-runs/counterexample-file.ts';
 const counts: ClaimCounts = {};
 
 /** The kinds of claims that must be judged. No mutant of the short version violates linearizability. */
-const KINDS = sample([
+const KINDS = few([
   'clause crashed culprit fact failed halts interrupted repeats row split stays step summary time trigger unreached violated wait',
   'operation',
 ]).flatMap((names) => names.split(' '));
@@ -33,7 +32,7 @@ const LARGE = ['paxos', 'raft'];
  */
 const table = (tool: 'check' | 'simulate') =>
   specifications.flatMap((specification) =>
-    sample(
+    few(
       specification.mutants.filter((mutant) => mutant[tool]),
       tool === 'check' && LARGE.includes(specification.name) ? 0 : 2,
     ).map((mutant): [string, Specification, Mutant] => [`${specification.name} ${mutant.name}`, specification, mutant]),
@@ -116,7 +115,7 @@ describe('the simulator finds mutants', () => {
   const mutants = table('simulate');
   it.each(mutants.filter(([, , { check: small }]) => !small))('%s', searches);
 
-  describe('the simulator also finds the mutants that the checker finds', { tags: 'release' }, () => {
+  describe('the simulator also finds the mutants that the checker finds', { tags: 'exhaustive' }, () => {
     it.each(mutants.filter(([, , { check: small }]) => small))('%s', searches);
   });
 });

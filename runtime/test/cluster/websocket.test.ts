@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import { swim } from '@synod/machines/swim';
 import { address, type Message } from '@synod/protocol';

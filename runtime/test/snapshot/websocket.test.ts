@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { expect, it } from 'vitest';
 import { createWebSocketTransport, type WebSocketTransport } from '../../src/index.ts';
 import { banks, moneyIn, nodes, open } from './bank.ts';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { randomUUID } from 'node:crypto';
 import { isSynodError } from '@synod/protocol';
 import {

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { type StartTransport, startTransport, testTransportContract } from '@synod/test-support/transport/contract';
 import { describe } from 'vitest';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createAuthority } from '@synod/test-support/transport/authority';
 import {

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { randomUUID } from 'node:crypto';
 import { swim } from '@synod/machines/swim';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { createServer } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';

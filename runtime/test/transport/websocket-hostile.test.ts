@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { connect } from 'node:net';
 import type { Message } from '@synod/protocol';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { get, request } from 'node:http';
 import { connect } from 'node:net';
 import { isSynodError } from '@synod/protocol';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import {

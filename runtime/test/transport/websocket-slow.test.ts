@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import type { Message } from '@synod/protocol';
 import { startTransport } from '@synod/test-support/transport/contract';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { readFileSync } from 'node:fs';
 import type { Message } from '@synod/protocol';
 import {

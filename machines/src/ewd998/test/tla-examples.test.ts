@@ -25,7 +25,7 @@ function variablesOf(nodes: readonly NodeView[], { inFlight }: NetworkView): str
     .join();
 }
 
-it('three nodes reach the 321,370 states of EWD998PCal, and satisfy all properties', { tags: 'release' }, () => {
+it('three nodes reach the 321,370 states of EWD998PCal, and satisfy all properties', { tags: 'exhaustive' }, () => {
   const model = specification.models.find(({ name }) => name === 'pluscal') as Model;
   const seen = new Set<string>();
   const { distinct, properties } = check(

@@ -1,9 +1,7 @@
-/** @module-tag longer */
-
 import { check } from '@synod/checker';
 import { lamportReceive } from '@synod/clocks';
 import { inRole, replacing } from '@synod/protocol';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
 import { type MutexContext, mutex, specification } from '../index.ts';
 import { act, guard, withoutRequest, withRequest } from '../machine.ts';
@@ -44,7 +42,7 @@ const SIZES = [
   [3, 724_274],
 ] as const;
 
-it.each(sample(SIZES))('the module of the TLA+ Examples has, with %i processes, %i states', (nodes, states) => {
+it.each(few(SIZES))('the module of the TLA+ Examples has, with %i processes, %i states', (nodes, states) => {
   const again = specification.models[0]?.configure(nodes);
   const { members = [], requests = [] } = again ?? {};
   const enter = members.map(({ address: to }) => ({ to, event: { type: 'mutex.enter' }, times: 'always' as const }));

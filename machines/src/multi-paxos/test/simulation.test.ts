@@ -1,14 +1,13 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { simulate } from '@synod/simulator';
-import { few, sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { specification } from '../verify/specification.ts';
 
 describe('in simulated time, under every fault', () => {
   const table = few(specification.simulations.filter(({ swarm }) => !swarm)).flatMap(({ name }) =>
-    sample([1, 2, 3]).map((seed) => [name, seed] as const),
+    few([1, 2, 3]).map((seed) => [name, seed] as const),
   );
   it.each(table)('%s, seed %i: all properties hold, and the cluster recovers', (simulation, seed) => {
     const { violations, coverage } = simulate(specification, { simulation, seed, seconds: 20 });

@@ -1,12 +1,11 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
 import { runSeeds } from '@synod/simulator/internal';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { expect, it } from 'vitest';
 import { specification } from '../verify/specification.ts';
 
-const [SEEDS] = sample([20, 300], 1).slice(-1) as [number];
+const [SEEDS] = few([20, 300], 1).slice(-1) as [number];
 
 it(`the swarm simulation finds no violation in ${SEEDS} seeds, which inject every fault and use every feature`, () => {
   const { failing, coverage } = runSeeds(specification, { from: 1, to: SEEDS }, { simulation: 'swarm', seconds: 5 });

@@ -1,9 +1,9 @@
-import { SEED } from '@synod/test-support/few';
 import { join } from 'node:path';
 import type { KvStatus } from '@synod/kv';
 import { createKvAdmin } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
 import { emptyDirectory, MAIN, type StartedCommand, startCommand, WITHIN } from '@synod/test-support/command/synod';
+import { SEED } from '@synod/test-support/few';
 import { type OldRelease, oldBuild } from '@synod/test-support/old-build';
 import { KeyPool, longTimeoutClient, OperationRecorder, runClients } from '@synod/torture/clients';
 import { readAllKeys, replicaStatusesOf, waitForAgreement } from '@synod/torture/healed';

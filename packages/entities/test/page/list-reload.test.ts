@@ -11,7 +11,7 @@ import { serveEntities } from '../../src/web/server/index.ts';
 
 const machine = createMachine({ initial: 'open', states: { open: { on: { CLOSE: 'closed' } }, closed: {} } });
 
-it.skipIf(lacksPostgres)('a list on PostgreSQL stays live through hot reloads', { tags: 'release' }, async () => {
+it.skipIf(lacksPostgres)('a list on PostgreSQL stays live through hot reloads', { tags: 'exhaustive' }, async () => {
   const server = await startPostgresServer({ settings: { fsync: 'off' } });
   onTestFinished(() => server.close());
   const store = postgresStore(postgresPool(server.url));

@@ -385,7 +385,7 @@ describe('a live list', () => {
     expect(shown()).toEqual(['live t0', 'live t0']);
   });
 
-  it('counts up to 1,000 items', { tags: 'release' }, async () => {
+  it('counts up to 1,000 items', { tags: 'exhaustive' }, async () => {
     const { connect, pass, set } = await start(range(1_001).map(() => ({})));
     const list = connect().ofProject();
     await pass(2_000);

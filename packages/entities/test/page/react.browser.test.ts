@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag browser */
 
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
-import { SEED } from '@synod/test-support/few';
 import { randomBytes } from 'node:crypto';
 import { createSystem, createVirtualClock } from '@synod/runtime';
+import { SEED } from '@synod/test-support/few';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import { VirtualTime } from '@synod/test-support/virtual-time';

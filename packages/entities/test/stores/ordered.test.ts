@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
-import { SEED } from '@synod/test-support/few';
 import { randomBytes } from 'node:crypto';
+import { SEED } from '@synod/test-support/few';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';

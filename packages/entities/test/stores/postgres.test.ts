@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { join } from 'node:path';
 import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
 
 import type { Migration } from '@synod/runtime';
 import { describeBuilds, releasesFrom } from '@synod/test-support/old-build';

@@ -1,5 +1,5 @@
 /** @module-tag slow */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';

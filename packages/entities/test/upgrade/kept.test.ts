@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { releasesFrom } from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { needsBuildOf } from '@synod/test-support/old-build';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 /** @module-tag slow */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { setTimeout } from 'node:timers/promises';
 import { describeBuilds, releasesFrom } from '@synod/test-support/old-build';

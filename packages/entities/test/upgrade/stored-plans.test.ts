@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import type { Migration } from '@synod/runtime';
 import { releasesFrom } from '@synod/test-support/old-build';

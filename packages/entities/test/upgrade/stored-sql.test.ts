@@ -1,5 +1,5 @@
 /** @module-tag exhaustive */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { join } from 'node:path';
 import { type OldRelease, releasesFrom } from '@synod/test-support/old-build';

@@ -1,5 +1,5 @@
 /** @module-tag slow */
-/** @module-tag clusters */
+/** @module-tag upgrade */
 
 import { describeBuilds, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';

@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';

@@ -1,5 +1,3 @@
-/** @module-tag clusters */
-
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { KvClientOptions } from '../../src/client/client.ts';
 import { createKvClient } from '../../src/index.ts';

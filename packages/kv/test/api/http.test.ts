@@ -1,5 +1,4 @@
 /** @module-tag slow */
-/** @module-tag clusters */
 
 import { Validator } from '@seriousme/openapi-schema-validator';
 import {

@@ -1,12 +1,11 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { type RunResult, runSchedule } from './schedule.ts';
 
 const BATCH = 20;
-const SEEDS = sample(
+const SEEDS = few(
   Array.from({ length: 200 }, (_, at) => at + 1),
   BATCH,
 );
@@ -43,7 +42,7 @@ describe('Raft under dropped, delayed, duplicated and reordered messages, partit
   });
 });
 
-it.each(sample([1, 7, 42, 137]))('seed %i gives the same trace twice, to the byte', async (seed) => {
+it.each(few([1, 7, 42, 137]))('seed %i gives the same trace twice, to the byte', async (seed) => {
   const [first, second] = [await runSchedule({ seed, keepTrace: true }), await runSchedule({ seed, keepTrace: true })];
   expect(first.trace.length).toBeGreaterThan(1_000);
   expect(first.trace.join('\n') === second.trace.join('\n')).toBe(true);

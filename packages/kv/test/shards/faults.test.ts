@@ -1,9 +1,8 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { judgeLinearizable, type Operation } from '@synod/checker/history';
 import { isSynodError } from '@synod/protocol';
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it } from 'vitest';
 import { numbersBelow } from '../../src/shards/placement.ts';
@@ -119,7 +118,7 @@ async function disturb(world: ShardedTestCluster, moves: Promise<unknown>[]): Pr
   world.isolated = [];
 }
 
-it.each(sample(numbersBelow(12), 4).map((at) => at + 1))(
+it.each(few(numbersBelow(12), 4).map((at) => at + 1))(
   'seed %i: shards that move during crashes, partitions and lost messages stay linearizable',
   async (seed) => {
     const replicas = seed % 4 === 0 ? 1 : 3;

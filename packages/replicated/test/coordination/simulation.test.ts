@@ -1,8 +1,7 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
 import { upTo } from '@synod/protocol';
-import { few, sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { expect, it, onTestFinished } from 'vitest';
 import { mistakes } from './swarm/mistakes.ts';
 import { FAULTS } from './swarm/plan.ts';
@@ -43,7 +42,7 @@ it('a name has one holder at a time, tokens rise, and every waiter is served, fo
   if (seeds.length >= 25) expect(COVERED.filter((what) => !covered.has(what))).toEqual([]);
 });
 
-const cases = sample(mistakes, 2).map((each) => [each.mistake, each] as const);
+const cases = few(mistakes, 2).map((each) => [each.mistake, each] as const);
 
 it.for(cases)('the simulation finds that %s', async ([, { inject, violates, firstSeed = 1 }]) => {
   const mock = inject();

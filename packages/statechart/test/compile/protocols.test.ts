@@ -1,12 +1,11 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import { existsSync, readdirSync } from 'node:fs';
 import type { Address, Member, Message, Specification } from '@synod/protocol';
 import { seededEntropy, toReceivedEvent, withHostValues } from '@synod/protocol/internal/define';
 import type { ExternalRequest, Roles } from '@synod/protocol/internal/verify';
 import type { Effect } from '@synod/statechart';
-import { few, sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { EventObject } from 'xstate';

@@ -1,7 +1,6 @@
 /** @module-tag slow */
-/** @module-tag longer */
 
-import { sample } from '@synod/test-support/few';
+import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { generateTests, generateTestsAsync } from '../../src/generate/generate.ts';
@@ -14,7 +13,7 @@ import { family, fetching, game } from './machines.ts';
 const MACHINES = { fetching, game, family };
 const ALL = { coverage: COVERAGE_KINDS, bounds: { patience: 300 } };
 
-describe.each(sample(Object.entries(MACHINES), 2))('tests of the machine "%s"', (name, machine) => {
+describe.each(few(Object.entries(MACHINES), 2))('tests of the machine "%s"', (name, machine) => {
   const generated = generateTests(machine, ALL);
 
   it('pass under XState', async () => {

@@ -1,8 +1,7 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
 import type { Specification } from '@synod/protocol';
-import { few, isRelease } from '@synod/test-support/few';
+import { few, isExhaustive } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 import { generateTests } from '../../src/generate/generate.ts';
@@ -14,7 +13,7 @@ import type { Implementation } from '../../src/steps/implementation.ts';
 import { writeTests } from '../../src/write/file.ts';
 
 /** Testing all roles takes a minute, so the default is a diverse subset. */
-const BOUNDS = isRelease ? { worlds: 3_000, patience: 1_500 } : { worlds: 300, patience: 150 };
+const BOUNDS = isExhaustive ? { worlds: 3_000, patience: 1_500 } : { worlds: 300, patience: 150 };
 
 const DEFAULT = ['paxos acceptor', 'three-phase-commit participant', 'heartbeat-detector detector'];
 
@@ -23,7 +22,7 @@ const specificationOf = (name: string): Specification =>
 
 const cases = specifications
   .flatMap(({ name, roles }) => Object.keys(roles).map((role) => ({ name, role })))
-  .filter(({ name, role }) => isRelease || DEFAULT.includes(`${name} ${role}`));
+  .filter(({ name, role }) => isExhaustive || DEFAULT.includes(`${name} ${role}`));
 
 describe('generated tests of a protocol role', () => {
   it.each(few(cases, 2))('pass, and cover or explain every transition: $role of $name', async ({ name, role }) => {

@@ -1,7 +1,6 @@
 /** @module-tag exhaustive */
-/** @module-tag longer */
 
-import { few, isRelease } from '@synod/test-support/few';
+import { few, isExhaustive } from '@synod/test-support/few';
 import { specifications } from '@synod/test-support/specifications';
 import { describe, expect, it } from 'vitest';
 import { CHART_OPERATORS } from '../../src/mutation/kinds.ts';
@@ -55,7 +54,7 @@ const SURVIVORS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'gossip replica': {},
 };
 
-const CHOSEN = [...DEFAULT, ...(isRelease ? Object.keys(SURVIVORS) : [])];
+const CHOSEN = [...DEFAULT, ...(isExhaustive ? Object.keys(SURVIVORS) : [])];
 
 const roles = specifications.flatMap((specification) =>
   Object.keys(specification.roles).map((role) => ({ specification, name: specification.name, role })),

@@ -1,5 +1,4 @@
 /** @module-tag exhaustive */
-/** @module-tag browser */
 
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';
