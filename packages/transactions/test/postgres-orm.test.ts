@@ -79,7 +79,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   it('logs a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
     const [pool, other] = [postgresPool(db.server.url), postgresPool(db.server.url)];
     const driver: pg.Pool = Object.getPrototypeOf(Object.getPrototypeOf(pool));
-    const work = (client: pg.PoolClient) => add(client).then(() => other.query('SELECT'));
+    const work = (client: pg.PoolClient) => Promise.resolve(add(client)).then(() => other.query('SELECT'));
     const { run, logged } = await host(postgresResource(pool, work, { otherPools: [other] }));
     expect(String(driver.connect)).toContain('_pendingQueue');
     // A tracer may start after Synod.

@@ -67,7 +67,7 @@ describe.skipIf(lacksPostgres)('transactions in pg_stat_statements', { timeout: 
       let ownObjects = 0;
       pool.on('connect', (client) => {
         const { query } = client;
-        client.query = (first: { text?: string; submit?: unknown }, ...rest: unknown[]) => {
+        Object(client).query = (first: { text?: string; submit?: unknown }, ...rest: unknown[]) => {
           if (first.submit) ownObjects++;
           return Reflect.apply(query, client, [first.text ? { ...first, text: `${first.text} /**/` } : first, ...rest]);
         };

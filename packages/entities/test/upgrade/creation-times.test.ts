@@ -54,7 +54,7 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
   );
 
   it('survives an import by a role that may not migrate, which refuses messages from SQL', async () => {
-    const { start, site, logs } = await createDeployment('restricted postgres', await loadLast());
+    const { start, site, logs } = await createDeployment('restricted postgres', await loadOld());
     const { open, system } = await start('a', NEW_BUILD);
     const [pool, from] = [postgresPool(site.databaseUrl), join(site.directory, 'export')];
     const source = NEW_BUILD.postgresStore(pool, { schema: 'source' });

@@ -28,9 +28,7 @@ interface Configuration {
 
 /** The clusters of the models and simulations, at their default sizes. */
 const clusters = specifications.flatMap(({ name, roles, models, simulations }) => [
-  ...sample(models).map(
-    (model) => [`${name}, model ${model.name}`, roles, model.configure(model.nodes.default)] as const,
-  ),
+  ...few(models).map((model) => [`${name}, model ${model.name}`, roles, model.configure(model.nodes.default)] as const),
   ...few(simulations, models.length === 0 ? 1 : 0).map((simulation) => {
     const configuration: Configuration = simulation.configure({
       nodes: simulation.nodes.default,
