@@ -45,8 +45,16 @@ it.each(Object.keys(delays).flatMap((name) => [false, true].map((persist) => ({ 
 
 it('a persisted actor does not start with a delay that is no number', async () => {
   const { system } = await start();
-  const machine = reminder(() => undefined);
+  const machine = reminder(() => Number.NaN);
   await expect(system.spawn('booking', machine, { persist: true })).rejects.toThrow('"due"');
+});
+
+it('a persisted actor takes a delay that is undefined at once, with a warning', async () => {
+  const { clock, codes, system } = await start();
+  const machine = reminder(() => undefined);
+  const actor = await system.spawn('booking', machine, { persist: true });
+  await clock.advance(0);
+  expect([actor.getSnapshot().value, codes]).toEqual(['reminded', ['DELAY_INVALID']]);
 });
 
 it('an actor without persist logs a returned action', async () => {
