@@ -9,4 +9,5 @@ process.env.FUZZ_SEED ??= String(randomInt(2 ** 31));
 
 await bootstrap();
 process.stderr.write(`To repeat this run: FUZZ=${process.env.FUZZ} FUZZ_SEED=${process.env.FUZZ_SEED} npm run fuzz\n`);
-process.exit(await run('vitest', ['run', '--testTimeout=0', ...filters], { tolerate: true }));
+const args = ['run', '--config=vitest.all.config.mjs', '--testTimeout=0', ...filters];
+process.exit(await run('vitest', args, { tolerate: true }));
