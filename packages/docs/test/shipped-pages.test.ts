@@ -9,7 +9,7 @@ import { pageFiles, ROOT } from '../src/paths.ts';
 
 const FOR_CONTRIBUTORS = [
   /(^|\/)(ARCHITECTURE|CONTRIBUTING|DESIGN|PACKAGE|ADD-A-PROTOCOL)\.md$/,
-  /^packages\/((bench|cluster|docs|files|terminal|test-support|workbench)\/)?README\.md$/,
+  /^packages\/((bench|cluster|compat|docs|files|terminal|test-support|workbench)\/)?README\.md$/,
 ];
 
 const isForUsers = (page: string): boolean =>
