@@ -11,9 +11,8 @@ const SHARE_SECONDS = 24 * 60;
 /** The share changes after this many commits, so that the run after a fix usually repeats it. */
 const COMMITS_PER_SHARE = 20;
 
-/** The durations of shorter files are not recorded. Such a file counts as `USUAL_SECONDS`, their average. */
-const RECORDED_FROM_SECONDS = 10;
-const USUAL_SECONDS = 2;
+/** A file without a recorded duration counts as a little longer than the average. */
+const USUAL_SECONDS = 10;
 
 const DURATIONS = join(root, '.ci/durations.json');
 const recorded = JSON.parse(readFileSync(DURATIONS, 'utf8'));
@@ -53,7 +52,7 @@ export function divide(paths, count) {
 export function record(measured, paths) {
   const entries = paths
     .toSorted()
-    .map((path) => [path, Math.round(measured.get(path) ?? secondsOf(path))])
-    .filter(([, seconds]) => seconds >= RECORDED_FROM_SECONDS);
+    .filter((path) => measured.has(path) || path in recorded)
+    .map((path) => [path, Math.ceil(measured.get(path) ?? recorded[path])]);
   writeFileSync(DURATIONS, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
 }

@@ -10,6 +10,7 @@ export const SEED = Number(process.env.FUZZ_SEED ?? 1);
 export const few = <T>(cases: readonly T[], count = 1): readonly T[] => (isExhaustive ? cases : cases.slice(0, count));
 
 /** Options for a property test. `npm test` does a fifth of the runs. */
-export const fewRuns = (numRuns: number): { readonly numRuns: number } => ({
+export const fewRuns = (numRuns: number): { readonly numRuns: number; readonly seed: number } => ({
   numRuns: isExhaustive ? numRuns : Math.ceil(numRuns / 5),
+  seed: SEED,
 });

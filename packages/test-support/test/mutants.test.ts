@@ -11,6 +11,11 @@ it('each edit of a mutant matches one place in the source', () => {
     for (const { file, from } of edits) expect(read(file).split(from).length - 1, `${name}: ${from}`).toBe(1);
 });
 
-it.each(simulations)('a test searches for the mutants of %s', (name) => {
-  expect(read(`packages/test-support/test/mutants/${name}.test.ts`)).toContain(`findsItsMutants('${name}')`);
+it.each(simulations)('the files in mutants/ search for all mutants of %s', (name) => {
+  const folder = 'packages/test-support/test/mutants';
+  const calls = readdirSync(pathOf(folder))
+    .sort()
+    .flatMap((file) => read(`${folder}/${file}`).match(RegExp(`findsItsMutants\\('${name}'.*\\)`)) ?? []);
+  const parts = calls.map((_, at) => `findsItsMutants('${name}', ${at + 1}, ${calls.length})`);
+  expect(calls).toEqual(calls.length > 1 ? parts : [`findsItsMutants('${name}')`]);
 });

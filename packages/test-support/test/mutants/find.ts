@@ -38,19 +38,17 @@ async function violationWithoutMutant(simulation: string, seed: number, plan: ob
 /** The runs that pass without a mutant. */
 const passed = new Set<string>();
 
-/** Declares a test for each mutant of a simulation. Each simulation has its own file, so that it fits into a share. */
-export function findsItsMutants(simulation: string): void {
-  it.for(mutantsOf(simulation))(
-    'the simulation finds the mutant $name',
-    async ({ name, seed, violates, plan = {} }) => {
-      const base = [simulation, '--plan', JSON.stringify(plan)];
-      const { violations } = await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300');
-      const violation = violations[0] ?? expect.fail('no seed finds the mutant');
-      expect(violation.property).toBe(violates);
-      const run = [...base, violation.seed].join();
-      if (passed.has(run)) return;
-      expect(await violationWithoutMutant(simulation, violation.seed, plan)).toBeUndefined();
-      passed.add(run);
-    },
-  );
+/** Declares a test for each mutant of a simulation, or for one of `parts` parts. A file must fit into a share. */
+export function findsItsMutants(simulation: string, part = 1, parts = 1): void {
+  const mutants = mutantsOf(simulation).filter((_, at) => at % parts === part - 1);
+  it.for(mutants)('the simulation finds the mutant $name', async ({ name, seed, violates, plan = {} }) => {
+    const base = [simulation, '--plan', JSON.stringify(plan)];
+    const { violations } = await simulate(...base, '--mutant', name, '--seed', `${seed}`, '--runs', '300');
+    const violation = violations[0] ?? expect.fail('no seed finds the mutant');
+    expect(violation.property).toBe(violates);
+    const run = [...base, violation.seed].join();
+    if (passed.has(run)) return;
+    expect(await violationWithoutMutant(simulation, violation.seed, plan)).toBeUndefined();
+    passed.add(run);
+  });
 }

@@ -3,4 +3,4 @@
 
 import { findsItsMutants } from './find.ts';
 
-findsItsMutants('cluster');
+findsItsMutants('cluster', 1, 3);
