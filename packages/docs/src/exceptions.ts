@@ -1,4 +1,4 @@
-// Snippets that are run by a test other than snippets.test.ts. The site lists them.
+// Snippets that a test of their own runs. The site lists them.
 
 /**
  * Assigns snippets to a test. `snippets` is matched against "LANGUAGE INFO", a newline, and the block's text or one

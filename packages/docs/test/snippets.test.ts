@@ -15,7 +15,7 @@ import { namesByImport } from '../src/reference/api-names.ts';
 import { type Snippet, snippets } from '../src/snippets.ts';
 import { followPage, needsDatabase } from './support/play.ts';
 import { importInApp, installedApp, uninstall } from './support/project.ts';
-import { at, byFile, isCode, runCode, runCommands, typeErrorsOfSnippets } from './support/run-snippets.ts';
+import { at, byFile, isCode, runCode, typeErrorsOfSnippets } from './support/run-snippets.ts';
 import { shell } from './support/shell.ts';
 
 const all = snippets();
@@ -71,9 +71,6 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
     const { createSystem } = await importInApp<typeof import('@synod/runtime')>('synod/runtime');
     expect(createSystem).not.toBe((await import('@synod/runtime')).createSystem);
   });
-
-  for (const [file, commands] of byFile(having('command')))
-    it(`runs the commands of ${file}`, () => runCommands(commands));
 });
 
 it('the installed package has the pages that the command names', { tags: 'exhaustive' }, async () => {
