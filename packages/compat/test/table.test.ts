@@ -1,5 +1,3 @@
-/** @module-tag slow */
-
 import { spawnSync } from 'node:child_process';
 import { mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
