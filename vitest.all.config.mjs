@@ -1,18 +1,12 @@
 // `npm run test:all`: all test files. `--shard` divides them by their durations.
-import { relative } from 'node:path';
 import { BaseSequencer } from 'vitest/node';
-import { root } from './.scripts/run.mjs';
-import { divide, secondsOf } from './.scripts/shares.mjs';
+import { inShard, pathOf, secondsOf } from './.scripts/shares.mjs';
 import { testFiles } from './.scripts/test-files.mjs';
 import config from './vitest.config.ts';
 
-const pathOf = ({ moduleId }) => relative(root, moduleId);
-
 class ByDuration extends BaseSequencer {
   async shard(specifications) {
-    const { index, count } = this.ctx.config.shard;
-    const share = new Set(divide(specifications.map(pathOf), count)[index - 1]);
-    return specifications.filter((each) => share.has(pathOf(each)));
+    return inShard(specifications, this.ctx.config.shard);
   }
 
   /** Starts the long files first, so that the run does not end with one of them on one core. */

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { root } from './run.mjs';
 
 /** The sum of the durations of a share's files. Two workers run them in half that time. */
@@ -46,6 +46,15 @@ export function divide(paths, count) {
     before += secondsOf(path);
   }
   return shares;
+}
+
+/** The path of a file that Vitest is about to run. */
+export const pathOf = ({ moduleId }) => relative(root, moduleId);
+
+/** The files of Vitest that belong to its option `--shard`. */
+export function inShard(specifications, { index, count } = { index: 1, count: 1 }) {
+  const share = new Set(divide(specifications.map(pathOf), count)[index - 1]);
+  return specifications.filter((each) => share.has(pathOf(each)));
 }
 
 /** Stores measured durations by path. The other files among `paths` keep theirs. */

@@ -1,5 +1,7 @@
 // A reporter for Vitest that prints how many files have run: in place on a terminal, and otherwise as a line from time
 // to time.
+import { inShard } from '../shares.mjs';
+
 const LINE_EVERY_MS = process.env.CI ? 60_000 : 10_000;
 const CLEAR_LINE = '\r\x1b[K';
 
@@ -8,9 +10,16 @@ export default class Progress {
   #ended = 0;
   #failed = 0;
   #printedAt = 0;
+  #shard;
+
+  /** @param {import('vitest/node').Vitest} vitest */
+  onInit({ config }) {
+    this.#shard = config.shard;
+  }
 
   onTestRunStart(specifications) {
-    [this.#total, this.#ended, this.#failed, this.#printedAt] = [specifications.length, 0, 0, Date.now()];
+    const { length } = inShard(specifications, this.#shard);
+    [this.#total, this.#ended, this.#failed, this.#printedAt] = [length, 0, 0, Date.now()];
   }
 
   /** @param {import('vitest/node').TestModule} module */

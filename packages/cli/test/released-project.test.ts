@@ -5,7 +5,7 @@ import { cp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import { decodeTrace, type TraceRecord } from '@synod/protocol';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
-import { startCommand, synodJson } from '@synod/test-support/command/synod';
+import { runInOwnProcess, startCommand, synodJson } from '@synod/test-support/command/synod';
 import { decompressEmbedded, replayTest } from '@synod/test-support/internals';
 import { type OldRelease, oldBuild, releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
@@ -85,7 +85,7 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     for (const file of [`${name}-sim.json`, `${name}-check.json`]) {
       expect(await read(file)).toContain('(secret)');
       // A process that has loaded `marked` would also hide its secret field in `relay`.
-      const { code, out, err } = await startCommand(['replay', path(file), '--module', path(`${name}.mjs`)]).ended;
+      const { code, out, err } = await runInOwnProcess('replay', path(file), '--module', path(`${name}.mjs`));
       expect(code, out + err).toBe(0);
       const { verdicts } = await loadRecording(path(file), path(`${name}.mjs`));
       expect(verdicts?.properties).toContainEqual(
