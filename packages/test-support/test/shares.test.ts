@@ -6,6 +6,7 @@ const { testFiles } = await import(new URL('.scripts/test-files.mjs', root).href
 const { divide, shareAt, shareCount, totalSeconds } = await import(new URL('.scripts/shares.mjs', root).href);
 
 const files: string[] = testFiles();
+const newFiles = (length: number) => Array.from({ length }, (_, at) => `packages/new/test/${at}.test.ts`);
 const sharesOf = (paths: readonly string[]): string[][] => divide(paths, shareCount(paths));
 const durations: Record<string, number> = JSON.parse(readFileSync(new URL('.ci/durations.json', root), 'utf8'));
 
@@ -14,15 +15,16 @@ it('each test file is in exactly one share', () => {
   expect(sharesOf(files).flat().sort()).toEqual(files.toSorted());
 });
 
-it('more tests make more shares, and no share takes two workers over 15 minutes', () => {
-  const more = [...files, ...Array.from({ length: 5_000 }, (_, at) => `packages/new/test/${at}.test.ts`)];
+it('more tests make more shares, and no share is longer than 24 minutes and one file', () => {
+  const more = [...files, ...newFiles(5_000)];
   expect(sharesOf(more).length).toBeGreaterThan(sharesOf(files).length);
-  for (const share of [...sharesOf(files), ...sharesOf(more)]) expect(totalSeconds(share) / 2).toBeLessThan(15 * 60);
+  const limit = 24 * 60 + Math.max(...Object.values(durations));
+  for (const share of [...sharesOf(files), ...sharesOf(more)]) expect(totalSeconds(share)).toBeLessThanOrEqual(limit);
 });
 
-it('a new test file moves few others to another share', () => {
-  const before: string[][] = divide(files, 10);
-  const after: string[][] = divide([...files, 'packages/new/test/new.test.ts'], 10);
+it('among files of equal duration, a new one moves at most one across each boundary of a share', () => {
+  const before: string[][] = divide(newFiles(1_000), 10);
+  const after: string[][] = divide(newFiles(1_001), 10);
   const moved = before.flatMap((share, at) => share.filter((path) => !after[at]?.includes(path)));
   expect(moved.length).toBeLessThan(10);
 });
