@@ -16,6 +16,7 @@ const PAGES = [
   'packages/*.md',
   'packages/*/*.md',
   'packages/docs/algorithms/*.md',
+  'packages/docs/book/*.md',
   'packages/docs/guides/*.md',
   'packages/docs/reference/*.md',
   'packages/docs/tutorials/*.md',

@@ -11,14 +11,17 @@ export interface Snippet extends FencedBlock {
    * - `evaluated`: the code runs with the variables that test/support/settings.ts defines for its page.
    * - `command`: the command runs, with small bounds.
    * - `cluster`: the command starts or uses a cluster, and runs in its own network namespace.
-   * - `elsewhere`: the test that `note` names runs it, or compares it with tested source.
+   * - `elsewhere`: the test that `note` names runs it.
+   * - `copied`: the block is a part of the source file that `note` names.
    */
-  readonly how: 'played' | 'evaluated' | 'command' | 'cluster' | 'elsewhere' | 'untested';
+  readonly how: 'played' | 'evaluated' | 'command' | 'cluster' | 'elsewhere' | 'copied' | 'untested';
   readonly note: string;
 }
 
 /** Whether a block is one step of a walkthrough in the reader's app. */
-function isPlayed(file: string, { info, text }: FencedBlock): boolean {
+function isPlayed(file: string, page: string, { info, text }: FencedBlock): boolean {
+  if (page.includes('<!-- no walkthrough -->')) return false;
+  if (file.startsWith(`${DOCS}/book/`) || page.includes('<!-- walkthrough -->')) return true;
   if (file === 'README.md') return info !== '' || text.startsWith('npx ');
   if (file === 'packages/testgen/FROM-XSTATE-GRAPH.md') return true;
   // This guide's commands are too slow without bounds, and some need a cluster.
@@ -48,24 +51,30 @@ const commandsOf = (script: string): string[] =>
 
 /** All snippets of the site. Diagrams are excluded, and an included block counts on the page that it comes from. */
 export const snippets = (files = pageFiles(), textOf = read): Snippet[] =>
-  files.flatMap((file) =>
-    fencedBlocksOf(textOf(file))
+  files.flatMap((file) => {
+    const page = textOf(file);
+    return fencedBlocksOf(page)
       .filter(({ language }) => language !== 'mermaid')
-      .flatMap((block) => classified(file, block)),
-  );
+      .flatMap((block) => classified(file, page, block));
+  });
 
-function classified(file: string, block: FencedBlock): Snippet[] {
-  const { language, info, text } = block;
+function classified(file: string, page: string, block: FencedBlock): Snippet[] {
+  const { language, info, text, line } = block;
   const as = (how: Snippet['how'], note = '', part = text): Snippet => ({ ...block, file, how, note, text: part });
   const excepted = (rules: readonly SnippetRule[], part: string) => {
     const rule = rules.find(([files, parts]) => files.test(file) && parts.test(`${language} ${info}\n${part}`));
     return rule && as('elsewhere', rule[2], part);
   };
-  if (isPlayed(file, block) && /^(npm install|pnpm add).*\n$/.test(text))
+  const above = page.split('\n')[line - 2] ?? '';
+  const [, source] = /^<!-- source: (\S+) -->$/.exec(above) ?? [];
+  if (source) return [as('copied', source)];
+  const [, test] = /^<!-- test: (\S+) -->$/.exec(above) ?? /^<!-- test of this page: (\S+) -->$/m.exec(page) ?? [];
+  if (test) return [as('elsewhere', test)];
+  if (isPlayed(file, page, block) && /^(npm install|pnpm add).*\n$/.test(text))
     return [as('elsewhere', 'packages/cli/test/install.test.ts')];
   const exception = excepted(BLOCKS_TESTED_ELSEWHERE, text);
   if (exception) return [exception];
-  if (isPlayed(file, block))
+  if (isPlayed(file, page, block))
     return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
   // A block with a name is a file, or a script, that the commands of its page need.
   if (info !== '') return [as(FOR_CLUSTER.test(info) ? 'cluster' : 'command')];

@@ -7,7 +7,6 @@ import { packTarball, runInCleanShell } from '@synod/test-support/command/packed
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { lacksPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it } from 'vitest';
-import { BLOCKS_TESTED_ELSEWHERE, COMMANDS_TESTED_ELSEWHERE } from '../src/exceptions.ts';
 import { headingsOf, mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
 import { ROOT } from '../src/paths.ts';
@@ -24,10 +23,15 @@ const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
 afterAll(uninstall);
 
 describe('each snippet', () => {
-  it('is run here, or by the test that src/exceptions.ts names', () => {
+  it('is run here, or by the test that its page names', () => {
     expect(having('untested').map((each) => `${at(each)} ${each.text}`)).toEqual([]);
-    const tests = [...BLOCKS_TESTED_ELSEWHERE, ...COMMANDS_TESTED_ELSEWHERE].map(([, , test]) => test);
-    expect(tests.filter((test) => !existsSync(join(ROOT, test)))).toEqual([]);
+    expect(having('elsewhere').filter(({ note }) => !existsSync(join(ROOT, note)))).toEqual([]);
+  });
+
+  it('that is copied from a source file is still in that file', () => {
+    const unindented = (text: string) => text.replace(/^ +/gm, '');
+    const stale = having('copied').filter(({ text, note }) => !unindented(read(note)).includes(unindented(text)));
+    expect(stale.map(at)).toEqual([]);
   });
 
   it('that starts a node by hand matches the command of the tested systemd unit', () => {

@@ -82,7 +82,10 @@ const ASSUMED = Object.entries({
  * and the blocks of ADD-A-PROTOCOL.md are parts of expressions.
  */
 export const isCode = ({ file, language, how, text }: Snippet) =>
-  /^tsx?$/.test(language) && !(how === 'played' && text.includes(" from '.")) && file !== 'machines/ADD-A-PROTOCOL.md';
+  /^tsx?$/.test(language) &&
+  how !== 'copied' &&
+  !(how === 'played' && text.includes(" from '.")) &&
+  file !== 'machines/ADD-A-PROTOCOL.md';
 
 /** Errors about what only a page's prose defines: variables, files, third-party packages, and a few types. */
 const ASSUMPTIONS = [
