@@ -124,7 +124,7 @@ process.exit();`;
 async function bundlesForPostgres(folder: string): Promise<void> {
   await runInCleanShell(folder, 'npm', 'install', 'pg@8');
   await writeFile(join(folder, 'server.js'), ON_POSTGRES);
-  const guide = await readFile(join(ROOT, 'packages/docs/guides/bundle.md'), 'utf8');
+  const guide = await readFile(join(ROOT, 'packages/docs/reference/platforms.md'), 'utf8');
   for (const [command] of guide.matchAll(/^npx (?!.*\.cjs).*/gm)) await runInCleanShell(folder, 'sh', '-ec', command);
   const [deployed, { url }] = [await emptyDirectory(), await startPostgres()];
   await cp(join(folder, 'out'), deployed, { recursive: true });
@@ -136,7 +136,7 @@ async function bundlesForPostgres(folder: string): Promise<void> {
 /** Follows the guide to bundling. Each bundle then runs in a folder that has no package but LMDB. */
 async function bundles(folder: string): Promise<void> {
   await runInCleanShell(folder, 'npm', 'install', 'esbuild@0.28', 'vite@8');
-  const guide = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/guides/bundle.md'), 'utf8'));
+  const guide = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/reference/platforms.md'), 'utf8'));
   for (const { language, info, text } of guide)
     await (language === 'sh' ? runInCleanShell(folder, 'sh', '-ec', text) : writeFile(join(folder, info), text));
   for (const file of ['server.cjs', 'server.mjs', 'vite/server.js']) {
@@ -227,7 +227,7 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
   );
 
   it('installs the packed package with the documented pnpm command', { tags: 'exhaustive' }, async () => {
-    const guide = await readFile(join(ROOT, 'packages/docs/guides/install.md'), 'utf8');
+    const guide = await readFile(join(ROOT, 'packages/docs/book/install.md'), 'utf8');
     const [, command = ''] = /^pnpm (add .*)$/m.exec(guide) ?? [];
     const file = await packTarball();
     const folder = await emptyDirectory();

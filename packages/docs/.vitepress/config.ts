@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { slug } from 'github-slugger';
 import { defineConfig, type MarkdownRenderer } from 'vitepress';
-import { SECTIONS } from '../src/paths.ts';
+import { PARTS } from '../src/paths.ts';
 import { search } from './search.ts';
 
 const json = (path: string) => JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8'));
@@ -33,8 +33,8 @@ export default defineConfig({
   ignoreDeadLinks: true,
   // Hide the outline where players, code and tables need the full width.
   transformPageData({ relativePath, frontmatter }) {
-    if (relativePath.startsWith('algorithms/')) Object.assign(frontmatter, { aside: false, pageClass: 'algorithms' });
-    if (/^(guides\/|reference\/formats)/.test(relativePath)) frontmatter.aside = false;
+    if (relativePath.startsWith('protocols/')) Object.assign(frontmatter, { aside: false, pageClass: 'algorithms' });
+    if (relativePath === 'reference/formats.md') frontmatter.aside = false;
   },
   transformHead: ({ siteData }) => [['link', { rel: 'icon', href: `${siteData.base}logo.svg` }]],
   markdown: {
@@ -48,12 +48,12 @@ export default defineConfig({
   themeConfig: {
     logo: { src: '/logo.svg', alt: '' },
     nav: [
-      ...Object.entries({ ...SECTIONS, manual: 'Manual', reference: 'Reference' }).map(([folder, text]) => ({
+      ...Object.entries(PARTS).map(([folder, { text }]) => ({
         text,
         link: `/${folder}/`,
         activeMatch: `^/${folder}/`,
       })),
-      { text: 'Changes', link: '/manual/changelog.html' },
+      { text: 'Changes', link: '/changelog.html' },
     ],
     sidebar: json('../.pages/sidebar.json'),
     outline: [2, 3],

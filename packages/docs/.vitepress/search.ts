@@ -6,7 +6,7 @@ export const search: DefaultTheme.LocalSearchOptions = {
   // The index needs only the text of code blocks, and highlighting them is slow.
   _render(source, env, md) {
     const html = md.render(source, Object.assign(env, { isForSearch: true }));
-    return env.frontmatter?.search === false ? '' : html;
+    return env.frontmatter?.search === false || env.relativePath === 'changelog.md' ? '' : html;
   },
   miniSearch: {
     options: {
@@ -35,10 +35,10 @@ export const search: DefaultTheme.LocalSearchOptions = {
       prefix: (term, at, terms) => term.length > 2 && at === terms.length - 1,
       boost: { title: 2.5, titles: 1.5, text: 1 },
       boostDocument: (id, _, stored) =>
-        /\/(guides|tutorials|algorithms)\//.test(id)
+        id.includes('/book/')
           ? // A page's introduction ranks above its sections.
             2 + Number(String(stored?.titles) === '')
-          : /\/reference\/(api|cli|errors)|changelog|#(reading-order|source-files)/.test(id)
+          : /\/reference\/(api|cli|errors)/.test(id)
             ? 0.5
             : 1,
     },

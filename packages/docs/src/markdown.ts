@@ -43,14 +43,6 @@ export function sectionOf(page: string, anchor?: string): string | undefined {
   return page.slice(heading.end, next?.start).trim();
 }
 
-/** A top-level declaration of a formatted source file, with the comment above it. */
-export function declarationOf(source: string, name: string): string | undefined {
-  const comment = String.raw`(?:^\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n|(?:^\/\/.*\n)+)?`;
-  const first = String.raw`^(?:export )?(?:async )?(?:const|let|function\*?|class|interface|type) ${name}\b.*\n`;
-  const rest = String.raw`(?:\n*[ })\]>].*\n)*`;
-  return new RegExp(comment + first + rest, 'm').exec(source)?.[0];
-}
-
 export const codeBlock = (info: string, text: string): string => {
   const fence = text.includes('```') ? '````' : '```';
   return `${fence}${info}\n${text.trimEnd()}\n${fence}`;

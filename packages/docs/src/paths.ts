@@ -8,8 +8,12 @@ export const DOCS = 'packages/docs';
 /** The catalog of error codes. It comes with the command, and is a page of the reference. */
 export const ERRORS_FILE = 'packages/cli/ERRORS.md';
 
-/** The folders of pages that are written for the site. */
-export const SECTIONS = { tutorials: 'Tutorials', guides: 'Guides', algorithms: 'Algorithms' } as const;
+/** The parts of the site, by their folders. The links of each part's index make its sidebar. */
+export const PARTS = {
+  book: { text: 'Book', index: `${DOCS}/book/index.md` },
+  protocols: { text: 'Protocols', index: 'machines/README.md' },
+  reference: { text: 'Reference', index: `${DOCS}/reference/index.md` },
+} as const;
 
 const IGNORED = /^(\.|node_modules$|dist$|test$|template$|coverage$|mine)/;
 
@@ -24,16 +28,30 @@ export function filesBelow(folder: string, root = ROOT): string[] {
     .sort();
 }
 
-/** Every Markdown file of the repository is a page. */
+/** The Markdown files of the repository. */
 export const pageFiles = (root = ROOT): string[] => filesBelow('', root).filter((file) => file.endsWith('.md'));
 
-/** The path of a Markdown file on the site: `packages/kv/API.md` is `manual/packages/kv/api.md`. */
-export function sitePath(file: string): string {
-  if (file === ERRORS_FILE) return 'reference/errors.md';
-  if (file.startsWith(`${DOCS}/`) && file !== `${DOCS}/README.md`) return file.slice(DOCS.length + 1);
-  return `manual/${file.replace(/README\.md$/, 'index.md').toLowerCase()}`;
+/** The files that are pages of the site, each with its path there. The first match counts. */
+const SITE_PATHS: readonly (readonly [RegExp, string])[] = [
+  [/^packages\/docs\/(index\.md|book\/.+|reference\/.+)$/, '$1'],
+  [/^packages\/cli\/ERRORS\.md$/, 'reference/errors.md'],
+  [/^SECURITY\.md$/, 'reference/security.md'],
+  [/^CHANGELOG\.md$/, 'changelog.md'],
+  [/^machines\/README\.md$/, 'protocols/index.md'],
+  [/^machines\/src\/([\w-]+)\/README\.md$/, 'protocols/$1.md'],
+  [/^machines\/src\/([\w-]+)\/([\w-]+\.md)$/, 'protocols/$1-$2'],
+  [/^packages\/experiments\/README\.md$/, 'protocols/experiments/index.md'],
+  [/^packages\/experiments\/([\w-]+\.md)$/, 'protocols/experiments/$1'],
+];
+
+/** The path of a page on the site. Other files have none, and appear below `source/` if a page links them. */
+export function sitePath(file: string): string | undefined {
+  const rule = SITE_PATHS.find(([files]) => files.test(file));
+  return rule && file.replace(...rule).toLowerCase();
 }
 
 /** The address of a page, below the base of the site. */
-export const siteUrlOf = (file: string): string =>
-  `/${sitePath(file).replace(/(index)?\.md$/, (end) => (end === '.md' ? '.html' : ''))}`;
+export function siteUrlOf(file: string): string | undefined {
+  const path = sitePath(file);
+  return path && `/${path.replace(/(index)?\.md$/, (end) => (end === '.md' ? '.html' : ''))}`;
+}

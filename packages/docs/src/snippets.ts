@@ -1,7 +1,7 @@
 import { type FencedBlock, fencedBlocksOf } from '@synod/test-support/command/walkthrough';
-import { BLOCKS_TESTED_ELSEWHERE, COMMANDS_TESTED_ELSEWHERE, type SnippetRule } from './exceptions.ts';
+import { COMMANDS_TESTED_ELSEWHERE } from './exceptions.ts';
 import { read } from './pages.ts';
-import { DOCS, pageFiles, SECTIONS } from './paths.ts';
+import { DOCS, pageFiles } from './paths.ts';
 
 /** A block of code, or one command of a readme's block, and what a test does with it. */
 export interface Snippet extends FencedBlock {
@@ -22,11 +22,7 @@ export interface Snippet extends FencedBlock {
 function isPlayed(file: string, page: string, { info, text }: FencedBlock): boolean {
   if (page.includes('<!-- no walkthrough -->')) return false;
   if (file.startsWith(`${DOCS}/book/`) || page.includes('<!-- walkthrough -->')) return true;
-  if (file === 'README.md') return info !== '' || text.startsWith('npx ');
-  if (file === 'packages/testgen/FROM-XSTATE-GRAPH.md') return true;
-  // This guide's commands are too slow without bounds, and some need a cluster.
-  if (file === `${DOCS}/guides/commands.md`) return false;
-  return Object.keys(SECTIONS).some((folder) => file.startsWith(`${DOCS}/${folder}/`));
+  return file === 'README.md' && (info !== '' || text.startsWith('npx '));
 }
 
 const FOR_CLUSTER = /^(secrets|otel\.mjs)$/;
@@ -49,7 +45,7 @@ const commandsOf = (script: string): string[] =>
     )
     .filter(Boolean);
 
-/** All snippets of the site. Diagrams are excluded, and an included block counts on the page that it comes from. */
+/** All snippets of the Markdown files, except diagrams. */
 export const snippets = (files = pageFiles(), textOf = read): Snippet[] =>
   files.flatMap((file) => {
     const page = textOf(file);
@@ -61,10 +57,6 @@ export const snippets = (files = pageFiles(), textOf = read): Snippet[] =>
 function classified(file: string, page: string, block: FencedBlock): Snippet[] {
   const { language, info, text, line } = block;
   const as = (how: Snippet['how'], note = '', part = text): Snippet => ({ ...block, file, how, note, text: part });
-  const excepted = (rules: readonly SnippetRule[], part: string) => {
-    const rule = rules.find(([files, parts]) => files.test(file) && parts.test(`${language} ${info}\n${part}`));
-    return rule && as('elsewhere', rule[2], part);
-  };
   const above = page.split('\n')[line - 2] ?? '';
   const [, source] = /^<!-- source: (\S+) -->$/.exec(above) ?? [];
   if (source) return [as('copied', source)];
@@ -72,8 +64,6 @@ function classified(file: string, page: string, block: FencedBlock): Snippet[] {
   if (test) return [as('elsewhere', test)];
   if (isPlayed(file, page, block) && /^(npm install|pnpm add).*\n$/.test(text))
     return [as('elsewhere', 'packages/cli/test/install.test.ts')];
-  const exception = excepted(BLOCKS_TESTED_ELSEWHERE, text);
-  if (exception) return [exception];
   if (isPlayed(file, page, block))
     return [as(info !== '' || language === 'sh' || language === 'text' ? 'played' : 'untested')];
   // A block with a name is a file, or a script, that the commands of its page need.
@@ -81,8 +71,10 @@ function classified(file: string, page: string, block: FencedBlock): Snippet[] {
   if (language === 'ts' || language === 'js') return [as('evaluated')];
   if (language !== 'sh') return [as('untested')];
   return commandsOf(text).map((command) => {
+    const [, test] = COMMANDS_TESTED_ELSEWHERE.find(([commands]) => commands.test(command)) ?? [];
+    if (test) return as('elsewhere', test, command);
     const how = WITH_CLUSTER.some((pattern) => pattern.test(command)) ? 'cluster' : 'command';
     const isKnown = how === 'cluster' || /^(synod|node) /.test(command);
-    return excepted(COMMANDS_TESTED_ELSEWHERE, command) ?? as(isKnown ? how : 'untested', '', command);
+    return as(isKnown ? how : 'untested', '', command);
   });
 }

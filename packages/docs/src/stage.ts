@@ -2,15 +2,7 @@ import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { writeAssets } from '../algorithms/assets.ts';
-import {
-  isImage,
-  read,
-  sourcePage,
-  withIncludes,
-  withoutLeadingDots,
-  withRepositoryUrl,
-  withSiteLinks,
-} from './pages.ts';
+import { isImage, read, sourceName, sourcePage, withRepositoryUrl, withSiteLinks, withThemedImages } from './pages.ts';
 import { DOCS, ERRORS_FILE, pageFiles, ROOT, sitePath } from './paths.ts';
 import { apiPages } from './reference/api.ts';
 import { cliPage } from './reference/cli.ts';
@@ -38,13 +30,15 @@ export async function stagePages(
   if (isWanted('reference/snippets')) generate('snippets.md', snippetsPage());
   if (isWanted('reference/errors')) pages.set(ERRORS_FILE, errorsPage());
   const linked = new Set<string>();
-  for (const [file, page] of pages)
-    if (isWanted(sitePath(file)))
-      await write(sitePath(file), withSiteLinks(file, withRepositoryUrl(withIncludes(file, page), repository), linked));
+  for (const [file, page] of pages) {
+    const path = sitePath(file);
+    if (path && isWanted(path))
+      await write(path, withSiteLinks(file, withRepositoryUrl(withThemedImages(page), repository), linked));
+  }
   for (const file of linked)
     if (isImage(file)) await cp(join(ROOT, file), join(folder, 'public/images', file));
     else if (isWanted('source/'))
-      await write(`source/${withoutLeadingDots(file)}.md`, withSiteLinks(file, sourcePage(file), linked));
+      await write(`source/${sourceName(file)}.md`, withSiteLinks(file, sourcePage(file), linked));
   await write('sidebar.json', JSON.stringify(sidebarOf(pages)));
   await cp(createRequire(import.meta.url).resolve('@mermaid-js/tiny'), join(folder, 'public/mermaid.js'));
   await cp(join(ROOT, DOCS, '.vitepress/theme/logo.svg'), join(folder, 'public/logo.svg'));

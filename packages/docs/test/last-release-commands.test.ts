@@ -6,7 +6,7 @@ import { describe, it } from 'vitest';
 import { followPages, lastRelease, reportCounts } from './support/last-release.ts';
 import { byFile, runCommands } from './support/run-snippets.ts';
 
-const release = lastRelease();
+const release = await lastRelease();
 const counts = { 'snippets run': 0, 'commands run': 0 };
 
 describe.skipIf(lacksOldBuild)(`the manual of ${LAST_RELEASE.version}`, () => {

@@ -16,7 +16,7 @@ import { at, isCode, runCode, typeErrorsOfSnippets } from './support/run-snippet
 import { shell } from './support/shell.ts';
 import { outputOf, startShop } from './support/shop.ts';
 
-const release = lastRelease();
+const release = await lastRelease();
 const { checkout } = release;
 const counts = { 'snippets run': 0, 'snippets type-checked': 0, 'examples run': 0, 'example files type-checked': 0 };
 

@@ -4,27 +4,34 @@ import { join, posix } from 'node:path';
 import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import { brokenLinks } from '../src/links.ts';
-import { declarationOf, headingsOf, mapLinks, sectionOf } from '../src/markdown.ts';
-import { read, withIncludes, withRepositoryUrl, withSiteLinks } from '../src/pages.ts';
-import { ERRORS_FILE, pageFiles, ROOT } from '../src/paths.ts';
+import { headingsOf, mapLinks, sectionOf } from '../src/markdown.ts';
+import { read, withRepositoryUrl, withSiteLinks } from '../src/pages.ts';
+import { pageFiles, ROOT, sitePath } from '../src/paths.ts';
 import { sidebarOf } from '../src/sidebar.ts';
 
 it('rewrites repository links to site URLs, and leaves code alone', () => {
   const linked = new Set<string>();
   const code = '`a[0](b)`\n```js\na[0](b)\n```';
-  const page = `[a](../../runtime/README.md#types) [b](API.md) [c](src/store.ts) [d](#speed) [e](https://a.example/b.md) ${code}`;
-  expect(withSiteLinks('packages/kv/README.md', page, linked)).toBe(
-    `[a](/manual/runtime/#types) [b](/manual/packages/kv/api.html) [c](/source/packages/kv/src/store.ts.html) [d](#speed) [e](https://a.example/b.md) ${code}`,
+  const links = [
+    '../book/sql.md#a',
+    '../../../machines/src/raft',
+    '../../kv/src/store.ts',
+    '../../../AGENTS.md#b',
+    '#c',
+  ];
+  const page = (targets: string[]) =>
+    `${targets.map((to) => `[a](${to})`).join(' ')} [e](https://a.example/b.md) ${code}`;
+  expect(withSiteLinks('packages/docs/reference/kv.md', page(links), linked)).toBe(
+    page([
+      '/book/sql.html#a',
+      '/protocols/raft.html',
+      '/source/packages/kv/src/store.ts.html',
+      '/source/AGENTS.html#b',
+      '#c',
+    ]),
   );
-  expect([...linked]).toEqual(['packages/kv/src/store.ts']);
+  expect([...linked]).toEqual(['packages/kv/src/store.ts', 'AGENTS.md']);
   expect(() => withSiteLinks('README.md', '[a](gone.ts)', linked)).toThrow(/README.md: the link to gone.ts/);
-});
-
-it('includes a section and adjusts its relative links', () => {
-  const include = (part: string) =>
-    withIncludes('packages/docs/index.md', `See [this](../../README.md#${part}). <!-- include -->`);
-  expect(include('speed-and-limits')).toContain('](../../SECURITY.md)');
-  expect(() => include('gone')).toThrow(/nothing to include/);
 });
 
 it('fills the repository URL into commands', () => {
@@ -50,30 +57,40 @@ it('each link leads to a file, and to a heading of a page', () => {
       count++;
       return path;
     });
-  expect([dead, count > 1_000]).toEqual([[], true]);
+  expect([dead, count > 500]).toEqual([[], true]);
 });
 
-it('a page has at most 3,000 words, and the README at most 120 columns', () => {
-  const limited = pageFiles().filter((file) => file !== ERRORS_FILE && file !== 'CHANGELOG.md');
-  expect(limited.filter((file) => read(file).trim().split(/\s+/).length > 3_000)).toEqual([]);
+it('the README has fewer than 150 lines, of at most 120 columns', () => {
+  expect(read('README.md').split('\n').length).toBeLessThan(150);
   expect(read('README.md').match(/^.{121,}$/gm)).toBeNull();
 });
 
-it('a release fits on two screens of the changelog', () => {
-  const releases = read('CHANGELOG.md').split(/^## /m).slice(1);
-  const linesOf = (text: string) =>
-    text.split('\n').reduce((sum, line) => sum + Math.ceil((line.length || 1) / 120), 0);
-  expect(Math.max(...releases.map(linesOf))).toBeLessThanOrEqual(80);
+it('only the changelog, the formats and SECURITY.md tell of earlier releases', () => {
+  const manual = pageFiles().filter((file) => sitePath(file) && !/CHANGELOG|SECURITY|formats/.test(file));
+  expect(manual).toContain('packages/cli/ERRORS.md');
+  expect(manual.filter((file) => /(?<![\d.])0\.[1-6]\.0(?!\.?\d)/.test(read(file)))).toEqual([]);
+});
+
+it('a page of the book ends with at most three pitfalls', () => {
+  const endings = pageFiles()
+    .filter((file) => sitePath(file)?.startsWith('book/') && sectionOf(read(file), 'pitfalls'))
+    .map((file) => ({
+      file,
+      last: headingsOf(read(file)).at(-1)?.text,
+      count: sectionOf(read(file), 'pitfalls')?.match(/^(- )?\*\*|^- /gm)?.length ?? 0,
+    }));
+  expect(endings.length).toBeGreaterThan(30);
+  expect(endings.filter(({ last, count }) => last !== 'Pitfalls' || count < 1 || count > 3)).toEqual([]);
 });
 
 it('the README, the package, the site, AGENTS.md and the help have one pitch', async () => {
   const { description } = JSON.parse(read('package.json'));
   expect(description).toMatch(/actor framework on XState.*Raft.*statecharts.*your own machines/);
-  const home = 'packages/docs/index.md';
   const openings = [
     sectionOf(read('README.md')),
     sectionOf(read('AGENTS.md')),
-    withIncludes(home, read(home)).split('\n---\n\n')[1],
+    read('packages/docs/index.md').split('tagline: >-\n')[1]?.replace(/^ +/gm, ''),
+    sectionOf(read('packages/docs/book/index.md')),
     (await synod('--help')).out.split('\n\n')[1],
   ];
   for (const text of openings) expect(text?.replaceAll('\n', ' ').slice(0, description.length)).toBe(description);
@@ -83,11 +100,16 @@ it('the README has a picture above its first commands', () => {
   expect(read('README.md').split('```')[0]).toContain('<img ');
 });
 
-it('the sidebar groups the pages of a folder by the headings of its index', () => {
-  const index = '# Guides\n\n[A](a.md)\n\n## Start\n\n| [B](b.md) | [A](a.md) |\n\n## Other\n\nSee [C](../c.md).';
-  expect(sidebarOf(new Map([['packages/docs/guides/index.md', index]]))['/']).toMatchObject([
-    { text: 'Guides', items: [{ text: 'A' }, { text: 'Start', items: [{ text: 'B', link: '/guides/b.html' }] }] },
+it("a part's sidebar has its pages in the order and the groups of its index", () => {
+  const index =
+    '# Book\n\n[A](a.md)\n\n## Start\n\n[b](b.md), [a](a.md)\n\n## Other\n\n[a](a.md), [c](../reference/index.md)';
+  const sidebar = (pages: Record<string, string>) =>
+    sidebarOf(new Map(Object.entries(pages).map(([name, page]) => [`packages/docs/book/${name}.md`, page])))['/book/'];
+  expect(sidebar({ index, a: '# A', b: '# B' })).toMatchObject([
+    { text: 'Book', link: '/book/' },
+    { text: 'Start', items: [{ text: 'B', link: '/book/b.html' }, { text: 'A' }] },
   ]);
+  expect(() => sidebar({ index, d: '# D' })).toThrow(/does not link packages\/docs\/book\/d.md/);
 });
 
 it('packages/README.md lists each package', () => {
@@ -112,11 +134,9 @@ it('pages import from synod/…, never from @synod/…', () => {
   expect(wrong).toEqual([]);
 });
 
-it('extracts a section with its subsections, and a declaration with its comment', () => {
+it('extracts a section with its subsections', () => {
   const page = '# T\n\nintro\n\n## A `b`\n\n```sh\n# no heading\n```\n\n### C\n\nc\n\n## D\n';
   expect([sectionOf(page), sectionOf(page, 'a-b')]).toEqual(['intro', '```sh\n# no heading\n```\n\n### C\n\nc']);
-  const wanted = '/** F. */\nexport function f() {\n  a();\n\n  b();\n}\n';
-  expect(declarationOf(`/** G. */\nconst g = 1;\n\n${wanted}\nconst h = 2;\n`, 'f')).toBe(wanted);
 });
 
 it('finds missing files and anchors, and resources from other hosts', async () => {

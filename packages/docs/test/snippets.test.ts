@@ -42,8 +42,20 @@ describe('each snippet', () => {
   it('is reported as untested if nothing runs it', () => {
     const page = '```ts\nconst a = 1;\n```\n\n```sh\nmake all\n```\n\n```toml\na = 1\n```\n';
     const hows = (file: string) => snippets([file], () => page).map(({ how }) => how);
-    expect(hows('packages/docs/guides/new.md')).toEqual(['untested', 'played', 'untested']);
+    expect(hows('packages/docs/book/new.md')).toEqual(['untested', 'played', 'untested']);
     expect(hows('packages/new/README.md')).toEqual(['evaluated', 'untested', 'untested']);
+  });
+
+  it('follows the comments of its page', () => {
+    const block = '```ts\nconst a = 1;\n```\n';
+    const of = (page: string) => snippets(['packages/docs/book/new.md'], () => page).map(({ how, note }) => how + note);
+    expect(of(`<!-- source: /a -->\n${block}<!-- test: /b -->\n${block}${block}`)).toEqual([
+      'copied/a',
+      'elsewhere/b',
+      'untested',
+    ]);
+    expect(of(`<!-- test of this page: /c -->\n\n${block}${block}`)).toEqual(['elsewhere/c', 'elsewhere/c']);
+    expect(of(`<!-- no walkthrough -->\n\n${block}`)).toEqual(['evaluated']);
   });
 });
 

@@ -1,12 +1,12 @@
 // The manual and the examples of the last release, as its commit has them.
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { extractFiles, LAST_RELEASE, lacksOldBuild } from '@synod/test-support/old-build';
 import { lacksPostgres } from '@synod/test-support/postgres';
 import { afterAll, expect, it } from 'vitest';
-import { DOCS, pageFiles } from '../../src/paths.ts';
-import { type Snippet, snippets } from '../../src/snippets.ts';
+import { DOCS, pageFiles, ROOT } from '../../src/paths.ts';
+import type { Snippet } from '../../src/snippets.ts';
 import { followPage, needsDatabase } from './play.ts';
 import { uninstall } from './project.ts';
 import { byFile } from './run-snippets.ts';
@@ -14,15 +14,25 @@ import { byFile } from './run-snippets.ts';
 export const EXAMPLES = 'packages/examples';
 const API_EXAMPLES = `${DOCS}/examples`;
 
+/** The snippets of the pages in `checkout`. The release's own rules say how each is tested. */
+async function snippetsOfRelease(checkout: string): Promise<Snippet[]> {
+  const tools = mkdtempSync(join(tmpdir(), 'synod-release-'));
+  extractFiles(LAST_RELEASE, [`${DOCS}/src`], tools);
+  symlinkSync(join(ROOT, DOCS, 'node_modules'), join(tools, 'node_modules'));
+  const { snippets } = await import(join(tools, DOCS, 'src/snippets.ts'));
+  rmSync(tools, { recursive: true });
+  return snippets(pageFiles(checkout), (file: string) => readFileSync(join(checkout, file), 'utf8'));
+}
+
 /** Extracts the files into `checkout`, until the test file ends. Without the git history, that folder stays empty. */
-export function lastRelease() {
+export async function lastRelease() {
   const checkout = mkdtempSync(join(tmpdir(), 'synod-release-'));
   afterAll(async () => {
     rmSync(checkout, { recursive: true });
     await uninstall();
   });
   if (!lacksOldBuild) extractFiles(LAST_RELEASE, ['*.md', 'tsconfig.base.json', EXAMPLES, API_EXAMPLES], checkout);
-  const all = snippets(pageFiles(checkout), (file) => readFileSync(join(checkout, file), 'utf8'));
+  const all = lacksOldBuild ? [] : await snippetsOfRelease(checkout);
   const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
   return { checkout, all, having };
 }
@@ -40,7 +50,7 @@ function withoutToolOutput(blocks: readonly Snippet[]): Snippet[] {
 
 /** Declares a test for each walkthrough that runs the command `synod`, or for each that does not. */
 export function followPages(
-  { checkout, having }: ReturnType<typeof lastRelease>,
+  { checkout, having }: Awaited<ReturnType<typeof lastRelease>>,
   { withCommand }: { withCommand: boolean },
   counts: { 'snippets run': number },
 ): void {

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { read } from '../src/pages.ts';
+import { pageFiles } from '../src/paths.ts';
+
+/** The words that each part may have, code included. A file belongs to the first part that matches it. */
+const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
+  { part: 'the book', files: /^packages\/docs\/book\//, words: 45_000 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_300 },
+  { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 33_000 },
+  { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 34_000 },
+  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_700 },
+  { part: 'the changelog', files: /^CHANGELOG/, words: 6_000 },
+  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 16_500 },
+];
+
+const pages = pageFiles().map((file) => ({
+  budget: BUDGETS.find(({ files }) => files.test(file)),
+  words: read(file).trim().split(/\s+/).length,
+}));
+const sum = (all: readonly { words: number }[]) => all.reduce((total, { words }) => total + words, 0);
+
+// To make room, remove a topic, or move a rule to its message or its option's comment. Do not compress sentences.
+it.for(BUDGETS)('$part has at most $words words', (budget) => {
+  const words = sum(pages.filter((page) => page.budget === budget));
+  expect(words).toBeGreaterThan(budget.words / 2);
+  expect(words).toBeLessThanOrEqual(budget.words);
+});
+
+it('the budgets add up to at most 150,000 words', () => {
+  expect(sum(BUDGETS)).toBeLessThanOrEqual(150_000);
+});
