@@ -70,7 +70,7 @@ describe('deprecated names', () => {
     const others =
       /DESIGN.md$|^(ARCHITECTURE|CHANGELOG|packages\/docs\/(PACKAGE|guides\/upgrade-from)|machines\/src\/|packages\/(files\/|kv\/API))/;
     const files = pageFiles().filter((file) => !others.test(file));
-    expect(files).toContain('packages/entities/STORES.md');
+    expect(files).toContain('packages/docs/reference/entities.md');
     const found = files.flatMap((file) =>
       (
         read(file)

@@ -42,6 +42,8 @@ type InputOf<TReceiver> = unknown extends InputFrom<TReceiver> ? AnyInput : Inpu
  * to the same entity.
  * With `input`, a missing receiver is created.
  * With `{ name, machine }` in place of the name, TypeScript checks the event and the input against that machine.
+ * It cannot infer types in a cycle of machines, so declare one receiver there as
+ * `machine: {} as ActorLogic<Snapshot<unknown>, OrderEvent, OrderInput>`.
  */
 export function sendToEntity<
   TContext extends MachineContext,

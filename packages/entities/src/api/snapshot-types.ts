@@ -2,7 +2,10 @@ import type { EventOutcome } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, OutputFrom, SnapshotFrom } from 'xstate';
 import type { EntityStatus } from '../contract/store.ts';
 
-/** The work that an entity waits for. An id within a child machine begins with the child's id and a slash. */
+/**
+ * The work that an entity waits for. A parked entity lists the timers and promises that `resume` would start.
+ * An id within a child machine begins with the child's id and a slash. An entity keeps the errors of eight ids.
+ */
 export interface EntityWaiting {
   /** The earliest timer comes first. `event` is the event's type, and `dueAt` is in milliseconds since 1970. */
   readonly timers: readonly { readonly id: string | undefined; readonly event: string; readonly dueAt: number }[];
@@ -27,9 +30,12 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
   readonly output: OutputFrom<TMachine> | undefined;
   /** Why the entity is parked, or why a finished one could not be migrated. */
   readonly error: string | undefined;
-  /** Increases with each stored step. */
+  /** Increases with each stored step, and may skip numbers. */
   readonly revision: number;
-  /** When the entity last changed, in milliseconds since 1970. Undefined if Synod 0.3.0 has stored its last step. */
+  /**
+   * When the entity last changed, in milliseconds since 1970. An ignored event does not move it.
+   * Undefined if Synod 0.3.0 has stored its last step.
+   */
   readonly updatedAt: number | undefined;
   /** Missing in the answers of a host of Synod 0.3.0. */
   readonly waiting: EntityWaiting;

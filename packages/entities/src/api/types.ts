@@ -20,17 +20,26 @@ import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 
 /** How a host runs the promises of one named actor. */
 export interface PromisePolicy {
-  /** How many calls may fail before the machine gets the last error. Default 1. */
+  /**
+   * How many calls may fail before the machine gets the last error. Default 1.
+   * With more than one, each attempt gets its own copy of the plain data in `input`.
+   */
   readonly attempts?: number | undefined;
   /** The pause after the first failure, in milliseconds. It doubles up to six times, with jitter. Default 1,000. */
   readonly backoffMs?: number | undefined;
   /** Unless it returns true, the machine gets the error at once. */
   readonly retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
-  /** The pause that an error asks for, as with `Retry-After`, in milliseconds. If undefined, `backoffMs` applies. */
+  /**
+   * The pause that an error asks for, as with `Retry-After`, in milliseconds up to 31 days. It delays only the promise
+   * that has failed. A negative number counts as 0. With any other result, `backoffMs` applies.
+   */
   readonly retryAfterMs?: ((error: unknown) => number | undefined | Promise<number | undefined>) | undefined;
   /** Milliseconds until a call fails with `ENTITY_PROMISE_TIMEOUT`. Its wait does not count. Default: no limit. */
   readonly timeoutMs?: number | undefined;
-  /** The most calls that run at once on one host, for all entities of the kind. Default: no limit. */
+  /**
+   * The most calls that run at once on one host, for all entities of the kind. Default: no limit.
+   * A call that must wait for this or for `rate` costs two more writes, and its entity stays in memory.
+   */
   readonly concurrency?: number | undefined;
   /** The most calls that begin within any `perMs` on one host, for all entities of the kind. Default: no limit. */
   readonly rate?: { readonly calls: number; readonly perMs: number } | undefined;
@@ -53,7 +62,9 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly host?: boolean | undefined;
   /**
    * True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the
-   * machine's `schemas`. Default false.
+   * machine's `schemas`. Default false. The error is definite, leaves the key unused, and may quote the value.
+   * Every call is checked, even one with a repeated key. A value without a schema passes. Schemas must be synchronous.
+   * Messages between entities are not checked, so a stricter schema never refuses a stored message.
    */
   readonly validate?: boolean | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */
@@ -237,10 +248,14 @@ export interface KeptMessage {
 
 /** The kept messages that the entities of one kind have sent. Only one `resend` or `drop` of a key succeeds. */
 export interface KeptMessages {
-  /** Reads them from the store, oldest first and not redacted. `resent` selects the resent messages that still wait. */
+  /**
+   * Reads them from the store, oldest first and not redacted. `resent` selects the resent messages that still wait.
+   * Those have no order, the code `ENTITY_UNDELIVERED`, and the time of the resend as `keptAt`.
+   */
   list(options?: { readonly resent?: boolean }): AsyncGenerator<KeptMessage, void>;
   /**
-   * Resolves once the message waits for delivery. If it is rejected again, it gets a new key.
+   * Resolves once the message waits for delivery. If it is rejected again, it gets a new key, which a list that is
+   * being read does not yield.
    * @throws SynodError `ENTITY_MESSAGE_NOT_FOUND`.
    */
   resend(key: string): Promise<void>;
@@ -266,7 +281,10 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
    */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
   readonly keptMessages: KeptMessages;
-  /** The events that the entities on this instance emit, each at most once, after its step is stored. */
+  /**
+   * The events that the entities on this instance emit, each at most once, after its step is stored.
+   * Each is a copy, except for the instances of your own classes in it.
+   */
   readonly emitted$: Observable<{ readonly id: string; readonly event: EmittedFrom<TMachine> }>;
   status(): EntitiesStatus;
   /** Hands this instance's shards over, and stops. `system.shutdown()` calls it. */

@@ -4,6 +4,7 @@ import { guardName } from '../chart.ts';
 /**
  * Whether an event took a transition.
  * If not, `guards` names those that refused it, and is empty if the state does not handle it.
+ * A composed guard is named as a whole, such as `isManager and not isAuthor`. One without a name is `(inline)`.
  */
 export type EventOutcome =
   | { readonly taken: true; readonly guards?: undefined }

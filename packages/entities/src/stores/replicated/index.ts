@@ -36,7 +36,10 @@ export { recoverStore } from './recover.ts';
 
 /** The options of `replicatedStore`. */
 export interface ReplicatedStoreOptions {
-  /** The names of the other founding nodes. Ignored once the members are stored. */
+  /**
+   * The names of the other founding nodes. Ignored once the members are stored.
+   * A new kind whose `peers` are unrelated to the members of the other kinds gets a store of its own.
+   */
   readonly peers: readonly string[];
   /** With an empty disk, wait to be added by `changeMembers` instead of founding a cluster. Default false. */
   readonly join?: boolean | undefined;
