@@ -26,7 +26,7 @@ const TOKEN = randomUUID();
 const SHOP = 'https://shop.example';
 const authority = await createAuthority();
 
-const manual = readFileSync(new URL('../../runtime/BROWSERS.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../packages/docs/book/network.md', import.meta.url), 'utf8');
 const UPGRADE = 'proxy_http_version 1.1; proxy_set_header Upgrade $http_upgrade; proxy_set_header Connection upgrade;';
 const ROUTES = {
   directly: undefined,

@@ -11,8 +11,8 @@ const APPS = fileURLToPath(new URL('apps', import.meta.url));
 
 /** The apps that the shop has replaced, each with its subject and the page that covers it. */
 const REPLACED = new Map([
-  ['order', `persistent actors on several nodes, see ${join(ROOT, 'packages/docs/guides/embed.md')}`],
-  ['react', `actors in a page, see ${join(ROOT, 'runtime/README.md')}`],
+  ['order', `persistent actors on several nodes, see ${join(ROOT, 'packages/docs/book/actors.md')}`],
+  ['react', `actors in a page, see ${join(ROOT, 'packages/docs/book/network.md')}`],
 ]);
 
 function stop(why) {

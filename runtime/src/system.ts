@@ -145,7 +145,8 @@ export interface System {
   watch(actor: Address, options?: WatchOptions): Observable<Terminated>;
   /**
    * Takes a consistent snapshot of all nodes without pausing them: the state of each actor, and the messages between
-   * them.
+   * them. It omits stored actors that are not running, events for the app that wait for the disk, and state outside
+   * actors.
    * @throws SynodError `SNAPSHOT_TIMEOUT`, `SNAPSHOT_REFUSED`, `SNAPSHOT_INCONSISTENT`, `SNAPSHOT_INVALID`,
    * `SNAPSHOT_UNAVAILABLE` without the option
    * `snapshots`, `NOT_SERIALISABLE`, `SYSTEM_STOPPED`.

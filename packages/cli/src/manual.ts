@@ -20,7 +20,7 @@ const PAGES: Readonly<Record<string, string>> = {
   generate: 'packages/testgen/README.md',
   inspect: 'inspector/README.md',
   history: 'packages/cli/HISTORY.md',
-  recover: 'packages/replicated/RESTORE.md',
+  recover: 'packages/docs/book/restore.md',
   run: 'packages/cli/CLUSTERS.md',
   status: 'packages/cli/CLUSTERS.md',
   stop: 'packages/cli/CLUSTERS.md',

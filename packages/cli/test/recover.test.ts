@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 
 const PATIENCE_MS = 120_000;
 const APP = fileURLToPath(new URL('support/restored-app.mjs', import.meta.url));
-const guide = await readFile(new URL('../../replicated/RESTORE.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../docs/book/restore.md', import.meta.url), 'utf8');
 
 /** Runs the command of a section of the guide. */
 function follow(home: string, heading: string, ...more: string[]) {

@@ -5,8 +5,8 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 
-it('the Raft example of the embedding guide elects a leader', async () => {
-  const readme = await readFile(new URL('../../docs/guides/embed.md', import.meta.url), 'utf8');
+it('the Raft example of the book elects a leader', async () => {
+  const readme = await readFile(new URL('../../docs/book/actors.md', import.meta.url), 'utf8');
   const [, example = ''] = readme.match(/```ts raft\.ts\n([\s\S]*?)```/) ?? [];
   // In the workspace, `synod/…` imports must resolve to the sibling packages.
   const code = example.replaceAll("'synod/", "'@synod/");

@@ -8,9 +8,9 @@ import { describe, expect, it, type TestContext } from 'vitest';
 import { decodeNatsPayload } from '../src/transport/payloads.ts';
 import { batchFrame, deliver, eventually, natsNode, numberedEnvelope, plainClient } from './support/nodes.ts';
 
-/** The user of the readme, once for each node. */
-const README = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-const USER = (/\{ user: n1,.*?\} \}/s.exec(README)?.[0] ?? '').replace('$N1_PASSWORD', 'secret');
+/** The user of the reference, once for each node. */
+const PAGE = readFileSync(new URL('../../docs/reference/runtime.md', import.meta.url), 'utf8');
+const USER = (/\{ user: n1,.*?\} \}/s.exec(PAGE)?.[0] ?? '').replace('$N1_PASSWORD', 'secret');
 const config = `authorization { users: [\n${['n1', 'n2', 'n3'].map((node) => USER.replaceAll('n1', node)).join('\n')}\n] }`;
 
 const as = (user: string) => ({ cluster: 'shop', user, password: 'secret' });
@@ -31,7 +31,7 @@ async function cluster(context: TestContext) {
   return { url, n1, n2, client, send, greet };
 }
 
-describe('with the permissions of the readme', () => {
+describe('with the permissions of the reference', () => {
   it('a user can neither start as another node, nor publish or read in its name', async (context) => {
     const { url, n1, n2, client } = await cluster(context);
     await expect(natsNode('n4', url, as('n3'))).rejects.toMatchObject({

@@ -89,9 +89,9 @@ describe('a job', () => {
     await expect(startJob({ servers }, [1]).done).rejects.toMatchObject({ code: 'NATS_JETSTREAM' });
   });
 
-  it('runs with the permissions of the readme, and names a missing one', exhaustive, async (context) => {
-    const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-    const user = (/\{ user: jobs,.*?\} \}/s.exec(readme)?.[0] ?? '').replace('$JOBS_PASSWORD', 'secret');
+  it('runs with the permissions of the reference, and names a missing one', exhaustive, async (context) => {
+    const page = readFileSync(new URL('../../docs/reference/runtime.md', import.meta.url), 'utf8');
+    const user = (/\{ user: jobs,.*?\} \}/s.exec(page)?.[0] ?? '').replace('$JOBS_PASSWORD', 'secret');
     const poor = user.replace('user: jobs', 'user: poor').replace('"synod-jobs.>", ', '');
     const { url } = await startNatsServer(context, {
       jetstream,

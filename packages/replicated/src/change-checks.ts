@@ -146,7 +146,10 @@ export async function checkRemainingVoters(
   });
 }
 
-/** Resolves when `server` may be added. */
+/**
+ * Resolves when `server` may be added. This takes three election timeouts, and at most half of the time limit. An empty
+ * node with `join` passes at once.
+ */
 async function checkNewcomer(parts: CheckDeps, server: Address, limit: RequestDeadline): Promise<void> {
   const { clock, errors, replica } = parts;
   const isOurs = (other: Address) => {

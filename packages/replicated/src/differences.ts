@@ -133,7 +133,7 @@ function holdsOtherGroup(context: RaftContext, server: Address): boolean {
 }
 
 function adviceFor({ firstDifference: index }: ReplicaComparison, { log, leader }: RaftContext): string {
-  const advice = ` The leader is ${leader ? nodeOf(leader) : 'unknown'}. Look for time, randomness or outdated code in apply; packages/replicated/DIFFERENCES.md says how to rebuild a replica.`;
+  const advice = ` The leader is ${leader ? nodeOf(leader) : 'unknown'}. Look for time, randomness or outdated code in apply; packages/docs/reference/replication.md says how to rebuild a replica.`;
   if (index === undefined) return advice;
   const entry = index > log.start && index <= log.length ? log.at(index - 1) : undefined;
   const command = entry?.kind === 'command' ? `: ${JSON.stringify(redactValue(entry.command))}` : '';

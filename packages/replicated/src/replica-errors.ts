@@ -3,7 +3,7 @@ import type { GroupFinding } from './findings.ts';
 
 /** Ends each message that lost or restored disks can cause. */
 export const RECOVERY_HINT =
-  'If most disks are lost or come from backups, run "synod recover" on one node; see packages/replicated/RESTORE.md.';
+  'If most disks are lost or come from backups, run "synod recover" on one node; see packages/docs/book/restore.md.';
 
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
@@ -40,7 +40,7 @@ export const replicaErrors = (prefix: string) => ({
   entryUnapplied: (name: string, node: string, { index, error }: { readonly index: number; readonly error: string }) =>
     new SynodError(
       'REPLICATED_CODE_OUTDATED',
-      `The command at index ${index} of "${name}" is committed, but the code of ${node} refuses it (${error}). The replica keeps its data and serves no requests; start it with code that treats this command as its leader did. If the leader has the same code, apply is not deterministic: restart no node, and see packages/replicated/DIFFERENCES.md. If Synod 0.4.0 or earlier stored the command, start it once with the state machine of that time.`,
+      `The command at index ${index} of "${name}" is committed, but the code of ${node} refuses it (${error}). The replica keeps its data and serves no requests; start it with code that treats this command as its leader did. If the leader has the same code, apply is not deterministic: restart no node, and see packages/docs/reference/replication.md. If Synod 0.4.0 or earlier stored the command, start it once with the state machine of that time.`,
       { details: { name, node, index } },
     ),
 });

@@ -65,8 +65,8 @@ export interface Replicated<State, Command, Answer> {
   /** Emits this node's current state, then each new one. It may lag behind other nodes. */
   readonly state$: Observable<State>;
   /**
-   * Emits each command that this node applies from now on.
-   * A node that catches up from a snapshot skips the commands in it; only `state$` shows their effect.
+   * Emits each command that this node applies from now on. A node that catches up from a snapshot skips the commands in
+   * it; only `state$` shows their effect. After a restart, it repeats the commands in the log.
    */
   readonly applied$: Observable<Applied<Command, Answer>>;
   /** Emits the current leader as known to this node, then each change. */
@@ -89,7 +89,8 @@ export interface Replicated<State, Command, Answer> {
   changeMembers(change: MemberChange, options?: RequestOptions): Promise<void>;
   /**
    * Replaces this replica's state with that of the voter `from`, which becomes the leader. Default: the present leader.
-   * The replica applies no command meanwhile. `timeoutMs` limits the time without progress; default 60,000.
+   * The replica applies no command meanwhile. `timeoutMs` limits the time without progress; default 60,000. Answers
+   * that callers have received stay as they were.
    * @throws SynodError `REPLICATED_REBUILD_FAILED`.
    */
   rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void>;

@@ -28,8 +28,10 @@ export interface StateMachine<State, Command, Answer> {
    */
   since?(command: Command): number;
   /**
-   * Checks commands: a schema of valibot, zod or another library with the Standard Schema interface.
-   * It runs before a command enters the log, and all replicas apply its output. Default: any plain data is valid.
+   * Checks commands: a schema of valibot, zod or another library with the Standard Schema interface. It runs before a
+   * command enters the log, and all replicas apply its output. Default: any plain data is valid. The output must be
+   * plain data, unless the command only reads. If the calling node has no schema, the leader runs its own. Of two
+   * schemas, the newer has the higher `version`, or else was first started later.
    */
   readonly command?: StandardSchemaV1<unknown, Command>;
   /** Whether a command only reads. Reads need no log entry. Default: none does. */

@@ -105,7 +105,7 @@ describe('an id that apply draws', () => {
     const { cluster, id, execute, reported, rebuild } = await startShop();
     await execute(id);
     await reported();
-    expect(cluster.node(cluster.follower).status().problem?.message).toContain('DIFFERENCES.md');
+    expect(cluster.node(cluster.follower).status().problem?.message).toContain('reference/replication.md');
     await rebuild();
     for (const node of cluster.nodes.values()) expect(await cluster.settle(node.read(String))).toBe(String(id));
   });

@@ -206,7 +206,7 @@ it('members on copies of different ages say why they have no leader, and the rem
   };
   for (const restore of restores) await restore();
   await startAll();
-  expect(cluster.node('c').status().problem?.message).toContain('RESTORE.md');
+  expect(cluster.node('c').status().problem?.message).toContain('book/restore.md');
   for (const restore of restores) await restore();
   await startAll({ identities: false });
   expect(await read('a')).toEqual(['ours']);

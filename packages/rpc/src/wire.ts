@@ -6,7 +6,7 @@ import * as v from 'valibot';
 import { compileFastCheck } from './accepts.ts';
 import type { FailureReason } from './errors.ts';
 
-// The handshake and framing around the machines' messages. See WIRE.md.
+// The handshake and framing around the machines' messages. See packages/docs/reference/rpc.md.
 
 export const RPC_WIRE_VERSION = 1;
 

@@ -34,10 +34,12 @@ async function plain(url = '', hello: object | null = HELLO, options = {}) {
   return { socket, next, ask, greeting: hello && (await ask(hello)) };
 }
 
-describe('a client that knows only WIRE.md', () => {
+describe('a client that knows only the reference', () => {
   it('can run the documented exchanges', async () => {
     const { socket, next } = await plain((await serveBank(newCounters(), { port: 0 })).url, null);
-    const lines = [...readFileSync(new URL('../WIRE.md', import.meta.url), 'utf8').matchAll(/^([→←]) (.+)$/gm)];
+    const lines = [
+      ...readFileSync(new URL('../../docs/reference/rpc.md', import.meta.url), 'utf8').matchAll(/^([→←]) (.+)$/gm),
+    ];
     expect(lines.length).toBeGreaterThan(15);
     let binding = '';
     for (const [, way, text = ''] of lines) {

@@ -52,7 +52,10 @@ export interface TransactionsOptions {
   readonly preparation?: 'ordered' | 'parallel' | undefined;
   /** The protocol of the transactions that this node coordinates. Default: `two-phase`. */
   readonly protocol?: CommitProtocol | undefined;
-  /** How long a finished transaction and its key stay on disk. Default: 24 hours. */
+  /**
+   * How long a finished transaction and its key stay on disk. Default: 24 hours. The nodes' clocks measure it, so it
+   * ends sooner if they all jump ahead.
+   */
   readonly keyTtlMs?: number | undefined;
   /** The time that each resource has to prepare the transactions that this node coordinates. Default: 5,000. */
   readonly prepareTimeoutMs?: number | undefined;
@@ -105,7 +108,10 @@ export interface Transactions {
   run(operations: Readonly<Record<string, unknown>>, options?: RunOptions): Promise<TransactionResult>;
   /** Lists this node's unfinished parts in transactions, oldest first. */
   inDoubt(): TransactionInDoubt[];
-  /** The decision of a transaction, or undefined if it is undecided or unknown. */
+  /**
+   * The decision of a transaction, or undefined if it is undecided or unknown. Without a record of its own, a node asks
+   * only those that it has heard from since its start.
+   */
   status(id: string): Promise<Decision | undefined>;
   /** Imposes a decision on this node's resources in doubt. Use it only if the nodes they await are lost for good. */
   resolve(id: string, decision: Decision): Promise<void>;

@@ -27,9 +27,10 @@ describe.skipIf(lacksPostgres)('postgresResource in a host', { tags: ['exhaustiv
   }
 
   it('runs the example of the manual', async () => {
-    await db.sql("ALTER TABLE accounts ADD id text DEFAULT 'ann'");
-    const page = readFileSync(new URL('../POSTGRES.md', import.meta.url), 'utf8');
-    const code = /export const ledger = (.*?)```/s.exec(page)?.[1]?.replace(/: \{.*?\}/, '');
+    await db.sql("ALTER TABLE accounts ADD name text DEFAULT 'ann'");
+    await db.sql('CREATE TABLE entries (key text, account text, cents int)');
+    const page = readFileSync(new URL('../../docs/book/transactions.md', import.meta.url), 'utf8');
+    const code = /(postgresResource\(pool.*?)```/s.exec(page)?.[1]?.replace(/: \{.*?\}/, '');
     const ledger = new Function('postgresResource', 'pool', `return ${code}`)(
       postgresResource,
       postgresPool(db.server.url),

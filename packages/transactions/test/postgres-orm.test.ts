@@ -45,7 +45,7 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     host(postgresResource(pool, (client) => work(client, pool)));
 
   it.each(['Drizzle', 'Kysely'])("commits and aborts the manual's example of %s", async (name) => {
-    const page = readFileSync(new URL('../POSTGRES.md', import.meta.url), 'utf8');
+    const page = readFileSync(new URL('../../docs/reference/transactions.md', import.meta.url), 'utf8');
     const code = new RegExp(`### ${name}.*?export const ledger = (.*?)\`\`\``, 's').exec(page)?.[1];
     const pool = postgresPool(db.server.url);
     const scope = { postgresResource, pool, accounts, drizzle, eq, sql, Kysely, PostgresDialect };

@@ -10,7 +10,10 @@ export interface ClusterOptions {
   readonly membership: Membership;
   /** The cluster's name. Messages from other clusters are rejected. Default `synod`. */
   readonly cluster?: string;
-  /** Small facts about this node that all members know. Default of `url`: the URL at which the transport listens. */
+  /**
+   * Small facts about this node that all members know. Default of `url`: the URL at which the transport listens. If
+   * `url` fails, the others try this node's URLs in `seeds` and `peers`.
+   */
   readonly metadata?: Metadata;
   /**
    * Decides which side of a partition keeps running. Must be the same on all nodes. Without a strategy, a member counts

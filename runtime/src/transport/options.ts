@@ -54,9 +54,10 @@ export interface WebSocketTransportOptions extends ConnectOptions {
    */
   readonly allowedOrigins?: readonly string[];
   /**
-   * Maps each token to the only node name that its holder may use. A function may query a database.
-   * With it, no client gains a name by claiming it: other nodes need `trust`, a token, or an address that this node
-   * knows.
+   * Maps each token to the only node name that its holder may use. A function may query a database. With it, no client
+   * gains a name by claiming it: other nodes need `trust`, a token, or an address that this node knows. A change of the
+   * object applies to the next connection. Without `trust`, a name whose token was shown here stays reserved after the
+   * token is revoked.
    */
   readonly tokens?: NodeTokens;
 }

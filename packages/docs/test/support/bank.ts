@@ -1,4 +1,4 @@
-// Runs the bank of the guide "Commit in two databases" on free ports and temporary PostgreSQL servers.
+// Runs the bank of the page "Commit in two databases" on free ports and temporary PostgreSQL servers.
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { snippets } from '../../src/snippets.ts';
 import { appForCommands } from './project.ts';
 import { shell } from './shell.ts';
 
-export const GUIDE = 'packages/docs/guides/two-databases.md';
+export const GUIDE = 'packages/docs/book/transactions.md';
 
 export const SIDES = ['a', 'b'] as const;
 export type Side = (typeof SIDES)[number];

@@ -21,6 +21,7 @@ const { disciplinedClock } = await importInApp<typeof import('@synod/ntp')>('syn
 
 const machine = createMachine({ id: 'door' });
 const token = 'a token with more than thirty-two characters'.replaceAll(' ', '-');
+const withClusterKey = { process: { env: { CLUSTER_KEY: token } } };
 const OTHERS = /10\.0\.0\.\d|0\.0\.0\.0|\w+\.example\b/g;
 
 /** Replaces addresses that the example passes on but never connects to. */
@@ -89,7 +90,7 @@ async function transports(host: SnippetHost): Promise<SnippetScope> {
   unused(host);
   const authority = await createAuthority();
   const [first, next] = [await authority.issue('db1'), await authority.issue('db1')];
-  return { ...first, newKey: next.key, newCert: next.cert, token, createWebSocketTransport };
+  return { ...first, ...withClusterKey, newKey: next.key, newCert: next.cert, token, createWebSocketTransport };
 }
 
 async function membership(host: SnippetHost): Promise<SnippetScope> {
@@ -101,7 +102,7 @@ async function membership(host: SnippetHost): Promise<SnippetScope> {
     await system.spawn('store', machine);
     return system;
   };
-  return { ...inMemory(host), swim, createSystem, actor: { address: 'store@n2' } };
+  return { ...inMemory(host), ...withClusterKey, swim, createSystem, actor: { address: 'store@n2' } };
 }
 
 /** Setup functions, selected by a pattern in the snippet's code. */

@@ -58,7 +58,7 @@ describe.each([
     if (condition === 'down') await nodes.start(survivors, all);
     await nodes.clock.advance(8_000);
     for (const node of 'ac') {
-      expect(await nodes.read(node, 'last')).toContain('RESTORE.md');
+      expect(await nodes.read(node, 'last')).toContain('book/restore.md');
       expect(nodes.log).toContain(`${node} ENTITY_STORE_MISMATCH`);
     }
     await expectRecovery(nodes, all);

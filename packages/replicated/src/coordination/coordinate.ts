@@ -52,8 +52,8 @@ export interface Coordination
    */
   lock(name: string, options?: LockOptions): Promise<Lock>;
   /**
-   * Runs an actor on one of the nodes that call this. When that node dies, the actor restarts on another one.
-   * Resolves when it runs somewhere.
+   * Runs an actor on one of the nodes that call this. When that node dies, the actor restarts on another one. Resolves
+   * when it runs somewhere. With `maxRestarts`, a further failure stops the node's system, as for any actor.
    * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, and what `spawn` throws if the actor was to run here.
    */
   singleton<TMachine extends AnyStateMachine>(
@@ -66,7 +66,9 @@ export interface Coordination
 }
 
 /**
- * Joins the elections, locks and singletons of a cluster.
+ * Joins the elections, locks and singletons of a cluster. A number in its options, or in those of its calls, may be
+ * text, as from an environment variable. Blank text logs `OPTION_INVALID` and counts as 0, or as the default where 0 is
+ * invalid.
  * @throws SynodError `OPTION_INVALID`, and what `replicate` throws.
  */
 export async function coordinate(options: CoordinateOptions): Promise<Coordination> {

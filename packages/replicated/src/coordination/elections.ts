@@ -13,7 +13,7 @@ export type { LeaderJob, Leadership } from './runs.ts';
 
 /** The options of `elect`. */
 export interface ElectOptions {
-  /** Cancels the wait and aborts the job. */
+  /** Cancels the wait and aborts the job. The job then counts as done only if it returns a result. */
   readonly signal?: AbortSignal;
   /**
    * Whether one run is enough for the calls of all nodes: a call that waits while the job is done elsewhere resolves

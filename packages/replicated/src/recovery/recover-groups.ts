@@ -43,7 +43,7 @@ const HALT_REASON = 'this replica was recovered, and only Synod 0.6.0 or later c
 /**
  * Founds a new group from each Raft group on one node's disk: those of `replicate`, `coordinate`, the key-value store
  * and the replicated store of entities. Commands that this node had not received are lost. Call it on one node only.
- * After an interruption, call it again. See RESTORE.md.
+ * After an interruption, call it again. See packages/docs/book/restore.md.
  * @throws SynodError `REPLICATED_RECOVERY_REFUSED`, `NAME_TAKEN`, `OPTION_INVALID`, `PEERS_INVALID`, and the errors of
  * the storage.
  */

@@ -18,7 +18,11 @@ const intervalOf = ({ settings }: HostContext) => Math.min(Math.max(settings.key
 const peerStorages = ({ id, header, self }: Row) =>
   processesOf(header).flatMap((each) => (each === self ? [] : [storageOf(id, header, each) || each]));
 
-/** The first sweep is at the start, because a script may end before the second. */
+/**
+ * The first sweep is at the start, because a script may end before the second. If a resource's node has lost its
+ * storage, the records of its transactions may stay for good. Each start of a coordinator also leaves up to two small
+ * records on a node.
+ */
 export async function sweepForever(host: HostContext, parts: Parts): Promise<never> {
   for (;;) {
     await sweep(host, parts).catch((error: unknown) => {

@@ -85,7 +85,10 @@ export class Branch {
    * Unlike an advisory lock, it lets `work` choose the isolation level.
    */
   readonly #mark: string;
-  /** PostgreSQL's number of the transaction, once PREPARE has succeeded. */
+  /**
+   * PostgreSQL's number of the transaction, once PREPARE has succeeded. It shows whether a missing transaction was
+   * lost. It cannot once that was prepared again by hand, or a new primary has committed another with this number.
+   */
   #xid: string | undefined;
   #holdsNothing = false;
   #mayHideWarnings = true;

@@ -32,7 +32,8 @@ interface Claim {
 
 /**
  * Binds each key to the first transaction that brings it to a database. Hosts with different storages do not know each
- * other's keys, and would each apply the operation.
+ * other's keys, and would each apply the operation. The key of an aborted transaction stays bound too. A transaction
+ * that aborts before it reaches the database learns nothing of this.
  */
 export class Keys {
   readonly #database: Database;

@@ -54,8 +54,10 @@ const NOTHING_HELD = { async commit() {}, async abort() {} };
 
 /**
  * A resource that runs `work` in a PostgreSQL transaction, and holds it with `PREPARE TRANSACTION`. `work` refuses by
- * returning `false` or by throwing. While the pool is full, the resource opens up to four more connections.
- * It never ends the pool.
+ * returning `false` or by throwing. While the pool is full, the resource opens up to four more connections. It never
+ * ends the pool. It handles the pool's `error` events. A commit or abort waits `prepareTimeoutMs` for a connection, but
+ * 5 to 60 seconds, or the pool's shorter `connectionTimeoutMillis`; set that if `pool` is a wrapper that awaits before
+ * it connects. A renamed resource finishes what was prepared under its old name, unless another has that name now.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresResource<Operation = unknown, Client = QueryClient>(
