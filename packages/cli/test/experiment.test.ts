@@ -15,6 +15,7 @@ describe('synod experiment', () => {
   it.each(names)('%s has a page, which shows its picture', async (name) => {
     expect(await read('README.md')).toContain(`](${name}.md)`);
     expect(await read(`${name}.md`)).toContain(`](${name}.svg)`);
+    expect(await read(`${name}.md`)).toContain(`\nsynod experiment ${name} --svg ${name}.svg`);
   });
 
   it('refuses an unknown experiment', async () => {

@@ -1,8 +1,10 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import type { NodeInfo } from '@synod/cluster/launcher/managed-cluster';
 import { MutexVisits } from '@synod/cluster/launcher/mutex-visits';
 import { type ClusterState, readState } from '@synod/cluster/launcher/state-file';
+import { ROOT } from '@synod/test-support/command/packed';
 import { emptyDirectory, startCommand, synod, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
 
@@ -28,7 +30,9 @@ async function runMutex(algorithm: string, ...args: string[]) {
 
 describe('synod run mutex', () => {
   it('continues without a killed member, and prints a summary at the end', { tags: 'exhaustive' }, async () => {
-    const { launcher, goOn, synod: run } = await runMutex('token-ring', '--nodes', '4', '--json', '--no-inspector');
+    const page = await readFile(join(ROOT, 'machines/src/lamport-mutex/README.md'), 'utf8');
+    const [algorithm = '', ...args] = /^synod run mutex --algorithm (.+)$/m.exec(page)?.[1]?.split(' ') ?? [];
+    const { launcher, goOn, synod: run } = await runMutex(algorithm, ...args, '--json', '--no-inspector');
     await goOn();
     // The member that had the token first.
     expect(await run('kill', 'n1')).toMatchObject({ code: 0 });

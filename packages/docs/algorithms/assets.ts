@@ -16,7 +16,7 @@ export async function writeAssets(folder: string): Promise<void> {
   await promisify(execFile)(path('../node_modules/.bin/jiti'), [path('record.ts'), folder]).catch(
     ({ message }: Error) => {
       // Skip the commands' own output, which precedes the list of failures.
-      throw new Error(/^algorithms\/[\s\S]*/m.exec(message)?.[0] ?? message);
+      throw new Error(/^machines\/src\/[\s\S]*/m.exec(message)?.[0] ?? message);
     },
   );
 }

@@ -66,7 +66,7 @@ async function record({ name, of, steps = '', notes = '', why, violates, tells =
 const failures: string[] = [];
 for (const tag of runTags())
   await record(tag).catch((error: Error) =>
-    failures.push(`algorithms/${tag.page}, run ${tag.name}: ${error.message}\n`),
+    failures.push(`machines/src/${tag.protocol}/README.md, run ${tag.name}: ${error.message}\n`),
   );
 await new Promise((resolve) => process.stderr.write(failures.join(''), resolve));
 process.exitCode = failures.length > 0 ? 1 : 0;

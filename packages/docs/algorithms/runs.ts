@@ -1,8 +1,9 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 /** A `<Run />` in a page. */
 export interface RunTag {
-  readonly page: string;
+  /** The protocol whose README has the tag. */
+  readonly protocol: string;
   /** Names the run's file. */
   readonly name: string;
   /** The arguments of `synod`: `check`, `sim` with `--seed` and `--seconds`, or `inspect` with a model. */
@@ -25,15 +26,16 @@ export interface RunTag {
   readonly tells?: string;
 }
 
-/** The runs of all pages in this folder, in the order of each page. */
+const PROTOCOLS = new URL('../../../machines/src/', import.meta.url);
+const readmeOf = (protocol: string) => new URL(`${protocol}/README.md`, PROTOCOLS);
+
+/** The runs of all protocols, in the order of each README. */
 export function runTags(): RunTag[] {
-  const pages = readdirSync(new URL('.', import.meta.url)).filter((file) => file.endsWith('.md'));
-  return pages.flatMap((page) =>
-    [...readFileSync(new URL(page, import.meta.url), 'utf8').matchAll(/^<Run (.*) \/>$/gm)].map(
-      ([, attributes = '']) => {
-        const pairs = [...attributes.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [name, value]);
-        return { page, ...Object.fromEntries(pairs) };
-      },
-    ),
+  const protocols = readdirSync(PROTOCOLS).filter((protocol) => existsSync(readmeOf(protocol)));
+  return protocols.flatMap((protocol) =>
+    [...readFileSync(readmeOf(protocol), 'utf8').matchAll(/^<Run (.*) \/>$/gm)].map(([, attributes = '']) => {
+      const pairs = [...attributes.matchAll(/(\w+)="([^"]*)"/g)].map(([, name, value]) => [name, value]);
+      return { protocol, ...Object.fromEntries(pairs) };
+    }),
   );
 }

@@ -5,7 +5,7 @@ import type { Node } from './system.ts';
 // Consistent hashing (Karger et al. 1997).
 // These functions decide where users' data is stored, so no version may change their results.
 
-/** A ring of consistent hashing. It is plain data, and must not be changed after its first use. */
+/** A ring of consistent hashing. It is plain data. The first use computes its points, so keep it unchanged. */
 export interface HashRing {
   readonly weights: Readonly<Record<Node, number>>;
   /** How many points a node of weight 1 has on the ring. */
@@ -50,6 +50,14 @@ function validated(ring: HashRing): HashRing {
 
 /**
  * A ring of these nodes: a list, or a weight for each. A node owns keys in proportion to its weight.
+ *
+ * The ring is the same in every process and version, and programs in other languages can compute it:
+ * 1. The position of a text is MurmurHash3 (x86, 32 bits, seed 0, unsigned) of its UTF-8 bytes.
+ * 2. A node has `weight × virtualNodes` points, rounded half up, and at least one. Those of `a` lie at the positions of
+ *    `0#a`, `1#a`, and so on. Where points coincide, the smaller name (by UTF-16 code units) comes first.
+ * 3. A key belongs to the first point at or after its position. Its replicas are the next distinct nodes.
+ *
+ * The hash is not cryptographic: somebody who chooses the keys can put them all on one node.
  * @throws QuorumError `RING_INVALID`
  */
 export function hashRing(

@@ -30,47 +30,50 @@ const smallestText = (run: Locator): Promise<number> =>
       ),
     );
 
-/** The tests of the pages in `algorithms/`, on the site that is served at `url()`. */
+/** The tests of the protocols' pages that play runs, on the site that is served at `url()`. */
 export function algorithmPageTests(open: ReturnType<typeof useBrowser>, url: () => string): void {
   const tags = runTags();
-  const visit = async (context: TestContext, file: string, theme: 'light' | 'dark' = 'light') => {
-    const watched = await open(context, `${url()}algorithms/${file.replace('.md', '.html')}`, theme);
+  const visit = async (context: TestContext, protocol: string, theme: 'light' | 'dark' = 'light') => {
+    const watched = await open(context, `${url()}protocols/${protocol}.html`, theme);
     watched.page.setDefaultTimeout(PATIENCE.timeout);
     return watched;
   };
 
   describe('the algorithm pages', () => {
-    it.for([...new Set(tags.map(({ page }) => page))])(
+    it.for([...new Set(tags.map(({ protocol }) => protocol))])(
       '%s plays a run, and steps through a counterexample',
-      async (file, context) => {
-        const { page, complaints } = await visit(context, file);
-        const own = tags.filter((tag) => tag.page === file);
-        const living = await arriveAt(
-          page,
-          own.find(({ violates }) => !violates),
-        );
-        await button(living, 'Play').click();
-        await expect.poll(() => placeOf(living), PATIENCE).toBeGreaterThan(1);
-        await expect.poll(() => smallestText(living), PATIENCE).toBeGreaterThanOrEqual(11);
+      async (protocol, context) => {
+        const { page, complaints } = await visit(context, protocol);
+        const own = tags.filter((tag) => tag.protocol === protocol);
+        // A page may have only runs that go well, or only counterexamples.
+        const sound = own.find(({ violates }) => !violates);
+        if (sound) {
+          const living = await arriveAt(page, sound);
+          await button(living, 'Play').click();
+          await expect.poll(() => placeOf(living), PATIENCE).toBeGreaterThan(1);
+          await expect.poll(() => smallestText(living), PATIENCE).toBeGreaterThanOrEqual(11);
+        }
 
         const tag = own.find(({ violates }) => violates);
-        const broken = await arriveAt(page, tag);
-        await button(broken, 'Step').click();
-        await expect.poll(() => placeOf(broken), PATIENCE).toBe(1);
-        await button(broken, 'Why').click();
-        await expect.poll(() => lineOf(broken), PATIENCE).toMatch(new RegExp(`${tag?.violates} is violated\\. .{10}`));
+        if (tag) {
+          const broken = await arriveAt(page, tag);
+          await button(broken, 'Step').click();
+          await expect.poll(() => placeOf(broken), PATIENCE).toBe(1);
+          await button(broken, 'Why').click();
+          await expect.poll(() => lineOf(broken), PATIENCE).toMatch(new RegExp(`${tag.violates} is violated\\. .{10}`));
+        }
         expect([await page.locator('.run').getByRole('alert').allTextContents(), complaints]).toEqual([[], []]);
       },
     );
 
     it('a run loads when it is reached, fits a phone, follows the theme, and obeys the keyboard', async (context) => {
-      const { page, complaints } = await visit(context, 'commit.md', 'dark');
+      const { page, complaints } = await visit(context, 'rpc', 'dark');
       await page.setViewportSize({ width: 390, height: 800 });
       const first = await arriveAt(
         page,
-        tags.find(({ name }) => name === '2pc-blocks'),
+        tags.find(({ name }) => name === 'call'),
       );
-      expect(await page.locator('#run-3pc-partition .run-waiting').count()).toBe(1);
+      expect(await page.locator('#run-call-binding .run-waiting').count()).toBe(1);
       // Click twice in one task, so that playback cannot advance in between.
       await button(first, 'Play').evaluate((play: HTMLElement) => {
         play.click();
@@ -78,6 +81,7 @@ export function algorithmPageTests(open: ReturnType<typeof useBrowser>, url: () 
       });
       expect([await placeOf(first), await button(first, 'Play').count()]).toEqual([1, 1]);
 
+      await page.goto(`${url()}protocols/three-phase-commit.html`);
       const run = await arriveAt(
         page,
         tags.find(({ name }) => name === '3pc-partition'),
