@@ -48,6 +48,8 @@ async function loadApp(server: ViteDevServer, file: string): Promise<(request: R
 /**
  * A Vite plugin that runs an app's server inside the dev server. `path` names a module, relative to Vite's root. Its
  * export `app` or its default export answers each request whose URL begins with `prefix`, by default `/api/`.
+ * The module loads at the start and after each edit, so timers do not wait for a request. The plugin does nothing in
+ * builds and under Vitest.
  */
 export function serveApp(path: string, options: { readonly prefix?: string } = {}): { readonly name: string } {
   checkNodeOptions('serveApp', options, 'prefix');

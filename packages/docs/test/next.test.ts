@@ -20,7 +20,7 @@ const [build = '', start = ''] = commands;
  * network.
  */
 const OFFLINE = 'NEXT_TELEMETRY_DISABLED=1 NEXT_IGNORE_INCORRECT_LOCKFILE=1';
-const PACKAGES = ['next@16.5.3', 'react@19', 'react-dom@19', 'xstate@5', 'pg@8', 'typescript@7'];
+const PACKAGES = ['next@16.5.3', 'react@19', 'react-dom@19', 'xstate@5', 'pg@8', 'valibot@1', 'typescript@7'];
 const TYPES = ['@types/node@20', '@types/pg@8', '@types/react@19', '@types/react-dom@19'];
 
 const TEST_FILES = {
@@ -35,14 +35,13 @@ const TEST_FILES = {
     export default async function Page() {
       await connection();
       const order = (await getShop()).orders.get('conflict');
-      const input = { id: 'conflict', customer: 'ann' };
+      const input = { customer: 'ann' };
       await order.getOrCreate(input);
       const error = await order.create(input).catch((error) => error);
       const isOwnCopy = SynodError.prototype.isPrototypeOf(error);
       return <h1>{JSON.stringify({ isOwnCopy, isInstance: error instanceof SynodError, code: isSynodError(error) && error.code })}</h1>;
     }`,
-  'app/reopen/route.ts': `import { openShop } from '../../server/shop';
-    export const POST = async () => Response.json((await openShop()).orders.name);`,
+  'app/reopen/route.ts': `export const POST = async () => Response.json((await import('../../server/shop')).orders.name);`,
 };
 
 const folder = await mkdtemp(join(tmpdir(), 'synod-next-'));
@@ -84,8 +83,8 @@ describe('the guide to Next.js', { tags: 'exhaustive' }, () => {
     const first = await startNext('', port);
     const { page, complaints } = await open(context, first.url);
     for (const name of ['Create', 'Add']) await page.getByRole('button', { name }).click();
-    await page.getByText('open, items: 1,').waitFor();
-    expect(await (await page.reload())?.text()).toContain('<h1>open, items: 1, attempts: 0</h1>');
+    await page.getByText('open, items: 1').waitFor();
+    expect(await (await page.reload())?.text()).toContain('<h1>open, items: 1</h1>');
     await page.getByText('live', { exact: true }).waitFor();
     expect(complaints).toEqual([]);
 
@@ -94,7 +93,7 @@ describe('the guide to Next.js', { tags: 'exhaustive' }, () => {
     expect(await first.status, first.output).toBe(0);
     await page.getByText('reconnecting').waitFor();
     const second = await startNext('', port);
-    await page.getByText('paid, items: 1,').waitFor();
+    await page.getByText('paid, items: 1').waitFor();
     expect((await second.request('GET', '17')).view).toMatchObject({ state: 'paid', items: 1 });
   });
 
@@ -121,11 +120,11 @@ describe('the guide to Next.js', { tags: 'exhaustive' }, () => {
     const [host, client] = [await startNext(database), await startNext(`${database} ROLE=client`)];
     const { page } = await open(context, client.url);
     for (const name of ['Create', 'Add', 'Pay']) await page.getByRole('button', { name }).click();
-    await page.getByText('paid, items: 1, attempts: 3').waitFor();
+    await page.getByText('paid, items: 1').waitFor();
 
     await host.stop();
     expect(await host.status, host.output).toBe(0);
-    expect(await (await fetch(client.url)).text()).toContain('<h1>paid, items: 1, attempts: 3</h1>');
+    expect(await (await fetch(client.url)).text()).toContain('<h1>paid, items: 1</h1>');
     expect((await client.request('PUT', '18')).code).toBe('ENTITY_TIMEOUT');
   });
 });

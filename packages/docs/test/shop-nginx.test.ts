@@ -43,7 +43,7 @@ async function startInstance(folder: string, databaseUrl: string, name: string) 
 /** Starts nginx with the configuration in the manual. Only the addresses differ. */
 async function startProxy(context: TestContext, addresses: string[]): Promise<string> {
   const shape = /```nginx\n(upstream [^}]+})\s+server {\s+listen \S+;\s+location \/ {([^}]+)}\s+}\n```/;
-  const [, upstream = '', location = ''] = shape.exec(read('packages/entities/HTTP.md')) ?? [];
+  const [, upstream = '', location = ''] = shape.exec(read('packages/docs/reference/entities-http.md')) ?? [];
   const unused = [...addresses];
   const servers = upstream.replace(/(?<=server )[^\s;]+/g, () => `${unused.shift()}`);
   expect(unused).toEqual([]);

@@ -43,7 +43,7 @@ async function startDevServer(databaseUrl = '') {
 
   const add = async (id: string) => (await server.request('POST', id, 'ADD')).view?.items ?? Number.NaN;
   const setStep = (step: number | string) =>
-    writeAppFiles(folder, { 'server/order.ts': `${files['server/order.ts']}`.replace('items + 1', `items + ${step}`) });
+    writeAppFiles(folder, { 'server/order.ts': `${files['server/order.ts']}`.replace('event.count', `${step}`) });
   const measureStep = async () => {
     const before = await add('probe');
     return (await add('probe')) - before;
@@ -64,17 +64,17 @@ async function startDevServer(databaseUrl = '') {
   return { folder, server, setStep, expectStep, editThreeTimes };
 }
 
-describe('the guide to Vite and Hono', { tags: 'exhaustive' }, () => {
+describe('the web app of the book, with Vite and Hono', { tags: 'exhaustive' }, () => {
   const open = useBrowser();
 
   it('runs edited code in all entities of the local store, while a page stays live', async (context) => {
     const { folder, server, setStep, expectStep, editThreeTimes } = await startDevServer();
     const { page } = await open(context, server.url);
-    await page.getByText('open, items: 0,').waitFor();
+    await page.getByText('open, items: 0').waitFor();
     // A reload of the page would lose this record.
     const headings = await recordElements(page.locator('body'), 'h1');
     await editThreeTimes();
-    await expect.poll(headings, PATIENCE).toContain('open, items: 1111, attempts: 0');
+    await expect.poll(headings, PATIENCE).toContain('open, items: 1111');
 
     await setStep('(');
     await expect.poll(() => server.output, PATIENCE).toMatch(/error/i);
@@ -97,7 +97,7 @@ describe('the guide to Vite and Hono', { tags: 'exhaustive' }, () => {
     expect(existsSync(join(folder, 'data'))).toBe(false);
   });
 
-  it('builds a page without server code, which shows the retries of a payment', async (context) => {
+  it('builds a page without server code, which shows each user their part of an order', async (context) => {
     const folder = await viteApp();
     const typed = Object.keys(files).filter((name) => /\.tsx?$/.test(name));
     const paths = { 'react*': [join(ROOT, 'inspector/node_modules/@types/react*')] };
@@ -110,8 +110,15 @@ describe('the guide to Vite and Hono', { tags: 'exhaustive' }, () => {
     const { page } = await open(context, server.url);
     const headings = await recordElements(page.locator('body'), 'h1');
     for (const name of ['Create', 'Add', 'Pay']) await page.getByRole('button', { name }).click();
-    await page.getByText('paid, items: 1, attempts: 3').waitFor();
-    expect(await headings()).toContainEqual(expect.stringMatching(/^backingOff/));
+    await page.getByText('paid, items: 1').waitFor();
+    expect(await headings()).toContain('charging, items: 1');
+    expect(await page.getByRole('button', { name: 'Ship' }).isDisabled()).toBe(true);
+
+    const { page: other } = await open(context, `${server.url}/?user=max`);
+    await other.getByRole('button', { name: 'Ship' }).click();
+    await page.getByText('shipped, items: 1').waitFor();
+    await other.goto(`${server.url}/?user=eve`);
+    await other.getByRole('button', { name: 'Create' }).waitFor();
     await server.stop();
     expect(await server.status, server.output).toBe(0);
   });

@@ -290,7 +290,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
   });
 
   it("comes from the manual's statements, with the manual's grants", async () => {
-    const manual = readFileSync(new URL('../SQL-SEND.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../docs/reference/entities-sql.md', import.meta.url), 'utf8');
     const [calls, grants] = Array.from(manual.matchAll(/```sql\n(.*?)```/gs), ([, text]) => text);
     const order = setup({}).createMachine({ initial: 'open', states: { open: { on: { PAY: 'paid' } }, paid: {} } });
     const { lists } = await start({ name: 'order', machine: order as never });

@@ -1,21 +1,26 @@
 import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
+import { applyDiff, fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { expect, vi } from 'vitest';
 import { read } from '../../src/pages.ts';
 import { shell } from './shell.ts';
 
 export const PATIENCE = { timeout: 60_000 };
 
-/** The files and commands of the guide to frameworks, for the reader of one framework's section. */
+const SHARED_WITH_NEXT = ['server/order.ts', 'server/setup.ts', 'server/shop.ts', 'ui/order.tsx'];
+
+/** The files of the book's web app, and the commands that build and start it. The reference adapts it to Next.js. */
 export function frameworkGuide(framework: 'Vite and Hono' | 'Next.js') {
-  const other = framework === 'Next.js' ? 'Vite and Hono' : 'Next.js';
-  const sections = read('packages/docs/guides/frameworks.md').split(/^## /m);
-  const blocks = sections.filter((text) => !text.startsWith(`${other}\n`)).flatMap(fencedBlocksOf);
-  return {
-    files: Object.fromEntries(blocks.filter(({ language }) => language !== 'sh').map(({ info, text }) => [info, text])),
-    commands: blocks.filter(({ language }) => language === 'sh').flatMap(({ text }) => text.trim().split('\n')),
-  };
+  const book = fencedBlocksOf(read('packages/docs/book/web.md'));
+  const [, next = ''] = read('packages/docs/reference/entities-http.md').split('\n## Next.js\n');
+  const shared = book.filter(({ info }) => SHARED_WITH_NEXT.includes(info));
+  const files: Record<string, string> = {};
+  const commands: string[] = [];
+  for (const { language, info, text } of framework === 'Next.js' ? [...shared, ...fencedBlocksOf(next)] : book) {
+    if (language !== 'sh') files[info] = language === 'diff' ? applyDiff(files[info] ?? '', text) : text;
+    else if (!text.startsWith('npm install')) commands.push(...text.trim().split('\n'));
+  }
+  return { files, commands };
 }
 
 export async function writeAppFiles(folder: string, files: Record<string, string>): Promise<void> {
@@ -36,8 +41,9 @@ export async function startGuideServer(folder: string, command: string, port: nu
   const server = shell(folder, `exec env DATABASE_URL= ROLE= ${variables} ${direct}`);
   const url = `http://127.0.0.1:${port}`;
   const request = async (method: string, id: string, type?: string) => {
-    const response = await fetch(`${url}/api/orders/${id}`, { method, body: type ? JSON.stringify({ type }) : null });
-    return (await response.json()) as { code?: string; view?: { state: string; items: number; attempts: number } };
+    const body = type ? JSON.stringify({ type, ...(type === 'ADD' && { count: 1 }) }) : null;
+    const response = await fetch(`${url}/api/orders/${id}`, { method, body });
+    return (await response.json()) as { code?: string; view?: { state: string; items: number } };
   };
   await vi.waitFor(async () => {
     const answer = await request('GET', 'missing').catch(() => undefined);
@@ -54,7 +60,7 @@ async function scriptsBelow(folder: string): Promise<string> {
 /** Expects texts that survive minification in the server's bundles, and not in the page's. */
 export async function expectServerCodeOnlyIn(serverFolder: string, pageFolder: string): Promise<void> {
   const [server, page] = [await scriptsBelow(serverFolder), await scriptsBelow(pageFolder)];
-  const texts = ['backingOff', 'The bank is down', 'DATABASE_URL', 'xstate'];
+  const texts = ['isClerk', 'Only the customer', 'DATABASE_URL', 'xstate'];
   expect(texts.filter((text) => server.includes(text))).toEqual(texts);
   const found = [...texts, 'lmdb', 'ENTITY_CROSS_SITE', '/api/orders'].filter((text) => page.includes(text));
   expect(found).toEqual(['/api/orders']);

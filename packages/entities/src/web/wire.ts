@@ -108,6 +108,7 @@ export interface ListUpdate extends ListFacts {
 /**
  * The data of one Server-Sent Event, on one line. Each message replaces the earlier ones of its id.
  * An error without an id ends the stream. Only the streams of `serveKinds` name the `kind`.
+ * Their request may be `{ kinds: { KIND: IDS } }`. Such a stream is refused, or ends, as soon as one kind's would.
  * `ms` is the stream's age up to which all changes have been sent.
  * If the request's body has `ages: true`, comments have `ms` and `kind` too.
  */

@@ -11,8 +11,8 @@ import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { renderToString } from 'react-dom/server';
 import * as v from 'valibot';
 import { expect, it, onTestFinished, type TestContext } from 'vitest';
-import { assign, createMachine } from 'xstate';
-import { entities } from '../../src/index.ts';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { entities, progressOf } from '../../src/index.ts';
 import { serveEntities, serveKinds } from '../../src/web/server/index.ts';
 import { app, type screens } from './app.ts';
 import { bundle, serveNotes } from './notes.ts';
@@ -199,46 +199,70 @@ it('answers the writes of three windows that follow three kinds over HTTP/1.1', 
   expect(complaints).toEqual([]);
 });
 
-it('runs the client and the components of the manual', { tags: 'exhaustive' }, async (context) => {
-  const machine = createMachine({
-    context: { cents: 0 },
-    initial: 'draft',
-    states: {
-      draft: { on: { SUBMIT: { target: 'review', actions: assign({ cents: ({ event }) => event.cents }) } } },
-      review: { on: { APPROVE: 'approved' } },
-      approved: {},
-    },
-  });
-  const system = await createSystem({ node: 'a' });
-  onTestFinished(() => system.shutdown());
-  const api = serveEntities(await entities({ system, name: 'expense', machine }), {
-    caller: () => 'ann',
-    events: { SUBMIT: v.object({ cents: v.number() }), APPROVE: true },
-    view: ({ value, context }) => ({ state: value, cents: context.cents }),
-    create: { input: () => ({}) },
-    lists: { mine: () => ({}) },
-  });
-  const blocks = fencedBlocksOf(await readFile(new URL('../../WEB.md', import.meta.url), 'utf8'));
-  const textOf = (name: string) => blocks.find(({ info }) => info === name)?.text;
-  const source = `${['expense.tsx', 'expenses.tsx', 'page.ts'].map(textOf).join('')}
-    import { createRoot } from 'react-dom/client';
-    createRoot(document.querySelector('main')).render(<><Expense id="17" /><MyExpenses /></>);`
+/** Bundles a block of the manual with some further code, and opens it in a page of `api`. */
+async function openBlock(context: TestContext, [file, name]: string[], rest: string, api: Parameters<typeof serve>[2]) {
+  const blocks = fencedBlocksOf(await readFile(new URL(`../../../docs/${file}`, import.meta.url), 'utf8'));
+  const source = `${blocks.find(({ info }) => info === name)?.text}${rest}`
     .replace(/^import type.*/gm, '')
     .replace('synod/entities/client', '../../src/web/client/index.ts')
-    .replaceAll('synod/entities/react', '../../src/web/client/react.ts');
+    .replace('synod/entities/react', '../../src/web/client/react.ts');
   const manual = {
     name: 'manual',
     resolveId: (id: string) => (id.endsWith('manual.tsx') ? id : null),
     load: (id: string) => (id.endsWith('manual.tsx') ? source : null),
   };
   const { code } = await bundle('./manual.tsx', { plugins: [manual] });
-  const { page, complaints } = await open(context, await serve('<main></main>', code, api));
-  await page.getByRole('button').click();
-  await page.getByText('950 cents, approved (live)').waitFor();
-  await expect.poll(() => page.locator('li').allTextContents()).toEqual(['950 cents, approved']);
-  expect([await page.title(), await page.getByRole('button').isDisabled(), complaints]).toEqual([
-    '950 cents',
-    true,
-    [],
-  ]);
+  return open(context, await serve('<main></main>', code, api));
+}
+
+it('runs the client of the manual', { tags: 'exhaustive' }, async (context) => {
+  const machine = createMachine({
+    context: { items: 0 },
+    on: { ADD: { actions: assign({ items: ({ event }) => event.count }) } },
+  });
+  const system = await createSystem({ node: 'a' });
+  onTestFinished(() => system.shutdown());
+  const api = serveEntities(await entities({ system, name: 'order', machine }), {
+    caller: () => 'ann',
+    events: { ADD: v.object({ count: v.number() }) },
+    view: ({ context }) => context,
+    create: { input: () => ({}) },
+  });
+  const { page, complaints } = await openBlock(context, ['reference/entities-http.md', 'page.ts'], '', api);
+  await expect.poll(() => page.title()).toBe('2 items');
+  expect(complaints).toEqual([]);
+});
+
+it('runs the form, the list and the progress of the manual', { tags: 'exhaustive' }, async (context) => {
+  let finish = () => {};
+  const ask = fromPromise(({ signal }) => {
+    progressOf(signal).append('Green');
+    return new Promise<void>((resolve) => (finish = resolve));
+  });
+  const machine = setup({
+    types: { input: {} as { prompt: string }, context: {} as { prompt: string; answer?: string } },
+    actors: { ask },
+  }).createMachine({
+    context: ({ input }) => input,
+    invoke: { src: 'ask', onDone: { actions: assign({ answer: 'Green tea.' }) } },
+  });
+  const system = await createSystem({ node: 'a' });
+  onTestFinished(() => system.shutdown());
+  const api = serveEntities(await entities({ system, name: 'question', machine }), {
+    caller: () => 'ann',
+    view: ({ context }) => context,
+    create: { schema: v.object({ prompt: v.string() }), input: (body) => body },
+    lists: { mine: () => ({}) },
+    progress: { ask: () => true },
+  });
+  const render = `import { createRoot } from 'react-dom/client';
+    createRoot(document.querySelector('main')).render(<Questions />);`;
+  const { page, complaints } = await openBlock(context, ['book/lists.md', 'questions.tsx'], render, api);
+  const rows = () => page.locator('li').allTextContents();
+  await page.getByRole('textbox').fill('Drink?');
+  await page.getByRole('button', { name: 'Ask' }).click();
+  await expect.poll(rows).toEqual(['Drink? Green']);
+  finish();
+  await expect.poll(rows).toEqual(['Drink? Green tea.']);
+  expect(complaints).toEqual([]);
 });

@@ -55,7 +55,7 @@ it('behind express.json(), each request with a body names the cause of its failu
 
 type Claims = Awaited<ReturnType<typeof servedClaims>>['claims'];
 
-/** The routes and options under "Users from middleware" in WEB.md. */
+/** The routes and options under "Express and other servers" in reference/entities-http.md. */
 const WITH_MIDDLEWARE: Record<string, (claims: Claims) => RequestListener> = {
   Hono(claims) {
     const api = serveEntities(claims, {

@@ -22,7 +22,10 @@ export interface Migration {
   readonly delays?: Readonly<Record<string, string | number | null>>;
   /** Changed ids of invoked and spawned actors. `null` drops the actor. */
   readonly children?: Readonly<Record<string, string | null>>;
-  /** Returns the new context. It may move or clone references to actors, but cannot use them. */
+  /**
+   * Returns the new context. It may move or clone references to actors, but cannot use them. A reference that it
+   * replaces by another object counts as dropped.
+   */
   readonly context?: Conversion<object>;
   /**
    * The paths that `context` drops on purpose: `['ssn', 'items.*.price']`. They are erased at once, also from what
@@ -32,7 +35,8 @@ export interface Migration {
   /**
    * Gets back what earlier migrations have dropped, before `context` runs. `[1]` puts back what `migrate[1]` has
    * dropped, at any depth, and keeps newer values. A function returns the context instead. Its `dropped[1]` has the
-   * shape of the context, or is undefined.
+   * shape of the context, or is undefined. With `[1]`, a kept object or array replaces `null`, and a kept array or
+   * `Set` replaces the present one only if it holds all of that one's data.
    */
   // biome-ignore lint/suspicious/noExplicitAny: as for `Conversion`
   readonly recover?: readonly number[] | ((old: any, dropped: Readonly<Record<number, any>>) => object);
@@ -51,7 +55,8 @@ export interface Versions {
   readonly version?: number | undefined;
   /**
    * The migration from each earlier version to the next.
-   * Before a later migration, a version without a change needs `{}`.
+   * Before a later migration, a version without a change needs `{}`. The versions after the last migration need no
+   * entry, so without any entry, the data is restored as it is.
    */
   readonly migrate?: Readonly<Record<number, Migration>> | undefined;
 }

@@ -3,6 +3,7 @@ import type { ActorRecord, RestoreResult } from '@synod/statechart/internal/host
 import type { AnyActorRef, AnyMachineSnapshot } from 'xstate';
 
 // A restore runs no entry actions, so a stored actor does not get the delayed events that they have gained.
+// The event that entered a state is not stored, so this misses a `raise` that `enqueueActions` chooses by that event.
 
 const INIT = { type: 'xstate.init' };
 

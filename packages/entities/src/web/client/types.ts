@@ -7,9 +7,12 @@ type HeaderValues = Readonly<Record<string, string>>;
 export interface EntityClientOptions {
   /** Further headers, such as `Authorization`. A function is called for each attempt, so it can renew a token. */
   readonly headers?: HeaderValues | (() => HeaderValues | Promise<HeaderValues>) | undefined;
-  /** Replaces the global `fetch`. */
+  /** Replaces the global `fetch`, for example to add `credentials: 'include'` for another origin. */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
-  /** The time after a call of `send` or `create` in which the client repeats it. Default 300,000. */
+  /**
+   * The time after a call of `send` or `create` in which the client repeats it. Default 300,000.
+   * Keep it below the server's `keyTtlMs`, or a late repetition could take effect again.
+   */
   readonly timeoutMs?: number | undefined;
   /** True: a hidden tab keeps its connection. Default false. */
   readonly liveWhenHidden?: boolean | undefined;

@@ -148,7 +148,7 @@ export interface ServeOptions<
    * Idempotency keys belong to the user's `id`, or else to its whole value.
    */
   readonly caller: (request: Request, ...context: TContext) => Awaitable<TCaller | undefined | null>;
-  /** The accepted events. Default: none. */
+  /** For each accepted event, a Standard Schema of its fields, or `true` if it has none. Default: no events. */
   readonly events?: string extends keyof TEvents
     ? TEvents
     : TEvents extends EventRules<TMachine, TEvents>
@@ -158,7 +158,10 @@ export interface ServeOptions<
   readonly reasons?: Readonly<Record<string, Reason<TMachine, TCaller>>> | undefined;
   /** The lists that callers may read. A function stands for `{ query }`. Default: none. */
   readonly lists?: Lists<TMachine, TCaller, TFields, TList, TSchemas, TRows> | undefined;
-  /** The JSON value that a caller may see, or a falsy value for 404. It must not be async, or change the snapshot. */
+  /**
+   * The JSON value that a caller may see, or a falsy value for 404. So wrap a number or a string in an object.
+   * It must not be async, or change the snapshot.
+   */
   readonly view: (snapshot: EntitySnapshot<TMachine>, caller: TCaller, id: string) => TView;
   /**
    * By a promise's name in `actors`: whether a caller who has the view also gets the promise's progress.
@@ -169,7 +172,7 @@ export interface ServeOptions<
   readonly create?: {
     /** The schema of the request's body. Default: the body must be empty. */
     readonly schema?: TSchema;
-    /** Returns the machine's input, or a falsy value for 403. */
+    /** Returns the machine's input, or a falsy value for 403. For a machine without input, return `{}`. */
     readonly input: (
       body: StandardSchemaV1.InferOutput<TSchema>,
       caller: TCaller,
@@ -178,7 +181,7 @@ export interface ServeOptions<
   };
   /** Other origins whose pages may write, such as `https://app.example.com`. */
   readonly origins?: readonly string[] | undefined;
-  /** The largest body of a write. Default 100,000. */
+  /** The largest body of a write. Default 100,000. Its JSON may have 64 levels. */
   readonly maxBodyBytes?: number | undefined;
   /**
    * The most ids and items of lists in all open streams of this handler. One caller may have a tenth, or a hundredth

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 
 // The oracle. It imports nothing of the product.
 
-/** CLIENT.md promises this for a live view of an active entity. */
+/** reference/entities-http.md promises this for a live view of an active entity. */
 export const CURRENT_MS = 40_000;
 
 /** A missing or finished entity has no owner that reports its changes, so its view may be older. */
