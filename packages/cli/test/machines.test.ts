@@ -122,7 +122,7 @@ async function upgrade(site: TestDeployment): Promise<void> {
 
 const lack = networkLacks();
 
-describe(`hosts set up as in OPERATE.md${lack ? ` (skipped: ${lack})` : ''}`, () => {
+describe(`hosts set up as in operate-kv.md${lack ? ` (skipped: ${lack})` : ''}`, () => {
   it.skipIf(lack)(
     'lose no write and return no wrong value during a partition, a shard move, a node replacement and an upgrade',
     { tags: 'exhaustive', timeout: 1_200_000 },

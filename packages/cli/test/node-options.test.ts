@@ -31,7 +31,7 @@ describe('the options of a node', () => {
     });
   });
 
-  it("are parsed from the environment variables of OPERATE.md's compose file", () => {
+  it("are parsed from the environment variables of kv-operations.md's compose file", () => {
     const shared = [...manualBlock('compose').matchAll(/^ {2}(SYNOD_\w+): (.*)$/gm)].map(([, name, value]) => [
       name,
       value,

@@ -19,7 +19,7 @@ import { describe, expect, it } from 'vitest';
 const DIFFER = /3 of 3 replicas were compared at index \d+ and differ: one state is on n1, n2; another on n3/;
 const EQUAL = /3 of 3 replicas were compared at index(es \d+,)? \d+ and are equal\.\n$/;
 
-describe('"Repair a replica" of OPERATE.md', { tags: 'exhaustive' }, () => {
+describe('"Repair a replica" of kv-operations.md', { tags: 'exhaustive' }, () => {
   it('works under "synod run kv"', async () => {
     const cluster = await runCluster(await emptyDirectory(), '--nodes', '3', '--no-inspector');
     const doctor = () => cluster.synod('doctor');

@@ -52,7 +52,7 @@ const DOCKER = `systemd-run --property Type=notify --property Delegate=yes docke
 /** Maps `docker compose` to Debian's standalone `docker-compose`. Its `exec` needs `-T` without a terminal. */
 const COMPOSE = `docker() { COMPOSE_HTTP_TIMEOUT=600 docker-compose $(sed 's/^compose //; s/^exec/& -T/' <<< "$*"); }`;
 
-describe('OPERATE.md', { tags: 'exhaustive' }, () => {
+describe('operate-kv.md and kv-operations.md', { tags: 'exhaustive' }, () => {
   it('installs three machines, whose systemd starts, restarts and upgrades the nodes', async ({ skip }) => {
     const lack = machineLacks();
     skip(lack !== undefined, lack);

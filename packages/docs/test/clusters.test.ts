@@ -17,19 +17,18 @@ import { shell } from './support/shell.ts';
 /** How long to retry a failing command; commands may fail while there is no leader. */
 const PATIENCE_MS = 180_000;
 
-const STORE = 'synod run kv --nodes 1';
 const NODE = '--name n1 --data n1 --listen 127.0.0.1:0 --api 10.0.0.1:7401 --certificates certs --users users.json';
 const SECURE_STORE = [
   `${manualBlock('secrets')} cp certs/ca.pem .; export SYNOD_TOKEN=$(cat admin.token)`,
   `synod kv init ${NODE}`,
   `synod kv node ${NODE}`,
 ];
+const ACCESS = 'export SYNOD_ENDPOINT=https://10.0.0.1:7401 SYNOD_CACERT=certs/ca.pem';
 
 /** Setup commands that a page assumes have run. */
 const BEFORE: Record<string, readonly string[]> = {
-  'packages/kv/API.md': [STORE],
-  'packages/kv/BACKUPS.md': [STORE],
-  'packages/kv/OBSERVE.md': [...SECURE_STORE, 'synod kv init --name traced --data traced', STORE],
+  'packages/docs/book/operate-kv.md': [...SECURE_STORE, ACCESS],
+  'packages/docs/reference/kv-operations.md': ['synod kv init --name traced --data traced'],
 };
 
 interface Treatment {
@@ -113,7 +112,7 @@ describe.skipIf(lack)(`documented cluster commands${lack ? ` (skipped: ${lack})`
   it('let Prometheus collect the metrics of a node', async ({ skip }) => {
     skip(process.env.CI !== 'true' && !!spawnSync('prometheus', ['--version']).error, 'Prometheus is not installed');
     const folder = await appForCommands([]);
-    const config = snippets(['packages/kv/OBSERVE.md']).find(({ info }) => info === 'prometheus');
+    const config = snippets(['packages/docs/book/operate-kv.md']).find(({ info }) => info === 'prometheus');
     await writeFile(join(folder, 'prometheus.yml'), config?.text ?? '');
     const type = await terminals(folder);
     for (const command of SECURE_STORE) await type(command);

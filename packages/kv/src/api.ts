@@ -5,7 +5,7 @@ import type { KvCompare, KvListed, KvOperation, KvResult } from './commands.ts';
 import type { KvPosition, Positioned } from './position.ts';
 import type { KvEntry } from './state.ts';
 
-// The requests that a node serves, with their arguments and answers. API.md explains them.
+// The requests that a node serves, with their arguments and answers. docs/reference/kv.md has their rules.
 
 /** The options of a request to a `KvNode`. */
 export interface KvOptions {

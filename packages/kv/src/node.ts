@@ -40,7 +40,10 @@ export type { KvOptions, KvWriteOptions } from './api.ts';
 export interface KvNodeOptions extends Omit<ReplicaOptions, 'errors'> {
   /** Changes kept for watches that begin at an earlier revision. Default 4,096. */
   readonly maxChanges?: number;
-  /** Whether followers watch the leader with a φ detector, which starts elections sooner. Default true. */
+  /**
+   * Whether followers watch the leader with a φ detector, which starts an election after about two missed heartbeats.
+   * A majority must miss the leader, so one bad link deposes nobody. Default true.
+   */
   readonly detector?: boolean;
   /**
    * The least time between two comparisons of the replicas, in milliseconds; the actor `raft.hashes` makes them.

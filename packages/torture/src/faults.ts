@@ -84,7 +84,7 @@ export const BASIC_FAULTS: Readonly<Record<string, FaultKind<BasicFaultTarget>>>
   },
 };
 
-/** All kinds of faults by the names that `--faults` takes. A new kind needs an entry here and a row in the readme. */
+/** All kinds of faults by the names that `--faults` takes. Name a new kind in kv-operations.md too. */
 export const FAULTS: Readonly<Record<string, FaultKind>> = {
   ...BASIC_FAULTS,
   skew: {

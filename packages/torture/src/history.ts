@@ -7,8 +7,9 @@ import { describeIssues } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { countSchema, timeSchema, trackedRecords } from './tracked/records.ts';
 
-// The file of a run, as packages/cli/TORTURE.md describes it: a header, then a record per line.
-// All times are milliseconds after the start.
+// The file of a run: a header, then a record per line. All times are milliseconds after the start.
+// A `failed` operation had no effect. An `unknown` one may take effect at any later time, or never.
+// A value such as `c1.7+20000` stands for 20,000 characters that begin with it.
 
 const key = v.string();
 /**

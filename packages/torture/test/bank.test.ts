@@ -57,13 +57,16 @@ describe('the check of the bank workload', () => {
 });
 
 describe('synod torture kv --shards', () => {
-  it('offers the move fault only with more nodes than replicas, and lists its faults in the readme', async () => {
+  it('offers the move fault only with more nodes than replicas, and documents its faults', async () => {
     expect(faultKindsFor('all', 4, 8)).toEqual(expect.arrayContaining(['kill', 'move', 'upgrade']));
     expect([...faultKindsFor('all', 3, 8), ...faultKindsFor('all', 5, 1)]).not.toContain('move');
     expect(() => faultKindsFor('move', 3, 8)).toThrow('--nodes 4');
-    const readme = await readFile(new URL('../../cli/TORTURE.md', import.meta.url), 'utf8');
-    for (const [name, { about }] of Object.entries(SHARD_FAULTS))
-      expect(readme).toContain(`| \`${name}\` | ${about} |`);
+    const page = await readFile(new URL('../../docs/reference/kv-operations.md', import.meta.url), 'utf8');
+    const { out } = await synod('torture', 'kv', '--help');
+    for (const [name, { about }] of Object.entries(SHARD_FAULTS)) {
+      expect(page).toContain(`\`${name}\``);
+      expect(out).toMatch(new RegExp(`${name} +${about}`));
+    }
   });
 
   it('conserves money while shards move, nodes die and others are upgraded', {

@@ -255,11 +255,11 @@ describe('the faults of a tortured cluster', () => {
     }
   });
 
-  it('are all documented in the readme and in --help', async () => {
-    const readme = await readFile(new URL('../../cli/TORTURE.md', import.meta.url), 'utf8');
+  it('are all documented in the reference and in --help', async () => {
+    const page = await readFile(new URL('../../docs/reference/kv-operations.md', import.meta.url), 'utf8');
     const { out } = await synod('torture', 'kv', '--help');
     for (const [name, { about }] of Object.entries(FAULTS)) {
-      expect(readme).toContain(`| \`${name}\` | ${about} |`);
+      expect(page).toContain(`\`${name}\``);
       expect(out).toMatch(new RegExp(`${name} +${about}`));
     }
   });

@@ -84,7 +84,7 @@ export class MixedCluster {
     this.#logs.push(...err.split('\n').map((line) => `${build} ${line}`));
   }
 
-  /** Restarts a node with the current build at a new address, and waits as OPERATE.md says. */
+  /** Restarts a node with the current build at a new address, and waits as operate-kv.md says. */
   async upgrade(node: string, signal?: StopSignal): Promise<void> {
     const old = this.#node(node).address;
     await this.stop(node, signal);

@@ -74,7 +74,7 @@ export function directoryFindings(statuses: readonly KvStatus[]): DoctorFinding[
 function* majorityFindings({ best, replicas }: ShardGroupStatus, silent: readonly string[]): Iterable<DoctorFinding> {
   const { nodes: voters, learners, leader } = best;
   if (voters.length === 0) {
-    const advice = 'Found the cluster, or add these nodes to one (OPERATE.md).';
+    const advice = 'Found the cluster, or add these nodes to one (operate-kv.md).';
     return yield errorFinding('NO_MEMBERS', [], 'The nodes that answer know no voters.', advice);
   }
   const majority = Math.floor(voters.length / 2) + 1;

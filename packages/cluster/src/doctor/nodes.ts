@@ -20,7 +20,7 @@ export function nodeFindings({ answering, silent, isLaunched }: ClusterExaminati
   const revive = (node: string) =>
     isLaunched
       ? `Start it with "synod restart ${node}", or let it go on with "synod resume ${node}".`
-      : 'Check its machine, its process and the way to its API. If it is lost for good, replace it (OPERATE.md).';
+      : 'Check its server, its process and the way to its API. If it is lost for good, replace it (operate-kv.md).';
   return [
     ...silent.map(({ node, why }) =>
       errorFinding('NODE_UNREACHABLE', [node], `${node} does not answer: ${why}.`, revive(node)),

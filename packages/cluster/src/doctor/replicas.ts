@@ -29,7 +29,7 @@ export function replicaFindings(examination: ClusterExamination, isSharded: bool
     ? `Run "synod member replace ${suspect}"`
     : `Stop ${suspect}, move its data directory away, and start it with --join`;
   const step = others.length === 0 ? repair : 'The comparison does not single out one node. Choose the right copy';
-  const advice = `${step}; see "Repair a replica" in OPERATE.md.`;
+  const advice = `${step}; see "Repair a replica" in kv-operations.md.`;
   return different.map((each) => ({
     ...errorFinding('REPLICAS_DIFFER', suspectsIn(each), `${describeComparison(each)}.`, advice),
     shards: isSharded ? [each.shard] : [],

@@ -9,7 +9,10 @@ import type { MemberRun, MutexUse, SeedMember, WorkerCommand, WorkerConfig } fro
 import { MemberWorker } from './member-worker.ts';
 
 export interface MembersOptions {
-  /** Number of processes that host the members. */
+  /**
+   * Number of processes that host the members. One for each would need too much memory, and in a single one, a pause
+   * of the garbage collector would stall all members at once.
+   */
   readonly processes: number;
   /** The protocol period, in milliseconds. */
   readonly periodMs: number;

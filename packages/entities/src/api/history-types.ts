@@ -25,7 +25,10 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
   readonly revision: number;
   /** Milliseconds since 1970, on the owner's clock. */
   readonly at: number;
-  /** The options `by` and `key` of the request. */
+  /**
+   * The options `by` and `key` of the request.
+   * Unlike the context, `by` and `event` do not keep `-0`, holes in arrays or null prototypes.
+   */
   readonly by?: unknown;
   readonly key?: string;
   /** The entity that has sent a `message`. */

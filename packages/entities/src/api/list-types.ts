@@ -58,7 +58,10 @@ export interface ListedEntity<TFields = EntityFields> {
 
 /** The result of `list`. */
 export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
-  /** Set if the list may lack entities, or have wrong ones, until `migrateAll` has run. Read it after the loop. */
+  /**
+   * Set if the list may lack entities, or have wrong ones, until `migrateAll` has run. Read it after the loop.
+   * It may stay set for a minute or more after another instance has migrated the entities.
+   */
   readonly incomplete?: true | undefined;
 }
 

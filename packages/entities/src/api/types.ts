@@ -85,7 +85,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly redact?: readonly string[] | undefined;
   /**
    * Returns the values that `list` shows and selects by: text, numbers, booleans, Dates or null, 4 KiB in all.
-   * They are not redacted.
+   * They are not redacted. A value of another type is left out, and the character NUL becomes U+FFFD.
    */
   readonly fields?:
     | ((snapshot: { readonly context: ContextFrom<TMachine>; readonly value: StateValue }) => TFields)

@@ -6,7 +6,10 @@ import type { VersionCensus } from './census.ts';
 import type { KindRows } from './kind-rows.ts';
 import { countUnknownRows, type QueriedTable } from './rows.ts';
 
-/** A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds. */
+/**
+ * A look for rows that lack a column reads the whole table, so its result is kept for this many milliseconds.
+ * An entity that loses a field meanwhile is left out of queries without a warning.
+ */
 const RECHECK_MS = 60_000;
 
 const fieldsOf = ({ where = {} }: RowFilter): string[] => Object.keys(where).map((field) => JSON.stringify(field));

@@ -2,8 +2,7 @@ import * as v from 'valibot';
 import { countSchema, key, lifetimeFields, revision, type savedLeaseSchema, value } from '../schemas.ts';
 import type { KvState } from '../store.ts';
 
-// The file of a backup, as the readme describes it: JSON Lines with a header, the leases, the keys in any order, and an
-// end.
+// The file of a backup: JSON Lines with a header, the leases, the keys in any order, and an end.
 
 export const BACKUP_FORMAT = 'synod-kv-backup';
 /** Version 2 has leases and expiring keys. A store without them is written as version 1, which older releases read. */

@@ -9,10 +9,10 @@ import { createKvClient } from '../../src/client/client.ts';
 const AsyncFunction = (async () => {}).constructor as FunctionConstructor;
 
 it.each([1, 4])(
-  'the examples of API.md print what they say, with %i shards',
+  'the examples of book/kv.md print what they say, with %i shards',
   { tags: 'exhaustive' },
   async (shards) => {
-    const manual = await readFile(new URL('../../API.md', import.meta.url), 'utf8');
+    const manual = await readFile(new URL('../../../docs/book/kv.md', import.meta.url), 'utf8');
     const code = Array.from(manual.matchAll(/```ts\n(.*?)```/gs), ([, example]) => example).join('');
     const said = Array.from(code.matchAll(/console\.log.*; \/\/ (.*)/g), ([, text]) => text);
     const http = await createHttpCluster({ shards });

@@ -94,7 +94,7 @@ describe('/metrics', () => {
     expect(logs[leader]?.at(-1)?.code).toBe('QUOTA_LOW');
   });
 
-  it('exports every metric that the dashboard uses, and exactly those that OBSERVE.md lists', async () => {
+  it('exports every metric that the dashboard uses, and exactly those that kv-operations.md lists', async () => {
     const { ask } = await observedCluster();
     const { text } = await ask('n1', '/metrics');
     const types = Array.from(text.matchAll(/^# TYPE (\w+) (\w+)$/gm), ([, name = '', type]) => ({ name, type }));
@@ -102,7 +102,7 @@ describe('/metrics', () => {
     const drawn = (await read('dashboard.json')).match(/\b(synod|process)_\w+/g) ?? [];
     expect(drawn.length).toBeGreaterThan(30);
     expect(drawn.filter((name) => !series.includes(name))).toEqual([]);
-    const told = new Set((await read('OBSERVE.md')).match(/(?<=`)(synod|process)_\w+/g));
+    const told = new Set((await read('../docs/reference/kv-operations.md')).match(/(?<=`)(synod|process)_\w+/g));
     expect([...told].sort()).toEqual(types.map(({ name }) => name).sort());
   });
 });

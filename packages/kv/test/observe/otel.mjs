@@ -1,4 +1,4 @@
-// The preload of OBSERVE.md, with an exporter that writes each span to standard output.
+// The preload of kv-operations.md, with an exporter that writes each span to standard output.
 import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
 
 const exporter = {

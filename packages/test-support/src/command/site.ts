@@ -8,18 +8,22 @@ import { ROOT } from './packed.ts';
 import { emptyDirectory, MAIN, type StartedCommand, startCommandWith } from './synod.ts';
 import { fencedBlocksOf } from './walkthrough.ts';
 
-const PAGE = fencedBlocksOf(await readFile(new URL('../../../kv/OPERATE.md', import.meta.url), 'utf8'));
+const PAGES = ['book/operate-kv.md', 'reference/kv-operations.md'];
+const texts = await Promise.all(
+  PAGES.map((page) => readFile(new URL(`../../../docs/${page}`, import.meta.url), 'utf8')),
+);
+const BLOCKS = texts.flatMap((text) => fencedBlocksOf(text));
 
 const SLOW = /error KV_(NO_LEADER|NO_MAJORITY|NODE_UNKNOWN|TIMEOUT|UNREACHABLE)/;
 
-/** Returns the fenced block of OPERATE.md that is labelled `name` after its language. */
+/** Returns the fenced block of `PAGES` that is labelled `name` after its language. */
 export function manualBlock(name: string): string {
-  const found = PAGE.find(({ info }) => info === name);
-  if (!found) throw new Error(`OPERATE.md has no block "${name}".`);
+  const found = BLOCKS.find(({ info }) => info === name);
+  if (!found) throw new Error(`There is no block "${name}" in ${PAGES.join(' or ')}.`);
   return found.text;
 }
 
-/** The `node.json` from OPERATE.md, with the name and addresses of this host. */
+/** The `node.json` from operate-kv.md, with the name and addresses of this host. */
 export const configOf = (host: number): string =>
   manualBlock('config')
     .replace('"n1"', `"n${host}"`)
@@ -47,7 +51,7 @@ async function install(prefix: string, version: string): Promise<void> {
   await symlink(main, join(prefix, 'node_modules/.bin/synod'));
 }
 
-/** Creates hosts as OPERATE.md describes. Each has a network namespace, and a directory that acts as its root. */
+/** Creates hosts as operate-kv.md describes. Each has a network namespace, and a directory that acts as its root. */
 export async function createTestDeployment() {
   const home = await emptyDirectory();
   const network = await createNetwork();
@@ -88,7 +92,7 @@ export async function createTestDeployment() {
     shell,
     run,
     admin,
-    /** Step 2 of OPERATE.md. */
+    /** Step 2 of operate-kv.md. */
     async install(host: number): Promise<void> {
       await network.add(host);
       const links = Object.keys(versions).map((name) => `ln -s ${home}/${name} /opt/synod/${name}`);

@@ -1,3 +1,7 @@
+// A run requires that no acknowledged step is lost or doubled, and that no definite error has an effect. Messages
+// arrive once and in order, and money is conserved. Each timer fires once and not early, each promise finishes, each
+// account is migrated, and its stored history has every step once. No entity is parked or stays in memory.
+
 import { type AccountEntry, OPENING_BALANCE, type Payment } from './journal.ts';
 import { type AccountRecord, historyProblem } from './stored-history.ts';
 

@@ -1,3 +1,9 @@
+// Judges the clients that watch, list and lease the keys under `tracked/`. What it does not find:
+// - A write with an unknown outcome is required only once a client has seen it.
+// - Each page and backup is judged separately, so two of them may order concurrent writes differently.
+// - A fault lasts about 8 s at most. A watch that stalls only that long shows in the longest delay, not as a violation.
+// - Of the keys `k1`, `k2`, …, a backup is judged on the newest six, unless the fault `restore` restores it.
+
 import { recordsOfType, type TortureHistory } from '../history.ts';
 import { ChangeIndex } from './change-index.ts';
 import {

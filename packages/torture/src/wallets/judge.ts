@@ -1,4 +1,6 @@
 // The judge compares the app's table with the wallets' journals, and uses no code of the entities.
+// The sum of the table, the wallets and the kept messages must stay the same. A committed event takes effect once and
+// in order, or is kept once if it is rejected. A payout commits at most once, and is then never refunded.
 import type { AppTransaction, Deposit, LedgerRow, Payout, WalletEntry, WalletHistory } from './records.ts';
 
 export interface WalletProblem {
