@@ -371,7 +371,7 @@ it('the elements can be imported on a server, without a DOM', async () => {
 });
 
 it('the manual quotes the example files of the custom elements', async () => {
-  const readme = await readFile(fileURLToPath(new URL('../EMBED.md', import.meta.url)), 'utf8');
+  const page = await readFile(fileURLToPath(new URL('../../packages/docs/book/draw.md', import.meta.url)), 'utf8');
   for (const name of ['plain.html', 'plain.ts', 'react.tsx'])
-    expect(readme.includes((await example(name)).trim().replaceAll('@synod/', 'synod/')), name).toBe(true);
+    expect(page.includes((await example(name)).trim().replaceAll('@synod/', 'synod/')), name).toBe(true);
 });

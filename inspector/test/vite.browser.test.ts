@@ -146,12 +146,19 @@ it("records the example's bugs with their source lines, also under a base path",
   expect(complaints).toEqual([]);
 });
 
-it("the tutorial's code and copied test match the example", async (context) => {
+it("the book's code and copied test match the example", async (context) => {
   const { root, url, records, shop, edit } = await serveExample();
-  const tutorial = (await readFile(join(INSPECTOR, '../packages/docs/tutorials/debug-your-app.md'), 'utf8'))
-    .replace("'synod/vite", "'synod/inspector/vite")
-    .replaceAll("'synod/", "'@synod/");
-  const [config, component, test, options, ...others] = fencedBlocksOf(tutorial);
+  const blocksOf = async (name: string) => {
+    const text = await readFile(join(INSPECTOR, '../packages/docs/book', name), 'utf8');
+    const blocks = fencedBlocksOf(
+      text.replace("'synod/vite", "'synod/inspector/vite").replaceAll("'synod/", "'@synod/"),
+    );
+    return blocks.filter(({ line }) => text.split('\n')[line - 2]?.includes('/vite.browser.test.ts'));
+  };
+  const [config, component, options, test, ...others] = [
+    ...(await blocksOf('watch.md')),
+    ...(await blocksOf('replay.md')),
+  ];
   expect(others).toEqual([]);
   for (const block of [config, component]) {
     const source = await readFile(join(root, block?.info ?? ''), 'utf8');

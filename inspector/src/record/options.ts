@@ -32,7 +32,10 @@ export interface RecordingOptions {
   readonly limits?: ValueLimits;
   /** Calls `read` outside a framework's dependency tracking, as Svelte's `untrack` does. Vue needs none. */
   readonly untrack?: <T>(read: () => T) => T;
-  /** Whether to record the results of guards, and the values that they read. Default: true. */
+  /**
+   * Whether to record the results of guards, and the values that they read. Without them, a chart has no labels from
+   * the machine's code. Default: true.
+   */
   readonly guards?: boolean;
 }
 

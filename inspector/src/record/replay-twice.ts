@@ -15,7 +15,8 @@ const TIME = /\b\d{1,4}([./-])\d\d?\1\d{1,4}(T[\d:.]+Z?|\b)|\d+(:\d+)+(\s[AP]M)?
 /**
  * Runs `replay` twice, the second time with another clock, to find the values that vary between runs.
  * Returns the first snapshot, and a matcher for `toEqual`: `recorded(value)` matches `value`, or a value of its type
- * that differed between the replays. In such a text, the words that both replays share must still match.
+ * that differed between the replays. In such a text, the words that both replays share must still match,
+ * except for dates and UUIDs. A fraction may differ by one part in 10¹³. A generated key is matched by its position.
  * `machines` are the arguments of the two replays, from two loads of the module.
  * Without them, a random UUID matches any other.
  */

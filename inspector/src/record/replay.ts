@@ -87,7 +87,10 @@ export interface MachineReplay {
   setDraws(draws: Draws): void;
   /** Returns an actor's effects in the latest `take`. Before the first `take`, returns those of its start. */
   effects(name?: string): StepEffects;
-  /** Puts `event` into an actor's mailbox just ahead of its next event of the type `type`. */
+  /**
+   * Puts `event` into an actor's mailbox just ahead of its next event of the type `type`. This keeps the place of an
+   * event that arrived during a step. It cannot do so in an actor's initial step.
+   */
   sendAheadOf(type: string, event: AnyEventObject, to?: string): void;
   /** Executes the machines' custom actions during `steps`. */
   withActions(steps: () => void): void;

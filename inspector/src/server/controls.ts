@@ -17,7 +17,11 @@ import type { SystemState } from '../model/system/state.ts';
 /** Applies one kind of link fault. */
 type ApplyLinkFault = (fault: LinkFault) => Promise<void>;
 
-/** The actions that the host app implements. The page offers only these. Each rejects with a coded error on failure. */
+/**
+ * The actions that your program implements. The page offers only these. Each rejects with a coded error on failure.
+ * They apply to nodes, and each is recorded in the traces of the nodes that it affects. The runtime's
+ * `createFaultyTransport` and `createSkewedClock` implement most of them.
+ */
 export interface Controls
   extends Readonly<
     Partial<Record<NodeControl, (node: string) => Promise<void>> & Record<LinkControl, ApplyLinkFault>>
@@ -32,7 +36,8 @@ export interface Controls
   read?(key: string): Promise<string | null>;
   /**
    * Writes a key. Call `sending` before the command leaves, so that the story follows it. Any error other than a
-   * `SynodError` with `definite` leaves the write in doubt.
+   * `SynodError` with `definite` leaves the write in doubt. `sending` takes the values of the fields that the protocol's
+   * `view.request` names. The story misses stages if one step appends more than 24 entries.
    */
   write?(key: string, value: string, sending: (command: SentCommand) => void): Promise<void>;
 }

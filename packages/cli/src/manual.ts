@@ -18,7 +18,7 @@ const PAGES: Readonly<Record<string, string>> = {
   experiment: 'packages/experiments/README.md',
   explain: 'packages/cli/ERRORS.md',
   generate: 'packages/testgen/README.md',
-  inspect: 'inspector/README.md',
+  inspect: 'packages/docs/book/draw.md',
   history: 'packages/cli/HISTORY.md',
   recover: 'packages/docs/book/restore.md',
   run: 'packages/cli/CLUSTERS.md',
@@ -27,7 +27,10 @@ const PAGES: Readonly<Record<string, string>> = {
   torture: 'packages/cli/TORTURE.md',
   mutate: 'packages/testgen/MUTANTS.md',
   property: 'packages/testgen/PROPERTIES.md',
-  validate: 'packages/validator/README.md',
+  mutants: 'packages/docs/book/models.md',
+  replay: 'packages/docs/book/replay.md',
+  sim: 'packages/docs/book/models.md',
+  validate: 'packages/docs/reference/protocols.md',
 };
 
-export const manualOfCommand = (name: string): string => manualPathOf(PAGES[name] ?? 'packages/cli/README.md');
+export const manualOfCommand = (name: string): string => manualPathOf(PAGES[name] ?? 'packages/docs/book/index.md');

@@ -7,10 +7,14 @@ import { emptyDirectory, startCommand } from '@synod/test-support/command/synod'
 import { applyDiff, type FencedBlock, fencedBlocksOf, missingLine } from '@synod/test-support/command/walkthrough';
 import { expect, it } from 'vitest';
 
-const PAGE = join(ROOT, 'packages/docs/tutorials/lease.md');
+const PAGE = join(ROOT, 'packages/docs/book/lease.md');
 
 /** Runs the tutorial's commands, and returns their output. */
-async function typed(folder: string, { text, info }: FencedBlock, file: string): Promise<string> {
+async function typed(
+  folder: string,
+  { text, info }: Pick<FencedBlock, 'text' | 'info'>,
+  file: string,
+): Promise<string> {
   const commands = text.replaceAll(/\/path\/to\/synod\/synod-[\d.]+tgz/g, file);
   const status = info === 'fails' ? '[ $? = 1 ]' : '[ $? = 0 ]';
   return runInCleanShell(folder, 'sh', '-c', `exec 2>&1; (set -e; ${commands}); ${status}`);
@@ -33,4 +37,9 @@ it('each command of the lease tutorial gives the documented output', { tags: 'ex
     } else if (language === 'sh') last = await typed(folder, block, file);
     else expect(missingLine(last, text), `${PAGE}:${line}\n${last}`).toBeUndefined();
   }
+  // The page says that its simulation needs the store's guard.
+  const store = join(folder, 'lease/store.ts');
+  await writeFile(store, (await readFile(store, 'utf8')).replace('token >= store.token', 'true'));
+  const text = 'npx synod sim lease --seeds 1..50 --faults pause';
+  expect(await typed(folder, { text, info: 'fails' }, file)).toContain('Fencing');
 });

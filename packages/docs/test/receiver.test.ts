@@ -15,7 +15,7 @@ import { shell } from './support/shell.ts';
 
 // Needs the registry. The workspace's copy of `@xstate/inspect` has a private XState 4, which a user does not get.
 it('a receiver of @xstate/inspect, installed as the manual says, sees an actor', { tags: 'exhaustive' }, async () => {
-  const section = sectionOf(read('inspector/APPS.md'), 'receivers-of-xstateinspect-08') ?? '';
+  const section = sectionOf(read('packages/docs/reference/inspector.md'), 'receivers-of-xstateinspect') ?? '';
   const [install = '', code = '', run = ''] = fencedBlocksOf(section).map(({ text }) => text);
   const folder = await emptyDirectory();
   await runInCleanShell(folder, 'sh', '-ec', install);

@@ -20,12 +20,12 @@ describe('documented sample output matches the real output', () => {
 
   it('for the record of a fault', () => {
     const record = faultBegins({ kind: 'partition', groups: [['n1'], ['n2', 'n3']] }, { by: 'person' });
-    expect(samplesOf('packages/protocol/README.md')).toEqual([`${JSON.stringify(record)}\n`]);
+    expect(samplesOf('packages/docs/reference/formats.md')).toEqual([`${JSON.stringify(record)}\n`]);
   });
 
   it('for the story of a run', { tags: 'exhaustive' }, async () => {
-    const [, command = ''] = /`synod (sim .* --story)` prints/.exec(read('inspector/EXPLANATIONS.md')) ?? [];
-    const lines = samplesOf('inspector/EXPLANATIONS.md').join('').trimEnd().split('\n');
+    const [, command = ''] = /`synod (sim .* --story)` prints/.exec(read('packages/docs/reference/inspector.md')) ?? [];
+    const lines = samplesOf('packages/docs/reference/inspector.md').join('').trimEnd().split('\n');
     const { out } = await synod(...command.split(' '), '--no-save');
     expect(out.split('\n').filter((line) => lines.includes(line))).toEqual(lines);
   });

@@ -27,6 +27,34 @@ import { hookActorConstructor } from '../src/actor-hooks.ts';
 import { PureActorSystem } from '../src/open/system.ts';
 
 // The undocumented XState fields that this package uses. If a new XState version fails here, update this package.
+//
+// The package also relies on these facts about XState 5.33. Check them for a new version too:
+// - A pure step returns actions as data, with `params` resolved. A timer is `xstate.raise { event, id, delay }`, and
+//   its cancellation is `xstate.cancel { sendId }`. An immediate `raise` is listed although the step has consumed it.
+//   `emit` is `xstate.emit { event }`; `assign` is not listed. Interpret these actions; never call `exec`.
+// - A `raise` whose delay is no number is immediate, and looks like one without a delay. So `host/delays.ts` wraps
+//   `resolve` and `execute` of a hosted machine's delayed actions. Under `createActor`, the wrappers only call the
+//   originals.
+// - `transition()` calls the context factory again with `input: undefined`, and swallows what it throws.
+// - In a pure step, `sendTo(({ system }) => system.get('x'))` sends to the actor itself without a warning; a string
+//   target outside of `snapshot.children` throws. Therefore protocols use no `sendTo`, `invoke`, `spawn` or actor
+//   references.
+// - Guards receive `{ context, event }` only. An error in a guard or `assign` is thrown by a pure step, and puts a live
+//   actor into `status: 'error'`.
+// - `SimulatedClock.increment(100)` fires a 10 ms heartbeat once, so Synod has its own virtual clocks.
+// - A delayed `raise` without an id gets a random one. Session ids (`x:0`) are global to the process. `startedAt` is
+//   `Date.now()`. None of them may reach a trace.
+// - The timer of a numeric delay is called `xstate.after.10.…`: name every delay.
+// - `_nodes` is in insertion order, and `always` follows it, so that a restored actor can differ from a live one. Sort
+//   by document order where order matters.
+// - `reenter: true` into a history child of a parallel root drops the root from `_nodes`. `value` is complete, because
+//   XState adds missing ancestors and initial states to it.
+// - A microstep finds its exit set with the old history, and its entry set with the new one. A microstep that records a
+//   history always makes a new snapshot.
+// - `options.maxIterations` is infinite by default: set it.
+// - An imported `emit`, `assign` or `raise` narrows `event` inside `on.X`; the `emit` of `setup()` does not.
+// - An `inspect` function that does nothing still slows an actor: attach it only while somebody watches.
+//   `@xstate.microstep` (with `_transitions`) and `@xstate.action` carry what the public inspectors leave out.
 
 interface PrivateField {
   readonly name: string;
