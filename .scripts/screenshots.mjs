@@ -74,12 +74,12 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
   }
 }
 
-/** The Why? view of the race in the tutorial "Find a race in your app". */
+/** The Why? view of the race on the page "Find a race". */
 async function screenshotWhy(browser) {
   // The module must lie where it can import XState.
   const folder = await mkdtemp(join(root, 'inspector/example/race-'));
   try {
-    const tutorial = await readFile(join(root, 'packages/docs/tutorials/find-a-race.md'), 'utf8');
+    const tutorial = await readFile(join(root, 'packages/docs/book/find-a-race.md'), 'utf8');
     const [module, saved, html] = ['shop.ts', 'run.json', 'run.html'].map((name) => join(folder, name));
     await writeFile(module, /```ts shop.ts\n(.*?)```/s.exec(tutorial)[1]);
     // The command fails, because it finds the violation.

@@ -13,11 +13,11 @@ export function manualPathOf(page: string): string {
 
 /** The pages of the commands that have their own. */
 const PAGES: Readonly<Record<string, string>> = {
-  check: 'packages/testgen/CHECK.md',
+  check: 'packages/docs/book/find-a-race.md',
   entities: 'packages/entities/OPERATE.md',
   experiment: 'packages/experiments/README.md',
   explain: 'packages/cli/ERRORS.md',
-  generate: 'packages/testgen/README.md',
+  generate: 'packages/docs/book/generate.md',
   inspect: 'packages/docs/book/draw.md',
   history: 'packages/cli/HISTORY.md',
   recover: 'packages/docs/book/restore.md',
@@ -25,8 +25,8 @@ const PAGES: Readonly<Record<string, string>> = {
   status: 'packages/cli/CLUSTERS.md',
   stop: 'packages/cli/CLUSTERS.md',
   torture: 'packages/cli/TORTURE.md',
-  mutate: 'packages/testgen/MUTANTS.md',
-  property: 'packages/testgen/PROPERTIES.md',
+  mutate: 'packages/docs/book/generate.md',
+  property: 'packages/docs/book/values.md',
   mutants: 'packages/docs/book/models.md',
   replay: 'packages/docs/book/replay.md',
   sim: 'packages/docs/book/models.md',

@@ -45,7 +45,11 @@ const otherEvents: Variation = (step, later, _, events) => [
   ...events.map((event) => [event, step, ...later]),
 ];
 
-/** Adds the step at which a failing run leaves the nearest passing one. Calls `onTry` for each run that it tries. */
+/**
+ * Adds the step at which a failing run leaves the nearest passing one. Calls `onTry` for each run that it tries.
+ * It tries three kinds of change in turn, each as late as possible: another order of the steps; another result of a
+ * promise, or a timer that fires first; one event or fault less, or one outside event more.
+ */
 export function withDecidingStep(
   machine: AnyStateMachine,
   options: AppOptions,

@@ -36,6 +36,11 @@ const hasTarget = ({ target }: AnyTransitionDefinition): boolean => !!target?.le
 
 const resultEventsOf = (id: string) => [`xstate.done.actor.${id}`, `xstate.error.actor.${id}`];
 
+/**
+ * A stuck state is a violation if each `onDone` has a target, unless each has a guard and the state has other work:
+ * substates, or a handler without a target. It is a warning if only some `onDone` have a target, or if a state without
+ * other work has one elsewhere. Any other state may stay, such as a last one that only sends a report.
+ */
 function waitOf(owner: AnyStateNode, invoke: Wait['invoke']): Wait | undefined {
   const [done = [], error = []] = resultEventsOf(invoke.id).map((type) => owner.transitions.get(type));
   const inner = [...done, ...error].flatMap(({ target = [] }) =>

@@ -22,6 +22,8 @@ export interface CompleteModel {
 /**
  * Searches all states within bounds on their quantities. Each bound begins at the first value of its quantity.
  * Whenever the search is complete, some bounds rise to include the states that lie one step beyond them.
+ * A bound allows at least two steps of growth, and usually three. While work remains, it rises until it passes the
+ * numbers that the machine and its rules compare with.
  */
 export class SmallModel implements SearchScope {
   readonly search: AppSearch;

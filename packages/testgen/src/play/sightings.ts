@@ -17,7 +17,9 @@ interface Sighting {
 /**
  * Finds a state or context that the system has lost during a run. `context: undefined` alone proves nothing, because a
  * correct system has no record before its creation or after its deletion. It is a loss if the system has shown the
- * field while the model was in a like situation.
+ * field in the same state of the model. The record may be gone, though, if since then a field of the model has become
+ * empty or zero, a text or a flag has changed, or a field that `observe` omits has changed. It may also be gone if the
+ * context is back at values for which the field was undefined before.
  */
 export class Sightings {
   readonly #all: Sighting[] = [];

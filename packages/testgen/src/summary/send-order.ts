@@ -53,7 +53,11 @@ class Timer implements Form {
   isRefreshed = false;
 }
 
-/** Tells a `SendUsage` when each function runs: at once, once later, or at any time. */
+/**
+ * Tells a `SendUsage` when each function runs: at once, once later, or at any time. Loops, intervals, recursion and
+ * listeners can send again, except for `once` and `{ once: true }`. Every event can come again if the code stores
+ * `sendBack`, computes an event type, sends from a generator, or uses `self` or `system`.
+ */
 class SendInterpreter extends UsageInterpreter {
   declare readonly effects: SendUsage;
   knowsOrder = true;

@@ -1,4 +1,4 @@
-// Defines properties as PROPERTIES.md and CHECK.md do.
+// Defines properties as packages/docs/book/find-a-race.md and reference/check.md do.
 // The oracles and their imports may not use the code of testgen.
 import type { streamOf } from '@synod/protocol';
 import type { AnyEventObject } from 'xstate';

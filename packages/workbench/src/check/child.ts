@@ -43,7 +43,11 @@ const TASKS = {
     Reflect.get(nodeModule, 'flushCompileCache')?.();
     return JSON.parse(toJson(report));
   },
-  /** Prepares for the next machine. Returns false if that machine could tell this process from a new one. */
+  /**
+   * Prepares for the next machine. Returns false if that machine could tell this process from a new one: a module has
+   * changed a global, the environment or the working directory, has left a timer, a listener or a socket, or has loaded
+   * a native addon or required an ES module. `--dom` and most `--setup` modules thus cost a process for each machine.
+   */
   async reset(): Promise<boolean> {
     if (!hasLeftovers || hasWarned || process.memoryUsage().heapUsed > MAX_HEAP_BYTES) return false;
     return !(await hasLeftovers()) && forgetModules();
