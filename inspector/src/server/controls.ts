@@ -36,8 +36,8 @@ export interface Controls
   read?(key: string): Promise<string | null>;
   /**
    * Writes a key. Call `sending` before the command leaves, so that the story follows it. Any error other than a
-   * `SynodError` with `definite` leaves the write in doubt. `sending` takes the values of the fields that the protocol's
-   * `view.request` names. The story misses stages if one step appends more than 24 entries.
+   * `SynodError` with `definite` leaves the write in doubt. `sending` takes the values of the fields that the
+   * protocol's `view.request` names. The story misses stages if one step appends more than 24 entries.
    */
   write?(key: string, value: string, sending: (command: SentCommand) => void): Promise<void>;
 }
