@@ -54,7 +54,10 @@ export interface SimulateOptions {
   readonly coverage?: boolean;
   /** Indices of the configuration's requests to make. Default: all. The shrinker omits some. */
   readonly requests?: readonly number[];
-  /** Steps that the user chose, in order. Default: none. */
+  /**
+   * Steps that the user chose, in order. The run stays deterministic. A node that is crashed in this way restarts, at
+   * the latest, when all faults heal. Default: none.
+   */
   readonly deviations?: readonly Deviation[];
   /** Called when a `sometimes` property is reached. */
   readonly onReached?: (property: string) => void;

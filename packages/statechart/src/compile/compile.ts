@@ -37,6 +37,7 @@ export interface Compiled<TMachine extends AnyStateMachine = AnyStateMachine> ex
 /**
  * Compiles a machine, so that its chart is analysed once per set of active states instead of in every step.
  * Snapshots, effects and errors equal those of `createEngine(machine)`, and each engine accepts the other's snapshots.
+ * A history state's wrong default target throws XState's error when it is needed, but before the exit actions.
  * @throws SynodError `COMPILE_UNSUPPORTED` for a machine with other actors (invoke, spawn, sendTo):
  * use `createEngine(machine)` for it. Uses inside `assign` or `enqueueActions` are detected only when the action runs.
  */
