@@ -12,15 +12,11 @@ const PAGES = [
   'inspector/*.md',
   'machines/*.md',
   'machines/src/*/*.md',
-  'machines/src/_shared/*/*.md',
   'packages/*.md',
   'packages/*/*.md',
-  'packages/docs/algorithms/*.md',
   'packages/docs/book/*.md',
-  'packages/docs/guides/*.md',
   'packages/docs/reference/*.md',
-  'packages/docs/tutorials/*.md',
-  'packages/examples/apps/*/*.md',
+  'packages/examples/*/*/*.md',
   'runtime/*.md',
 ];
 

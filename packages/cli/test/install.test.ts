@@ -68,8 +68,8 @@ async function app(source: string, ...flags: string[]): Promise<string> {
     '@types/react@19',
     '@xstate/react@6',
   );
-  const guide = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/guides/embed.md'), 'utf8'));
-  const readme = fencedBlocksOf(await readFile(join(ROOT, 'packages/rpc/README.md'), 'utf8'));
+  const guide = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/book/actors.md'), 'utf8'));
+  const readme = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/book/rpc.md'), 'utf8'));
   const example = guide.find(({ info }) => info === 'raft.ts');
   await writeFile(join(folder, 'example.ts'), example?.text ?? '');
   const calls = readme.find(({ text }) => text.includes("from 'synod/rpc'"));
@@ -281,11 +281,13 @@ await server.stop();
 await system.kill();`;
 
 it.each(['npm install', 'npx --yes pnpm@12 add'])(
-  'a request produces spans when the OpenTelemetry SDK of OBSERVE.md is installed with %s',
+  'a request produces spans when the OpenTelemetry SDK of the reference is installed with %s',
   { tags: 'exhaustive', timeout: 600_000 },
   async (install) => {
     const [, sdk] =
-      /npm install (@opentelemetry.*)/.exec(await readFile(join(ROOT, 'packages/kv/OBSERVE.md'), 'utf8')) ?? [];
+      /npm install (@opentelemetry.*)/.exec(
+        await readFile(join(ROOT, 'packages/docs/reference/kv-operations.md'), 'utf8'),
+      ) ?? [];
     const folder = await emptyDirectory();
     await writeFile(join(folder, 'package.json'), '{}');
     await writeFile(join(folder, 'app.mjs'), TRACED_APP);

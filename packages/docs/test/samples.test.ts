@@ -15,7 +15,7 @@ describe('documented sample output matches the real output', () => {
     const clock = Object.assign(createVirtualClock(), { wall: () => Date.parse('2026-01-05T09:12:44.031Z') });
     const log = createKvLog({ node: 'n1', clock, stream: { write: (line: string) => lines.push(line) } });
     log({ level: 'info', code: 'LEADER_CHANGED', shard: 3, text: 'n2 leads in term 4.' });
-    expect(samplesOf('packages/kv/OBSERVE.md')).toEqual(lines);
+    expect(samplesOf('packages/docs/reference/kv-operations.md')).toEqual(lines);
   });
 
   it('for the record of a fault', () => {

@@ -35,7 +35,7 @@ describe('each snippet', () => {
   });
 
   it('that starts a node by hand matches the command of the tested systemd unit', () => {
-    const [, command] = /^ExecStart=(.*)$/m.exec(read('packages/kv/OPERATE.md')) ?? [];
+    const [, command] = /^ExecStart=(.*)$/m.exec(read('packages/docs/book/operate-kv.md')) ?? [];
     expect(all.find(({ info }) => info === 'start')?.text).toBe(`sudo -u synod ${command}\n`);
   });
 
@@ -66,7 +66,7 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
   for (const snippet of having('evaluated'))
     it(`runs the code of ${at(snippet)}`, (context) => runCode(snippet, context));
 
-  it('runs the blocks of packages/kv/API.md as one program', async () => {
+  it('runs the blocks of packages/docs/book/kv.md as one program', async () => {
     const { SnippetHost } = await import('./support/evaluate.ts');
     const { createKvClient } = await importInApp<typeof import('@synod/kv/client')>('synod/kv/client');
     const host = new SnippetHost(false);
@@ -76,7 +76,7 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
     host.addresses.set(/http:\/\/127\.0\.0\.1:740\d/g, server.url).set('10.0.0.7', '127.0.0.1');
     // The store's own test of this page compares the printed values.
     host.outcome = () => expect(host.printed).not.toEqual([]);
-    const blocks = snippets(['packages/kv/API.md']).filter(({ language }) => language === 'ts');
+    const blocks = snippets(['packages/docs/book/kv.md']).filter(({ language }) => language === 'ts');
     await host.evaluate(blocks.map(({ text }) => text).join(''), {
       createKvClient: (options: { endpoints: string[] }) => createKvClient({ ...options, timeoutMs: 60_000 }),
     });

@@ -21,7 +21,7 @@ import { ApiLinks, apiFileOf, modulePage, SHAPES_FILE, shapesPage } from './api-
 
 const INTRODUCTION = `# API
 
-One page for each import of the package, made from its declarations. The [manual](../../../README.md) explains how the
+One page for each import of the package, made from its declarations. The [book](../book/index.md) explains how the
 parts work together.
 
 These pages list the public API. Other names and import paths of earlier releases keep working, but are deprecated.

@@ -1,4 +1,5 @@
 // The variables that snippets use without defining them. A page without an entry has those of its folder's readme.
+// Most entries are for the pages of the last release.
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
 import type { System } from '@synod/runtime';
@@ -59,7 +60,7 @@ async function orders(host: SnippetHost): Promise<SnippetScope> {
 
 /** Matches the pages and snippets that need real time, because they wait for sockets or files. */
 export const REAL_TIME =
-  /^packages\/replicated.*createLmdbStorage|^(inspector|machines\/src|packages\/(entities|kv|nats|ntp|rpc|trace|testgen))\/(?!.*changeMembers)|^README|Broadcast|wss:/s;
+  /^packages\/replicated.*createLmdbStorage|^(inspector|machines\/src|packages\/(entities|kv|nats|ntp|rpc|trace|testgen))\/(?!.*changeMembers)|^README|Broadcast|wss:|nats\.example|disciplinedClock|type: 'Hello'/s;
 
 export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Promise<SnippetScope> | SnippetScope> = {
   async 'inspector/README.md'(host) {
