@@ -20,7 +20,6 @@ for (const name of specificationNames()) {
   ]);
   const messages = messageTable(await readFile(new URL('messages.ts', folder), 'utf8'));
   checkListed(name, await write(new URL('README.md', folder), { ...all, messages }, [/^chart /, /^messages$/]));
-  if (name === 'entity-activation') await write(new URL('../packages/entities/DESIGN.md', machines), all, [/^chart /]);
 }
 if (check && stale > 0) process.exitCode = 1;
 

@@ -59,21 +59,21 @@ describe('the built site', () => {
 });
 
 const QUESTIONS = [
-  ['how do I stop a job from running twice?', /guides\/elect/],
-  ['what does 3PC add, and when does it fail?', /algorithms\/commit|three-phase-commit/],
-  ['how do I back up the store?', /#.*back/],
-  ['run a cron job every night', /guides\/nightly-job/],
-  ['how do I install a specific release?', /guides\/install/],
-  ['remote call at most once', /guides\/call/],
-  ['how do I upgrade?', /upgrade/],
-  ['how do I run the store on three machines?', /three-machines|operate/],
-  ['how do I generate tests for my machine?', /generate-tests|testgen|tutorials/],
-  ['how do I replay a failing run?', /guides\/debug|#failing-runs/],
+  ['how do I stop a job from running twice?', /book\/elect/],
+  ['what does 3PC add, and when does it fail?', /three-phase-commit/],
+  ['how do I back up the store?', /book\/operate-kv\.html#back/],
+  ['run a cron job every night', /book\/timers/],
+  ['how do I install a specific release?', /book\/install/],
+  ['remote call at most once', /book\/rpc/],
+  ['how do I upgrade?', /book\/install/],
+  ['how do I run the store on three machines?', /book\/operate-kv/],
+  ['how do I generate tests for my machine?', /book\/generate/],
+  ['how do I replay a failing run?', /book\/replay/],
   ['what happens when the disk is full?', /disk/i],
-  ['how do I encrypt the traffic between nodes with TLS?', /security|open-networks|tls/],
-  ['election timeout', /guides\/elect\.html#set-the-election-timeout/],
-  ['deploy cluster', /guides\/three-machines/],
-  ['flaky failure', /guides\/debug\.html#reproduce/],
+  ['how do I encrypt the traffic between nodes with TLS?', /book\/network/],
+  ['election timeout', /book\/elect|reference\/replication\.html#elections/],
+  ['deploy cluster', /book\/(deploy|operate-kv)/],
+  ['flaky failure', /book\/replay/],
   ['KV_TIMEOUT', /errors\.html#KV_TIMEOUT/],
 ] as const;
 
@@ -104,19 +104,17 @@ describe('in a browser', () => {
     expect(await built('algorithms/elements/ELK-LICENSE.md')).toContain('Eclipse Public License');
   });
 
-  it('the sidebar has the guides in the groups of their index', async (context) => {
-    const { page } = await open(context, `${site.url}guides/elect.html`);
-    const guides = page.locator('.VPSidebarItem.level-0', { has: page.getByRole('heading', { name: /^Guides$/ }) });
-    const groups = await guides
-      .locator('.level-1')
+  it('the sidebar has the whole book, in the order and the groups of its index', async (context) => {
+    const { page } = await open(context, `${site.url}book/elect.html`);
+    const groups = await page
+      .locator('.VPSidebarItem.level-0.collapsible')
       .evaluateAll((all) => all.map((group) => [...group.querySelectorAll('.text')].map((each) => each.textContent)));
-    const sections = read('packages/docs/guides/index.md').split(/^## /m).slice(1);
-    const listed = sections.map((section) => [section.split('\n')[0], ...(section.match(/(?<=^\| \[)[^\]]+/gm) ?? [])]);
-    expect(groups).toEqual(listed.filter((group) => group.length > 1));
-    expect(groups.length).toBeGreaterThan(2);
+    const sections = read('packages/docs/book/index.md').split(/^## /m).slice(1);
+    expect(groups).toEqual(sections.map((text) => [text.split('\n')[0], ...(text.match(/(?<=^- \[)[^\]]+/gm) ?? [])]));
+    expect(groups).toHaveLength(6);
   });
 
-  it('the home page shows its pictures in the selected theme', async (context) => {
+  it('the home page has a command for each use, and its picture in the selected theme', async (context) => {
     const { page, complaints } = await open(context, site.url, 'light');
     const shown = () =>
       page
@@ -124,17 +122,18 @@ describe('in a browser', () => {
         .evaluateAll((all: HTMLImageElement[]) =>
           all.map(({ src, naturalWidth }) => naturalWidth > 0 && src.split('/').at(-1)),
         );
-    const plain = ['machine-page.webp', 'why-app.webp'];
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp', ...plain, 'shop-light.webp']);
+    const commands = await page.locator('.VPFeature code').allTextContents();
+    expect(commands).toEqual(read('README.md').match(/(?<=\| `)npx synod [^`]+/g));
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-light.webp']);
     await page.getByRole('switch', { name: /dark theme/ }).click();
-    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp', ...plain, 'shop-dark.webp']);
+    await expect.poll(shown, PATIENCE).toEqual(['inspector-dark.webp']);
     expect(complaints).toEqual([]);
   });
 
   it.for(['light', 'dark'] as const)(
-    'a readme fits a 390 px screen and renders its diagram (%s theme)',
+    'a protocol\'s page fits a 390 px screen and renders its diagram (%s theme)',
     async (theme, context) => {
-      const { page, complaints } = await open(context, `${site.url}manual/machines/src/two-phase-commit/`, theme);
+      const { page, complaints } = await open(context, `${site.url}protocols/two-phase-commit.html`, theme);
       await page.setViewportSize({ width: 390, height: 800 });
       const drawn = async () => {
         await page
