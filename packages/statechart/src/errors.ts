@@ -37,7 +37,7 @@ export class SynodError extends Error {
   }
 }
 
-/** Whether `error` is a `SynodError`, optionally with a specific code. */
+/** Whether `error` is a `SynodError`, optionally with a specific code. It also recognises those of another bundle. */
 export const isSynodError = (error: unknown, code?: string): error is SynodError =>
   error instanceof SynodError && (code === undefined || error.code === code);
 
