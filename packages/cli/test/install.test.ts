@@ -28,6 +28,13 @@ export const protocol = defineProtocol({ name: 'own', machine, messages: {}, dur
 export const actor = createActor(machine, { inspect: createSynodInspector({ url: 'ws://127.0.0.1:1/publish?token=x' }) });
 `;
 
+/** The documented pages, with the servers that they take their types from. */
+const WEB_FILES = {
+  'book/lists.md': ['question.ts', 'server.ts', 'questions.tsx'],
+  'book/web.md': ['server/order.ts', 'server/setup.ts', 'server/shop.ts'],
+  'reference/entities-http.md': ['page.ts'],
+};
+
 const WRONG_CALL = `// @ts-expect-error: the types come from the schemas
 export const wrong = (): Promise<string> => client.call.add({ a: 1, b: 2 });
 `;
@@ -67,6 +74,8 @@ async function app(source: string, ...flags: string[]): Promise<string> {
     'react@19',
     '@types/react@19',
     '@xstate/react@6',
+    'pg@8',
+    '@types/pg@8',
   );
   const guide = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/book/actors.md'), 'utf8'));
   const readme = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs/book/rpc.md'), 'utf8'));
@@ -77,10 +86,12 @@ async function app(source: string, ...flags: string[]): Promise<string> {
   await writeFile(join(folder, 'own.ts'), OWN);
   await cp(join(ROOT, 'packages/cli/test/fixtures/embedding.ts'), join(folder, 'embedding.ts'));
   await cp(join(ROOT, 'packages/cli/test/fixtures/entity-page.ts.txt'), join(folder, 'hook.ts'));
-  const web = fencedBlocksOf(await readFile(join(ROOT, 'packages/entities/WEB.md'), 'utf8'));
-  const pages = ['page.ts', 'expense.tsx', 'expenses.tsx'];
-  await writeFile(join(folder, 'server.ts'), `${web[0]?.text}\nexport { api };`);
-  for (const name of pages) await writeFile(join(folder, name), web.find(({ info }) => info === name)?.text ?? name);
+  await mkdir(join(folder, 'server'));
+  for (const [page, names] of Object.entries(WEB_FILES)) {
+    const blocks = fencedBlocksOf(await readFile(join(ROOT, 'packages/docs', page), 'utf8'));
+    for (const name of names)
+      await writeFile(join(folder, name), blocks.find(({ info }) => info === name)?.text ?? name);
+  }
   const compilerOptions = {
     module: 'NodeNext',
     target: 'ES2023',
@@ -88,12 +99,13 @@ async function app(source: string, ...flags: string[]): Promise<string> {
     strict: true,
     types: ['node'],
     skipLibCheck: false,
+    rewriteRelativeImportExtensions: true,
   };
   await writeFile(
     join(folder, 'tsconfig.json'),
     JSON.stringify({
       compilerOptions,
-      files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', 'hook.ts', ...pages],
+      files: ['example.ts', 'calls.ts', 'own.ts', 'embedding.ts', 'hook.ts', ...Object.values(WEB_FILES).flat()],
     }),
   );
   return folder;
@@ -122,7 +134,6 @@ process.exit();`;
 
 /** Runs the guide's commands for ES modules on a server with `pg` and a top-level await. */
 async function bundlesForPostgres(folder: string): Promise<void> {
-  await runInCleanShell(folder, 'npm', 'install', 'pg@8');
   await writeFile(join(folder, 'server.js'), ON_POSTGRES);
   const guide = await readFile(join(ROOT, 'packages/docs/reference/platforms.md'), 'utf8');
   for (const [command] of guide.matchAll(/^npx (?!.*\.cjs).*/gm)) await runInCleanShell(folder, 'sh', '-ec', command);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { headingsOf, sectionOf } from '../src/markdown.ts';
+import { type Heading, headingsOf } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
 import { pageFiles } from '../src/paths.ts';
 
@@ -19,15 +19,12 @@ describe('a measured figure', () => {
     expect(all.filter((one) => all.some((other) => other !== one && other.figure === one.figure))).toEqual([]);
   });
 
-  it('has its command in the section that reports it', () => {
-    const sections = pages.flatMap(({ file, page }) =>
-      headingsOf(page)
-        .filter(({ text }) => /^(Speed|Throughput|Performance|Measured|Measurements)$/.test(text))
-        .map(({ anchor }) => ({ at: `${file}#${anchor}`, text: sectionOf(page, anchor) ?? '' })),
-    );
-    expect(sections.length).toBeGreaterThan(5);
-    expect(
-      sections.filter(({ text }) => !/npm (run|test) |synod \w+|\.test\.ts/.test(text)).map(({ at }) => at),
-    ).toEqual([]);
+  it('of speed stands on one page, where each section names its command', () => {
+    const speed = 'packages/docs/reference/speed.md';
+    const isOnSpeed = ({ text }: Heading) => /^(Speed|Throughput|Performance|Measured|Measurements)$/.test(text);
+    expect(pages.filter(({ page }) => headingsOf(page).some(isOnSpeed)).map(({ file }) => file)).toEqual([speed]);
+    const sections = read(speed).split(/^## /m).slice(1);
+    expect(sections.length).toBeGreaterThan(2);
+    expect(sections.filter((text) => !text.includes('npm run bench --'))).toEqual([]);
   });
 });

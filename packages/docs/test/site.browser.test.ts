@@ -131,7 +131,7 @@ describe('in a browser', () => {
   });
 
   it.for(['light', 'dark'] as const)(
-    'a protocol\'s page fits a 390 px screen and renders its diagram (%s theme)',
+    "a protocol's page fits a 390 px screen and renders its diagram (%s theme)",
     async (theme, context) => {
       const { page, complaints } = await open(context, `${site.url}protocols/two-phase-commit.html`, theme);
       await page.setViewportSize({ width: 390, height: 800 });
