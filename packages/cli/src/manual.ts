@@ -11,26 +11,33 @@ export function manualPathOf(page: string): string {
   return path.startsWith('..') || isAbsolute(path) ? file : path;
 }
 
-/** The pages of the commands that have their own. */
+const book = (name: string): string => `packages/docs/book/${name}.md`;
+
+/** The page of each command that `synod --help` lists. */
 const PAGES: Readonly<Record<string, string>> = {
-  check: 'packages/docs/book/find-a-race.md',
-  entities: 'packages/entities/OPERATE.md',
+  check: book('find-a-race'),
+  entities: book('operate-entities'),
   experiment: 'packages/experiments/README.md',
   explain: 'packages/cli/ERRORS.md',
-  generate: 'packages/docs/book/generate.md',
-  inspect: 'packages/docs/book/draw.md',
-  history: 'packages/cli/HISTORY.md',
-  recover: 'packages/docs/book/restore.md',
-  run: 'packages/cli/CLUSTERS.md',
-  status: 'packages/cli/CLUSTERS.md',
-  stop: 'packages/cli/CLUSTERS.md',
-  torture: 'packages/cli/TORTURE.md',
-  mutate: 'packages/docs/book/generate.md',
-  property: 'packages/docs/book/values.md',
-  mutants: 'packages/docs/book/models.md',
-  replay: 'packages/docs/book/replay.md',
-  sim: 'packages/docs/book/models.md',
+  fault: book('kv'),
+  generate: book('generate'),
+  history: 'packages/docs/reference/kv-operations.md',
+  inspect: book('draw'),
+  kv: book('kv'),
+  mutants: book('models'),
+  mutate: book('generate'),
+  new: book('starter-app'),
+  property: book('adapters'),
+  recover: book('restore'),
+  replay: book('replay'),
+  run: book('kv'),
+  sim: book('models'),
+  status: book('kv'),
+  stop: book('kv'),
+  torture: 'packages/docs/reference/kv-operations.md',
   validate: 'packages/docs/reference/protocols.md',
+  worker: 'packages/docs/reference/runtime.md',
 };
 
-export const manualOfCommand = (name: string): string => manualPathOf(PAGES[name] ?? 'packages/docs/book/index.md');
+/** The page of a command, or the contents of the book. */
+export const manualOfCommand = (name: string): string => manualPathOf(PAGES[name] ?? book('index'));

@@ -1,4 +1,4 @@
-import type { SynodError } from '@synod/protocol';
+import { isSynodError, type SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
 import { EXIT_HELP, exitCode, Output } from '@synod/terminal/output';
 import { withUserModules, writeOut } from '@synod/terminal/stdout';
@@ -100,10 +100,17 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
     if (thrown instanceof CommanderError) error = usageOf(thrown, args);
     else if (runsModules(args)) error = (await import('@synod/files/internal/modules')).withUserCause(thrown);
     if (!error && thrown instanceof CommanderError) return;
+    if (args[0] === 'init' && (args.length === 1 || thrown instanceof CommanderError)) error = withAppHint(error);
     new Output(args.includes('--json')).error(error);
     process.exitCode = exitCode(error);
   }
 }
+
+/** `synod init` is short for `synod kv init`, but newcomers expect it to make a project. */
+const withAppHint = (error: unknown): unknown =>
+  isSynodError(error) && error.code === 'USAGE'
+    ? usageError(`${error.message} "init" founds a key-value store; to start an app, use "synod new shop --app".`)
+    : error;
 
 /** Commands that users look for under `synod kv`, but that serve other kinds of cluster too. */
 const OUTSIDE_KV = new Map([

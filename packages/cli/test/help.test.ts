@@ -1,11 +1,13 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { runInOwnProcess, synod } from '@synod/test-support/command/synod';
 import type { Command } from 'commander';
 import { describe, expect, it } from 'vitest';
+import { OVERVIEW } from '../src/help.ts';
 import { createProgram } from '../src/program.ts';
 
 function helpOf(command: Command): string {
   let help = '';
+  command.setOptionValue('helpAll', true);
   command.configureOutput({ writeOut: (text) => (help += text), getOutHelpWidth: () => 100 }).outputHelp();
   return help;
 }
@@ -29,12 +31,16 @@ describe('synod --help', () => {
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').length).toBeLessThanOrEqual(40);
     expect(wideLines(out)).toEqual([]);
-    expect(out).toMatch(/^Usage: .*\n\nSynod is .*\n.*\n\n.*your XState machines:\n {2}generate /);
-    expect(out).toMatch(/^Manual: \S*README\.md; by task: \S*AGENTS\.md$/m);
+    expect(out).toMatch(/^Usage: .*\n\nSynod is .*\n.*\nStart with .*\n\n.*your XState machines:\n {2}generate /);
+    expect(out).toMatch(/^Manual: \S*book\/index\.md; by task: \S*AGENTS\.md$/m);
   });
 
   it('offers to play a machine', () => {
-    expect(find('synod').help).toMatch(/^ {2}inspect +play a machine .*^ {2}synod inspect \S+\.ts$/ms);
+    expect(find('synod').help).toMatch(/^Start with "synod inspect \S+\.ts".*^ {2}inspect +play a machine /ms);
+  });
+
+  it('lists entities apart from the clusters', () => {
+    expect(find('synod').help).toMatch(/\n\nStore your machines.*:\n {2}entities .*\n\n/);
   });
 
   it('lists every command except the short forms', () => {
@@ -60,6 +66,34 @@ describe('the help of each command', () => {
       expect(flagsIn(help).sort(), path).toEqual(command.options.map(({ long }) => long).sort());
       for (const group of help.split('\n\n')) expect(flagsIn(group).length, path).toBeLessThanOrEqual(9);
     }
+  });
+});
+
+describe('the help of check', () => {
+  it('leaves the flags and examples for protocols to --help-all', async () => {
+    const [short, long] = [await synod('check', '--help'), await synod('check', '--help-all')];
+    expect([short.code, long.code]).toEqual([0, 0]);
+    expect(flagsIn(short.out)).toEqual(expect.arrayContaining(['--max-events', '--crashes', '--dom', '--help-all']));
+    expect(short.out).not.toMatch(/--model|--partition|--no-symmetry|check raft/);
+    expect(flagsIn(long.out)).toEqual(flagsIn(find('synod check').help));
+    expect(long.out).toContain('synod check raft');
+  });
+});
+
+describe('the line "Manual:"', () => {
+  it.each(
+    Object.values(OVERVIEW)
+      .flatMap(Object.keys)
+      .filter((name) => name !== 'help'),
+  )('of %s names a page of its own', (name) => {
+    const [, page = ''] = /^Manual: (.+)$/m.exec(find(`synod ${name}`).help) ?? [];
+    expect(page).not.toMatch(/index\.md$/);
+    expect(existsSync(page), page).toBe(true);
+  });
+
+  it('of the overview names pages that exist', () => {
+    const [, ...pages] = /^Manual: (.+); by task: (.+)$/m.exec(find('synod').help) ?? [];
+    expect(pages.map(existsSync)).toEqual([true, true]);
   });
 });
 
@@ -109,6 +143,9 @@ it.each([
   ['fault partiton', 'Did you mean partition?'],
   ['check --max-evnts', 'Did you mean --max-events?'],
   ['--verison', 'Did you mean --version?'],
+  ['init', 'to start an app, use "synod new shop --app"'],
+  ['init shop', 'to start an app, use "synod new shop --app"'],
+  ['check --all-modls', 'Did you mean --all-models?'],
   ['kv status', 'use "synod status"'],
   ['kv run --nodes 3', 'use "synod run kv"'],
 ])('"synod %s" gets a suggestion', async (line, suggestion) => {

@@ -16,7 +16,9 @@ In GitHub Actions, findings become annotations. For many different values, use s
 
 Examples:
   synod check src/                        (every XState machine in a folder)
-  synod check ./shop.ts --max-events 4    (an ordinary XState machine)
+  synod check ./shop.ts --max-events 4    (an ordinary XState machine)`;
+
+const PROTOCOL_EXAMPLES = `
   synod check two-phase-commit --model gray-lamport --nodes 5
   synod check 3pc --partition --save counterexample.json
   synod check raft --crashes 2 --max-seconds 60
@@ -29,13 +31,16 @@ const FLAG_GROUPS = {
   'Report, for a machine or a folder:': '--strict --assumptions --lines',
   'Faults and limits, for a machine or a protocol:': '--crashes --drops --max-depth --max-states --max-seconds --first',
   'Results:': '--save --no-save --no-trace --json',
-  'For a protocol:': '--model --all-models --nodes --mutant --partition --duplicates --property',
-  'Search, for a protocol:': '--search --seed --workers --max-memory --exact --no-memo --no-symmetry --no-reduction',
   'Browser globals:': '--dom --setup',
 };
 
+const PROTOCOL_FLAG_GROUPS = {
+  'For a protocol:': '--model --all-models --nodes --mutant --partition --duplicates --property',
+  'Search, for a protocol:': '--search --seed --workers --max-memory --exact --no-memo --no-symmetry --no-reduction',
+};
+
 export function addCheckCommand(program: Command): void {
-  const command = groupFlags(program.command('check'), FLAG_GROUPS)
+  const command = groupFlags(program.command('check'), FLAG_GROUPS, PROTOCOL_FLAG_GROUPS)
     .argument(
       '[folder|machine|protocol]',
       'a folder with XState machines, a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their models',
@@ -72,7 +77,9 @@ export function addCheckCommand(program: Command): void {
       'show and save the run for this property; for a "sometimes" property, a run that reaches it',
     )
     .option('--json', 'print JSON')
-    .addHelpText('after', EXAMPLES)
+    .option('--help-all', 'show this help with the flags and examples for protocols')
+    .on('option:help-all', () => command.help())
+    .addHelpText('after', () => EXAMPLES + (command.getOptionValue('helpAll') ? PROTOCOL_EXAMPLES : ''))
     .addHelpText('after', verdictHelp('a property is violated, or --strict fails') + NATS_EXIT_STATUS_HELP)
     .action(async (protocol: string | undefined, options: CheckCommandOptions) => {
       const output = new Output(options.json === true);

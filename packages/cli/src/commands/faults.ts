@@ -10,7 +10,7 @@ import { readGroups } from '@synod/cluster/launcher/groups';
 import { SynodError } from '@synod/protocol';
 import { EXIT_HELP, Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { manualPathOf } from '../manual.ts';
+import { manualOfCommand } from '../manual.ts';
 import { withClusterOptions } from './cluster.ts';
 import { addLinkCommands } from './link-faults.ts';
 
@@ -29,7 +29,7 @@ export function addFaultCommand(program: Command): void {
   const fault = program
     .command('fault')
     .description('inject a fault into the cluster that "synod run" has started')
-    .addHelpText('after', () => `${HELP}\n${EXIT_HELP}\n\nManual: ${manualPathOf('packages/cli/CLUSTERS.md')}`);
+    .addHelpText('after', () => `${HELP}\n${EXIT_HELP}\n\nManual: ${manualOfCommand('fault')}`);
   for (const parent of [fault, program]) {
     const first = parent.commands.length;
     addProcessCommands(parent.commandsGroup('Nodes:'));

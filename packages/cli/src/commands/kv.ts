@@ -1,6 +1,6 @@
 import { EXIT_HELP } from '@synod/terminal/output';
 import type { Command } from 'commander';
-import { manualPathOf } from '../manual.ts';
+import { manualOfCommand } from '../manual.ts';
 import { addBackupCommands } from './backup.ts';
 import { addDoctorCommand } from './doctor.ts';
 import { addKeyCommands } from './keys.ts';
@@ -22,7 +22,7 @@ export function addKvCommand(program: Command): void {
   const kv = program
     .command('kv')
     .description('use and operate the replicated key-value store')
-    .addHelpText('after', () => `${HELP}\n${EXIT_HELP}\n\nManual: ${manualPathOf('packages/kv/README.md')}`);
+    .addHelpText('after', () => `${HELP}\n${EXIT_HELP}\n\nManual: ${manualOfCommand('kv')}`);
   for (const parent of [kv, program]) addStoreCommands(parent);
   kv.commandsGroup('Help:').helpCommand(true);
 }

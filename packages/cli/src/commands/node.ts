@@ -25,6 +25,7 @@ Exit status:
   2  another start will fail too: invalid options or files, damaged data, refused by the cluster`;
 
 const INIT_HELP = `${SOURCES}
+To start an app instead, use "synod new shop --app".
 
 Examples:
   synod kv init --name n1 --shards 8

@@ -6,7 +6,7 @@ import { ROOT } from '../paths.ts';
 const INTRODUCTION = `# Command line
 
 What \`--help\` prints for each command. The command is \`npx synod\` in your app, and \`npm run synod --\` in the repository.
-[The manual](../../cli/README.md) explains the commands.`;
+[The book](../book/index.md) explains the commands.`;
 
 /** The page of the command line, from the built command's own help. */
 export async function cliPage(): Promise<string> {
@@ -27,7 +27,7 @@ function sections(command: Command, above: readonly string[], below = command.co
     getOutHelpWidth: () => 100,
     getOutHasColors: () => false,
   });
-  command.outputHelp();
+  command.setOptionValue('helpAll', true).outputHelp();
   return [
     `${words.length > 2 ? '###' : '##'} ${words.join(' ')}`,
     codeBlock('text', help.replace(/\n*^Manual: .*$/m, '')),
