@@ -34,6 +34,9 @@ const FOR_CONTRIBUTORS = [
   ),
 ];
 
+/** The app that `synod new --app` copies. The package has its whole folder. */
+const APP = 'packages/examples/apps/shop';
+
 function filesMatching(pattern) {
   const within = (folders, part) => {
     const name = new RegExp(`^${part.replace('.', '\\.').replace('*', '[^.]*')}$`);
@@ -53,7 +56,8 @@ function linkedBy(page) {
   return links.map(([, link]) => posix.join(posix.dirname(page), link)).filter((file) => !file.endsWith('.md'));
 }
 
-const linkedFiles = (pages) => [...new Set(pages.flatMap(linkedBy))].sort();
+const otherFiles = (pages) =>
+  [...new Set([APP, ...pages.flatMap(linkedBy).filter((file) => !file.startsWith(`${APP}/`))])].sort();
 
 function shippedPages() {
   const omitted = new Set(FOR_CONTRIBUTORS.flatMap(filesMatching));
@@ -64,10 +68,10 @@ function shippedPages() {
 export const manualPatterns = () => [
   ...PAGES,
   ...FOR_CONTRIBUTORS.map((pattern) => `!${pattern}`),
-  ...linkedFiles(shippedPages()),
+  ...otherFiles(shippedPages()),
 ];
 
 export function manualFiles() {
   const pages = shippedPages();
-  return [...pages, ...linkedFiles(pages)];
+  return [...pages, ...otherFiles(pages)];
 }

@@ -29,7 +29,8 @@ export interface SystemOptions {
   /**
    * A name under which the process keeps this system, for code that a dev server or bundler loads several times.
    * While the system runs, a call with the same name returns it and ignores the other options.
-   * `entities` then replaces the code of an open kind.
+   * `entities` then replaces the code of an open kind. Nothing else is replaced: a removed kind runs on, and an actor
+   * needs `system.stop` before a second `spawn`. Bundles that share a system need the same release and the same thread.
    */
   readonly reuse?: string | undefined;
   /** Connects to other nodes. Without a transport, actors can only reach actors on the same node. */

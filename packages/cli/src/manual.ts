@@ -27,7 +27,7 @@ const PAGES: Readonly<Record<string, string>> = {
   mutants: book('models'),
   mutate: book('generate'),
   new: book('starter-app'),
-  property: book('adapters'),
+  property: book('values'),
   recover: book('restore'),
   replay: book('replay'),
   run: book('kv'),

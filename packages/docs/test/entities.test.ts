@@ -18,10 +18,12 @@ const AS_MANAGER = { authorization: 'Bearer max' };
 afterAll(uninstall);
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
-  it('has at most 20 lines of plumbing, besides imports, types and comments', () => {
-    const files = ['store.ts', 'instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts'];
+  it.each([
+    [15, 'plumbing', ['instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts']],
+    [35, 'set-up and deployment', ['setup.ts']],
+  ])('has at most %d lines of %s, besides imports, types and comments', (most, _, files) => {
     const lines = files.flatMap((file) => read(`${SHOP}/${file}`).split('\n'));
-    expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(20);
+    expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(most);
   });
 
   it('opens the orders of its earlier machine', async () => {

@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
 import { pageFiles, ROOT } from '../src/paths.ts';
+import { SHOP } from './support/shop.ts';
 
 const FOR_CONTRIBUTORS = [
   /(^|\/)(ARCHITECTURE|CONTRIBUTING|DESIGN|PACKAGE|ADD-A-PROTOCOL)\.md$/,
@@ -26,7 +27,7 @@ function targetsOf(page: string): string[] {
   return paths.map((path) => posix.join(posix.dirname(page), path));
 }
 
-it('the tarball has the pages for users and all that they link, and nothing for contributors', async () => {
+it('the tarball has the pages for users, all that they link and the shop, and nothing for contributors', async () => {
   const listing = await runInCleanShell(ROOT, 'tar', '-tzf', await packTarball());
   const shipped: string[] = listing.match(/(?<=^package\/)(?!\.package\/).+/gm) ?? [];
   const pages = pageFiles().filter(isForUsers);
@@ -34,5 +35,6 @@ it('the tarball has the pages for users and all that they link, and nothing for 
   expect(linked.length).toBeGreaterThan(1_000);
   expect.soft(linked.filter(({ target }) => !shipped.includes(target))).toEqual([]);
   const sources = linked.map(({ target }) => target).filter((file) => !file.endsWith('.md'));
-  expect(shipped.toSorted()).toEqual([...new Set(['LICENSE', 'package.json', ...pages, ...sources])].sort());
+  const app = (await runInCleanShell(ROOT, 'git', 'ls-files', SHOP, `:!${SHOP}/.gitignore`)).trim().split('\n');
+  expect(shipped.toSorted()).toEqual([...new Set(['LICENSE', 'package.json', ...pages, ...sources, ...app])].sort());
 });

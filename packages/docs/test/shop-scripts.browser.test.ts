@@ -83,7 +83,7 @@ describe("the shop's test of its API", () => {
       command,
       ['order.ts', "and(['isCustomer', 'isInCart'])", "'isCustomer'"],
       ['api.ts', 'return serveEntities(', `return ((handle) => { ${readFirst} })(serveEntities(`],
-      ['api.ts', '  });\n}', '  }));\n}'],
+      ['api.ts', '    },\n  });\n}', '    },\n  }));\n}'],
     );
     expect(output).toContain('No order of the commands explains');
   });

@@ -5,6 +5,12 @@ import { describe, expect, it } from 'vitest';
 
 const APPS = fileURLToPath(new URL('../apps', import.meta.url));
 
+it("the shop's .dockerignore, from which synod new makes its .gitignore, has the same lines", () => {
+  const read = (file: string) => readFileSync(join(APPS, 'shop', file), 'utf8');
+  expect(read('.dockerignore')).toBe(read('.gitignore'));
+  expect(read('.dockerignore')).toMatch(/^\.env$/m);
+});
+
 describe.each(readdirSync(APPS))('a copy of the app %s', (name) => {
   const read = (file: string) => readFileSync(join(APPS, name, file), 'utf8');
 

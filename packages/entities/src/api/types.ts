@@ -57,7 +57,10 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly store?: EntityStore | undefined;
   /**
    * False: a client for scripts, which runs no entities. It reads the store, and needs a transport only to write.
-   * Default true.
+   * Without one, it polls twice a second for `snapshots$` and `waitFor`, may skip steps, and has no `progress$`.
+   * A read of the store can show a step that is not acknowledged yet. Writes, `count` and lists of parked entities need
+   * write access to the store. A write waits for a host with at least this `version`. For `migrateAll`, give a client
+   * the hosts' `fields`, `redact`, `historyMs` and `keepDoneMs`. Default true.
    */
   readonly host?: boolean | undefined;
   /**

@@ -46,7 +46,13 @@ const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
 /**
  * Opens the entities of a machine: one durable actor for each id, which any instance can reach.
  * Call it on every instance.
- * On a system with `reuse`, a further call with the same name replaces the machine and the options.
+ *
+ * On a system with `reuse`, a further call with the same name replaces the machine and the options:
+ * - Entities keep their state and timers, and earlier handles act on the new code. `snapshots$` may repeat or skip one.
+ * - An entity that does not fit the new machine is parked. Each further call tries to resume it.
+ * - The call waits for running promises, as a shutdown does. Requests wait, which does not count towards `timeoutMs`.
+ * - The last of overlapping calls wins. If a call fails, the previous code keeps running.
+ * - `emitted$` serves only the newest load that has subscribers. Subscribe, and call `observeEntities`, in each load.
  * @throws SynodError `ENTITY_INVALID`, `MIGRATION_INVALID`, `NAME_TAKEN`, `ENTITY_STORE_UNAVAILABLE`,
  * `ENTITY_UNSUPPORTED`.
  */

@@ -196,7 +196,7 @@ function testScans(): void {
 
 function testViews(): void {
   test('the SQL of the manual finds sums and an approver, and lists use its index', async () => {
-    const manual = readFileSync(new URL('../../POSTGRES.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../../docs/reference/postgres.md', import.meta.url), 'utf8');
     const [sums = '', approver = '', index = ''] = manual.split('## Views')[1]?.match(/(?<=```sql)[^`]+/g) ?? [];
     const machine = createMachine({
       context: ({ input }) => input as { country: string; total: number },

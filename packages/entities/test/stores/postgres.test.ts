@@ -94,7 +94,8 @@ function testSchema(): void {
     const url = server.url.replace('//postgres:', '//app:');
     await expect(open(url)).rejects.toThrow(/permission denied/);
     const [, grants] =
-      /```sql\n(.*?)```/s.exec(readFileSync(new URL('../../POSTGRES.md', import.meta.url), 'utf8')) ?? [];
+      /```sql\n(.*?)```/s.exec(readFileSync(new URL('../../../docs/reference/postgres.md', import.meta.url), 'utf8')) ??
+      [];
     await admin.query(`${postgresSchema()} REVOKE EXECUTE ON ALL ROUTINES IN SCHEMA synod FROM PUBLIC; ${grants}`);
     const table = await open(url);
     await table.updateOwnership(assignment(0, 0));

@@ -5,7 +5,7 @@ import { cards, products, totalOf } from './catalog.ts';
 import { emptyOrder, orderMachine } from './order.ts';
 import { ann, userOf } from './users.ts';
 
-type Host = Pick<EntitiesOptions<typeof orderMachine>, 'system' | 'store'>;
+type Instance = Pick<EntitiesOptions, 'system' | 'store' | 'url'>;
 type Actors = Parameters<typeof orderMachine.provide>[0]['actors'];
 
 const TOO_EARLY_OR_LATE: Record<string, string> = {
@@ -13,16 +13,15 @@ const TOO_EARLY_OR_LATE: Record<string, string> = {
   REFUND: 'Only a paid order can be refunded.',
 };
 
-export async function createApi(host: Host, actors: Actors = {}) {
-  const orders = await entities({
-    ...host,
+export function openOrders(instance: Instance, actors: Actors = {}) {
+  return entities({
+    ...instance,
     name: 'order',
     machine: orderMachine.provide({ actors }),
+    // These convert orders that an earlier version of the machine has stored. A new machine needs neither option.
     version: 3,
     migrate: {
-      // The orders of version 1 had no customer. Their running payment starts again, with the new input.
       1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': null } },
-      // The orders of version 2 took nothing from the stock.
       2: { context: (old) => ({ ...emptyOrder, ...old }) },
     },
     // Lists filter by these fields. The operator's dashboard shows them and a week of steps, but no card.
@@ -30,7 +29,9 @@ export async function createApi(host: Host, actors: Actors = {}) {
     historyMs: 7 * 86_400_000,
     redact: ['card'],
   });
+}
 
+export function createApi(orders: Awaited<ReturnType<typeof openOrders>>) {
   return serveEntities(orders, {
     caller: userOf,
     create: { input: (_body, user, id) => user.role === 'customer' && { id, customer: user.id } },

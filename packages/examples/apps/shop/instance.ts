@@ -1,11 +1,8 @@
-import { createLmdbStorage, createSystem, createWebSocketTransport } from 'synod/runtime';
-import { createApi } from './api.ts';
+import { createApi, openOrders } from './api.ts';
+import { instance, pool } from './setup.ts';
 import { unlimitedStock } from './stock.ts';
-import { store } from './store.ts';
+import { createStockTable } from './stock-table.ts';
 
-const options = store
-  ? { node: crypto.randomUUID(), transport: createWebSocketTransport({ cluster: 'shop' }) }
-  : { node: 'shop', storage: createLmdbStorage({ cluster: 'shop', directory: 'data' }) };
-// With `reuse`, a hot reload keeps the system, and gives the running orders the new code.
-export const system = await createSystem({ ...options, reuse: 'shop' });
-export const api = await createApi({ system, store }, store ? {} : unlimitedStock);
+if (pool) await createStockTable(pool);
+export const orders = await openOrders(instance, pool ? {} : unlimitedStock);
+export const api = createApi(orders);

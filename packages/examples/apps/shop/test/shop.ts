@@ -5,14 +5,14 @@ import { getRequestListener } from '@hono/node-server';
 import { Hono } from 'hono';
 import { createSystem, createVirtualClock } from 'synod/runtime';
 import { fromPromise } from 'xstate';
-import { createApi } from '../api.ts';
+import { createApi, openOrders } from '../api.ts';
 import { unlimitedStock } from '../stock.ts';
 
 /** Serves the real API with a test's bank and stock, a virtual clock, and the orders in memory. */
 export async function startShop(bank: typeof import('../bank.ts'), stock = unlimitedStock) {
   const clock = createVirtualClock();
   const system = await createSystem({ node: 'test', clock });
-  const api = await createApi(
+  const orders = await openOrders(
     { system },
     {
       ...stock,
@@ -20,6 +20,7 @@ export async function startShop(bank: typeof import('../bank.ts'), stock = unlim
       refund: fromPromise(({ input }) => bank.refund(input)),
     },
   );
+  const api = createApi(orders);
   const app = new Hono().all('/api/orders/:id', (c) => api(c.req.raw));
   const server = createServer(getRequestListener(app.fetch)).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -1,0 +1,61 @@
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
+import { isSystemError, unwritable } from '@synod/files/internal';
+import { SynodError } from '@synod/protocol';
+import { type Output, shellQuote } from '@synod/terminal/output';
+import { manualFileOf, manualOfCommand } from '../manual.ts';
+import { readTree, tarballOf } from './tarball.ts';
+
+const APP = 'packages/examples/apps/shop';
+
+/** What running the app in a clone, or installing the package, may have left in its folder. */
+const LEFTOVER = /^(node_modules|dist|data|test-results|package-lock\.json|synod.*|\.(?!dockerignore$).*)$/;
+
+/**
+ * Creates a folder with the shop, and with the tarball from which it installs this Synod.
+ * @throws SynodError `FILE_EXISTS`, `FILE_UNWRITABLE`.
+ */
+export async function createApp(path: string, output: Output): Promise<void> {
+  const folder = resolve(path);
+  await inEmptyFolder(folder);
+  const files = await readTree(manualFileOf(APP), (name) => !LEFTOVER.test(name));
+  // npm drops or renames a package's `.gitignore`. The app's has the same lines as this file.
+  files.set('.gitignore', await readFile(manualFileOf(`${APP}/.dockerignore`)));
+  files.set('synod.tgz', await tarballOf(manualFileOf('.')));
+  await inEmptyFolder(folder, () => writeAllOrNone(folder, files));
+
+  const place = relative(process.cwd(), folder).replace(/^-/, './-');
+  const next = [...(place ? [`cd ${shellQuote(place)}`] : []), 'npm install', 'npm start'];
+  const text = [
+    `Created an app in ${place || 'this folder'}: a shop that stores one machine for each order.`,
+    ['Next:', ...next].join('\n  '),
+    `"npm test" runs its checks. Manual: ${manualOfCommand('new')}`,
+  ];
+  output.result(text.join('\n\n'), { folder, files: [...files.keys()].map((file) => join(folder, file)), next });
+}
+
+/** Refuses a folder that has content, and then does `work`. */
+async function inEmptyFolder(folder: string, work?: () => Promise<void>): Promise<void> {
+  try {
+    if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
+      throw new SynodError('FILE_EXISTS', `${folder} is not an empty folder; nothing was changed. Choose another.`);
+    await work?.();
+  } catch (cause) {
+    throw isSystemError(cause) ? unwritable(folder, cause) : cause;
+  }
+}
+
+async function writeAllOrNone(folder: string, files: ReadonlyMap<string, Buffer>): Promise<void> {
+  const made: string[] = [];
+  try {
+    for (const [file, content] of files) {
+      const to = join(folder, file);
+      made.push((await mkdir(dirname(to), { recursive: true })) ?? to);
+      await writeFile(to, content);
+    }
+  } catch (error) {
+    for (const path of made) await rm(path, { recursive: true, force: true });
+    throw error;
+  }
+}

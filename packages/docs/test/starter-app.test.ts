@@ -1,0 +1,172 @@
+/** @module-tag exhaustive */
+
+// Follows the pages "Start from an app" and "Deploy". It needs no Docker: see support/compose.ts.
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { networkLacks } from '@synod/test-support/command/network';
+import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
+import { emptyDirectory, synodJson } from '@synod/test-support/command/synod';
+import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
+import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
+import { afterAll, describe, expect, it } from 'vitest';
+import { read } from '../src/pages.ts';
+import { ROOT } from '../src/paths.ts';
+import { imitateCompose } from './support/compose.ts';
+import { installedApp, installedSynod, uninstall } from './support/project.ts';
+import { shell } from './support/shell.ts';
+import { outputOf, SHOP } from './support/shop.ts';
+
+afterAll(uninstall);
+
+const blocksOf = (page: string) => fencedBlocksOf(read(`packages/docs/book/${page}.md`));
+const scriptsOf = (page: string) => blocksOf(page).flatMap(({ language, text }) => (language === 'sh' ? [text] : []));
+
+/** Runs a script that ends with the app's start, and returns the app's address. */
+async function serving(folder: string, script: string) {
+  const app = shell(folder, `unset PORT DATABASE_URL\n${script}`);
+  const sign = /serves (http:\/\/127\.0\.0\.1:\d+)\n/;
+  expect(await app.shows(sign), app.output).toBe(true);
+  return { url: sign.exec(app.output)?.[1] ?? '', stop: app.stop };
+}
+
+async function newApp(): Promise<string> {
+  const folder = join(await emptyDirectory(), 'shop');
+  expect(await installedSynod('new', folder, '--app')).toMatchObject({ code: 0 });
+  return folder;
+}
+
+describe('synod new --app', () => {
+  it('makes an app that runs, passes its tests, moves to PostgreSQL, and becomes another app', async ({ skip }) => {
+    skip(lacksPostgres);
+    const home = join(await emptyDirectory(), 'my projects');
+    await mkdir(home);
+    await outputOf(home, `echo {} > package.json\nnpm install --no-audit '${await packTarball()}'`);
+    const [create = '', test = '', strip = '', ...others] = scriptsOf('starter-app');
+    expect(others).toEqual([]);
+    const folder = join(home, 'shop');
+    const order = async (url: string, method: string) =>
+      (await fetch(`${url}/api/orders/1`, { method, headers: { authorization: 'Bearer ann' } })).status;
+
+    const local = await serving(home, create);
+    expect(await (await fetch(local.url)).text()).toMatch(/<script .*src="\/assets\//);
+    expect(await order(local.url, 'PUT')).toBe(201);
+    await local.stop();
+    for (const file of (await runInCleanShell(join(ROOT, SHOP), 'git', 'ls-files')).trim().split('\n'))
+      expect(await readFile(join(folder, file), 'utf8'), file).toBe(read(`${SHOP}/${file}`));
+    expect(await outputOf(folder, test)).toMatch(/✓ No card is charged twice.*Verdict: passed .* 3 clients/s);
+
+    const postgres = await startPostgres();
+    const shared = await serving(folder, `DATABASE_URL=${postgres.url} npm start`);
+    expect([await order(shared.url, 'GET'), await order(shared.url, 'PUT')]).toEqual([404, 201]);
+    expect(await postgres.sql('SELECT id FROM synod.entities_view')).toBe('1');
+    await shared.stop();
+
+    await outputOf(folder, strip);
+    for (const { info, text } of blocksOf('starter-app')) if (info) await writeFile(join(folder, info), text);
+    await outputOf(folder, `npm test\nnpm run build --if-present\nnpx tsc --checkers 1`);
+    const own = await serving(folder, 'npm start');
+    expect(await (await fetch(`${own.url}/tickets/1/close`, { method: 'POST' })).json()).toBe('closed');
+    expect(await (await fetch(`${own.url}/health`)).text()).toBe('ok');
+  }, 900_000);
+
+  it('packs a clone as npm does', async () => {
+    const [tarball, folder] = [await packTarball(), await emptyDirectory()];
+    const [gitignore, packed] = [join(folder, '.gitignore'), join(folder, 'synod.tgz')];
+    expect(await synodJson('new', folder, '--app')).toMatchObject({
+      folder,
+      files: expect.arrayContaining([gitignore, packed]),
+    });
+    expect((await readFile(packed)).equals(await readFile(tarball))).toBe(true);
+  }, 900_000);
+
+  it('prints the next commands, also as JSON', async () => {
+    const folder = await installedApp();
+    expect(await outputOf(folder, "synod new 'my shop' --app")).toContain("cd 'my shop'\n  npm install\n  npm start\n");
+    const json = await outputOf(folder, 'mkdir empty\ncd empty\nsynod new . --app --json');
+    expect(JSON.parse(json)).toMatchObject({ next: ['npm install', 'npm start'] });
+  });
+
+  it('refuses a folder with content, a file, and a path below a file', async () => {
+    const folder = await emptyDirectory();
+    await writeFile(join(folder, 'file'), 'mine');
+    for (const [path, code] of Object.entries({ '.': 'EXISTS', file: 'EXISTS', 'file/shop': 'UNWRITABLE' })) {
+      const result = await installedSynod('new', join(folder, path), '--app');
+      expect(result).toMatchObject({ code: 2, err: expect.stringContaining(`FILE_${code}`) });
+    }
+    expect(await readdir(folder)).toEqual(['file']);
+  });
+
+  it('leaves nothing behind if a write fails', async () => {
+    const folder = await installedApp();
+    await mkdir(join(folder, 'empty'));
+    for (const path of ['empty', 'new/shop']) {
+      // The limit lets all files pass but the tarball, which comes last.
+      const run = shell(folder, `ulimit -f 1000\nsynod new ${path} --app`);
+      expect([await run.status, run.output]).toEqual([2, expect.stringContaining('FILE_UNWRITABLE')]);
+    }
+    expect([await readdir(join(folder, 'empty')), existsSync(join(folder, 'new'))]).toEqual([[], false]);
+  });
+});
+
+describe('the page "Deploy"', () => {
+  it('shows the whole set-up', () => {
+    const shown = blocksOf('deploy').map(({ text }) => text);
+    for (const file of ['setup.ts', 'server.ts', 'Dockerfile', 'compose.yaml'])
+      expect(shown.join('\n'), file).toContain(read(`${SHOP}/${file}`));
+  });
+
+  it('runs two instances in two network namespaces, and replaces both without a loss', async ({ skip }) => {
+    skip(lacksPostgres || networkLacks() !== undefined);
+    const [start = '', tryOut = '', replace = '', ...others] = scriptsOf('deploy');
+    expect(others).toEqual([]);
+    const compose = await imitateCompose(await newApp());
+    await compose.type(start);
+    expect(await compose.type(tryOut)).toMatch(/"state":"cart".*"state":"cart".*ok$/s);
+    expect(await compose.type('curl http://127.0.0.1:3001/')).toMatch(/<script .*src="\/assets\//);
+    const members = "SELECT member->>'node' FROM synod.entity_members ORDER BY 1";
+    expect(await compose.postgres.sql(members)).toBe('a\nb');
+
+    // Like a proxy, a client goes to the other instance if it gets no answer. Its key makes the repetition safe.
+    const ids = Array.from({ length: 12 }, (_, at) => `order-${at}`);
+    const request = async (port: number, id: string, flags = '') => {
+      const at = (each: number) =>
+        `curl -sf http://127.0.0.1:${each}/api/orders/${id} -H 'Authorization: Bearer ann' ${flags}`;
+      return JSON.parse(await compose.type(`${at(port)} || ${at(port === 3001 ? 3002 : 3001)}`)).view;
+    };
+    for (const id of ids) await request(3001, id, '-X PUT');
+    let [rounds, isReplaced] = [0, false];
+    async function addTeas() {
+      for (; !isReplaced; rounds++)
+        for (const [at, id] of ids.entries())
+          await request(3001 + (at % 2), id, `-d '{"type":"ADD","item":"tea"}' -H 'Idempotency-Key: ${rounds}'`);
+    }
+    await Promise.all([addTeas(), compose.type(replace).finally(() => (isReplaced = true))]);
+    expect(compose.exits).toEqual([0, 0]);
+    for (const id of ids) expect((await request(3002, id)).items).toHaveLength(rounds);
+
+    // A stopped instance leaves the table at once, so the other need not wait for its lease. Its payments end.
+    await Promise.all(ids.map((id) => request(3001, id, `-d '{"type":"PAY","card":"4242"}'`)));
+    await compose.stop('a');
+    expect(await compose.postgres.sql(members)).toBe('b');
+    for (const id of ids) await expect.poll(() => request(3002, id)).toMatchObject({ state: 'paid' });
+
+    await compose.postgres.stop();
+    await expect.poll(() => compose.isHealthy('b')).toBe(false);
+    await compose.postgres.restart();
+    await expect.poll(() => compose.isHealthy('b')).toBe(true);
+
+    const refusalOf = async (variables: Record<string, string>) => {
+      const instance = compose.run('a', variables);
+      expect(await instance.status).toBe(1);
+      return instance.output;
+    };
+    expect(await refusalOf({ CLUSTER_KEY: '' })).toContain('Error: With INSTANCE_ADDRESS, set');
+    expect(await refusalOf({ DATABASE_URL: '' })).toContain('Error: With INSTANCE_ADDRESS, set');
+    expect(await refusalOf({ CLUSTER_KEY: 'short' })).toContain('TRUST_INVALID');
+
+    const stranger = compose.run('a', { CLUSTER_KEY: 'x'.repeat(32) });
+    expect(await stranger.shows(/serves /), stranger.output).toBe(true);
+    expect([await compose.isHealthy('a'), await compose.isHealthy('b')]).toEqual([false, true]);
+  }, 900_000);
+});
