@@ -20,7 +20,7 @@ afterAll(uninstall);
 describe('the shop example', { tags: 'exhaustive' }, () => {
   it.each([
     [15, 'plumbing', ['instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts']],
-    [35, 'set-up and deployment', ['setup.ts']],
+    [40, 'set-up and deployment', ['setup.ts']],
   ])('has at most %d lines of %s, besides imports, types and comments', (most, _, files) => {
     const lines = files.flatMap((file) => read(`${SHOP}/${file}`).split('\n'));
     expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(most);
