@@ -1,4 +1,4 @@
-// Takes the pictures of the README and the tutorials. Set CHROMIUM to use a browser other than Debian's headless shell.
+// Takes the pictures of the README and the book. Set CHROMIUM to use a browser other than Debian's headless shell.
 // It imports TypeScript, so it needs Node 22.18 or later.
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -157,25 +157,6 @@ async function screenshotMachine(browser) {
   }
 }
 
-async function screenshotFirstWrite(browser, data) {
-  const args = [join(root, 'packages/cli/dist/main.js'), 'run', 'kv', '--port', '0', '--data', data];
-  const cluster = spawn('node', args, { stdio: ['ignore', 'pipe', 'ignore'] });
-  try {
-    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
-    await page.goto(await printedAddress(cluster, 'Inspector '));
-    await page.getByRole('button', { name: 'Kill the leader' }).waitFor();
-    await page.getByRole('button', { name: 'Write', exact: true }).click();
-    await page.locator('.told-line', { hasText: 'applied “greeting”' }).waitFor();
-    // Let the followers apply the write.
-    await page.waitForTimeout(1_000);
-    await save(page, 'first-write');
-    await page.close();
-  } finally {
-    cluster.kill('SIGINT');
-    await once(cluster, 'exit');
-  }
-}
-
 async function printedAddress(child, mark) {
   for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return line.split(' ').at(-1);
   throw new Error('The program ended before it printed its address.');
@@ -215,7 +196,6 @@ try {
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotMachine(browser);
-  await screenshotFirstWrite(browser, join(folder, 'kv'));
   await screenshotWhy(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
