@@ -210,6 +210,9 @@ catalogs:
     magic-bytes.js:
       specifier: ^1.13.1
       version: 1.13.1
+    modern-tar:
+      specifier: ^0.8.7
+      version: 0.8.7
     msgpackr:
       specifier: ^2.1.3
       version: 2.1.3
@@ -764,6 +767,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      modern-tar:
+        specifier: 'catalog:'
+        version: 0.8.7
       rxjs:
         specifier: 'catalog:'
         version: 7.8.2
@@ -4215,6 +4221,10 @@ packages:
   mitt@3.0.1:
     resolution: {integrity: sha512-vKivATfr97l2/QBCYAkXYDbrIWPM2IIKEl7YPhjCvKlG3kE2gm+uBo6nEXK3M5/Ffh/FLpKExzOQ3JJoJGFKBw==}
 
+  modern-tar@0.8.7:
+    resolution: {integrity: sha512-q17gyzLiCw2wf/Rcl5c3EA5ynB2hOHb5+qMpbaILOQBaTiBx9bumfXC5sMk0wQrVoLtlBhW77dJTnLArlczsGg==}
+    engines: {node: '>=18.0.0'}
+
   ms@2.1.3:
     resolution: {integrity: sha512-6FlzubTLZG3J2a/NVCAleEhjzq5oxgHyaCU9yYXvcLsvoVaHJq/s5xXI6/XXP6tz7R9xAOtHnSO/tXtF3WRTlA==}
 
@@ -7173,6 +7183,8 @@ snapshots:
   minisearch@7.2.0: {}
 
   mitt@3.0.1: {}
+
+  modern-tar@0.8.7: {}
 
   ms@2.1.3: {}
 

@@ -94,6 +94,7 @@ catalog:
   # Exact, because `runtime/src/storage` reads the pages of its data file.
   lmdb: 3.5.6
   magic-bytes.js: ^1.13.1
+  modern-tar: ^0.8.7
   msgpackr: ^2.1.3
   pg: ^8.16.0
   playwright-core: ^1.65.1

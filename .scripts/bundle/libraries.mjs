@@ -21,6 +21,7 @@ export const BUNDLED_LIBRARIES = [
   'fflate',
   'hono',
   'jsonc-parser',
+  'modern-tar',
   'prom-client',
   'ws',
 ];
