@@ -37,10 +37,7 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   readonly on: EmitSubscriber<TMachine>;
   /** Sends a message whose type is only known at run time. */
   send<const TMessage extends Message>(event: UntypedMessage<TMessage>): void;
-  /**
-   * Sends the actor an event from the embedder, for example `client.propose`.
-   * Its sender is the node's `system` address.
-   */
+  /** Sends the actor an event from the app, for example `client.propose`. Its sender is the node's `system` address. */
   // This overload is last, because the compiler reports errors against the last overload.
   send(event: EventOf<TMachine>): void;
   /**

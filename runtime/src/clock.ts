@@ -1,6 +1,6 @@
 import { cancelTurn, nextTurn } from '#platform';
 
-/** A host's clock. It is injected, so that a test can simulate a day in a second. */
+/** The node's clock. It is injected, so that a test can simulate a day in a second. */
 export interface Clock {
   /** Monotonic milliseconds since an arbitrary start. */
   now(): number;

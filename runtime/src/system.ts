@@ -123,8 +123,8 @@ export interface System {
     ...options: SpawnArguments<TMachine>
   ): Promise<Actor<TMachine>>;
   /**
-   * Sends a message from the embedder, at most once. `send<Reserve>(…)` checks it against a type.
-   * The trace shows an undeliverable message as `drop`.
+   * Sends a message from the app, at most once. `send<Reserve>(…)` checks it against a type. The trace shows an
+   * undeliverable message as `drop`.
    */
   send<TMessage extends Message = AnyMessage>(to: Address, message: TMessage): void;
   /**

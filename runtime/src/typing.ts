@@ -7,7 +7,7 @@ import type { CellOptions } from './cells/types.ts';
 /** A message with any fields. Unlike `Message`, it accepts an object literal with extra fields. */
 export type AnyMessage = Message | { readonly type: string; readonly [field: string]: unknown };
 
-/** The fields of an event that the host can supply. */
+/** The fields of an event that the runtime can supply. */
 type Stamp<TEvent> =
   | (TEvent extends { readonly from: Address } ? 'from' : never)
   | (TEvent extends { readonly at: number } ? 'at' : never)
@@ -19,7 +19,7 @@ type Unstamped<TEvent> = TEvent extends unknown
     : Optional<TEvent, Stamp<TEvent>>
   : never;
 
-/** An event of a machine as it is sent: the fields that the host can supply are optional. */
+/** An event of a machine as it is sent: the fields that the runtime can supply are optional. */
 export type EventOf<TMachine extends AnyStateMachine> = Unstamped<EventFrom<TMachine>> & Message;
 
 /** `TMessage` if its type is only known at run time, as for a message that is passed on; otherwise `never`. */
@@ -33,7 +33,7 @@ export type EmitSubscriber<TMachine extends AnyStateMachine> = <TType extends Em
 
 type Optional<TInput, TKey extends PropertyKey> = Omit<TInput, TKey> & Partial<Pick<TInput, TKey & keyof TInput>>;
 
-/** A machine's input as the app passes it to `spawn`. The fields that the host adds are optional. */
+/** A machine's input as the app passes it to `spawn`. The fields that the runtime adds are optional. */
 export type InputOf<TMachine extends AnyStateMachine> = Optional<InputFrom<TMachine>, keyof HostInput>;
 
 /** Whether the machine declares its input. */

@@ -12,7 +12,9 @@ const machine = setup({ types, guards, actions }).createMachine({
   states: recorderStates,
 });
 
-/** The snapshot protocol of a node. The host records the node's state and forwards incoming messages to this actor. */
+/**
+ * The snapshot protocol of a node. The runtime records the node's state and forwards incoming messages to this actor.
+ */
 export const recorder = defineProtocol({
   name: 'chandy-lamport',
   machine,

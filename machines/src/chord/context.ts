@@ -20,7 +20,7 @@ export interface LookupHop {
 }
 
 export interface Lookup {
-  /** Identifies the lookup: `join`, `finger`, `merge`, or the number of the embedder's request. */
+  /** Identifies the lookup: `join`, `finger`, `merge`, or the number of the app's request. */
   readonly name: string;
   readonly id: Identifier;
   /** The candidates for the next hop. The first is being asked; the others are fallbacks. */

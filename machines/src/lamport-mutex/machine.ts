@@ -22,7 +22,7 @@ export interface MutexInput extends HostInput {
   readonly peers: readonly string[];
 }
 
-/** Emitted when the process has acquired the resource. It keeps it until the embedder sends `mutex.release`. */
+/** Emitted when the process has acquired the resource. It keeps it until the app sends `mutex.release`. */
 export interface Granted {
   readonly type: 'granted';
 }

@@ -17,7 +17,7 @@ export const release = v.strictObject({ type: v.literal('Release'), timestamp: c
 /** A message between two processes. */
 export type MutexMessage = v.InferOutput<typeof request | typeof acknowledge | typeof release>;
 
-/** The embedder's requests: to acquire the resource, and to release it. */
+/** The app's requests: to acquire the resource, and to release it. */
 export interface MutexRequest {
   readonly type: 'mutex.request' | 'mutex.release';
   readonly at: number;

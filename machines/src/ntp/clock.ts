@@ -3,11 +3,11 @@ import { MAXFREQ, PHI, UNTUNED_TOLERANCE } from './parameters.ts';
 // The disciplined clock is a function of the host's clock, which is never changed.
 
 export interface ClockState {
-  /** The host's time at the last adjustment. */
+  /** The node's time at the last adjustment. */
   readonly at: number;
   /** This clock's time at the last adjustment. */
   readonly time: number;
-  /** The frequency correction relative to the host's clock, as a fraction. */
+  /** The frequency correction relative to the node's clock, as a fraction. */
   readonly frequency: number;
   /** The maximum error of the frequency. */
   readonly tolerance: number;
@@ -21,7 +21,7 @@ export interface ClockState {
 export const remainingSlew = ({ at: since, left, constantMs }: ClockState, at: number): number =>
   left * Math.exp((since - at) / constantMs);
 
-/** Reads the clock at host time `at`. */
+/** Reads the clock at the local time `at`. */
 export const read = (clock: ClockState, at: number): number =>
   clock.time + (at - clock.at) * (1 + clock.frequency) + clock.left - remainingSlew(clock, at);
 

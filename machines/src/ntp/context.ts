@@ -44,7 +44,7 @@ export interface NtpContext {
   readonly servers: readonly ServerAssociation[];
   /** The time of the sample used for the last update, kept so that no sample is used twice. */
   readonly usedAt: number;
-  /** The host's time and the servers' time when the frequency measurement or the spike began. */
+  /** The node's time and the servers' time when the frequency measurement or the spike began. */
   readonly first: { readonly at: number; readonly time: number };
   /** Requests left in the initial burst. After it, polls are `pollMs` apart. */
   readonly burst: number;

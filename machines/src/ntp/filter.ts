@@ -4,7 +4,7 @@ import { NSTAGE } from './parameters.ts';
 // §8 and §10: the samples of one server, and the clock filter.
 
 /**
- * One measurement: while the host's clock showed `at`, the server's showed `time`. This stays valid when the local
+ * One measurement: while the node's clock showed `at`, the server's showed `time`. This stays valid when the local
  * clock is corrected.
  */
 export interface OffsetSample {

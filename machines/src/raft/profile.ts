@@ -25,8 +25,8 @@ export const profileFields = {
 };
 
 /**
- * A summary of a server's disk. The profile of a server of Synod 0.4.0 or earlier has `isPartial`,
- * because its `members` and `version` are not known.
+ * A summary of a server's disk. The profile of a server of an early release has `isPartial`, because its `members` and
+ * `version` are not known.
  */
 export type ServerProfile = v.InferOutput<v.ObjectSchema<typeof profileFields, undefined>> & {
   readonly isPartial?: true;

@@ -10,8 +10,8 @@ export interface RaftSettings {
    */
   readonly heartbeatIntervalMs: number;
   /**
-   * Whether heartbeats fall on multiples of their interval on the host's clock,
-   * so that the leaders of one node send theirs together. Default: no.
+   * Whether heartbeats fall on multiples of their interval on the node's clock, so that the leaders of one node send
+   * theirs together. Default: no.
    */
   readonly alignsHeartbeats?: true;
   /**

@@ -33,8 +33,8 @@ export function parseCursor(cursor: KvPosition): { revision: number; seen: numbe
 /** The result of a read. Its `position` is not enumerable, so that results compare and print by their content. */
 export type Positioned<T> = T & {
   /**
-   * A watch from this position receives every later change of the keys that were read. Nodes of 0.2.0 send none for a
-   * transaction.
+   * A watch from this position receives every later change of the keys that were read. Nodes of an early release send
+   * none for a transaction.
    */
   readonly position?: string;
 };

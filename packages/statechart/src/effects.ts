@@ -13,7 +13,7 @@ export interface SendEvent<M extends Message = Message> {
   readonly early?: true;
 }
 
-/** An effect that a step requests from its host. Effects are listed in the order of the chart's actions. */
+/** An effect that a step requests from the runtime. Effects are listed in the order of the chart's actions. */
 export type Effect =
   | {
       readonly kind: 'send';

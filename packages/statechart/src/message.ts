@@ -2,7 +2,8 @@
 export type Address = `${string}@${string}`;
 
 /**
- * A message: a `type`, in PascalCase as in the papers, and fields. The names `from` and `at` are reserved for the host.
+ * A message: a `type`, in PascalCase as in the papers, and fields. The names `from` and `at` are reserved for the
+ * runtime.
  */
 export interface Message {
   readonly type: string;

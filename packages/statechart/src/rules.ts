@@ -46,7 +46,7 @@ export interface Effects<V extends RuleTypes> {
   readonly raise?: V['event'];
 }
 
-/** The event of a timer, without `at`, which the host adds when the timer fires. */
+/** The event of a timer, without `at`, which the runtime adds when the timer fires. */
 type Untimed<V extends RuleTypes> = V['event'] extends infer E ? (E extends unknown ? Omit<E, 'at'> : never) : never;
 
 type Type<V extends RuleTypes> = V['event']['type'];

@@ -15,7 +15,7 @@ import { transitionsOf } from './inspection.ts';
 import { type GuardOutcomeListener, GuardTap } from './open/guards.ts';
 import { checkSupported } from './supported.ts';
 
-/** The result of a macrostep: the next snapshot, and the effects for the host to execute. */
+/** The result of a macrostep: the next snapshot, and the effects for the runtime to execute. */
 export interface Step<TSnapshot> {
   readonly snapshot: TSnapshot;
   readonly effects: readonly Effect[];
@@ -55,7 +55,7 @@ export interface EngineRules {
   readonly isApp?: boolean;
 }
 
-/** Returns the next state for `event`, and its effects. All hosts use this function. */
+/** Returns the next state for `event`, and its effects. The runtime and all tools use this function. */
 export const step = <TMachine extends AnyStateMachine>(
   engine: Engine<TMachine>,
   snapshot: SnapshotFrom<TMachine>,

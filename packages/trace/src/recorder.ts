@@ -72,8 +72,8 @@ export class Recorder {
   }
 
   /**
-   * Records an event that an actor received, and the step it caused.
-   * `guards`: the guards evaluated, if the host collects them.
+   * Records an event that an actor received, and the step it caused. `guards`: the guards evaluated, if the runtime
+   * collects them.
    */
   step(
     at: number,

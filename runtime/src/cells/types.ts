@@ -16,8 +16,7 @@ export interface CellOptions extends Versions {
   readonly persist?: boolean | undefined;
   /**
    * Whether an app's machine can read `event.from`, `event.at`, `input.self` and `input.seed` when the event or input
-   * has no such field, as in 0.2.0. With false, other nodes may send any `from`, so the machine must use `senderOf`.
-   * Default true.
+   * has no such field. With false, other nodes may send any `from`, so the machine must use `senderOf`. Default true.
    */
   readonly hostFields?: boolean | undefined;
 }

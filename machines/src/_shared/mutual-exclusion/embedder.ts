@@ -7,7 +7,7 @@ export interface MutexInput extends HostInput {
   readonly peers: readonly string[];
 }
 
-/** The embedder's requests: to acquire the resource, and to release it. */
+/** The app's requests: to acquire the resource, and to release it. */
 export interface MutexRequest {
   readonly type: 'mutex.request' | 'mutex.release';
   readonly at: number;

@@ -18,7 +18,7 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
    * entry.
    */
   rehearse?(state: State, command: Command, index: number): readonly [State, Response];
-  /** Only with `rehearse`: the leader has stepped down, so the host may drop what it keeps for rehearsals. */
+  /** Only with `rehearse`: the leader has stepped down, so the runtime may drop what it keeps for rehearsals. */
   endRehearsal?(): void;
   /** Only with `rehearse`: the version that introduced a command. Default 1. */
   since?(command: Command): number;
@@ -37,8 +37,8 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   /** How a state is stored and sent in parts, so the log need not keep all commands. Without it, the log only grows. */
   readonly snapshots?: SnapshotCodec<State>;
   /**
-   * Only for Raft: set if the host keeps most of the state on disk,
-   * so that states and snapshots have only the recent changes.
+   * Only for Raft: set if the runtime keeps most of the state on disk, so that states and snapshots have only the
+   * recent changes.
    */
   readonly external?: ExternalState<State>;
 }
@@ -55,7 +55,7 @@ export interface CommandChecker {
   refusalOf(command: unknown, check: CommandCheck): string | undefined;
 }
 
-/** The part of a state that the host stores and copies. `apply` may read it. If `apply` throws, the server fails. */
+/** The part of a state that the runtime stores and copies. `apply` may read it. If `apply` throws, the server fails. */
 export interface ExternalState<State> {
   /** Whether this server has the stored data that the snapshot with this first part refers to. */
   has(firstPart: unknown): boolean;

@@ -138,7 +138,7 @@ function addSwim(run: Command): void {
     .description('run a SWIM cluster, whose members detect which members are alive, over real sockets')
     .option('--nodes <count>', 'number of members, 1 to 100', wholeNumber(1, 100), 50)
     .option('--period <milliseconds>', 'protocol period', wholeNumber(20, 60_000), 1_000)
-    .option('--processes <count>', 'number of operating-system processes that host the members', wholeNumber(1, 16), 2)
+    .option('--processes <count>', 'number of operating-system processes that run the members', wholeNumber(1, 16), 2)
     .addHelpText(
       'after',
       `\nExamples:\n  synod run swim\n  synod run swim --nodes 5 --period 200 --port 0\n${EXIT_HELP}`,
@@ -160,7 +160,7 @@ function addMutex(run: Command): void {
     .addOption(new Option('--algorithm <name>', 'how they agree').choices(MUTEX_ALGORITHMS).default('ricart-agrawala'))
     .option('--nodes <count>', 'number of members, 1 to 50', wholeNumber(1, 50), 7)
     .option('--hold <milliseconds>', 'how long a member keeps the resource', wholeNumber(1, 60_000), 500)
-    .option('--processes <count>', 'number of operating-system processes that host the members', wholeNumber(1, 16), 2)
+    .option('--processes <count>', 'number of operating-system processes that run the members', wholeNumber(1, 16), 2)
     .addHelpText(
       'after',
       `\nExamples:\n  synod run mutex\n  synod run mutex --algorithm token-ring --nodes 5\n  synod run mutex --algorithm maekawa --nodes 13 --hold 100\n${EXIT_HELP}`,

@@ -34,7 +34,8 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
 }
 
 /**
- * An entity in the result of `list`. A row of 0.3.0 has no times, version or error until its next step or `migrateAll`.
+ * An entity in the result of `list`. A row of an early release has no times, version or error until its next step or
+ * `migrateAll`.
  */
 export interface ListedEntity<TFields = EntityFields> {
   readonly id: string;
@@ -43,7 +44,7 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly states: readonly string[];
   /** The result of the option `fields`, as last stored. A field that was added since is missing. */
   readonly fields: { readonly [Name in keyof TFields]?: StoredField<TFields[Name]> };
-  /** When it was created, in milliseconds since 1970. Undefined if a release up to 0.5.0 has created it. */
+  /** When it was created, in milliseconds since 1970. Undefined if an early release has created it. */
   readonly createdAt?: number | undefined;
   /** When it last changed, in milliseconds since 1970. */
   readonly updatedAt: number | undefined;
@@ -71,7 +72,7 @@ export interface EntityCounts {
   /** By the path of each state that has entities. An entity counts for all its active states and their ancestors. */
   readonly states: Readonly<Record<string, number>>;
   readonly statuses: Readonly<Record<EntityStatus, number>>;
-  /** By the version of the machine. Rows of 0.3.0 count as `unknown`. */
+  /** By the version of the machine. Rows of an early release count as `unknown`. */
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
   /** The entities left out because they lack a field or time that a condition needs. Missing if there are none. */
   readonly unknown?: number;

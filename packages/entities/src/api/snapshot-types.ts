@@ -33,11 +33,11 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
   /** Increases with each stored step, and may skip numbers. */
   readonly revision: number;
   /**
-   * When the entity last changed, in milliseconds since 1970. An ignored event does not move it.
-   * Undefined if Synod 0.3.0 has stored its last step.
+   * When the entity last changed, in milliseconds since 1970. An ignored event does not move it. Undefined if an early
+   * release has stored its last step.
    */
   readonly updatedAt: number | undefined;
-  /** Missing in the answers of a host of Synod 0.3.0. */
+  /** Missing in the answers of a host of an early release. */
   readonly waiting: EntityWaiting;
 };
 
@@ -50,7 +50,9 @@ export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> =
 
 /** The snapshot after an event. */
 export type SentSnapshot<TMachine extends AnyStateMachine> = SnapshotFields<TMachine> & {
-  /** A repeated key gets its first outcome. Missing if a host of Synod 0.3.0 has handled the request or its key. */
+  /**
+   * A repeated key gets its first outcome. Missing if a host of an early release has handled the request or its key.
+   */
   readonly outcome: EventOutcome & {
     /** Set if an earlier call has used the key, so that this one has changed nothing. */
     readonly repeated?: true;

@@ -12,7 +12,7 @@ export type EntityFields = Readonly<Record<string, string | number | boolean | n
 
 /** The columns for queries. Times are in whole milliseconds since 1970. */
 export interface EntityDetails {
-  /** Missing if a release up to 0.5.0 has created the entity. */
+  /** Missing if an early release has created the entity. */
   readonly createdAt?: number | undefined;
   /** When the entity last changed. */
   readonly updatedAt: number;
@@ -58,7 +58,10 @@ export interface EntitySummary {
   readonly status: EntityStatus | null;
   /** The paths of the active states and of their ancestors, such as `paying` and `paying.card`. */
   readonly states: readonly string[];
-  /** Missing if the row holds no entity, if 0.3.0 has written it last, or if the store does not keep these columns. */
+  /**
+   * Missing if the row holds no entity, if an early release has written it last, or if the store does not keep these
+   * columns.
+   */
   readonly details?: EntityDetails;
 }
 

@@ -23,9 +23,9 @@ export interface Envelope<M extends Message = Message> {
 
 /** A message as a machine receives it: with its sender and the time of receipt. */
 export type Received<M extends Message> = M & {
-  /** The sender. The host sets it; a field of this name in the payload is ignored. */
+  /** The sender. The runtime sets it; a field of this name in the payload is ignored. */
   readonly from: Address;
-  /** The host's local monotonic clock, in milliseconds. */
+  /** The node's local monotonic clock, in milliseconds. */
   readonly at: number;
 };
 

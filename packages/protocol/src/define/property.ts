@@ -70,8 +70,8 @@ interface PropertyBase {
 }
 
 /**
- * A predicate over all actors of a cluster and its network.
- * Hosts always pass one `network`; it is a rest parameter, so that a test can call `holds(nodes)`.
+ * A predicate over all actors of a cluster and its network. Synod always passes one `network`; it is a rest parameter,
+ * so that a test can call `holds(nodes)`.
  */
 export interface StateProperty<TContext = unknown> extends PropertyBase {
   /**

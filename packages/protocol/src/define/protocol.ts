@@ -13,8 +13,8 @@ import type { Property } from './property.ts';
 import type { HostValues } from './supplies.ts';
 
 /**
- * The fields that a host adds to the input of every machine. After a restart, `recovered` holds the durable fields;
- * fields that were never written are absent.
+ * The fields that the runtime adds to the input of every machine. After a restart, `recovered` holds the durable
+ * fields; fields that were never written are absent.
  */
 export interface HostInput<TDurable = Readonly<Record<string, unknown>>> {
   /** The actor's own address. */
@@ -24,7 +24,7 @@ export interface HostInput<TDurable = Readonly<Record<string, unknown>>> {
   readonly recovered?: Partial<TDurable>;
 }
 
-/** A protocol: a machine and everything that a host needs to run it. */
+/** A protocol: a machine and everything that the runtime needs to run it. */
 export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TContext = unknown> {
   /** Lower-case with dashes, for example `two-phase-commit`. */
   readonly name: string;
@@ -32,8 +32,8 @@ export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TC
   /** Validators by message type, for every message that the machine receives from other actors. */
   readonly messages: Readonly<Record<string, StandardSchemaV1>>;
   /**
-   * Context fields that survive a crash.
-   * The host writes them before it sends a step's messages, and restores them as `input.recovered`.
+   * Context fields that survive a crash. The runtime writes them before it sends a step's messages, and restores them
+   * as `input.recovered`.
    */
   readonly durable: readonly string[];
   readonly properties: readonly Property<TContext>[];
@@ -46,7 +46,7 @@ export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TC
   readonly memberMachine?: AnyStateMachine;
   /** Names of fields that no trace shows, at any depth of messages, events, input and context. Absent if none. */
   readonly secrets?: readonly string[];
-  /** The fields that the host adds to each event, besides `at`. */
+  /** The fields that the runtime adds to each event, besides `at`. */
   readonly needs?: readonly (keyof HostValues)[];
 }
 

@@ -2,8 +2,8 @@ import { nextRandom, seedFrom } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 /**
- * Values that a host adds to each event if the protocol lists them in `needs`. They overwrite payload fields of the
- * same name.
+ * Values that the runtime adds to each event if the protocol lists them in `needs`. They overwrite payload fields of
+ * the same name.
  */
 export interface HostValues {
   /**
@@ -11,7 +11,7 @@ export interface HostValues {
    * The runtime draws them for each event from the system's secure generator; simulator and checker compute them.
    */
   readonly entropy: string;
-  /** The host's time of day, in milliseconds since 1970. Unlike `at`, it is comparable between nodes, and may jump. */
+  /** The node's time of day, in milliseconds since 1970. Unlike `at`, it is comparable between nodes, and may jump. */
   readonly wall: number;
 }
 

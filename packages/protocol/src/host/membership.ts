@@ -96,16 +96,16 @@ export type GossipRequest =
   /** Deletes the facts of a node that has left permanently. */
   | { readonly type: 'gossip.forget'; readonly node: string };
 
-/** An actor that a host runs on each node. */
+/** An actor that the runtime runs on each node. */
 export interface ServiceRecipe {
   /** The actor's name, the same on all nodes. */
   readonly name: string;
   readonly protocol: Protocol;
-  /** Builds the machine's input for a node. The host adds the fields of `HostInput`. */
+  /** Builds the machine's input for a node. The runtime adds the fields of `HostInput`. */
   input(node: { readonly node: string; readonly cluster: string; readonly metadata: Metadata }): object;
 }
 
-/** The settings with which a host calls nodes through a membership machine. Times are in milliseconds. */
+/** The settings with which the runtime calls nodes through a membership machine. Times are in milliseconds. */
 export interface MembershipCalls {
   readonly seeds: readonly string[];
   /** The interval at which the machine probes a member and passes on news. */

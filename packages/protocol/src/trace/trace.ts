@@ -98,7 +98,7 @@ export type TraceEvent =
       readonly id?: string;
       readonly from?: Address;
       /**
-       * The value of `receivedAt(event)`. Recorded separately for an app's machine, because the host adds no `at` to
+       * The value of `receivedAt(event)`. Recorded separately for an app's machine, because the runtime adds no `at` to
        * its events.
        */
       readonly receivedAt?: number;

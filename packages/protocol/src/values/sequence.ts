@@ -14,7 +14,7 @@ type Node = readonly unknown[];
 /**
  * An immutable list for durable state such as a log. Appending, truncating, dropping the beginning and reading an item
  * cost O(log₃₂ n), and versions share their common structure. `Sequence.shared` finds where two versions diverge
- * without reading the shared part, so a host can write only the suffix that a step changed.
+ * without reading the shared part, so the runtime can write only the suffix that a step changed.
  *
  * Indices start at 0. They do not shift when the beginning is dropped: the items that are kept are those from `start`
  * to `length`.

@@ -7,7 +7,7 @@ export interface Member {
   readonly address: Address;
   /** A role of the specification. */
   readonly role: string;
-  /** The machine's input; the host adds `self`, `seed` and, after a crash, `recovered`. */
+  /** The machine's input; the runtime adds `self`, `seed` and, after a crash, `recovered`. */
   readonly input?: object;
   /** The input once the disk of its node was replaced with an empty one. Default: `input`. */
   readonly inputOnNewDisk?: object;
@@ -22,7 +22,7 @@ export interface Member {
 /** An input that a member receives from outside the protocol, such as a client's command. */
 export interface ExternalRequest {
   readonly to: Address;
-  /** The event that the member receives. The host adds `from` and `at`. */
+  /** The event that the member receives. The runtime adds `from` and `at`. */
   readonly event: EventObject;
   readonly from?: Address;
   /** How often the request may occur: once (default), or any number of times. */

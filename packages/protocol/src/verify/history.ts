@@ -23,7 +23,7 @@ export interface OperationFailed extends EventObject {
   readonly operation: number;
 }
 
-/** The events that a client's machine emits. Hosts collect them, in order, as the history. */
+/** The events that a client's machine emits. The tools collect them, in order, as the history. */
 export type OperationEvent<I = unknown, O = unknown> = OperationInvoked<I> | OperationReturned<O> | OperationFailed;
 
 /** The property that a model or simulation with an `object` has in addition to its own. */

@@ -39,8 +39,8 @@ export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
    */
   ask<TReply extends Message = Message>(message: EventOf<TMachine>, options?: AskOptions): Promise<TReply>;
   /**
-   * Stops the actor on this node and withdraws the node as a host. The actor ends if no other node offers to run it.
-   * This handle no longer follows it.
+   * Stops the actor on this node and withdraws the node's offer to run it. The actor ends if no other node offers to
+   * run it. This handle no longer follows it.
    */
   stop(): Promise<void>;
 }

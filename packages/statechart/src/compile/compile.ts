@@ -28,7 +28,7 @@ type LogicOf<TMachine extends AnyStateMachine> = ActorLogic<
   EmittedFrom<TMachine>
 >;
 
-/** A compiled machine, usable as a host's engine or as logic for an XState actor. */
+/** A compiled machine, usable as an engine or as logic for an XState actor. */
 export interface Compiled<TMachine extends AnyStateMachine = AnyStateMachine> extends Engine<TMachine> {
   /** For `createActor(compiled.logic, …)`: the same steps, with actions that the actor executes. */
   readonly logic: LogicOf<TMachine>;
