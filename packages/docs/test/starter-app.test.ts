@@ -145,6 +145,13 @@ describe('the page "Deploy"', () => {
     expect(compose.exits).toEqual([0, 0]);
     for (const id of ids) expect((await request(3002, id)).items).toHaveLength(rounds);
 
+    // Whichever instance owns the entity that the health check reads, the survivor of a crash stays healthy.
+    for (const [dead, survivor] of Object.entries({ a: 'b', b: 'a' })) {
+      await compose.crash(dead);
+      expect(await compose.isHealthy(survivor)).toBe(true);
+      await compose.type(`docker compose up --detach --wait ${dead}`);
+    }
+
     // A stopped instance leaves the table at once, so the other need not wait for its lease. Its payments end.
     await Promise.all(ids.map((id) => request(3001, id, `-d '{"type":"PAY","card":"4242"}'`)));
     await compose.stop('a');

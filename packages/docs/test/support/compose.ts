@@ -92,6 +92,12 @@ export async function imitateCompose(app: string) {
     if (container) exits.push(await container.status);
   }
 
+  async function crash(name: string) {
+    const container = containers.get(name) ?? expect.unreachable();
+    process.kill(Number(/Process (\d+) serves/.exec(container.output)?.[1]), 'SIGKILL');
+    await container.status;
+  }
+
   async function compose([action, ...words]: string[]) {
     // The app does not change, so one build is enough.
     if (action === 'build' || words.includes('--build')) image ||= await buildImage(app, dockerfile);
@@ -125,5 +131,5 @@ export async function imitateCompose(app: string) {
     return output;
   }
 
-  return { type, run, stop, isHealthy, postgres, exits };
+  return { type, run, stop, crash, isHealthy, postgres, exits };
 }

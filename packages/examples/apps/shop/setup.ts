@@ -34,7 +34,7 @@ export const instance = {
 /** Serves the app and its health check, until a signal ends the process. */
 export function listen(app: Hono, entities: Pick<Entities, 'get'>) {
   app.get('/health', async (c) => {
-    const read = entities.get('health').getSnapshot({ timeoutMs: 2_000 });
+    const read = entities.get('health').getSnapshot({ timeoutMs: 10_000 });
     return read.then(() => c.text('ok')).catch(({ code }) => c.text(code, 503));
   });
   const server = serve({ fetch: app.fetch, hostname, port: Number(PORT) }, ({ port }) =>
