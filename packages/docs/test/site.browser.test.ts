@@ -73,6 +73,8 @@ const QUESTIONS = [
   ['how do I encrypt the traffic between nodes with TLS?', /book\/network/],
   ['election timeout', /book\/elect|reference\/replication\.html#elections/],
   ['deploy cluster', /book\/(deploy|operate-kv)/],
+  ['save machine state to postgres', /book\/alternatives/],
+  ['audit log', /book\/operate-entities/],
   ['flaky failure', /book\/replay/],
   ['KV_TIMEOUT', /errors\.html#KV_TIMEOUT/],
 ] as const;
