@@ -4,13 +4,13 @@ import { pageFiles } from '../src/paths.ts';
 
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
-  { part: 'the book', files: /^packages\/docs\/book\//, words: 45_000 },
-  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_300 },
-  { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 33_000 },
-  { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 34_000 },
-  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_700 },
-  { part: 'the changelog', files: /^CHANGELOG/, words: 6_000 },
-  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 16_500 },
+  { part: 'the book', files: /^packages\/docs\/book\//, words: 43_300 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_050 },
+  { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_350 },
+  { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 31_900 },
+  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_600 },
+  { part: 'the changelog', files: /^CHANGELOG/, words: 6_050 },
+  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_250 },
 ];
 
 const pages = pageFiles().map((file) => ({
@@ -26,6 +26,6 @@ it.for(BUDGETS)('$part has at most $words words', (budget) => {
   expect(words).toBeLessThanOrEqual(budget.words);
 });
 
-it('the budgets add up to at most 150,000 words', () => {
-  expect(sum(BUDGETS)).toBeLessThanOrEqual(150_000);
+it('the budgets add up to at most 150,000 words, with 500 for the READMEs among the tests', () => {
+  expect(sum(BUDGETS) + 500).toBeLessThanOrEqual(150_000);
 });

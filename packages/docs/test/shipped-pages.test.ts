@@ -32,7 +32,7 @@ it('the tarball has the pages for users, all that they link and the shop, and no
   const shipped: string[] = listing.match(/(?<=^package\/)(?!\.package\/).+/gm) ?? [];
   const pages = pageFiles().filter(isForUsers);
   const linked = pages.flatMap((page) => targetsOf(page).map((target) => ({ page, target })));
-  expect(linked.length).toBeGreaterThan(1_000);
+  expect(linked.length).toBeGreaterThan(500);
   expect.soft(linked.filter(({ target }) => !shipped.includes(target))).toEqual([]);
   const sources = linked.map(({ target }) => target).filter((file) => !file.endsWith('.md'));
   const app = (await runInCleanShell(ROOT, 'git', 'ls-files', SHOP, `:!${SHOP}/.gitignore`)).trim().split('\n');

@@ -74,8 +74,8 @@ describe('a simulated reader of the docs', { tags: 'exhaustive' }, () => {
     const server = host.own.createKvServer({ node, port: 0 });
     await server.start();
     host.addresses.set(/http:\/\/127\.0\.0\.1:740\d/g, server.url).set('10.0.0.7', '127.0.0.1');
-    // The store's own test of this page compares the printed values.
-    host.outcome = () => expect(host.printed).not.toEqual([]);
+    // The store's own test of this page compares the printed values. The last block's watch prints 0, and then ends.
+    host.outcome = () => expect(host.printed.at(-1)).toBe(0);
     const blocks = snippets(['packages/docs/book/kv.md']).filter(({ language }) => language === 'ts');
     await host.evaluate(blocks.map(({ text }) => text).join(''), {
       createKvClient: (options: { endpoints: string[] }) => createKvClient({ ...options, timeoutMs: 60_000 }),
