@@ -31,6 +31,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   elect: 'leader election distributed lock mutex singleton',
   replicate: 'raft cluster consensus replication high availability',
   transactions: 'distributed transaction atomic two-phase commit',
+  rpc: 'remote procedure call at most once',
   kv: 'read write keys etcd',
   'first-bug': 'write own custom protocol algorithm',
   models: 'simulate simulation network partition fault injection chaos',
