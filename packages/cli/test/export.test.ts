@@ -61,7 +61,7 @@ const SIGNS: Readonly<Record<string, RegExp>> = {
 };
 
 describe('synod inspect --export', () => {
-  it('runs each example of the readme', async () => {
+  it('runs each example of the reference', async () => {
     const commands = [...(await readFile(MANUAL, 'utf8')).matchAll(/`synod (inspect [^`]* --export [^`]*)`/g)];
     const formats = commands.map(([, command]) => /--export (\S+)/.exec(command ?? '')?.[1] ?? '');
     expect(new Set(formats)).toEqual(new Set(Object.keys(SIGNS)));
