@@ -65,7 +65,7 @@ const IN_PAGES = '^packages/entities/src/(web/(client/)?[^/]+|progress/(logs|sho
 module.exports = {
   forbidden: [
     ...forbidden,
-    ...orderOfFolders('protocol', 'README.md'),
+    ...orderOfFolders('protocol'),
     ...orderOfFolders('testgen'),
     ...orderOfFolders('entities'),
     ...orderOfFolders('workbench', 'README.md'),

@@ -17,7 +17,7 @@ declare const runtime: typeof Runtime;
 declare const assign: typeof Assign;
 declare const createMachine: typeof CreateMachine;
 
-/** The readme states this limit. It includes XState. */
+/** The reference states this limit. It includes XState. */
 const LARGEST_KB = 113;
 
 /** A busy machine stalls a page for seconds. That must end no connection: messages would be lost with it. */

@@ -14,7 +14,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 
 const CHECKOUT = fileURLToPath(new URL('../../examples/src/checkout.ts', import.meta.url));
 const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
-const MANUAL = fileURLToPath(new URL('../README.md', import.meta.url));
+const MANUAL = fileURLToPath(new URL('../../docs/reference/formats.md', import.meta.url));
 
 let home: string;
 let trace: string;

@@ -1,6 +1,3 @@
-// Each folder has its own entry for the other packages, `internal.ts`. A folder imports only from those before it:
-// values, secrets, define, host, verify, trace, observer.
-
 export {
   type Address,
   AssertionError,

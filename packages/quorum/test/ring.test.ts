@@ -7,7 +7,7 @@ const keys = Array.from({ length: 10_000 }, (_, index) => `key-${index}`);
 const nodes = [...'abcdefghij'];
 const weighted = hashRing({ a: 1, b: 2, c: 0.5, zürich: 1 });
 
-// Computed in Python, with the package mmh3, from the definition in the readme.
+// Computed in Python, with the package mmh3, from the comment of `hashRing`.
 // If one of these changes, users lose their data.
 describe('the ring is the same in every process and version', () => {
   it.each([

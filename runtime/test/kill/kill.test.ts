@@ -17,7 +17,7 @@ const [AT_LEAST_ONCE, AT_MOST_ONCE] = [
 ];
 const KINDS = ['spawned', 'step', ...AT_LEAST_ONCE, ...AT_MOST_ONCE];
 
-/** Checks the table of effects in the readme. */
+/** Checks the documented guarantees of effects. */
 function judge(history: History, payments: number): void {
   const text = history.join(' ');
   let latest = -1;

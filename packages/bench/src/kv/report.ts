@@ -17,7 +17,7 @@ export interface KvBenchReport {
 
 const NAMES: Readonly<Record<DriverName, string>> = { synod: 'Synod', etcd: 'etcd', grpc: 'gRPC' };
 
-/** The report as Markdown, for the readme. */
+/** The report as Markdown. */
 export function describeKvReport({
   requests,
   failoverMs,

@@ -1,4 +1,4 @@
-// The times within which a cluster must have recovered. The README of this package states them.
+// The times within which a cluster must have recovered.
 
 /** Periods until all nodes know the same members. */
 export const MEMBERS_PERIODS = 120;
