@@ -11,7 +11,8 @@ export const search: DefaultTheme.LocalSearchOptions = {
   },
   miniSearch: {
     options: {
-      fields: ['title', 'titles', 'text', 'keywords'],
+      // VitePress passes this option to MiniSearch, although its type omits it.
+      ...{ fields: ['title', 'titles', 'text', 'keywords'] },
       // The keywords of a page belong to its introduction.
       extractField(section, field) {
         if (field !== 'keywords') return section[field];
