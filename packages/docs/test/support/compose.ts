@@ -65,7 +65,7 @@ export async function imitateCompose(app: string) {
   await once(bridge, 'listening');
   await relay(HOSTS.db, [5432], [socket]);
   for (const name of ['a', 'b']) {
-    const [, published, port] = /ports: \['127\.0\.0\.1:(\d+):(\d+)'\]/.exec(serviceOf(name)) ?? [];
+    const [, published, port] = /ports: \["127\.0\.0\.1:(\d+):(\d+)"\]/.exec(serviceOf(name)) ?? [];
     await relay(ADMIN_HOST, [Number(published), '127.0.0.1'], [Number(port), name]);
   }
 

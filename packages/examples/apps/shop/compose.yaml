@@ -13,16 +13,16 @@ services:
   a:
     <<: *instance
     environment: { <<: *shared, INSTANCE_NAME: a, INSTANCE_ADDRESS: a }
-    ports: ['127.0.0.1:3001:3000']
+    ports: ["127.0.0.1:3001:3000"]
   b:
     <<: *instance
     environment: { <<: *shared, INSTANCE_NAME: b, INSTANCE_ADDRESS: b }
-    ports: ['127.0.0.1:3002:3000']
+    ports: ["127.0.0.1:3002:3000"]
   db:
     image: postgres:17
     restart: unless-stopped
-    environment: { POSTGRES_PASSWORD: '${POSTGRES_PASSWORD:?}' }
+    environment: { POSTGRES_PASSWORD: "${POSTGRES_PASSWORD:?}" }
     healthcheck: { test: pg_isready -h 127.0.0.1, interval: 2s, start_period: 30s }
-    volumes: ['db:/var/lib/postgresql/data']
+    volumes: ["db:/var/lib/postgresql/data"]
 
 volumes: { db: {} }
