@@ -1,4 +1,4 @@
-/** What people search for when they need a page of the book, in words that its headings may lack. */
+/** The search keywords of each page of the book: words that people type, and that its headings may lack. */
 export const KEYWORDS: Readonly<Record<string, string>> = {
   install: 'setup npm package requirements upgrade',
   'first-steps': 'getting started quick start tutorial introduction hello world',

@@ -9,7 +9,7 @@ import { readTree, tarballOf } from './tarball.ts';
 
 const APP = 'packages/examples/apps/shop';
 
-/** What running the app in a clone, or installing the package, may have left in its folder. */
+/** The names of files that are not part of the app. Running it in a clone, or installing Synod, creates them. */
 const LEFTOVER = /^(node_modules|dist|data|test-results|package-lock\.json|synod.*|\.(?!dockerignore$).*)$/;
 
 /**
