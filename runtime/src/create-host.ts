@@ -11,6 +11,8 @@ import { TurnScheduler } from './turns.ts';
 
 /** The parts of a system with which other packages host actors. */
 export interface SystemInternals {
+  /** How often the node has started with its storage, including this time. */
+  readonly incarnation: number;
   readonly host: CellHost;
   readonly cells: CellRegistry;
   readonly transport: Transport | undefined;

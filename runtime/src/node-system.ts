@@ -122,7 +122,7 @@ export class NodeSystem implements System {
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     const { allows } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
-    this.internals = { host: this.#host, cells, transport, allows, reuse: options.reuse, isStopping };
+    this.internals = { host: this.#host, cells, transport, allows, reuse: options.reuse, isStopping, incarnation };
   }
 
   async spawn<TMachine extends AnyStateMachine>(

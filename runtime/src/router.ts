@@ -106,8 +106,10 @@ export class MessageRouter {
       return this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
     tracer.receive(envelope.clock, from);
-    if (actorOf(to) === SYSTEM_ACTOR && control(envelope)) {
-      return tracer.record({ type: 'deliver', id, from, to, message: message.type });
+    if (actorOf(to) === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {
+      // The node's services answer at once, and the trace must show the cause before its effects.
+      tracer.record({ type: 'deliver', id, from, to, message: message.type });
+      if (control(envelope)) return;
     }
     this.deliver(envelope);
     this.arrived?.(envelope);

@@ -4,4 +4,4 @@ export { FILE_LIMITS, type FileLimit, formatOf, LineReader, parseJson } from '@s
 export type { DiagramColourRole } from './diagram/rows.ts';
 export type { TraceDifference } from './difference.ts';
 export type { ActorChange } from './recorder.ts';
-export { decodeTraceLine } from './trace-line.ts';
+export { decodeTraceLine, isCutLine } from './trace-line.ts';

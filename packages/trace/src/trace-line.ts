@@ -18,6 +18,9 @@ export function decodeTraceLine(text: string, name: string, line: number): Recor
   }
 }
 
+/** Whether a line is only the beginning of a record, as a process leaves it that is killed while it writes. */
+export const isCutLine = (text: string): boolean => text.at(-1) !== '}' || jsonFault(text)?.isCut === true;
+
 function whyNoRecord(text: string): string {
   const fault = jsonFault(text);
   if (!fault) return ': A trace must not have comments or trailing commas.';

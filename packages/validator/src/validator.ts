@@ -6,7 +6,13 @@ import { checkSupported } from '@synod/statechart/internal';
 import { type Misfit, Mismatch } from './misfit.ts';
 import { ActorReplay } from './replay/actor.ts';
 import { type ReplayContext, replayRoleOf } from './replay/context.ts';
-import { counterOfMessageId, type InFlightMessage, MessageTracker, nodeOfMessageId } from './replay/messages.ts';
+import {
+  contentOf,
+  counterOfMessageId,
+  type InFlightMessage,
+  MessageTracker,
+  nodeOfMessageId,
+} from './replay/messages.ts';
 import { NodeTracker } from './replay/node.ts';
 import {
   checkAddressOnNode,
@@ -30,8 +36,10 @@ export class Validator {
   readonly #actors = new Map<Address, ActorReplay>();
   readonly #skipped = new SkippedParts();
   readonly #counts = { records: 0, lives: 0, steps: 0, messages: 0, durableWrites: 0, recoveries: 0, timers: 0 };
-  /** Nodes whose trace has ended. */
+  /** Nodes whose trace has ended, for good or until a restart. */
   readonly #ended = new Set<string>();
+  /** The last message to each node's services, which may pass its content on to the subscribers of a topic. */
+  readonly #serviced = new Map<string, { readonly id: string; readonly message: InFlightMessage | undefined }>();
   #misfit: Misfit | undefined;
 
   constructor(target: ValidationTarget | readonly ValidationTarget[], options: ValidatorOptions = {}) {
@@ -43,6 +51,7 @@ export class Validator {
       guarantees: { ...DEFAULT_GUARANTEES, ...guaranteesOfTrace(header), ...transport },
       limits: header ? (header.recording?.changed ?? {}) : limits,
       isCut: header !== undefined,
+      skewed: new Set(),
     };
     this.#messages = new MessageTracker(this.#context.guarantees, maxInFlight);
   }
@@ -99,6 +108,7 @@ export class Validator {
     const message = incomingMessageOf(record);
     node.check(record, message && this.#known(message)?.clock, message !== undefined);
     this.#nodes.set(record.node, node);
+    this.#ended.delete(record.node);
     this.#checkOthers(record);
     this.#dispatch(record, opaque);
   }
@@ -132,6 +142,8 @@ export class Validator {
       case 'fault':
         return this.#fault(record);
       case 'note':
+        if (record.code === 'DELAYED' || record.code === 'DUPLICATED')
+          return this.#messages.disturb(record.node, record.code === 'DUPLICATED');
         return record.code === 'EVENT_REFUSED' && record.actor ? this.#at(record)?.refused() : undefined;
       default:
         return this.#ofActor(record, opaque);
@@ -139,9 +151,11 @@ export class Validator {
   }
 
   /**
-   * Forgets a node's actors if its disk is replaced or restored. Their next `spawn` records give the new durable state.
+   * Notes skewed clocks. Forgets a node's actors if its disk is replaced or restored: their next `spawn` records give
+   * the new durable state.
    */
   #fault({ node, phase, fault }: TraceRecordOf<'fault'>): void {
+    if (fault.kind === 'skew') for (const each of fault.nodes) this.#context.skewed.add(each);
     if (phase !== 'begin' || fault.kind !== 'disk' || (fault.mode !== 'replaced' && fault.mode !== 'restored')) return;
     if (!fault.nodes.includes(node)) return;
     for (const address of this.#actors.keys()) if (nodeOf(address) === node) this.#actors.delete(address);
@@ -231,7 +245,9 @@ export class Validator {
     const { id, from, to, message: type } = record;
     checkAddressOnNode(record.node, to);
     checkMessageId(id, from);
-    const message = this.#messages.arrive(id, from, to, type);
+    const outer = isServiceAddress(to) ? undefined : this.#serviced.get(record.node);
+    const message = outer?.id === id ? contentOf(outer.message, to) : this.#messages.arrive(id, from, to, type);
+    if (isServiceAddress(to)) this.#serviced.set(record.node, { id, message });
     if (!message) this.#notSeen(id, to);
     // The message's content is compared later, at its `receive` record.
     const actor = this.#actors.get(to);
@@ -264,7 +280,8 @@ export class Validator {
     // The requests of a simulation have no envelope, although their events may name a member as the sender.
     const { from } = record.event as { readonly from?: Address };
     const isRequest = this.#context.guarantees.byReference && from !== undefined && record.from === undefined;
-    actor.receive(record, id === undefined ? isRequest : this.#mayBeUnseen(id) !== undefined);
+    const isEarlier = id !== undefined && this.#nodes.get(record.node)?.mayHaveHad(id) === true;
+    actor.receive(record, id === undefined ? isRequest : isEarlier || this.#mayBeUnseen(id) !== undefined);
   }
 
   /** Returns a record's actor, or undefined if that actor is not validated. */

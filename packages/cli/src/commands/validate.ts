@@ -13,11 +13,13 @@ interface ValidateOptions {
 }
 
 const EXAMPLES = `
-Several files are parts of one run: one file per node, as written by "synod run kv --trace".
+Several files are parts of one run: one file per node, as written by "synod run --trace", or in an app
+by recordTrace(system, file) of synod/runtime.
 
 Examples:
   synod sim raft --trace trace.jsonl; synod validate trace.jsonl --machine raft
   synod run kv --trace traces; synod validate traces/*.jsonl
+  synod validate a.jsonl b.jsonl --machine ./my-protocol
   synod validate trace.jsonl --machine ./lock.ts#protocol --machine raft
   synod validate app.log --machine ./checkout.ts#checkoutMachine --map mapping.json --infer 2`;
 
@@ -31,7 +33,7 @@ export function addValidateCommand(program: Command): void {
     .description('check that the machines allow a recorded run, and report the first step that they do not allow')
     .option(
       '--machine <name>',
-      'machine to validate against: a protocol, kv, or MODULE#EXPORT; repeatable; default: the one that the trace names',
+      'machine to validate against: a protocol (name, module or folder), kv, or MODULE#EXPORT; repeatable; default: the one that the trace names',
       collectRepeated,
     )
     .option(

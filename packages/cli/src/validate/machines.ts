@@ -5,7 +5,12 @@ import { usageError } from '@synod/terminal/options';
 import { loadMachine } from '@synod/testgen';
 import { loadExport, loadModule, referenceOf } from '@synod/testgen/internal';
 import type { ValidationTarget } from '@synod/validator/internal';
-import { isSpecificationName, loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
+import {
+  isSpecificationName,
+  loadNamedSpecification,
+  specificationIn,
+  specificationNames,
+} from '@synod/workbench/load/specifications';
 import type { AnyStateMachine } from 'xstate';
 
 /** The name of the key-value store of `synod run kv`: Raft with its own state machine. */
@@ -13,8 +18,8 @@ const STORE = 'kv';
 
 /**
  * Loads the machines to validate a trace against. A name is a built-in protocol, `kv` for the store of `synod run kv`,
- * a module that exports `specification`, or `MODULE#EXPORT` for a specification, protocol or machine. `about` is the
- * header of the trace, which may name the machine.
+ * a protocol's folder, a module that exports `specification`, or `MODULE#EXPORT` for a specification, protocol or
+ * machine. `about` is the header of the trace, which may name the machine.
  * @throws SynodError `USAGE`, `SPECIFICATION_NOT_FOUND`, and as `loadMachine`.
  */
 export async function loadValidationMachines(
@@ -32,10 +37,10 @@ export async function loadValidationMachines(
 
 async function machineOf(name: string): Promise<ValidationTarget | ValidationTarget[]> {
   if (name === STORE) return store();
-  if (isSpecificationName(name)) return loadNamedSpecification(name);
+  if (isSpecificationName(name) || specificationIn(name)) return loadNamedSpecification(name);
   if (!/[./\\#]/.test(name))
     throw usageError(
-      `Unknown machine "${name}"; use one of ${[STORE, ...specificationNames()].join(', ')}, or MODULE#EXPORT.`,
+      `Unknown machine "${name}"; use one of ${[STORE, ...specificationNames()].join(', ')}, a protocol's folder, or MODULE#EXPORT.`,
     );
   const { name: wanted, file } = referenceOf(name);
   const judged = judgedOf(wanted === undefined ? await protocolOf(file) : await loadExport(name));

@@ -2,7 +2,7 @@ import { publishTrace } from '@synod/inspector/publisher';
 import type { KvNode } from '@synod/kv';
 import type { KvLogEntry } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { createLmdbStorage, createSystem, type System, systemClock } from '@synod/runtime';
+import { createLmdbStorage, createSystem, recordTrace, type System, systemClock } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import { refusePort } from '@synod/terminal/options';
 import type { FromNode, NodeConfig, NodeFailure, ToNode } from '../launcher/messages.ts';
@@ -12,7 +12,6 @@ import { reportDiskAndQuota } from './disk-reports.ts';
 import { NodeFaultInjector } from './node-faults.ts';
 import { type NodeSecrets, readSecrets } from './secrets.ts';
 import { RAFT_TIMING, startStore } from './store.ts';
-import { TraceRecorder } from './trace-recorder.ts';
 import { createNodeTransport, type NodeTransport } from './transport.ts';
 
 /** `alone`: only this node stops, so it transfers leadership. `all`: the whole cluster stops. */
@@ -64,9 +63,8 @@ async function live(
   const { system, transport } = await openSystem(config, secrets, addresses, faults);
   faults.traceIn(system);
   // Start recording before any actor exists, so that the trace is complete.
-  const recorder = record(config, system);
-  const undo: (() => Promise<void>)[] = [async () => recorder?.close()];
-  undo.unshift(() => system.shutdown());
+  record(config, system);
+  const undo: (() => Promise<void>)[] = [() => system.shutdown()];
   try {
     if (inspector) {
       const publisher = publishTrace({
@@ -122,12 +120,10 @@ function failureOf(error: unknown): NodeFailure {
 }
 
 /** Records the trace if a file is configured. */
-function record({ node, cluster, traceFile }: NodeConfig, system: System): TraceRecorder | undefined {
-  if (traceFile === undefined) return undefined;
-  const recorder = new TraceRecorder(traceFile, { machine: 'kv', cluster, node, pid: process.pid });
-  const failed = (error: unknown) => process.stderr.write(`${node}: ${describeError(error)}\n`);
-  system.trace$.subscribe((each) => recorder.add(each, failed));
-  return recorder;
+function record({ node, cluster, traceFile }: NodeConfig, system: System): void {
+  if (traceFile === undefined) return;
+  const { closed } = recordTrace(system, traceFile, { about: { machine: 'kv', cluster, pid: process.pid } });
+  void closed.then((error) => error && process.stderr.write(`${node}: ${error.message}\n`));
 }
 
 /** Creates the actor system. Chooses another port if the previous one is in use by now. */

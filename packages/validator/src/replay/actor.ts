@@ -1,4 +1,4 @@
-import { type Address, receivedAt, withSender } from '@synod/protocol';
+import { type Address, nodeOf, receivedAt, withSender } from '@synod/protocol';
 import { toTimedEvent } from '@synod/protocol/internal/define';
 import type { ActorOutput, HostStep } from '@synod/protocol/internal/host';
 import { describeError, type TransitionRef } from '@synod/statechart/internal';
@@ -184,7 +184,8 @@ export class ActorReplay {
         ? withRecordedHostValues(event, toTimedEvent(armed.event, now), this.role.protocol)
         : armed.event;
     this.#refuse(compareEvent(this.address, event, expected, `the event of timer ${id}`));
-    this.#timers.checkDue(id, armed, now, this.#context.guarantees.prompt ? at : undefined);
+    const isOneClock = this.#context.guarantees.prompt && !this.#context.skewed.has(nodeOf(this.address));
+    this.#timers.checkDue(id, armed, now, isOneClock ? at : undefined);
   }
 
   #take(event: EventObject): void {

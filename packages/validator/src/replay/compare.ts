@@ -1,7 +1,7 @@
 import type { HostValues, Protocol } from '@synod/protocol';
 import { withHostValues } from '@synod/protocol/internal/define';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
-import { plainJson } from '@synod/protocol/internal/trace';
+import { plainJson, type TraceLimits } from '@synod/protocol/internal/trace';
 import { canonical, isObject } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { MisfitCode } from '../misfit.ts';
@@ -64,8 +64,11 @@ export function compareStep(
     const message = `${actor} reaches ${shortValueText(state)} on ${event}, but its chart reaches ${shortValueText(after.value)}.`;
     return { code: 'STATE_DIFFERS', message, told: shortValueText(state), machine };
   }
-  const where = differentField(changed, before.context as Fields, after.context as Fields, context);
-  if (!where) return undefined;
+  const differs = (limits: TraceLimits) =>
+    differentField(changed, before.context as Fields, after.context as Fields, { ...context, limits });
+  const where = differs(context.limits);
+  // A record may hold more of a value than its header promises.
+  if (!where || !differs({})) return undefined;
   const message = `After ${event}, ${where.path} of ${actor} is ${where.told} in the trace, but its machine has ${where.machine}.`;
   return { code: 'CONTEXT_DIFFERS', message, told: where.told, machine: where.machine };
 }

@@ -20,6 +20,8 @@ export interface ReplayContext {
   readonly limits: TraceLimits;
   /** Whether the records' `changed` fields are already truncated to the limits, as they are in a file. */
   readonly isCut: boolean;
+  /** The nodes whose clock a fault has set apart from that of the trace. */
+  readonly skewed: Set<string>;
 }
 
 export const replayRoleOf = (protocol: Protocol): ReplayRole => ({

@@ -44,10 +44,20 @@ export const counterOfMessageId = (id: string): number => Number(id.slice(id.las
 /** The node in a message's id. */
 export const nodeOfMessageId = (id: string): string => id.slice(0, id.lastIndexOf(':'));
 
+/** The message that a node's services unwrap from `outer` for one of its actors, if there is one. */
+export function contentOf(outer: InFlightMessage | undefined, to: Address): InFlightMessage | undefined {
+  const { message } = (outer?.message ?? {}) as { readonly message?: Message };
+  return outer && message && { ...outer, to, message };
+}
+
 /** Tracks the messages in flight, in bounded memory. */
 export class MessageTracker {
   readonly #inFlight = new Map<string, InFlightMessage>();
   readonly #pairs = new Map<string, Pair>();
+  /** The messages in flight that an injected fault has delayed or duplicated, with the number of their copies. */
+  readonly #disturbed = new WeakMap<InFlightMessage, number>();
+  /** The last message that each node has sent. */
+  readonly #lastSent = new Map<string, InFlightMessage>();
   readonly #guarantees: Required<TransportGuarantees>;
   readonly #maxInFlight: number;
   /** For each node, the number of its last evicted message. */
@@ -69,23 +79,33 @@ export class MessageTracker {
 
   send(message: InFlightMessage): void {
     this.#inFlight.set(message.id, message);
+    this.#lastSent.set(nodeOfMessageId(message.id), message);
     if (this.#guarantees.fifo) this.#pair(message.from, message.to).ids.push(message.id);
     if (this.#inFlight.size > this.#maxInFlight) this.#forgetOldest();
+  }
+
+  /** Lets a node's last message arrive out of order, and with `isTwice` once more, because a fault was injected. */
+  disturb(node: string, isTwice: boolean): void {
+    const message = this.#lastSent.get(node);
+    if (!message) return;
+    this.#disturbed.set(message, (this.#disturbed.get(message) ?? 1) + Number(isTwice));
+    const { ids } = this.#pair(message.from, message.to);
+    if (ids.at(-1) === message.id) ids.pop();
   }
 
   /** Handles a delivery. Returns the message, or undefined if it is not tracked. */
   arrive(id: string, from: Address, to: Address, type: string): InFlightMessage | undefined {
     const { fifo, once } = this.#guarantees;
-    if (fifo) this.#inOrder(id, from, to);
     const message = this.#inFlight.get(id);
+    if (fifo && !(message && this.#disturbed.has(message))) this.#inOrder(id, from, to);
     if (message) this.match(message, from, to, type);
-    if (once || fifo) this.#inFlight.delete(id);
+    if (once || fifo) this.#removeCopy(id);
     return message;
   }
 
   /** Forgets a dropped message, unless a duplicate may still arrive. */
   lose(id: string): void {
-    if (this.#guarantees.once) this.#inFlight.delete(id);
+    if (this.#guarantees.once) this.#removeCopy(id);
   }
 
   /** Checks a record's sender, receiver and type against the message that was sent. */
@@ -98,6 +118,13 @@ export class MessageTracker {
       `Message ${message.id} was sent as ${sent.type} from ${sent.from} to ${sent.to}, but this record has ${recorded.type} from ${recorded.from} to ${recorded.to}.`,
       { told: shortValueText(recorded), machine: shortValueText(sent) },
     );
+  }
+
+  #removeCopy(id: string): void {
+    const message = this.#inFlight.get(id);
+    const copies = (message && this.#disturbed.get(message)) ?? 1;
+    if (message && copies > 1) this.#disturbed.set(message, copies - 1);
+    else this.#inFlight.delete(id);
   }
 
   #inOrder(id: string, from: Address, to: Address): void {

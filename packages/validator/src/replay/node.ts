@@ -2,6 +2,7 @@ import type { TraceRecord } from '@synod/protocol';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
 import { Mismatch } from '../misfit.ts';
 import { shortValueText } from '../same.ts';
+import { counterOfMessageId, nodeOfMessageId } from './messages.ts';
 
 /** Record types that do not advance the vector clock. */
 const NON_TICKING = new Set<TraceRecord['type']>([
@@ -28,6 +29,8 @@ export class NodeTracker {
   #isPruned = false;
   /** Ranges of the node's own clock entry that the trace lacks: those before the first record of each incarnation. */
   readonly #untraced: (readonly [from: number, to: number])[] = [];
+  /** The clock at which the trace of the current incarnation begins. */
+  #first: VectorTimestamp = {};
 
   constructor(first: TraceRecord) {
     this.name = first.node;
@@ -45,6 +48,11 @@ export class NodeTracker {
   /** Whether the event with this clock entry happened while the node was not traced. */
   isUntraced(count: number): boolean {
     return this.#untraced.some(([from, to]) => count > from && count <= to);
+  }
+
+  /** Whether a message may have arrived before the trace of this incarnation begins. */
+  mayHaveHad(id: string): boolean {
+    return counterOfMessageId(id) <= (this.#first[nodeOfMessageId(id)] ?? 0);
   }
 
   /** Whether a record begins a new incarnation. A killed process writes no last record, and the next counts from 1. */
@@ -102,6 +110,7 @@ export class NodeTracker {
     const before = isCounted ? own - 1 : own;
     this.#untraced.push([this.own, before]);
     this.#clock = { ...first.clock, [this.name]: before };
+    if (first.type === 'spawn' && !first.input) this.#first = this.#clock;
   }
 
   #checkClock(record: TraceRecord, merges: VectorTimestamp | undefined, mayMerge: boolean): void {

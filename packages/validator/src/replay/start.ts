@@ -98,7 +98,7 @@ function resume({ actor, state, context }: TraceRecordOf<'spawn'>, { protocol }:
   } catch (cause) {
     throw new SynodError(
       'TRACE_INCOMPLETE',
-      `Cannot resume ${actor} from its first recorded state (${describeError(cause)}); record the trace from the start of the actor.`,
+      `Cannot resume ${actor} from its first recorded state (${describeError(cause)}); call recordTrace before you spawn it.`,
       { cause },
     );
   }

@@ -31,7 +31,7 @@ export async function judgeTraces(
   if (traces.some((trace) => canonical(trace.header.recording) !== canonical(header?.recording)))
     throw new SynodError(
       'TRACE_INCOMPLETE',
-      'The traces were recorded with different limits; record all of them with the same limits.',
+      'The traces were recorded with different limits; record all of them with recordTrace of synod/runtime.',
     );
   const validator = new Validator(target, { ...rest, ...(header && { header }) });
   let records = 0;

@@ -1,7 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { VectorTimestamp } from '@synod/protocol/internal/define';
-import type { TraceHeader } from '@synod/protocol/internal/trace';
-import { decodeTraceLine, formatOf } from '@synod/trace/internal';
+import { type TraceHeader, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
+import { decodeTraceLine, formatOf, isCutLine } from '@synod/trace/internal';
 import { type RestoredRecord, restoreRecordValues } from './restore.ts';
 
 /** A trace file or stream. */
@@ -26,19 +26,33 @@ export interface TraceReader {
 /**
  * Opens a trace.
  * @throws SynodError `TRACE_INVALID` when the trace does not begin with a header; `TRACE_VERSION`; `TRACE_INCOMPLETE`
- * when it was shortened for a viewer. Reading records can throw `TRACE_INVALID`, with the line number.
+ * when it was shortened for a viewer. Reading records can throw these errors too.
  */
 export async function openTrace({ name, lines }: TraceInput): Promise<TraceReader> {
   const iterator =
     Symbol.asyncIterator in lines ? lines[Symbol.asyncIterator]() : (lines as Iterable<string>)[Symbol.iterator]();
   const { header, line } = await headerIn(name, iterator);
-  if (!header.recording)
-    throw new SynodError(
-      'TRACE_INCOMPLETE',
-      `${name} is a trace for viewers, without the inputs of machines and the types of values; record a complete trace with "synod sim --trace", "synod run kv --trace" or encodeRecording.`,
-    );
-  return { header, records: read(name, iterator, line) };
+  const records = read(name, iterator, line);
+  if (header.recording) return { header, records };
+  const first = await records.next();
+  if (first.done) throw incomplete(name);
+  const recording = { changed: VIEWER_LIMITS };
+  return { header: { ...header, recording }, records: withInputs(name, first.value, records) };
 }
+
+/** Passes on the records of a file whose header does not say how it was written. Only a recording has inputs. */
+async function* withInputs(name: string, first: NumberedRecord, rest: AsyncGenerator<NumberedRecord>) {
+  for (let next: NumberedRecord | undefined = first; next; next = (await rest.next()).value) {
+    if (next.record.type === 'spawn' && !next.record.input) throw incomplete(name);
+    yield next;
+  }
+}
+
+const incomplete = (name: string): SynodError =>
+  new SynodError(
+    'TRACE_INCOMPLETE',
+    `${name} is a trace for viewers, without the inputs of machines and the types of values; record a complete trace with --trace of "synod run" or "synod sim", or in an app with recordTrace(system, file) of synod/runtime.`,
+  );
 
 type Lines = AsyncIterator<string> | Iterator<string>;
 
@@ -77,12 +91,11 @@ async function* read(name: string, lines: Lines, header: number): AsyncGenerator
     if (next.done) return;
     const text = next.value;
     if (text.trim() === '') continue;
-    const isTorn = text.at(-1) !== '}';
     let value: ReturnType<typeof decodeTraceLine>;
     try {
       value = decodeTraceLine(text, name, line);
     } catch (error) {
-      if (torn || !isTorn || !isSynodError(error)) throw torn ?? error;
+      if (torn || !isCutLine(text) || !isSynodError(error)) throw torn ?? error;
       torn = error;
       continue;
     }
@@ -115,7 +128,7 @@ interface Head {
 /**
  * Merges the records of several traces, such that causes precede effects: earlier events have a smaller sum of their
  * vector clock. The order within each file stays. Only one record per trace is in memory.
- * `onEnd` is called with the nodes of each trace that has ended.
+ * `onEnd` is called with the nodes of each trace that has ended, or that resumes only after a restart.
  */
 export async function* mergeTraces(
   traces: readonly AsyncGenerator<NumberedRecord>[],
@@ -135,6 +148,7 @@ export async function* mergeTraces(
       heads.splice(heads.indexOf(first), 1);
       onEnd(first.nodes);
     } else {
+      if (value.record.seq === 1) onEnd([value.record.node]);
       first.placed = value;
       first.sum = sumOf(value.record.clock);
     }
