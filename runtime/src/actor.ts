@@ -14,6 +14,8 @@ import type {
 } from 'xstate';
 import * as xstate from 'xstate';
 import type { Cell } from './cell.ts';
+import { inspectableSystem } from './cells/inspection.ts';
+import { ProtocolCell } from './cells/protocol-cell.ts';
 import type { DurabilityWaiter } from './mailbox.ts';
 import type { EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
 
@@ -55,7 +57,10 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   /** The actor's address. */
   readonly sessionId: string;
   readonly src: AnyStateMachine;
-  /** XState's system of the machine: `system.get(systemId)` finds its children. */
+  /**
+   * XState's system of the machine. `system.get(systemId)` finds its children, and `system.inspect(observer)` reports
+   * its events and snapshots.
+   */
   readonly system: AnyActorRef['system'];
   /** Does nothing, because `spawn` has started the actor. */
   start(): void;
@@ -86,6 +91,7 @@ class Handle {
   readonly #post: Post;
   #snapshots$: Observable<unknown> | undefined;
   #emitted$: Observable<unknown> | undefined;
+  #system: object | undefined;
 
   constructor(cell: Cell, post: Post) {
     this.address = cell.address;
@@ -147,7 +153,9 @@ class Handle {
   }
 
   get system(): object {
-    return (this.#cell as { system?: object }).system ?? xstate.createEmptyActor().system;
+    const cell = this.#cell;
+    if (cell instanceof ProtocolCell) this.#system ??= inspectableSystem(this, cell.protocol, cell.steps$);
+    return this.#system ?? (cell as { system?: object }).system ?? xstate.createEmptyActor().system;
   }
 
   start(): void {}

@@ -72,6 +72,9 @@ const INACTIVE: SynodInspector & DefaultInspector = { next: () => {}, release: (
 /** A worker has its own name, so that it never takes the place of a tab. */
 const nameInScope = (app = 'app'): string => (isWorker() ? `${app}-worker` : app);
 
+const PURE_ACTOR =
+  "createSynodInspector cannot record this actor of Synod's runtime. Use publishTrace, which shows its whole system.";
+
 const OPTIONS = 'name url token acceptEvents filter guards limits redact serialize untrack';
 
 /**
@@ -151,6 +154,8 @@ function joinConnection(options: SynodInspectorOptions): SynodInspector & Defaul
   return {
     next: (event) => {
       if (stopped) return;
+      if (Object(event?.actorRef).isPureActor)
+        return warnOnce(PURE_ACTOR, { code: 'INSPECTION_FAILED', text: PURE_ACTOR });
       connection.observer.next(asInspectionEvent(event), options);
       try {
         if (!warned.has('MACHINE_V6') && isXState6(Object(event?.actorRef).logic)) {

@@ -21,6 +21,7 @@ import {
   type TransitionRef,
 } from '@synod/statechart/internal';
 import { type ActorRecord, StorageDecoder, StorageEncoder } from '@synod/statechart/internal/host';
+import { Subject } from 'rxjs';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Cell } from '../cell.ts';
 import { wallTime } from '../clock.ts';
@@ -29,6 +30,7 @@ import type { DurabilityWaiter, MailboxEntry } from '../mailbox.ts';
 import { randomKey } from '../random.ts';
 import { actorCrashedError } from '../system-errors.ts';
 import { ActorTimers } from '../timers.ts';
+import { INIT_EVENT, type InspectedStep } from './inspection.ts';
 import { type RecordedActor, recordActor, toStoredActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
 
@@ -40,12 +42,19 @@ export class ProtocolCell extends Cell {
   /** The active timers. Tracked only if the system takes snapshots. */
   readonly #armed: Map<string, StoredTimer> | undefined;
   readonly #supplier: HostValueSource = { entropy: randomKey, wall: () => wallTime(this.host.clock) };
+  #steps$: Subject<InspectedStep> | undefined;
 
   constructor(host: CellHost, address: Address, protocol: Protocol, options: CellOptions, engine?: Engine) {
     super(host, address, protocol, protocol.durable.length > 0, options);
     this.stepper = new Stepper(protocol, engine);
     this.input = options.input;
     if (host.takesSnapshots) this.#armed = new Map();
+  }
+
+  /** The steps from now on, for XState's inspection. */
+  get steps$(): Subject<InspectedStep> {
+    this.#steps$ ??= new Subject();
+    return this.#steps$;
   }
 
   *present(): Iterable<TraceEvent> {
@@ -72,6 +81,7 @@ export class ProtocolCell extends Cell {
     tracer.tick();
     this.snapshots.next(first.snapshot);
     if (tracer.watched) tracer.record(this.#spawned(first.snapshot, input));
+    this.#steps$?.next({ event: INIT_EVENT, snapshot: first.snapshot });
     this.#conclude(first);
   }
 
@@ -152,6 +162,7 @@ export class ProtocolCell extends Cell {
     }
     if (next.snapshot !== before) this.supervisor?.progressed();
     if (next.snapshot !== before || !this.isProtocol) this.snapshots.next(next.snapshot);
+    this.#steps$?.next({ event, from: message?.from, snapshot: next.snapshot });
     this.#conclude(next, message?.receipt);
   }
 
