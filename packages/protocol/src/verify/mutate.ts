@@ -17,10 +17,16 @@ export const replacing =
     return { ...protocol, machine: machine.provide(given) };
   };
 
-/** A mutation that makes these fields no longer durable, so a crash loses them. */
+/** A mutation that makes these fields no longer durable, so a crash loses them. It fails if none of them is durable. */
 export const forgetting =
   (...fields: readonly string[]) =>
-  (protocol: Protocol): Protocol => ({
-    ...protocol,
-    durable: protocol.durable.filter((field) => !fields.includes(field)),
-  });
+  (protocol: Protocol): Protocol => {
+    const { name, durable } = protocol;
+    const kept = durable.filter((field) => !fields.includes(field));
+    const given = fields.map((field) => JSON.stringify(field)).join(', ');
+    assert(
+      kept.length < durable.length,
+      `${name}: forgetting(${given}) changes nothing; its durable fields are [${durable}]`,
+    );
+    return { ...protocol, durable: kept };
+  };
