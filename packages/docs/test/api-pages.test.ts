@@ -50,6 +50,12 @@ describe('the API pages', { tags: ['exhaustive'] }, () => {
     expect(signatures().filter((code) => /\.\.\.(?![\w[])/.test(code) || code.length > 3000)).toEqual([]);
   });
 
+  it('print the dots of a rest parameter, also in the type of a constant or a field', () => {
+    expect(pages.get('synod.md')).toContain('forgetting: (...fields: readonly string[])');
+    expect(signatures().filter((code) => /^(streamOf|within)\b/.test(code) && code.includes('(...')).length).toBe(2);
+    expect(signatures().filter((code) => code.includes('__namedParameters'))).toEqual([]);
+  });
+
   it('keep the shapes out of the search', () => {
     expect(pages.get('shapes.md')).toMatch(/^---\nsearch: false\n/);
   });

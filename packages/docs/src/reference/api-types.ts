@@ -3,6 +3,7 @@ import {
   type Comment,
   type DeclarationReflection,
   makeRecursiveVisitor,
+  type ParameterReflection,
   type Reflection,
   ReflectionKind,
   type SignatureReflection,
@@ -62,12 +63,12 @@ function signatureLine(name: string, signature: SignatureReflection, used: Set<R
 }
 
 const parametersOf = ({ parameters = [] }: SignatureReflection): string =>
-  parameters
-    .map(({ name, flags, type }) => {
-      const shown = name === '__namedParameters' ? 'options' : name;
-      return `${flags.isRest ? '...' : ''}${shown}${flags.isOptional ? '?' : ''}: ${type}`;
-    })
-    .join(', ');
+  parameters.map((each) => `${nameOf(each)}${each.flags.isOptional ? '?' : ''}: ${each.type}`).join(', ');
+
+function nameOf({ name, flags }: ParameterReflection): string {
+  const shown = name === '__namedParameters' ? 'options' : name;
+  return flags.isRest && !shown.startsWith('...') ? `...${shown}` : shown;
+}
 
 type Generic = DeclarationReflection | SignatureReflection;
 
@@ -89,7 +90,11 @@ function fieldsOf(types: readonly (SomeType | undefined)[], used: Set<Reflection
       for (const member of declaration.children ?? [])
         for (const each of member.signatures ?? [])
           member.type ??= new UnknownType(`${generics(each)}(${parametersOf(each)}) => ${each.type}`);
-      for (const each of declaration.signatures ?? []) fields.push(...signatureLine('', each, used).fields);
+      for (const each of declaration.signatures ?? []) {
+        fields.push(...signatureLine('', each, used).fields);
+        // TypeDoc prints a function type without the dots of a rest parameter, unless they are part of its name.
+        for (const parameter of each.parameters ?? []) parameter.name = nameOf(parameter);
+      }
     },
   });
   for (const type of types) type?.visit(visitor);
