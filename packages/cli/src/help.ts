@@ -33,7 +33,7 @@ export const OVERVIEW = {
     experiment: 'demonstrate CAP, PACELC, FLP or the two generals',
   },
   'Run real clusters:': {
-    run: 'start a cluster on this computer: kv (the key-value store), swim or mutex',
+    run: 'start a cluster on this computer: a protocol, or kv (the key-value store)',
     status: 'show the nodes of the running cluster',
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',

@@ -25,7 +25,7 @@ describe('bad input gives a one-sentence error and exit status 2', () => {
     },
     { args: ['run', 'kv', '--port', '99999'], says: /--port.*integer from 0 to 65500/ },
     { args: ['run', 'kv', '--cluster', 'a/b'], says: /--cluster.*letters/ },
-    { args: ['run', 'zookeeper'], says: /error USAGE: Unknown kind of cluster "zookeeper"; use kv, swim or mutex/ },
+    { args: ['run', 'zookeeper'], says: /error USAGE: Unknown protocol "zookeeper"; use one of ben-or, / },
     { args: ['run', 'swim', '--nodes', '101'], says: /--nodes.*integer from 1 to 100/ },
     { args: ['run', 'swim', '--period', '0'], says: /--period.*integer from 20/ },
     { args: ['run', 'swim', '--processes', '0'], says: /--processes.*integer from 1/ },

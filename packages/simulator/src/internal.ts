@@ -16,7 +16,7 @@ export type { Deviation, StopPoint } from './fork/controller.ts';
 export { type StoppedRun, turnAt } from './fork/until.ts';
 export { parseFaults } from './intensities.ts';
 export { fingerprintOf } from './load/fingerprint.ts';
-export { loadSpecification, type SpecificationReference } from './load/specification.ts';
+export { loadSpecification, resolveModuleFile, type SpecificationReference } from './load/specification.ts';
 export { configurationOf, simulationOf } from './options.ts';
 export { optionsOfReplay, type ReplayResult } from './replay.ts';
 export { parseSeeds, runSeeds, type SeedRange, type SeedsResult } from './seeds.ts';

@@ -2,7 +2,14 @@ import { setTimeout } from 'node:timers/promises';
 import { resolveCredentials, withTlsOptions } from '@synod/cluster/client/access';
 import { type ClusterLocation, fetchLauncherNodes, runningCluster } from '@synod/cluster/client/connect';
 import { discoverNodes } from '@synod/cluster/client/nodes';
-import { fetchNodeStatuses, type KvNodeStatus, kvTable, memberTable, mutexTable } from '@synod/cluster/client/status';
+import {
+  fetchNodeStatuses,
+  type KvNodeStatus,
+  kvTable,
+  memberTable,
+  mutexTable,
+  processTable,
+} from '@synod/cluster/client/status';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { findRunning } from '@synod/cluster/launcher/running';
 import { SynodError } from '@synod/protocol';
@@ -52,7 +59,7 @@ export function addClusterCommands(program: Command): void {
       const known = await fetchLauncherNodes(running);
       if (running.kind === 'kv')
         return show(await fetchNodeStatuses(known, resolveCredentials(options, running.access)));
-      const describe = running.kind === 'mutex' ? mutexTable : memberTable;
+      const describe = { swim: memberTable, mutex: mutexTable, protocol: processTable }[running.kind];
       output.result(describe(known), { nodes: known });
     });
 

@@ -3,7 +3,6 @@ import { DEFAULT_DATA, DEFAULT_NODES, shardCount } from '@synod/cluster/launcher
 import type { Launcher } from '@synod/cluster/launcher/launcher';
 import type { ClusterKind, ManagedCluster } from '@synod/cluster/launcher/managed-cluster';
 import { MUTEX_ALGORITHMS, type MutexAlgorithm } from '@synod/cluster/launcher/mutex-algorithms';
-import type { MutexSummary } from '@synod/cluster/launcher/mutex-visits';
 import type { SecurityOptions, SecuritySettings } from '@synod/cluster/launcher/security';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import {
@@ -11,12 +10,13 @@ import {
   parseDirectory,
   parseFilePath,
   parseName,
-  usageError,
   wholeNumber,
 } from '@synod/terminal/options';
-import { EXIT_HELP, failureLine, formatCount, Output, paint, shellQuote, successLine } from '@synod/terminal/output';
+import { EXIT_HELP, Output, paint } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
 import { groupFlags } from '../help.ts';
+import { announceKv, announceMutex, announceSwim, summarise } from '../run/announce.ts';
+import type { SimulationChoice } from '../run/plan.ts';
 
 interface RunOptions {
   readonly nodes: number;
@@ -26,7 +26,7 @@ interface RunOptions {
   readonly cluster: string;
   readonly inspector: boolean;
   readonly json?: boolean;
-  /** Only for `run kv`. */
+  /** Only for `run kv` and `run protocol`. */
   readonly trace?: string;
   /** Only for `run kv`. */
   readonly quota?: number;
@@ -40,6 +40,8 @@ interface KvOptions extends Omit<RunOptions, 'nodes'>, SecurityOptions {
   readonly nodes?: number;
 }
 
+type ProtocolOptions = Omit<RunOptions, 'nodes'> & SimulationChoice;
+
 interface SwimOptions extends RunOptions {
   readonly period: number;
   readonly processes: number;
@@ -50,6 +52,34 @@ interface MutexRunOptions extends RunOptions {
   readonly hold: number;
   readonly processes: number;
 }
+
+const RUN_HELP = `
+You can leave out "protocol": "synod run gossip" is "synod run protocol gossip".
+Its flags are listed by "synod run protocol --help".
+
+Examples:
+  synod run three-phase-commit
+  synod run ./my-protocol --nodes 5 --trace traces
+  synod run kv
+  synod run swim --nodes 50
+  synod run mutex --algorithm maekawa`;
+
+const PROTOCOL_HELP = `
+Each node of the simulation's members is a process. Its disk outlasts kills and restarts, and is
+deleted when the run stops. The simulation's requests are made at their times; a request to a node
+that is down is lost. After the last one, the nodes run on until you stop them.
+
+"synod sim" lists the built-in protocols and their simulations.
+
+Examples:
+  synod run three-phase-commit
+  synod run gossip --simulation rumor --nodes 7
+  synod run ./my-protocol --trace traces`;
+
+const PROTOCOL_FLAG_GROUPS = {
+  'The simulation:': '--simulation --nodes --clients --seed --seconds',
+  'The cluster:': '--trace --data --cluster --port --host',
+};
 
 const KV_HELP = `
 The directory of --certificates has ca.pem, and n1.pem with n1-key.pem for each node. It may also
@@ -62,6 +92,8 @@ Examples:
   synod run kv --shards 8
   synod run kv --host 10.0.0.1 --no-inspector --certificates certs --users users.json
   synod run kv --nats nats://127.0.0.1:4222`;
+
+const TRACE_HELP = 'write the trace of each node to this directory, for synod validate';
 
 const KV_FLAG_GROUPS = {
   'The store:': '--nodes --shards --quota --data --cluster',
@@ -77,19 +109,38 @@ const MUTEX_FLAG_GROUPS = {
 export function addRunCommand(program: Command): void {
   const run = program
     .command('run')
-    .argument('<what>', 'what to run: kv, swim or mutex')
+    .argument('<what>', 'a built-in protocol, the folder or module of your own, or kv')
     .description('run a cluster on this machine, with the inspector')
-    .addHelpText(
-      'after',
-      '\nExamples:\n  synod run kv\n  synod run swim --nodes 50\n  synod run mutex --algorithm maekawa',
-    )
-    .action((what: string) => {
-      throw usageError(`Unknown kind of cluster "${what}"; use kv, swim or mutex.`);
-    });
+    .addHelpText('after', RUN_HELP);
 
+  addProtocol(run);
   addKv(run);
   addSwim(run);
   addMutex(run);
+}
+
+function addProtocol(run: Command): void {
+  const command = groupFlags(run.command('protocol', { isDefault: true }), PROTOCOL_FLAG_GROUPS);
+  withRun(command, DEFAULT_DATA.protocol, 'protocol')
+    .argument('<protocol>', 'the name of a built-in protocol, or a folder or module with a specification')
+    .description("run a protocol's simulation in real processes, with disks and WebSockets")
+    .option('--simulation <name>', "simulation to run; default: the protocol's first")
+    .option('--nodes <count>', "number of nodes; default: the simulation's", wholeNumber(1, 64))
+    .option('--clients <count>', "number of clients; default: the simulation's", wholeNumber(0, 1_000))
+    .option('--seed <number>', 'seed for the inputs and requests; default: random', wholeNumber(0, 2 ** 53 - 1))
+    .option('--seconds <seconds>', 'length of the workload, if the simulation varies it', wholeNumber(1, 86_400), 600)
+    .option('--trace <directory>', TRACE_HELP, parseDirectory)
+    .addHelpText('after', `${PROTOCOL_HELP}\n${EXIT_HELP}`)
+    .action(async (protocol: string, options: ProtocolOptions) => {
+      const { nodesOf, protocolKind } = await import('@synod/cluster/launcher/protocol');
+      const { planRun } = await import('../run/plan.ts');
+      const { announceProtocol } = await import('../run/announce-protocol.ts');
+      const plan = await planRun(protocol, options);
+      const nodes = nodesOf(plan.configuration).length;
+      await runCluster({ ...options, nodes }, protocolKind(plan), async (_cluster, output, url) =>
+        announceProtocol(output, plan, url(), options),
+      );
+    });
 }
 
 function addKv(run: Command): void {
@@ -110,7 +161,7 @@ function addKv(run: Command): void {
       'size of all keys and values, such as 500MB, from which on the store takes only deletes (default: no limit)',
       parseByteSize,
     )
-    .option('--trace <directory>', 'write the trace of each node to this directory, for synod validate', parseDirectory)
+    .option('--trace <directory>', TRACE_HELP, parseDirectory)
     .option('--certificates <directory>', 'mutual TLS between the nodes, and HTTPS for the API', parseDirectory)
     .option(
       '--cluster-key <file>',
@@ -243,66 +294,4 @@ async function runCluster<T extends ManagedCluster>(
   };
   await interruptible(run, { controller, force, signals: ['SIGINT', 'SIGTERM', 'SIGHUP'] });
   output.remark(`Stopped${kind.isDurable ? '; the data is kept' : ''}. Run the same command to start again.`);
-}
-
-const label = (text: string): string => paint('bold', text.padEnd(12), process.stdout);
-
-/**
- * Prints the addresses of the inspector and the API, and a command that writes a key. `data` is the directory with
- * the credentials, if the store needs any.
- */
-function announceKv(
-  output: Output,
-  leader: string,
-  apis: Readonly<Record<string, string>>,
-  url: string | null,
-  data?: string,
-): void {
-  const api = Object.values(apis)[0] ?? '';
-  const write = data
-    ? `synod put greeting hello --data ${shellQuote(data)}`
-    : `curl -X PUT ${api}/v1/kv/greeting -d hello`;
-  const lines = [
-    ...(url ? [`${label('Inspector')} ${url}`] : []),
-    `${label('API')} ${api}/v1/status`,
-    `${label('Write a key')} ${write}`,
-  ];
-  output.remark(`${leader} was elected leader. Press Ctrl-C to stop.\n`);
-  output.result(lines.join('\n'), { leader, inspector: url, apis });
-}
-
-/** Prints the address of the inspector, and commands to try. */
-function announceSwim(output: Output, nodes: readonly string[], url: string | null): void {
-  const last = nodes.at(-1) ?? '';
-  const lines = [
-    ...(url ? [`${label('Inspector')} ${url}`] : []),
-    `${label('Status')} synod status`,
-    `${label('Try')} synod kill ${last}; synod pause ${last}; synod partition n1,${last}; synod heal`,
-  ];
-  output.remark(`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'} started. Press Ctrl-C to stop.\n`);
-  output.result(lines.join('\n'), { nodes, inspector: url });
-}
-
-/** Prints the address of the inspector, and commands to try. */
-function announceMutex(output: Output, algorithm: MutexAlgorithm, nodes: readonly string[], url: string | null): void {
-  const last = nodes.at(-1) ?? '';
-  const lines = [
-    ...(url ? [`${label('Inspector')} ${url}`] : []),
-    `${label('Status')} synod status`,
-    `${label('Try')} synod pause ${last}; synod resume ${last}`,
-  ];
-  output.remark(`${nodes.length} ${nodes.length === 1 ? 'member' : 'members'} started. Press Ctrl-C to stop.\n`);
-  output.result(lines.join('\n'), { algorithm, nodes, inspector: url });
-}
-
-/** Prints what the members did. */
-function summarise(output: Output, summary: MutexSummary): void {
-  const { entries, messagesPerEntry, longestWaitMs, overlaps } = summary;
-  const lines = [
-    `${label('Entries')} ${formatCount(entries)}`,
-    `${label('Messages')} ${messagesPerEntry ?? '–'} an entry`,
-    `${label('Longest wait')} ${(longestWaitMs / 1_000).toFixed(1)} s`,
-    overlaps === 0 ? successLine('never two at a time') : failureLine(`${formatCount(overlaps)} times two at a time`),
-  ];
-  output.result(`\n${lines.join('\n')}`, summary);
 }

@@ -87,15 +87,27 @@ export function kvTable(nodes: readonly KvNodeStatus[]): string {
   return formatTable([withDisk(head, 'DISK'), ...rows], byState) + shardLine(nodes) + quotaLine(nodes);
 }
 
+/** The name of a group of a partition. */
+const letterOf = (group: number | null): string => (group === null ? '' : String.fromCharCode(65 + (group % 26)));
+
 /** The members of a SWIM cluster as a table, with how many others each one considers alive, suspect, dead or left. */
 export function memberTable(nodes: readonly NodeInfo[]): string {
   const rows = nodes.map(({ node, up, paused, group, pid, ended, sees }) => {
-    const letter = group === null ? '' : String.fromCharCode(65 + (group % 26));
+    const letter = letterOf(group);
     if (!up) return [node, 'down', letter, '', '', '', '', '', ended ?? ''];
     const { alive = '', suspect = '', dead = '', left = '' } = sees ?? {};
     return [node, paused ? 'paused' : 'up', letter, ...[alive, suspect, dead, left].map(String), `${pid ?? ''}`, ''];
   });
   return formatTable([['NODE', 'STATE', 'GROUP', 'ALIVE', 'SUSPECT', 'DEAD', 'LEFT', 'PID', ''], ...rows], byState);
+}
+
+/** The nodes that run a protocol's simulation as a table. */
+export function processTable(nodes: readonly NodeInfo[]): string {
+  const rows = nodes.map(({ node, up, paused, group, pid, ended }) => {
+    if (!up) return [node, 'down', letterOf(group), '', ended ?? ''];
+    return [node, paused ? 'paused' : 'up', letterOf(group), `${pid ?? ''}`, ''];
+  });
+  return formatTable([['NODE', 'STATE', 'GROUP', 'PID', ''], ...rows], byState);
 }
 
 const USES = { idle: '', waiting: 'waits', holding: 'holds it' } as const;

@@ -15,7 +15,7 @@ const KEEP_CODE = '--no-flush-bytecode';
  * Starts the process of a node, or one that hosts members.
  * It inherits stdout and stderr, and leaves Ctrl-C to the launcher.
  */
-export function startChild(...command: ['node', directory: string] | ['members']): ChildProcess {
+export function startChild(...command: ['node' | 'protocol', directory: string] | ['members']): ChildProcess {
   const child = fork(MAIN, command, {
     execArgv: [...process.execArgv, KEEP_CODE],
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],

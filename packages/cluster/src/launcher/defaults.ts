@@ -2,9 +2,14 @@ import { wholeNumber } from '@synod/terminal/options';
 
 /**
  * Default data directory of each kind of cluster, relative to the current directory.
- * All but `kv` store only how to reach the cluster.
+ * Only `kv` keeps data there after it has stopped.
  */
-export const DEFAULT_DATA = { kv: '.synod/kv', swim: '.synod/swim', mutex: '.synod/mutex' } as const;
+export const DEFAULT_DATA = {
+  kv: '.synod/kv',
+  swim: '.synod/swim',
+  mutex: '.synod/mutex',
+  protocol: '.synod/protocol',
+} as const;
 
 /** Number of nodes of a new key-value store. */
 export const DEFAULT_NODES = 5;

@@ -112,7 +112,7 @@ export class Launcher<T extends ManagedCluster> {
   }
 
   #startInspector(host: string, port: number, config: ClusterConfig): Promise<InspectorServer> {
-    const { kind, security } = this.#options;
+    const { kind, security, tours = [] } = this.#options;
     // The page is no user of the store, and does not get the launcher's credentials.
     const isOpenStore = kind.name === 'kv' && !security?.access;
     const disturb = async (fault: LinkFault) => this.#cluster?.disturb(fault);
@@ -131,9 +131,8 @@ export class Launcher<T extends ManagedCluster> {
       ...(isOpenStore && keyControls(() => Object.values(this.#cluster?.apis ?? {}), config.shards !== undefined)),
     };
     const fit = Object.entries(controls).filter(([name]) => kind.controls?.includes(name as keyof Controls) ?? true);
-    return startInspector({ host, port, controls: Object.fromEntries(fit), tours: this.#options.tours ?? [] }).catch(
-      refusePort(port, 'the inspector'),
-    );
+    const shown = { controls: Object.fromEntries(fit), tours, background: kind.keepsHistory ?? false };
+    return startInspector({ host, port, ...shown }).catch(refusePort(port, 'the inspector'));
   }
 
   #newCluster(config: ClusterConfig): T {

@@ -138,10 +138,12 @@ export interface ClusterContext {
 
 /** A kind of cluster that `synod run` starts. */
 export interface ClusterKind<T extends ManagedCluster = ManagedCluster> {
-  readonly name: 'kv' | 'swim' | 'mutex';
+  readonly name: 'kv' | 'swim' | 'mutex' | 'protocol';
   /** Whether the cluster keeps data in its directory after it has stopped. */
   readonly isDurable: boolean;
   /** The fault controls that the inspector offers. Default: all. */
   readonly controls?: readonly (keyof Controls)[];
+  /** Whether the inspector collects the trace while no page is open, so that a later page shows it. Default false. */
+  readonly keepsHistory?: boolean;
   create(context: ClusterContext): T;
 }

@@ -12,8 +12,8 @@ import {
   nodeUnknown,
   noMajority,
 } from './errors.ts';
+import type { KvProcesses } from './kv-processes.ts';
 import type { MemberChangeResult, MemberChanges } from './managed-cluster.ts';
-import type { NodeProcesses } from './processes.ts';
 import type { NodeReports } from './reports.ts';
 import type { NodeRoster } from './roster.ts';
 import { archiveNodeDirectory } from './set-aside.ts';
@@ -28,7 +28,7 @@ const RETRY_MS = 100;
 const TRANSIENT: ReadonlySet<string> = new Set(['KV_TIMEOUT', 'KV_NO_LEADER', 'SYSTEM_STOPPED', 'NODE_DOWN']);
 
 /** The process operations that membership changes need. */
-type Nodes = Pick<NodeProcesses, 'info' | 'status' | 'signal' | 'restart' | 'stop' | 'changeMembers'>;
+type Nodes = Pick<KvProcesses, 'info' | 'status' | 'signal' | 'restart' | 'stop' | 'changeMembers'>;
 
 interface ChangingCluster {
   readonly directory: string;

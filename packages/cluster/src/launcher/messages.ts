@@ -7,33 +7,56 @@ import type { StorageFaults } from '@synod/runtime';
 // Messages between a launcher and its node processes, over the IPC channel of `fork`.
 
 /** The configuration of a node process. It is sent over the channel so that no token appears on a command line. */
-export interface NodeConfig {
+export interface NodeSetup {
   readonly node: string;
-  readonly nodes: readonly string[];
-  /** Whether a node with an empty directory waits to be added, instead of founding the cluster. */
-  readonly join: boolean;
   readonly cluster: string;
-  readonly shards: number;
   /** The data directory of this node. */
   readonly directory: string;
   readonly host: string;
-  /** Port of the HTTP API. 0: chosen by the system. */
-  readonly apiPort: number;
   /** Port of the transport: the one used before, or 0 to let the system choose. */
   readonly transportPort: number;
   /** The known transport addresses of other nodes. */
   readonly peers: Readonly<Record<string, string>>;
   /** The URL of a NATS server through which the nodes communicate, instead of WebSockets. */
-  readonly nats: string | undefined;
-  readonly secrets: SecretSources;
+  readonly nats?: string | undefined;
   readonly faults: NodeFaults;
   readonly inspector: { readonly url: string; readonly token: string } | undefined;
+  /** The file for the node's trace. Undefined: no trace is written. */
+  readonly traceFile?: string | undefined;
+}
+
+/** The configuration of a node of a key-value store. */
+export interface NodeConfig extends NodeSetup {
+  readonly nodes: readonly string[];
+  /** Whether a node with an empty directory waits to be added, instead of founding the cluster. */
+  readonly join: boolean;
+  readonly shards: number;
+  /** Port of the HTTP API. 0: chosen by the system. */
+  readonly apiPort: number;
+  readonly secrets: SecretSources;
   /** The total size of keys and values at which the store accepts only deletes. */
   readonly quotaBytes: number | undefined;
   /** The node's job log for `synod torture elect`. Undefined: the node competes for no job. */
   readonly jobFile?: string | undefined;
-  /** The file for the node's trace. Undefined: no trace is written. */
-  readonly traceFile?: string | undefined;
+}
+
+/** The configuration of a node that runs members of a simulation. */
+export interface ProtocolNodeConfig extends NodeSetup {
+  readonly run: ProtocolRun;
+  /** The key with which the nodes of this run prove themselves to each other. */
+  readonly clusterKey: string;
+  /** How often this node has been started before. */
+  readonly restarts: number;
+}
+
+/** Names a configured simulation. Each process configures it again, because processes cannot share functions. */
+export interface ProtocolRun {
+  /** The path of the module that exports `specification`. */
+  readonly module: string;
+  /** The protocol as `synod validate` takes it. */
+  readonly protocol: string;
+  readonly simulation: string;
+  readonly parameters: Readonly<Record<'nodes' | 'clients' | 'seed' | 'seconds', number>>;
 }
 
 /** The sources of a node's secrets. `certificates` overrides `clusterKeyFile`, which overrides `clusterKey`. */
@@ -58,7 +81,11 @@ export interface NodeFaults {
 }
 
 export type ToNode =
-  | { readonly type: 'start'; readonly config: NodeConfig }
+  | { readonly type: 'start'; readonly config: NodeConfig | ProtocolNodeConfig }
+  /** Starts the members of a simulation. `origin`: the time 0 of the run, as `sharedNow` gives it. */
+  | { readonly type: 'begin'; readonly origin: number }
+  /** Notifies the members of a simulation that `node` is permanently down. */
+  | { readonly type: 'down'; readonly node: string }
   /** Replaces the known transport addresses of all nodes. */
   | { readonly type: 'peers'; readonly urls: Readonly<Record<string, string>> }
   /** Replaces the faults. `told`: the event for the trace. */
@@ -70,7 +97,7 @@ export type ToNode =
   | { readonly type: 'stopAll' };
 
 export type FromNode =
-  | { readonly type: 'ready'; readonly transportUrl: string | undefined; readonly apiUrl: string }
+  | { readonly type: 'ready'; readonly transportUrl: string | undefined; readonly apiUrl?: string }
   /** A message to print for the user. */
   | { readonly type: 'tell'; readonly text: string }
   | { readonly type: 'leader'; readonly leader: string | null; readonly term: number }

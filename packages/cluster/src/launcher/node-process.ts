@@ -3,15 +3,15 @@ import type { KvMemberChange, KvMembers } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
 import { sendToChild, startChild, stopChildProcess, waitForExit } from './child.ts';
 import { nodeDown } from './errors.ts';
-import type { FromNode, NodeConfig, ToNode } from './messages.ts';
+import type { FromNode, NodeConfig, ProtocolNodeConfig, ToNode } from './messages.ts';
 
-interface NodeProcessEvents {
-  leader(leader: string | null, term: number): void;
+export interface NodeProcessEvents {
+  leader?(leader: string | null, term: number): void;
   /** The node sent a message to print for the user. */
   tells(text: string): void;
-  members(members: KvMembers): void;
+  members?(members: KvMembers): void;
   /** The node's disk is older than the state that the other nodes have recorded for it. */
-  identityRefused(): void;
+  identityRefused?(): void;
   /** The process exited unexpectedly, or was killed. */
   exited(why: string): void;
 }
@@ -51,8 +51,8 @@ export class ManagedNode {
   }
 
   /** Starts the process and waits until the node is ready. Rejects with the `SynodError` of a node that fails. */
-  start(config: NodeConfig): Promise<void> {
-    const child = startChild('node', config.directory);
+  start(config: NodeConfig | ProtocolNodeConfig): Promise<void> {
+    const child = startChild('run' in config ? 'protocol' : 'node', config.directory);
     this.#child = child;
     this.#stopping = false;
     this.#paused = false;
@@ -108,10 +108,10 @@ export class ManagedNode {
   }
 
   #handle(message: Exclude<FromNode, { readonly type: 'ready' | 'failed' }>): void {
-    if (message.type === 'leader') this.#events.leader(message.leader, message.term);
+    if (message.type === 'leader') this.#events.leader?.(message.leader, message.term);
     else if (message.type === 'tell') this.#events.tells(message.text);
-    else if (message.type === 'members') this.#events.members(message.members);
-    else if (message.type === 'identityRefused') this.#events.identityRefused();
+    else if (message.type === 'members') this.#events.members?.(message.members);
+    else if (message.type === 'identityRefused') this.#events.identityRefused?.();
     else {
       const { id, error } = message;
       this.#asked.get(id)?.(error && new SynodError(error.code, error.message));

@@ -9,7 +9,7 @@ const STATE = 'cluster.json';
 const state = v.strictObject({
   version: v.literal(1),
   /** The kind of cluster. Files of earlier versions do not have it; there it is always `kv`. */
-  kind: v.optional(v.picklist(['kv', 'swim', 'mutex']), 'kv'),
+  kind: v.optional(v.picklist(['kv', 'swim', 'mutex', 'protocol']), 'kv'),
   cluster: v.string(),
   pid: v.pipe(v.number(), v.integer(), v.minValue(1)),
   control: v.strictObject({ url: v.pipe(v.string(), v.url()), token: v.string() }),

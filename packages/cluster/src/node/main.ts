@@ -1,6 +1,7 @@
-// The program of a launcher's child processes: `main.js node DIRECTORY` or `main.js members`.
+// The program of a launcher's child processes: `main.js node|protocol DIRECTORY` or `main.js members`.
 // The directory identifies the process: see launcher/left-over.ts.
 import { endOnClosedPipe } from '@synod/terminal/stdout';
+import { runNodeProcess } from './launched.ts';
 
 endOnClosedPipe();
 if (!process.send) {
@@ -9,7 +10,12 @@ if (!process.send) {
 } else if (process.argv[2] === 'members') {
   const { runMembersProcess } = await import('./members-process.ts');
   await runMembersProcess();
+} else if (process.argv[2] === 'protocol') {
+  const { runProtocolNode } = await import('./protocol-node.ts');
+  await runNodeProcess(runProtocolNode);
+  // The user's modules may have left timers or servers running.
+  process.exit();
 } else {
-  const { runNodeProcess } = await import('./node-process.ts');
-  await runNodeProcess();
+  const { runStoreNode } = await import('./node-process.ts');
+  await runNodeProcess(runStoreNode);
 }

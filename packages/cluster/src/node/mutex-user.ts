@@ -4,9 +4,7 @@ import type { MutexRun, MutexUse } from '../launcher/member-messages.ts';
 import { loadMutex } from '../launcher/mutex-algorithms.ts';
 import { sharedNow } from '../launcher/mutex-visits.ts';
 import type { PauseGate } from './gate.ts';
-
-/** Milliseconds before members are notified of a crash. By then the crashed member's last messages have arrived. */
-const DETECTION_MS = 500;
+import { DETECTION_MS } from './workload.ts';
 
 export interface MutexUserEvents {
   uses(use: MutexUse): void;

@@ -1,6 +1,7 @@
 import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { FaultyStorage, FaultyTransport } from '@synod/runtime';
 import {
+  type Clock,
   createFaultyStorage,
   createFaultyTransport,
   createSkewedClock,
@@ -15,7 +16,7 @@ import type { NodeFaults } from '../launcher/messages.ts';
  * Accepts faults even before the actor system exists.
  */
 export class NodeFaultInjector {
-  readonly clock = createSkewedClock();
+  clock = createSkewedClock();
   #faults: NodeFaults | undefined;
   #transport: FaultyTransport | undefined;
   #storage: FaultyStorage | undefined;
@@ -33,6 +34,14 @@ export class NodeFaultInjector {
     this.#storage = createFaultyStorage(inner);
     this.#storage.setFaults(this.#faults?.disk ?? {});
     return this.#storage;
+  }
+
+  /** Bases `clock` on another clock, and applies the current faults. */
+  wrapClock(inner: Clock): Clock {
+    const { rate } = this.clock;
+    this.clock = createSkewedClock(inner);
+    this.clock.skew({ rate });
+    return this.clock;
   }
 
   /** Records fault events in the trace of `system` from now on. */

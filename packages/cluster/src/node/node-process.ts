@@ -1,80 +1,29 @@
-import { publishTrace } from '@synod/inspector/publisher';
 import type { KvNode } from '@synod/kv';
 import type { KvLogEntry } from '@synod/kv/internal';
 import { isSynodError } from '@synod/protocol';
-import { createLmdbStorage, createSystem, recordTrace, type System, systemClock } from '@synod/runtime';
-import { describeError } from '@synod/statechart/internal';
+import { createLmdbStorage, createSystem, type System, systemClock } from '@synod/runtime';
 import { refusePort } from '@synod/terminal/options';
-import type { FromNode, NodeConfig, NodeFailure, ToNode } from '../launcher/messages.ts';
-import { PeerAddresses } from './addresses.ts';
+import type { NodeConfig, ToNode } from '../launcher/messages.ts';
+import type { PeerAddresses } from './addresses.ts';
 import { storageCorruptError } from './damaged.ts';
 import { reportDiskAndQuota } from './disk-reports.ts';
-import { NodeFaultInjector } from './node-faults.ts';
+import { failureOf, type Launch, observe, sendToLauncher, tell } from './launched.ts';
+import type { NodeFaultInjector } from './node-faults.ts';
 import { type NodeSecrets, readSecrets } from './secrets.ts';
 import { RAFT_TIMING, startStore } from './store.ts';
 import { createNodeTransport, type NodeTransport } from './transport.ts';
 
-/** `alone`: only this node stops, so it transfers leadership. `all`: the whole cluster stops. */
-type Ending = 'alone' | 'all';
-
-/** Runs the process of one node. Its launcher configures it; it runs until the launcher stops it or exits. */
-export async function runNodeProcess(): Promise<void> {
-  const addresses = new PeerAddresses();
-  const faults = new NodeFaultInjector();
-  const begun = new Promise<NodeConfig>((resolve) => {
-    process.on('message', (message: ToNode) => {
-      if (message.type === 'start') {
-        faults.put(message.config.faults);
-        resolve(message.config);
-      } else if (message.type === 'faults') faults.put(message.faults, message.told);
-      else if (message.type === 'peers') addresses.put(message.urls);
-    });
-  });
-  const ending = new Promise<Ending>((resolve) => {
-    process.on('disconnect', () => resolve('all'));
-    process.on('SIGTERM', () => resolve('alone'));
-    process.on('message', ({ type }: ToNode) => {
-      if (type === 'stop') resolve('alone');
-      else if (type === 'stopAll') resolve('all');
-    });
-  });
-  // Ctrl-C and a closed terminal reach every process of the terminal; only the launcher handles them.
-  process.on('SIGINT', () => {});
-  process.on('SIGHUP', () => {});
-  try {
-    await live(await begun, addresses, faults, ending);
-  } catch (error) {
-    await sendToLauncher({ type: 'failed', ...failureOf(error) });
-    process.exitCode = 1;
-  }
-  if (process.connected) process.disconnect();
-}
-
-async function live(
-  config: NodeConfig,
-  addresses: PeerAddresses,
-  faults: NodeFaultInjector,
-  ending: Promise<Ending>,
-): Promise<void> {
-  const { node, nodes, join, cluster, host, apiPort, inspector, shards, quotaBytes } = config;
-  addresses.put(config.peers);
+/** Runs a node of a key-value store. */
+export async function runStoreNode({ config, addresses, faults, ending }: Launch<NodeConfig>): Promise<void> {
+  const { node, nodes, join, host, apiPort, shards, quotaBytes } = config;
   const read = () => readSecrets(node, config.secrets);
   const secrets = read();
   const { system, transport } = await openSystem(config, secrets, addresses, faults);
   faults.traceIn(system);
-  // Start recording before any actor exists, so that the trace is complete.
-  record(config, system);
-  const undo: (() => Promise<void>)[] = [() => system.shutdown()];
+  const undo = [() => system.shutdown()];
   try {
-    if (inspector) {
-      const publisher = publishTrace({
-        ...inspector,
-        node,
-        about: { pid: process.pid, cluster },
-        trace$: system.trace$,
-      });
-      undo.unshift(() => publisher.stop());
-    }
+    const publisher = observe(config, system, 'kv');
+    undo.unshift(async () => publisher?.stop());
     const { kv, api, stopServing } = await startStore({
       ...{ system, transport, secrets, log, tell, join, shards, quotaBytes },
       peers: nodes.filter((name) => name !== node),
@@ -114,18 +63,6 @@ function reportMembers(kv: KvNode): void {
   });
 }
 
-function failureOf(error: unknown): NodeFailure {
-  const isCoded = isSynodError(error);
-  return { code: isCoded ? error.code : 'NODE_FAILED', message: isCoded ? error.message : describeError(error) };
-}
-
-/** Records the trace if a file is configured. */
-function record({ node, cluster, traceFile }: NodeConfig, system: System): void {
-  if (traceFile === undefined) return;
-  const { closed } = recordTrace(system, traceFile, { about: { machine: 'kv', cluster, pid: process.pid } });
-  void closed.then((error) => error && process.stderr.write(`${node}: ${error.message}\n`));
-}
-
 /** Creates the actor system. Chooses another port if the previous one is in use by now. */
 async function openSystem(
   config: NodeConfig,
@@ -153,8 +90,6 @@ const remedy = ({ node, nodes }: NodeConfig): string =>
     ? `Get the data from the other nodes with "synod member replace ${node}".`
     : 'Found a new store from a backup with "synod restore".';
 
-const tell = (text: string): void => void sendToLauncher({ type: 'tell', text });
-
 /**
  * Prints only refused connections, store errors and replica differences.
  * Lost messages are normal when faults are injected.
@@ -162,11 +97,4 @@ const tell = (text: string): void => void sendToLauncher({ type: 'tell', text })
 function log({ code, text, shard, count = 1 }: KvLogEntry): void {
   if (/^(HANDSHAKE_|FRAME_|PEER_TOO_|NATS_|KV_|REPLICAS_)/.test(code))
     tell(`${code}${shard === undefined ? '' : ` (shard ${shard})`}: ${text}${count > 1 ? ` (${count} times)` : ''}`);
-}
-
-function sendToLauncher(message: FromNode): Promise<void> {
-  return new Promise((resolve) => {
-    if (process.send && process.connected) process.send(message, undefined, undefined, () => resolve());
-    else resolve();
-  });
 }

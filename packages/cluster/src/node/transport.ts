@@ -1,5 +1,5 @@
 import { createWebSocketTransport, type Transport, type Trust } from '@synod/runtime';
-import type { NodeConfig } from '../launcher/messages.ts';
+import type { NodeSetup } from '../launcher/messages.ts';
 import type { PeerAddresses } from './addresses.ts';
 
 /** Reconnecting is cheap on one machine, and a restarted node should hear from the leader soon. */
@@ -9,7 +9,7 @@ export type NodeTransport = Transport & { rotate?(trust: Trust): void };
 
 /** Creates the transport: NATS, which has its own authentication, or WebSockets. */
 export async function createNodeTransport(
-  { cluster, host, transportPort: port, nats }: NodeConfig,
+  { cluster, host, transportPort: port, nats }: NodeSetup,
   trust: Trust | undefined,
   addresses: PeerAddresses,
 ): Promise<NodeTransport> {

@@ -1,0 +1,41 @@
+import { DEFAULT_DATA } from '@synod/cluster/launcher/defaults';
+import { traceFileOf } from '@synod/cluster/launcher/processes';
+import { nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
+import { nodeOf, type SimulationConfiguration } from '@synod/protocol';
+import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
+import { label } from './announce.ts';
+
+/** Prints what runs, the address of the inspector, and commands to try. */
+export function announceProtocol(
+  output: Output,
+  { specification, configuration, run }: ProtocolPlan,
+  url: string | null,
+  { data, trace }: { readonly data: string; readonly trace?: string },
+): void {
+  const { members, faults, crashStop } = configuration;
+  const { simulation, parameters } = run;
+  const nodes = nodesOf(configuration);
+  const stable = members.filter((member) => member.stable).map(({ address }) => nodeOf(address));
+  const victim = nodes.findLast((node) => !stable.includes(node)) ?? nodes[0];
+  const survivesCrashes = faults?.includes('crash') ?? true;
+  const tries = survivesCrashes ? ['kill', ...(crashStop ? [] : ['restart'])] : ['pause', 'resume'];
+  const where = data === DEFAULT_DATA.protocol ? '' : ` --data ${shellQuote(data)}`;
+  const traces = trace === undefined ? [] : nodes.map((node) => traceFileOf(trace, node));
+  const lines = [
+    ...(url ? [`${label('Inspector')} ${url}`] : []),
+    `${label('Simulation')} ${simulation}, with seed ${parameters.seed}, on ${nodes.join(', ')}`,
+    `${label('Requests')} ${describeRequests(configuration)}`,
+    ...(faults ? [`${label('Survives')} ${faults.length > 0 ? `only ${faults.join(', ')}` : 'no fault'}`] : []),
+    `${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`,
+    ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
+  ];
+  const { name: protocol } = specification;
+  output.remark(`${protocol} runs. Press Ctrl-C to stop.\n`);
+  output.result(lines.join('\n'), { protocol, simulation, seed: parameters.seed, nodes, inspector: url, traces });
+}
+
+function describeRequests({ requests = [] }: SimulationConfiguration): string {
+  if (requests.length === 0) return 'none; the members act by themselves';
+  const lastMs = requests.reduce((last, { atMs }) => Math.max(last, atMs), 0);
+  return `${formatCount(requests.length)} in the first ${Math.ceil(lastMs / 1_000)} s; those to a node that is down are lost`;
+}

@@ -1,0 +1,52 @@
+import { randomInt } from 'node:crypto';
+import type { ProtocolPlan } from '@synod/cluster/launcher/protocol';
+import { withUserCause } from '@synod/files/internal/modules';
+import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
+import { configurationOf, resolveModuleFile, simulationOf } from '@synod/simulator/internal';
+import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
+
+/** The flags that select and configure a simulation. */
+export interface SimulationChoice {
+  readonly simulation?: string;
+  readonly nodes?: number;
+  readonly clients?: number;
+  readonly seed?: number;
+  readonly seconds: number;
+}
+
+/**
+ * Loads a protocol and configures its simulation, before any process starts.
+ * @throws SynodError `USAGE`, `SPECIFICATION_NOT_FOUND`, `SIMULATION_INVALID`.
+ */
+export async function planRun(protocol: string, choice: SimulationChoice): Promise<ProtocolPlan> {
+  const specification = await loadNamedSpecification(protocol);
+  if (specification.simulations.length === 0)
+    throw invalid(
+      `${specification.name} has no simulation, from which a run takes its nodes and requests; add one to its specification, or check its models with "synod check".`,
+    );
+  const simulation = simulationOf(specification, choice.simulation);
+  const { nodes = simulation.nodes.default, clients = simulation.clients.default, seconds } = choice;
+  const parameters = { nodes, clients, seconds, seed: choice.seed ?? randomInt(2 ** 31) };
+  let configuration: SimulationConfiguration;
+  try {
+    configuration = configurationOf(specification, { ...parameters, simulation: simulation.name, schedule: [] });
+  } catch (error) {
+    throw withUserCause(error);
+  }
+  checkMembers(specification, configuration);
+  const module = resolveModuleFile(locateSpecification(protocol));
+  const named = isSpecificationName(protocol) ? protocol : module;
+  return { specification, configuration, run: { module, protocol: named, simulation: simulation.name, parameters } };
+}
+
+function checkMembers({ roles }: Specification, { members, requests = [] }: SimulationConfiguration): void {
+  if (members.length === 0) throw invalid('The simulation has no members; add at least one.');
+  const stranger = members.find(({ role }) => !Object.hasOwn(roles, role));
+  if (stranger)
+    throw invalid(`${stranger.address} has the unknown role "${stranger.role}"; use ${Object.keys(roles).join(', ')}.`);
+  const addresses = new Set(members.map(({ address }) => address));
+  const astray = requests.find(({ to }) => !addresses.has(to));
+  if (astray) throw invalid(`A request is addressed to ${astray.to}, which is not a member; correct its address.`);
+}
+
+const invalid = (text: string): SynodError => new SynodError('SIMULATION_INVALID', text);
