@@ -118,13 +118,13 @@ describe('the deciding step', () => {
     );
   });
 
-  it('without a mutant is where the nearest passing run differs', async () => {
-    expect((await explain('two-generals', 'capture')).why).toMatch(
-      /step 4: Messenger .* is lost \| passing run: A receives/,
-    );
+  it('is not guessed without a mutant', async () => {
+    const { why } = await explain('two-generals', 'capture');
+    expect(why).not.toContain('goes wrong');
+    expect(why).toMatch(/The steps that matter:.*step 4 .* lost/s);
   });
 
-  it('of a simulation is the fault without which it passes', async () => {
+  it('is not guessed in a simulation, whose steps include the fault', async () => {
     const given = await loadNamedSpecification('heartbeat-detector');
     const properties: Property[] = [
       { name: 'Trust', source: '', kind: 'step', holds: (_, { value }) => value !== 'suspected' },
@@ -136,7 +136,8 @@ describe('the deciding step', () => {
     const schedule: Schedule = [{ kind: 'crash', nodes: ['p'], atMs: 1_000, forMs: 8_000 }];
     const why = narrateSimulation({ ...given, simulations }, { seconds: 10, schedule }).explanation?.join('\n');
     expect(why).toContain('state: alive → suspected');
-    expect(why).toMatch(/It goes wrong at 0:01\.0: p crashed\.\n {2}fault: .* \| passing run: none/);
+    expect(why).not.toContain('goes wrong');
+    expect(why).toMatch(/The steps that matter:.*0:01\.0 +p crashed/s);
   });
 });
 

@@ -9,18 +9,18 @@ import { CodeLink } from '../app/code-link.tsx';
 import { AppSteps } from './app-steps.tsx';
 import { Facts } from './evidence-panel.tsx';
 
-const NO_PASSING_RUN = 'No passing run was found near this one.';
 const NOT_REPEATED =
-  'The evidence and the deciding step need the protocol that made this run. If it is not built in, give it with --module.';
+  'The evidence needs the protocol that made this run. If it is not built in, give it with --module.';
 
-/** The Why? view: the step that decided a violation, beside what a correct run does, and the steps that matter. */
+/** The Why? view: the steps that matter for a violation, and where a mutant differs from the correct protocol. */
 export function WhyView() {
   if (!shownExplanation.value) return null;
   if (showsApp.value) return <WhyOfApp report={shownExplanation.value} />;
   const { deciding, steps } = shownExplanation.value;
   return (
     <section class="why" aria-label="Why">
-      {deciding ? <Decision deciding={deciding} /> : <p>{verdicts.value?.diagnosis ? NO_PASSING_RUN : NOT_REPEATED}</p>}
+      {!verdicts.value?.diagnosis && <p>{NOT_REPEATED}</p>}
+      {deciding && <Decision deciding={deciding} />}
       {steps.length > 0 && <h3>The steps that matter</h3>}
       <ol>
         {steps.map((step) => (

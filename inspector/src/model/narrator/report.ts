@@ -128,6 +128,8 @@ class Reporter {
       against,
       this.#diagnosis?.mutatedSteps.at(-1)?.record,
       ...faults.map(({ index }) => index),
+      // Without a deciding step, the steps that last changed the values are the explanation.
+      ...(deciding ? [] : [...facts.map(({ record }) => record), ...this.#lostMessages(end)]),
     ];
     const cycleFrom = reasons.find(({ role }) => role === 'end')?.index ?? end;
     const cycle = this.#lines.filter(({ index }) => index >= cycleFrom && index < end).slice(0, MAX_IN_CYCLE);
@@ -160,6 +162,13 @@ class Reporter {
       deciding,
       steps: this.#fitting(this.#withCauses(culprits.filter(this.#isKept), writers.filter(this.#isKept)), deciding),
     };
+  }
+
+  /** The last messages that a model's run lost. In a short run, each loss may matter. */
+  #lostMessages(end: number): number[] {
+    const { trace, unit } = this.#narrator;
+    const lost = this.#lines.filter(({ index }) => unit === 'step' && index < end && trace.kind(index) === 'drop');
+    return lost.slice(-MAX_FAULTS).map(({ index }) => index);
   }
 
   #isKept = (index: number | undefined): index is number => index !== undefined && index >= this.#narrator.trace.first;

@@ -1,4 +1,4 @@
-import { type DecidingStep, type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector/internal';
+import { type JudgedProperty, mainViolation, type Verdicts } from '@synod/inspector/internal';
 import {
   type Address,
   type ClusterConfiguration,
@@ -31,7 +31,6 @@ interface JudgedRun {
   /** The actor whose step violated a property. Others may take a step after it in the same turn of a simulation. */
   violator?(property: string): Address | undefined;
   changes(): readonly ActorChange[];
-  nearestPassing(property: string): DecidingStep | undefined;
 }
 
 /** The maximum number of steps to undo before a violation. */
@@ -52,7 +51,10 @@ export function mutationOf({ mutants, roles }: Specification, name: string | und
   return original && { mutant, original };
 }
 
-/** Adds to a run's verdicts what each property means, and for its violation the evidence and the deciding step. */
+/**
+ * Adds to a run's verdicts what each property means, and the evidence for its violation. Only a mutant has a deciding
+ * step: without a correct protocol to compare with, it is unknown which step is wrong.
+ */
 export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
   const { configuration, mutation } = run;
   const declared = [...configuration.properties, ...(configuration.oracles ?? [])];
@@ -93,7 +95,7 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
       facts,
       contributingSteps,
       waits: waits ?? [],
-      deciding: compared?.deciding ?? run.nearestPassing(name),
+      deciding: compared?.deciding,
       mutatedSteps: compared?.mutatedSteps ?? [],
     },
   };

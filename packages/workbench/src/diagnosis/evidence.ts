@@ -125,6 +125,8 @@ function factsOfField(
   holdsWith: (view: NodeView) => boolean,
 ): DescribedFact[] {
   const [{ actor }, label, now] = [view, labelOf(field), read(view, field)];
+  // A machine without states has no state to name.
+  if (field === STATE && now === '') return [];
   const writes: { readonly record: number; readonly old: NodeView; readonly after: NodeView }[] = [];
   let restart: number | undefined;
   for (const { previous, record, view: after } of run.historyOf(actor)) {
@@ -220,10 +222,11 @@ function withDeclared(
     (isWrong ? 4 : 0) + (wrong.some((each) => each.actor === actor) ? 2 : 0) + (record === undefined ? 0 : 1);
   const kept = all.toSorted((a, b) => rank(b) - rank(a)).slice(0, MAX_FACTS);
   const facts = all.filter((fact) => kept.includes(fact));
-  // Without a culprit, a few short values still make a sentence.
   const isShort = ({ value }: DescribedFact) => value.length <= MAX_CLAUSE;
-  const named =
-    wrong.length === 0 && facts.length <= MAX_IN_SUMMARY && facts.every(isShort) ? facts : wrong.filter(isShort);
+  const fits = (some: readonly DescribedFact[]) => some.length <= MAX_IN_SUMMARY && some.every(isShort);
+  // The sentence names as many of the values as fit, because it is unknown which of them the bug has caused.
+  const changed = facts.filter(({ isWrong, record }) => isWrong || record !== undefined);
+  const named = [facts, changed].find(fits) ?? wrong.filter(isShort);
   const clauses = named
     .slice(0, MAX_IN_SUMMARY)
     .map(({ actor, label, value, isAfterRestart }) =>

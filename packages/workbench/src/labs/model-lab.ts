@@ -6,7 +6,6 @@ import { redactValue, SECRET_PLACEHOLDER } from '@synod/protocol/internal/secret
 import type { Roles } from '@synod/protocol/internal/verify';
 import { withDiagnosis } from '../diagnosis/diagnose.ts';
 import type { Mutation } from '../diagnosis/mutant.ts';
-import { decidingStepOfModel } from '../diagnosis/passing.ts';
 import type { PropertyVerdict } from '../saved-runs/counterexample-file.ts';
 import { unknownVerdicts, verdictsOfRun } from './checker-run.ts';
 import { choiceLabel } from './choice-words.ts';
@@ -110,15 +109,15 @@ export class ModelLab implements Lab<Walked> {
 
   async correctRun({ source, model, verdicts }: Walked): Promise<Walked> {
     const { browser, configuration, roles, mutation } = source;
-    const diagnosis = verdicts?.diagnosis;
-    if (mutation && diagnosis?.deciding?.comparedWith === 'original') {
+    if (mutation && verdicts?.diagnosis?.deciding) {
       const original = sourceOf({ configuration, roles: { ...roles, [mutation.mutant.role]: mutation.original } });
       const run = followWherePossible(original.browser, browser.tell(model).steps);
       return this.#walked(original, run, 0, 'the same steps without the mutant, where possible');
     }
-    const found = diagnosis && browser.nearestPassing(model, diagnosis.property);
-    if (found) return this.#walked(source, found.run, 0, 'the nearest passing run');
-    throw new SynodError('NO_PASSING_RUN', 'Found no passing run near this one; choose other steps in the lab.');
+    throw new SynodError(
+      'NO_PASSING_RUN',
+      'Only the run of a mutant has a correct run to compare with; choose other steps in the lab.',
+    );
   }
 
   #walked(source: Source, model: ModelRun, shared: number, text?: string, saved?: Saved): Walked {
@@ -140,7 +139,6 @@ export class ModelLab implements Lab<Walked> {
         records: trace,
         property: saved?.property,
         changes: () => source.browser.changes(model),
-        nearestPassing: (property) => decidingStepOfModel(source.browser, model, property),
       },
     );
     const wrong = verdicts.properties.find(({ at, verdict }) => at && verdict === 'violated');

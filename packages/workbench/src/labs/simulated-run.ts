@@ -5,7 +5,6 @@ import { type SimulateOptions, simulateUntil, type Violation } from '@synod/simu
 import { configurationOf, type StopPoint, type StoppedRun, simulationOf } from '@synod/simulator/internal';
 import type { ActorChange } from '@synod/trace/internal';
 import { mutationOf, withDiagnosis } from '../diagnosis/diagnose.ts';
-import { decidingStepOfSimulation } from '../diagnosis/passing.ts';
 import { clientHistory } from './history.ts';
 
 /** Runs a simulation with a trace, and diagnoses its violation if it has one. */
@@ -26,7 +25,6 @@ export function simulateAndDiagnose(
     network: () => held.network,
     violator: (name) => held.result.violations.find(({ property }) => property === name)?.part,
     changes: () => changes,
-    nearestPassing: () => decidingStepOfSimulation(specification, options, held),
   });
   return { ...held, verdicts };
 }
