@@ -42,8 +42,20 @@ export async function checkAsync(
   roles: Roles,
   options: CheckOptions = {},
 ): Promise<CheckResult> {
+  return checkUntil(configuration, roles, options, () => false);
+}
+
+type IsEnough = (searched: Pick<CheckResult, 'states' | 'depth'>) => boolean;
+
+/** Like `checkAsync`, but also stops once the search has gone far enough. */
+export async function checkUntil(
+  configuration: CheckConfiguration,
+  roles: Roles,
+  options: CheckOptions,
+  isEnough: IsEnough,
+): Promise<CheckResult> {
   const checking = new CheckRun(configuration, roles, options);
-  while (checking.slice()) await new Promise<void>((resume) => setImmediate(resume));
+  while (checking.slice(isEnough)) await new Promise<void>((resume) => setImmediate(resume));
   return checking.result();
 }
 
@@ -82,13 +94,13 @@ class CheckRun {
   }
 
   /** Runs one slice of the search. Returns false when the search has ended. */
-  slice(): boolean {
+  slice(isEnough?: IsEnough): boolean {
     if (!this.#search.advance()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
     const { isTesting, bytes, violations } = this.#search;
     if (signal?.aborted) this.#stopped = 'interrupted';
-    else if (!isTesting && this.#runner.distinct >= maxStates) this.#stopped = 'states';
+    else if (!isTesting && (this.#runner.distinct >= maxStates || isEnough?.(this.#runner))) this.#stopped = 'states';
     else if (this.#seconds >= maxSeconds) this.#stopped = 'time';
     else if (!isTesting && bytes >= maxMemoryMb * 2 ** 20) this.#stopped = 'memory';
     else if (!isTesting && stopAtFirst && violations > 0) this.#stopped = 'violation';

@@ -3,4 +3,5 @@ export { check, checkAsync } from './check.ts';
 export type { Counterexample } from './counterexample.ts';
 export * from './deprecated.ts';
 export type { CheckOptions } from './options.ts';
+export { recheck } from './recheck.ts';
 export type { CheckResult } from './result.ts';

@@ -3,4 +3,5 @@
 export type { ModelRun } from './browse.ts';
 export { type ActorStep, type ExploredRun, Explorer, type RunStep } from './explore.ts';
 export type { CheckProgress } from './options.ts';
+export type { RecheckOptions } from './recheck.ts';
 export { ASSERTIONS, type PropertyResult } from './result.ts';

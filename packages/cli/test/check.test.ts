@@ -72,9 +72,9 @@ describe('synod check', () => {
     );
     expect(shown.out).toMatch(/─ Grant ─+▶◆ inside/);
     expect(shown.code).toBe(0);
-    const { code, err: refused } = await synod('replay', file, '--as-test');
-    expect(refused).toMatch(/^error USAGE: .*this is a counterexample; run "synod check lock/);
-    expect(code).toBe(2);
+    const { code, out } = await synod('replay', file, '--module', LOCK, '--as-test');
+    expect(out).toMatch(/it\('finds mutant grants-always .*expect\(violation\).toBeDefined\(\)/s);
+    expect(code).toBe(0);
   });
 
   it('shows the run that reaches a "sometimes" property named by --property', async () => {

@@ -32,7 +32,7 @@ describe('synod generate --cluster', () => {
   });
 
   it.each<[string, readonly string[], string]>([
-    ['what is no protocol', ['./door.ts#door', '--cluster'], 'is not a built-in protocol'],
+    ['what is no protocol', ['./door.ts#door', '--cluster'], 'nor a folder with a specification'],
     ['no such model', ['raft', '--cluster', '--model', 'nonsense'], 'has no model "nonsense"'],
     ['a size without a model', ['raft', '--cluster', '--nodes', '3'], '--nodes sets the size of a model'],
     [

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { refused } from '@synod/test-support/command/refused';
 import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
@@ -83,11 +83,12 @@ describe('synod replay', () => {
 
   it('writes a regression test, to a file or to the output', async () => {
     const printed = await replay(await saved(), '--as-test');
-    expect(printed.out).toMatch(/^import \{ simulate \} from '@synod\/simulator\/run';/);
+    expect(printed.out).toMatch(/^import \{ resimulate \} from '@synod\/simulator\/run';/);
     expect(printed.out).toContain("it('keeps Mutual Exclusion with seed 1'");
     const file = join(await emptyDirectory(), 'seed-1.test.ts');
     expect((await replay(await saved(), '--as-test', file)).code).toBe(0);
-    expect(await readFile(file, 'utf8')).toBe(printed.out);
+    const from = (folder: string) => `from '${relative(folder, LOCK_WRONG)}'`;
+    expect(await readFile(file, 'utf8')).toBe(printed.out.replace(/from '\..*'/, from(dirname(file))));
   });
 });
 

@@ -23,12 +23,17 @@ export function asTest(file: ReplayFile, options: AsTestOptions = {}): string {
   const expectation = !mustFail
     ? `expect(violations).toEqual([]);`
     : `expect(violations.map(({ property }) => property)).toContain(${stringLiteral(property)});`;
-  return escapeSource(`import { simulate } from '@synod/simulator/run';
+  const run = sourceOf(JSON.parse(JSON.stringify(optionsOfReplay(file))), 2, 100);
+  const saved = violation && `{ property: ${stringLiteral(property)}, kind: ${stringLiteral(violation.kind)} }`;
+  const call = saved
+    ? `const { violations, covered } = resimulate(specification, ${saved}, ${run});\n  console.info(\`Covered \${covered}\`);`
+    : `const { violations } = simulate(specification, ${run});`;
+  return escapeSource(`import { ${saved ? 'resimulate' : 'simulate'} } from '@synod/simulator/run';
 import { expect, it } from 'vitest';
 import { specification } from ${stringLiteral(module)};
 
-${violation ? `// At ${violation.atMs} ms of simulated time: ${oneLine(violation.message)}\n` : ''}it(${stringLiteral(oneLine(title))}, () => {
-  const { violations } = simulate(specification, ${sourceOf(JSON.parse(JSON.stringify(optionsOfReplay(file))), 2, 49)});
+${violation ? `// At ${violation.atMs} ms of simulated time: ${oneLine(violation.message)}\n` : ''}it(${stringLiteral(oneLine(title))}, { timeout: 0 }, () => {
+  ${call}
   ${expectation}
 });
 `);

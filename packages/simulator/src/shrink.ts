@@ -13,7 +13,7 @@ import {
 } from './options.ts';
 import { restrictFaultToNodes } from './restrict-fault.ts';
 import { type SimulationResult, simulatePlan } from './simulate.ts';
-import type { Violation } from './violation.ts';
+import { isJudgedAtEnd, type Violation } from './violation.ts';
 
 /**
  * A smaller cluster can be much busier.
@@ -64,7 +64,8 @@ interface Candidate extends Size {
 
 /**
  * Reduces a failing run while it still violates the same property: less time, fewer faults, nodes, clients and
- * requests, and faults that are shorter and affect fewer nodes. Returns undefined when the run does not fail.
+ * requests, and faults that are shorter and affect fewer nodes. A violation that is found at the end of a run keeps
+ * its requests. Returns undefined when the run does not fail.
  */
 export function shrink(
   specification: Specification,
@@ -175,7 +176,7 @@ class Shrinker {
     if (!this.#mayContinue) return false;
     const candidate = { ...this.#best, ...change };
     const next = { ...candidate, schedule: this.#fitting(candidate) };
-    if (this.#losesTooMuch(next)) return false;
+    if (this.#losesTooMuch(next) || this.#lacksRequests(next)) return false;
     const result = this.#run(next);
     const violation = result.violations.find((each) => isSame(each, this.#violation as Violation));
     if (!violation) return false;
@@ -205,6 +206,14 @@ class Shrinker {
     const tolerated = ({ nodes, clients }: Size) => this.#configure({ nodes, clients }).replacedDisks ?? 0;
     const lost = lostDisks(candidate.schedule);
     return lost > tolerated(candidate) && lostDisks(this.#plan.schedule) <= tolerated(this.#plan);
+  }
+
+  /** Whether a run omits a request, or ends before one. A correct protocol may then miss its goal too. */
+  #lacksRequests(candidate: Candidate): boolean {
+    if (!isJudgedAtEnd(this.#violation as Violation)) return false;
+    if (candidate.requests.length < this.#best.requests.length) return true;
+    const { requests = [] } = this.#configure(candidate);
+    return candidate.seconds < this.#best.seconds && requests.some(({ atMs = 0 }) => atMs >= candidate.seconds * 1_000);
   }
 
   get #mayContinue(): boolean {

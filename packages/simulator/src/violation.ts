@@ -33,6 +33,10 @@ export interface Violation {
   readonly part?: Address;
 }
 
+/** Whether a violation is found when a run ends, and not in one of its steps. */
+export const isJudgedAtEnd = ({ kind }: Pick<Violation, 'kind'>): boolean =>
+  ['eventually', 'leadsTo', 'deadlock', 'progress', 'history'].includes(kind);
+
 /** The violation for an error that a machine threw. */
 export function assertionViolation(part: Address, error: unknown, cause?: string): Omit<Violation, 'atMs'> {
   const reason = redactValue(error instanceof AssertionError ? error.message : describeError(error));

@@ -2,6 +2,9 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { asTest, encodeReplay, parseReplay, type ReplayFile, recordReplay, replay, shrink } from '../src/index.ts';
+import { optionsOfReplay } from '../src/replay.ts';
+import { resimulate } from '../src/resimulate.ts';
+import type { Violation } from '../src/violation.ts';
 import { specification as toys } from './fixtures/toys.mjs';
 import { runTests } from './run-tests.ts';
 
@@ -100,7 +103,7 @@ describe('a test generated from a replay file', () => {
   it('asserts that the recorded schedule causes no violation', () => {
     const text = asTest(failing(), { module: './toys.mjs' });
     expect(text).toContain("import { specification } from './toys.mjs';");
-    expect(text).toContain("it('keeps One Leader with seed 1', () => {");
+    expect(text).toContain("it('keeps One Leader with seed 1', { timeout: 0 }, () => {");
     expect(text).toContain('expect(violations).toEqual([]);');
     expect(text).toMatch(/schedule: \[\{ kind: '\w+', atMs: \d+/);
   });
@@ -138,4 +141,11 @@ describe('a test generated from a replay file', () => {
     const { violation: _, ...file } = recordReplay(toys, { simulation: 'registers', mutant: 'fragile', seconds: 0.1 });
     expect(asTest(file)).toContain("it('keeps what it promises with seed 1'");
   });
+});
+
+it('a run that ends just before its violation still fails as a test', () => {
+  const file = failing();
+  const violation = file.violation as Violation;
+  const options = { ...optionsOfReplay(file), seconds: (violation.atMs - 1) / 1_000 };
+  expect(resimulate(toys, violation, options).violations).toMatchObject([{ property: violation.property }]);
 });

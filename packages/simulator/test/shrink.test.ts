@@ -51,10 +51,10 @@ describe('a failing run', () => {
     expect(shrunk?.options.network).toEqual({ loss: 0.01, links: [kept] });
   });
 
-  it('is shrunk to no faults if they are irrelevant, and to fewer clients and requests', () => {
+  it('is shrunk to no faults if they are irrelevant, and to fewer clients, but keeps the requests that progress needs', () => {
     const shrunk = shrink(toys, { simulation: 'registers', mutant: 'mute', seconds: 10, clients: 9 });
     expect(shrunk?.violation.kind).toBe('progress');
-    expect(shrunk?.after).toMatchObject({ faults: 0, clients: 1, requests: 0 });
+    expect(shrunk?.after).toMatchObject({ faults: 0, clients: 1, requests: 1 });
     expect(shrunk?.after.seconds).toBeLessThan(0.2);
   });
 
@@ -81,7 +81,7 @@ describe('a failing run', () => {
     // A single node sends the token to itself once a microsecond.
     const simulations = ewd998.simulations.map((each) => ({ ...each, nodes: { default: 3, min: 1, max: 3 } }));
     const shrunk = shrink({ ...ewd998, simulations }, { mutant: 'stays-black', seconds: 5, faults: ['delay'] });
-    expect(shrunk?.after).toMatchObject({ nodes: 2, requests: 2 });
+    expect(shrunk?.after).toMatchObject({ nodes: 2, requests: 84 });
   });
 
   it('is shrunk within the budget of runs', () => {

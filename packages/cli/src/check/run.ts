@@ -13,6 +13,7 @@ import { faultArguments, pickFaultOptions } from '@synod/workbench/load/faults';
 import {
   findModel,
   findMutant,
+  isSpecificationName,
   loadNamedSpecification,
   locateSpecification,
   modelNodeCount,
@@ -51,7 +52,7 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
       ),
     );
   const tell = async (model: Model, result: CheckResult) =>
-    verdicts.push(await report(specification, model, result, options, output));
+    verdicts.push(await report(protocol, specification, model, result, options, output));
   await interruptible(async (signal) => {
     if (options.workers !== undefined) {
       const { distributeModels } = await import('../worker/spread.ts');
@@ -97,6 +98,7 @@ function modelsOf(specification: Specification, options: CheckCommandOptions): r
 
 /** Prints the result of a model, and saves its run. */
 async function report(
+  protocol: string,
   specification: Specification,
   model: Model,
   result: CheckResult,
@@ -110,6 +112,7 @@ async function report(
   const about: CounterexampleOrigin = {
     ...facts,
     ...(Object.keys(faults).length > 0 && { faults }),
+    ...savedSearchOf(options, result),
     command: commandOf(specification, model, nodes, options),
   };
   const shown = runsOf(result, property);
@@ -119,21 +122,26 @@ async function report(
     describeCheckResult(result),
     ...(isFaultless ? [`? ${faultArguments(faults).join(' ')}: no fault was possible in this model.`] : []),
   ];
-  for (const each of options.trace && !options.json ? shown : []) {
-    text.push('', describeCounterexample(each));
+  const explanations = new Map<PropertyResult, object>();
+  for (const each of options.trace ? shown : []) {
+    if (!options.json) text.push('', describeCounterexample(each));
     const file = each.verdict === 'violated' && counterexampleFile(about, each, result.properties);
     if (!file) continue;
     // Loaded on demand, so that a search without a violation does not pay for the narrator.
     const { narrateCounterexample } = await import('@synod/workbench/labs/explain');
-    text.push(...describeExplanation(narrateCounterexample(specification, file)?.explanation));
+    const explanation = narrateCounterexample(specification, file)?.explanation;
+    explanations.set(each, { explanation });
+    text.push(...describeExplanation(explanation));
   }
-  if (save) saveRun(save, about, shown[0], result.properties, output);
+  if (save)
+    saveRun(save, about, shown[0], result.properties, output, isSpecificationName(protocol) ? undefined : protocol);
   const verdicts = result.properties.map((each) => each.verdict);
   const verdict = worstOf(verdicts, result.complete && !isFaultless);
   const search = `${result.complete ? 'all' : 'stopped after'} ${countWithNoun(result.distinct, 'state')}`;
   const bounds = [`model ${model.name}`, countWithNoun(nodes, 'node'), faultArguments(faults).join(' '), search];
   text.push(verdictLine(verdict, bounds));
-  output.result(text.join('\n'), { ...facts, ...(options.trace ? result : withoutTraces(result)) });
+  const properties = result.properties.map((each) => ({ ...each, ...explanations.get(each) }));
+  output.result(text.join('\n'), { ...facts, ...(options.trace ? { ...result, properties } : withoutTraces(result)) });
   return verdict;
 }
 
@@ -153,26 +161,42 @@ function commandOf({ name }: Specification, model: Model, nodes: number, options
   ].join(' ');
 }
 
+/** What a test needs to repeat this search. Only a breadth-first search can be bounded by the length of a run. */
+function savedSearchOf(options: CheckCommandOptions, { states }: CheckResult): Pick<CounterexampleOrigin, 'search'> {
+  const { search: order, seed, maxDepth, symmetry, reduction } = options;
+  const search = {
+    ...(order !== 'breadth' && { order, minStates: states, ...(maxDepth !== undefined && { maxDepth }) }),
+    ...(seed !== undefined && { seed }),
+    ...(!symmetry && { symmetry }),
+    ...(!reduction && { reduction }),
+  };
+  return Object.keys(search).length > 0 ? { search } : {};
+}
+
 /** The runs to show: that of the requested property, or else those of all violated properties. */
 const runsOf = ({ properties }: CheckResult, property: string | undefined): readonly PropertyResult[] =>
   properties.filter(
     ({ name, verdict, trace }) => trace && (property === undefined ? verdict === 'violated' : name === property),
   );
 
-/** Saves the run behind a verdict, and says how to replay it. */
+/** Saves the run behind a verdict, and says how to replay it. `module` is the path of a user's protocol. */
 export function saveRun(
   path: string,
   about: CounterexampleOrigin,
   result: PropertyResult | undefined,
   all: readonly PropertyResult[],
   output: Output,
+  module?: string,
 ): void {
   const file = result && counterexampleFile(about, result, all);
   if (!file) return output.remark('Nothing was saved: no run shows a violation or the requested property.');
   writeText(path, encodeCounterexample(file));
   const shown = relative('', path) || path;
+  const command = `synod replay ${shown}${module === undefined ? '' : ` --module ${module}`}`;
   output.remark(
-    forTerminal(`Saved ${shown}. To show it, run: synod replay ${shown} (add --inspect to open the inspector)`),
+    forTerminal(
+      `Saved ${shown}. To show it, run: ${command} (add --inspect to open the inspector, or --as-test FILE to keep it as a test)`,
+    ),
   );
 }
 

@@ -52,6 +52,7 @@ Examples:
   synod generate './retry.ts#createRetry({ "attempts": 3 })' --runner node --out retry.test.mjs
   synod generate raft --role server --coverage transitions --json
   synod generate raft --cluster --model election --nodes 3 --out raft.generated.test.ts
+  synod generate ./lease --cluster --out lease.generated.test.ts
 
 Exit status:
   0  tests were generated; targets that they do not cover are listed with the reason

@@ -11,7 +11,8 @@ Examples:
   synod replay synod-raft-42.json
   synod replay synod-raft-42.json --inspect
   synod replay synod-raft-42.json --as-test seed-42.test.ts
-  synod check raft --mutant forgets-vote --save found.json; synod replay found.json`;
+  synod check raft --mutant forgets-vote --save found.json; synod replay found.json
+  synod check lease --save found.json; synod replay found.json --module lease --as-test lease.test.ts`;
 
 const FLAG_GROUPS = {
   'Results:': '--inspect --port --as-test --last --all --json',
@@ -28,7 +29,10 @@ export function addReplayCommand(program: Command): void {
     )
     .description('show a saved run and tell its story, run it again, and check that the result is the same')
     .option('--as-test [file]', 'write the run as a Vitest test to a file; without a file, print the test')
-    .option('--module <path>', 'module of its protocol, if the protocol is not built in; for a machine, MODULE#EXPORT')
+    .option(
+      '--module <path>',
+      'module or folder of its protocol, if the protocol is not built in; for a machine, MODULE#EXPORT',
+    )
     .option(
       '--last <rows>',
       'show only this many final rows of the diagram and of the story',

@@ -12,7 +12,7 @@ import {
   type ModelSelection,
   type WrittenCluster,
 } from '@synod/testgen/internal';
-import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
+import { loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
 import { destinationOf, relativeImportOf } from '@synod/workbench/test-files/format';
 import type { GenerateCommandOptions } from './options.ts';
 import { describeFileChange, uncoveredTargetLines } from './report.ts';
@@ -31,8 +31,6 @@ export async function runGenerateCluster(
   options: ClusterCommandOptions,
   output: Output,
 ): Promise<number> {
-  if (!isSpecificationName(name))
-    throw usageError(`${name} is not a built-in protocol; --cluster requires one, such as raft.`);
   const specification = await loadNamedSpecification(name);
   if (options.nodes !== undefined && !options.model)
     throw usageError('--nodes sets the size of a model; name the model with --model.');

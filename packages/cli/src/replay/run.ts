@@ -1,4 +1,3 @@
-import { resolve } from 'node:path';
 import { writeText } from '@synod/files/internal';
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
@@ -10,9 +9,11 @@ import { usageError } from '@synod/terminal/options';
 import { EXIT, failureLine, type Output, paint, successLine } from '@synod/terminal/output';
 import { labOfCounterexample } from '@synod/workbench/labs/labs';
 import { storyOf } from '@synod/workbench/labs/open-run';
-import { locateSpecification } from '@synod/workbench/load/specifications';
+import { isSpecification, isSpecificationName, locateSpecification } from '@synod/workbench/load/specifications';
 import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { type RunFile, readAnyRun } from '@synod/workbench/saved-runs/run-file';
+import { testOfCounterexample } from '@synod/workbench/test-files/counterexample';
+import { relativeImportOf } from '@synod/workbench/test-files/format';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
 import { encodedLike, keepCopy, plainText, readExisting } from '../generate/existing-file.ts';
@@ -43,7 +44,7 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
     const loaded = await loadMachineRun(run, options.module);
     if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;
     writeTest(await testOfMachineRun(loaded, options, out), out, output);
-  } else if (options.asTest) writeTest(testOf(run, options, out), out, output);
+  } else if (options.asTest) writeTest(testOf(run, options, out, output), out, output);
   else return showRun(run, options, output);
   return EXIT.ok;
 }
@@ -150,14 +151,20 @@ async function showCounterexample(
   return repeats === false ? EXIT.failed : EXIT.ok;
 }
 
-function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined): string {
-  if (run.kind === 'counterexample')
-    throw usageError(
-      `--as-test requires a replay file, and this is a counterexample; run "${run.file.command}" to find it again.`,
-    );
+function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined, output: Output): string {
   if (run.kind === 'trace')
-    throw usageError('--as-test requires a replay file, and this is a trace, which cannot be run again.');
-  return asTest(run.file, module === undefined ? {} : { module: syntaxOfFile(out).specifierOf(resolve(module)) });
+    throw usageError(
+      '--as-test requires a replay file or a counterexample, and this is a trace, which cannot be run again.',
+    );
+  const { protocol } = run.file;
+  if (module === undefined && !isSpecification(protocol))
+    throw usageError(`${protocol} is not a built-in protocol; give its module or folder with --module.`);
+  if (module === undefined && isSpecificationName(protocol))
+    output.remark(`The test imports the built-in protocol ${protocol}. To test your own, add --module.`);
+  const located = locateSpecification(module ?? protocol).module;
+  const { module: path } = relativeImportOf({ module: located, name: 'specification' }, out);
+  const specifier = syntaxOfFile(out).specifierOf(path);
+  return run.kind === 'replay' ? asTest(run.file, { module: specifier }) : testOfCounterexample(run.file, specifier);
 }
 
 function writeTest(test: string, file: string | undefined, output: Output): void {

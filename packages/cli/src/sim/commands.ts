@@ -99,6 +99,7 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
       ...verdict,
       violations,
       replay: replay ?? null,
+      ...(explanation && { explanation }),
     });
     return VERDICT_EXIT[verdict.verdict];
   });
@@ -187,7 +188,7 @@ function save(plan: SimPlan, seed: number, { replay, result }: SimOutcome, outpu
   const module = plan.reference.from === undefined ? ` --module ${relative('', plan.reference.module)}` : '';
   output.remark(
     forTerminal(
-      `Saved ${shown}. To replay it, run: synod replay ${shown}${module} (add --inspect to open the inspector)`,
+      `Saved ${shown}. To replay it, run: synod replay ${shown}${module} (add --inspect to open the inspector, or --as-test FILE to keep it as a test)`,
     ),
   );
   return path;

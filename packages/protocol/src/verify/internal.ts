@@ -3,6 +3,7 @@
 
 export type { ExternalRequest } from './cluster.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
+export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options.ts';
 export { LINEARIZABILITY } from './history.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';

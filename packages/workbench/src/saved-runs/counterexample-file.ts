@@ -1,5 +1,5 @@
 import type { Counterexample } from '@synod/checker';
-import type { PropertyResult } from '@synod/checker/internal';
+import type { PropertyResult, RecheckOptions } from '@synod/checker/internal';
 import { assert, encodeTrace, SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal/trace';
@@ -26,6 +26,8 @@ export interface CounterexampleFile extends Omit<Counterexample, 'tracks'> {
   readonly command: string;
   /** Fault budgets that replace those of the model. */
   readonly faults?: FaultOptions;
+  /** The options of the search that differ from the defaults. */
+  readonly search?: Pick<RecheckOptions, 'order' | 'seed' | 'maxDepth' | 'minStates' | 'symmetry' | 'reduction'>;
   /** The verdicts of the same search on all properties. */
   readonly verdicts?: readonly PropertyVerdict[];
   /** Where each property holds along this run. */
@@ -38,7 +40,7 @@ export type PropertyVerdict = Pick<PropertyResult, 'name' | 'kind' | 'verdict' |
 /** Where a counterexample comes from. */
 export type CounterexampleOrigin = Pick<
   CounterexampleFile,
-  'protocol' | 'model' | 'nodes' | 'mutant' | 'faults' | 'command'
+  'protocol' | 'model' | 'nodes' | 'mutant' | 'faults' | 'search' | 'command'
 >;
 
 /** Creates the file for the run behind a verdict. Undefined if the verdict has no run. */
@@ -96,6 +98,16 @@ const schema = v.strictObject({
       crashes: v.optional(whole),
       drops: v.optional(whole),
       duplicates: v.optional(whole),
+    }),
+  ),
+  search: v.optional(
+    v.strictObject({
+      order: v.optional(v.picklist(['depth', 'walk'])),
+      seed: v.optional(v.number()),
+      maxDepth: v.optional(whole),
+      minStates: v.optional(whole),
+      symmetry: v.optional(v.boolean()),
+      reduction: v.optional(v.boolean()),
     }),
   ),
   verdicts: v.optional(v.array(v.strictObject({ name: text, kind, verdict, message: v.optional(text) }))),
