@@ -2,6 +2,7 @@ import { batch } from '@preact/signals';
 import { MAX_LIVE_BYTES } from '../../src/model/store/trace-store.ts';
 import { readFrame } from '../../src/model/system/lines.ts';
 import { type PackedSystem, unpackSystem } from '../../src/model/system/packed.ts';
+import type { Verdicts } from '../../src/model/system/verdicts.ts';
 import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/model/system/wire.ts';
 import { cancelDownload, downloadRecording } from './download.ts';
 import { handleEntityAnswer, internalActors, showsInternalActors } from './entities.ts';
@@ -137,6 +138,14 @@ function beginLiveRun({ world, faults }: Extract<ServerFrame, { type: 'world' }>
   appendLines(lines);
 }
 
+/** Acknowledges the verdicts of a live run, and announces a new violation. */
+function takeLiveVerdicts({ properties }: Verdicts, length: number): void {
+  unacknowledged += length;
+  const known = verdicts.value?.properties;
+  const broken = properties.find(({ verdict }, at) => verdict === 'violated' && known?.[at]?.verdict !== verdict);
+  if (broken) notice.value = { ok: false, text: `${broken.name}: ${broken.message}` };
+}
+
 function apply(text: string): void {
   const { head: frame, lines } = readFrame<ServerFrame>(text);
   if (frame.type === 'world' || frame.type === 'records' || frame.type === 'missed' || frame.type === 'faults')
@@ -175,6 +184,7 @@ function apply(text: string): void {
       tours.value = frame.tours;
       return;
     case 'verdicts':
+      if (!recording.value) takeLiveVerdicts(frame.verdicts, text.length);
       verdicts.value = frame.verdicts;
       return;
     case 'lab.branches':

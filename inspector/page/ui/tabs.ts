@@ -1,6 +1,7 @@
 import { showsApp } from '../state/app-runs.ts';
 import { isPresenting, type PaneName } from '../state/panes.ts';
 import { type RunKind, runKind } from '../state/run-kind.ts';
+import { recording } from '../state/store.ts';
 import { availableViews, type PaneView, viewInPane } from './views.ts';
 
 const MAX_TABS: Readonly<Record<PaneName, number>> = { middle: 4, side: 3 };
@@ -24,6 +25,7 @@ const CLUSTER: Preferred = {
   ],
   side: ['why', 'story', 'events', 'state'],
 };
+const LIVE: Preferred = { ...CLUSTER, side: ['why', 'story', 'verdicts', 'events', 'state'] };
 const PREFERRED: Readonly<Record<RunKind, Preferred>> = {
   counterexample: { ...CLUSTER, middle: ['spacetime', 'charts', 'verdicts', 'lab', 'topology'] },
   model: { ...CLUSTER, side: ['why', 'lab', 'story', 'events'] },
@@ -35,7 +37,7 @@ const PREFERRED: Readonly<Record<RunKind, Preferred>> = {
 export function tabsOf(pane: PaneName): readonly PaneView[] {
   const [views, current] = [availableViews(pane), viewInPane(pane)];
   const beside = pane === 'middle' && !isPresenting.value ? viewInPane('side') : undefined;
-  const tabs = (showsApp.value ? APP : PREFERRED[runKind.value])[pane]
+  const tabs = (showsApp.value ? APP : recording.value ? PREFERRED[runKind.value] : LIVE)[pane]
     .flatMap((id) => views.filter((view) => view.id === id && view !== beside))
     .slice(0, MAX_TABS[pane]);
   return !current || tabs.includes(current) ? tabs : [...tabs.slice(0, MAX_TABS[pane] - 1), current];

@@ -4,6 +4,7 @@ import { type Control, type FaultState, noFaults } from '../model/system/control
 import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../model/system/lines.ts';
 import { packSystem } from '../model/system/packed.ts';
 import { applyRecords, connectionRecord, emptySystem, type SystemState } from '../model/system/state.ts';
+import type { Verdicts } from '../model/system/verdicts.ts';
 import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../model/system/wire.ts';
 import { NodeClocks } from './node-clocks.ts';
 
@@ -69,6 +70,8 @@ export class TraceHub {
   readonly #listeners = new Set<HubListener>();
   readonly #clocks: NodeClocks;
   #faults: FaultState = noFaults;
+  /** The frame with the latest verdicts. */
+  #verdicts: string | undefined;
   /** The lines received since the last flush. */
   #fresh: TimedLine[] = [];
   /** The system state before the retained records. */
@@ -144,9 +147,17 @@ export class TraceHub {
     for (const viewer of this.#viewers.keys()) viewer.send(encodeTextFrame(frame));
   }
 
+  /** Sets the verdicts and sends them to all pages. */
+  verdicts(verdicts: Verdicts): void {
+    const frame = encodeTextFrame({ type: 'verdicts', verdicts } satisfies ServerFrame);
+    if (frame !== this.#verdicts) for (const viewer of this.#viewers.keys()) viewer.send(frame);
+    this.#verdicts = frame;
+  }
+
   join(viewer: PageConnection): void {
     this.flush();
     this.#sendInitialFrame(viewer);
+    if (this.#verdicts) viewer.send(this.#verdicts);
     this.#viewers.set(viewer, { skipped: 0, greeting: viewer.backlog });
     this.#updateWatched();
   }

@@ -2,6 +2,7 @@ import type { FaultEvent } from '@synod/protocol/internal/trace';
 import type { FaultState } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
 import type { TourInfo } from '../model/system/tours.ts';
+import type { Verdicts } from '../model/system/verdicts.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';
@@ -74,6 +75,8 @@ export interface InspectorServer {
   newUrl(permission?: Partial<Permission>): string;
   /** Sets the faults that the page shows as active: paused nodes, partitions, link faults and clock skew. */
   showFaults(faults: Partial<FaultState>): void;
+  /** Sets the verdicts that the page shows for the live run. */
+  showVerdicts(verdicts: Verdicts): void;
   /** Adds a note to the displayed trace of these nodes. */
   note(nodes: readonly string[], text: string, code?: string): void;
   /** Adds the start or end of a fault to the displayed trace of these nodes. */

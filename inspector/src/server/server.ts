@@ -9,6 +9,7 @@ import { type WebSocket, WebSocketServer } from 'ws';
 import type { EventObject } from 'xstate';
 import { type FaultState, noFaults } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
+import type { Verdicts } from '../model/system/verdicts.ts';
 import { AccessControl, hasOwnHostName, isOurOrigin, type Permission, parseRequestUrl } from './access.ts';
 import type { AppSources } from './app-records.ts';
 import { implementedControlNames } from './controls.ts';
@@ -148,6 +149,10 @@ export class Inspector implements InspectorServer {
 
   showFaults(faults: Partial<FaultState>): void {
     this.#hub.faults({ ...noFaults, ...faults });
+  }
+
+  showVerdicts(verdicts: Verdicts): void {
+    this.#hub.verdicts(verdicts);
   }
 
   note(nodes: readonly string[], text: string, code = 'CONTROL'): void {

@@ -49,7 +49,7 @@ export type ServerFrame =
   | { readonly type: 'trouble'; readonly text: string }
   /** The active faults have changed. */
   | { readonly type: 'faults'; readonly faults: FaultState }
-  /** A recording's check results. */
+  /** The check results of a recording, or those so far of a live run. */
   | { readonly type: 'verdicts'; readonly verdicts: Verdicts }
   /** The available tours, if any. Sent before all other frames. */
   | { readonly type: 'tours'; readonly tours: readonly TourInfo[] }

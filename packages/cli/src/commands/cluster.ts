@@ -12,7 +12,9 @@ import {
 } from '@synod/cluster/client/status';
 import { askControl } from '@synod/cluster/launcher/control-client';
 import { findRunning } from '@synod/cluster/launcher/running';
+import type { JudgedProperty } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
+import { forTerminal } from '@synod/terminal/escape';
 import { collectRepeated, parseDirectory, wholeNumber } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
 import type { Command } from 'commander';
@@ -60,7 +62,16 @@ export function addClusterCommands(program: Command): void {
       if (running.kind === 'kv')
         return show(await fetchNodeStatuses(known, resolveCredentials(options, running.access)));
       const describe = { swim: memberTable, mutex: mutexTable, protocol: processTable }[running.kind];
-      output.result(describe(known), { nodes: known });
+      if (running.kind !== 'protocol') return output.result(describe(known), { nodes: known });
+      const properties = (await askControl(running.control, 'GET', '/properties')) as JudgedProperty[];
+      const lines = forTerminal(properties).map(({ name, message }) => `  ${name}: ${message}`);
+      const text = [
+        describe(known),
+        '',
+        lines.length > 0 ? 'Properties' : 'The simulation has no properties.',
+        ...lines,
+      ];
+      output.result(text.join('\n'), { nodes: known, properties });
     });
 
   withClusterOptions(program.command('stop'))

@@ -4,6 +4,7 @@ import { withUserCause } from '@synod/files/internal/modules';
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
 import { configurationOf, resolveModuleFile, simulationOf } from '@synod/simulator/internal';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
+import { RunJudge } from './judge.ts';
 
 /** The flags that select and configure a simulation. */
 export interface SimulationChoice {
@@ -36,7 +37,8 @@ export async function planRun(protocol: string, choice: SimulationChoice): Promi
   checkMembers(specification, configuration);
   const module = resolveModuleFile(locateSpecification(protocol));
   const named = isSpecificationName(protocol) ? protocol : module;
-  return { specification, configuration, run: { module, protocol: named, simulation: simulation.name, parameters } };
+  const run = { module, protocol: named, simulation: simulation.name, parameters };
+  return { specification, configuration, run, judge: new RunJudge(specification.roles, configuration) };
 }
 
 function checkMembers({ roles }: Specification, { members, requests = [] }: SimulationConfiguration): void {

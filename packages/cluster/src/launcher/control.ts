@@ -22,6 +22,7 @@ export interface ControlTarget {
     | 'info'
     | 'faults'
     | 'members'
+    | 'properties'
     | 'kill'
     | 'restart'
     | 'pause'
@@ -122,6 +123,7 @@ export async function serveControl(controlled: ControlTarget): Promise<ControlSe
   app.use(bearerAuth({ token }));
   addFaults(app, controlled);
   addMemberRoutes(app, controlled.cluster, (node, change) => controlled.report([node], change));
+  app.get('/properties', (context) => context.json(controlled.cluster.properties ?? []));
   app.post('/inspector', async (context) => {
     const text = 'Invalid permission; send { "faults": true } or { "faults": false }.';
     return context.json({

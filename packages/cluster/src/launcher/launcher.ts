@@ -143,7 +143,10 @@ export class Launcher<T extends ManagedCluster> {
       config,
       firstPort: port === 0 ? 0 : port + 1,
       inspector: inspector && { url: inspector.publishUrl, token: inspector.publisherToken },
-      changed: () => inspector?.showFaults(cluster.faults),
+      changed: () => {
+        inspector?.showFaults(cluster.faults);
+        if (cluster.properties) inspector?.showVerdicts({ properties: cluster.properties });
+      },
       moved: () => void this.#writeState().catch((error: unknown) => options.tell(describeError(error))),
     });
     return cluster;

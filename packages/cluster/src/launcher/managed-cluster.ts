@@ -1,4 +1,4 @@
-import type { Controls, FaultState, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
+import type { Controls, FaultState, JudgedProperty, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
 import type { LinkFault } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import type { ClusterConfig } from './config-file.ts';
@@ -77,6 +77,8 @@ export interface ManagedCluster {
   readonly faults: FaultState;
   /** Undefined if members join and leave by themselves. */
   readonly members?: MemberChanges;
+  /** The verdicts so far. Undefined if this kind of cluster has no properties. */
+  readonly properties?: readonly JudgedProperty[];
   /** Starts the nodes. Rejects if the cluster cannot work. */
   start(): Promise<void>;
   /** @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`. */
@@ -130,7 +132,7 @@ export interface ClusterContext {
   readonly nats?: string | undefined;
   /** Prints a progress message. */
   readonly tell: (text: string) => void;
-  /** Called when the active faults have changed. */
+  /** Called when the active faults or the verdicts have changed. */
   readonly changed: () => void;
   /** Called when nodes were added or removed, or an API address changed. */
   readonly moved: () => void;

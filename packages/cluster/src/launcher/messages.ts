@@ -47,6 +47,8 @@ export interface ProtocolNodeConfig extends NodeSetup {
   readonly clusterKey: string;
   /** How often this node has been started before. */
   readonly restarts: number;
+  /** The file to which all nodes append their steps. */
+  readonly stepLog: string;
 }
 
 /** Names a configured simulation. Each process configures it again, because processes cannot share functions. */

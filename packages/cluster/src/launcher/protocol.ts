@@ -1,20 +1,40 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { nodeOf, type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
+import { mkdir, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { JudgedProperty } from '@synod/inspector/internal';
+import { type Member, nodeOf, type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
+import type { RecordedLine } from '@synod/protocol/internal/trace';
+import { describeError } from '@synod/statechart/internal';
+import { forTerminal } from '@synod/terminal/escape';
 import type { ClusterContext, ClusterKind } from './managed-cluster.ts';
 import type { NodeSetup, ProtocolNodeConfig, ProtocolRun } from './messages.ts';
 import { sharedNow } from './mutex-visits.ts';
 import type { NodeProcessEvents } from './node-process.ts';
 import { ProcessCluster } from './process-cluster.ts';
 import { NodeProcesses } from './processes.ts';
+import { followSteps, logStep } from './step-log.ts';
 
 /** A simulation that is to run in real processes. */
 export interface ProtocolPlan {
   readonly specification: Specification;
   readonly configuration: SimulationConfiguration;
   readonly run: ProtocolRun;
+  readonly judge: PropertyJudge;
 }
+
+/** Judges the properties of a run. Its methods return the verdicts that have changed. */
+export interface PropertyJudge {
+  readonly properties: readonly JudgedProperty[];
+  /** Takes the next record of the step log. */
+  next(record: RecordedLine): readonly JudgedProperty[];
+  giveUp(why: string): readonly JudgedProperty[];
+}
+
+/** The input of a member whose node has been started `restarts` times before. */
+export const memberInput = ({ input, changesOnRestart = [] }: Member, restarts: number) => ({
+  ...input,
+  ...(restarts > 0 && changesOnRestart[(restarts - 1) % changesOnRestart.length]),
+});
 
 /** The members of a simulation, with one process and one disk for each node. */
 export const protocolKind = (plan: ProtocolPlan): ClusterKind<ProtocolCluster> => ({
@@ -33,8 +53,8 @@ export class ProtocolCluster extends ProcessCluster {
   protected readonly processes: ProtocolProcesses;
   readonly #plan: ProtocolPlan;
   readonly #disks: string;
-  /** The time 0 of the run. */
-  #origin: number | undefined;
+  readonly #stopped = new AbortController();
+  #judging: Promise<void> | undefined;
 
   constructor(context: ClusterContext, plan: ProtocolPlan) {
     super(context);
@@ -43,10 +63,16 @@ export class ProtocolCluster extends ProcessCluster {
     this.processes = new ProtocolProcesses({ ...context, directory: this.#disks }, plan);
   }
 
+  get properties(): readonly JudgedProperty[] {
+    return this.#plan.judge.properties;
+  }
+
   /** Starts the members only when all nodes listen, so that none of their first messages is lost. */
   async start(): Promise<void> {
+    await mkdir(dirname(this.processes.stepLog), { recursive: true });
+    this.#judging = this.#judge();
     await Promise.all(this.names.map((name) => this.processes.launch(name)));
-    this.#origin = sharedNow();
+    this.processes.origin = sharedNow();
     for (const name of this.names) this.#begin(name);
   }
 
@@ -62,17 +88,38 @@ export class ProtocolCluster extends ProcessCluster {
   }
 
   override async stop(): Promise<void> {
+    this.#stopped.abort();
     await super.stop();
+    await this.#judging;
     await rm(this.#disks, { recursive: true, force: true });
   }
 
+  async #judge(): Promise<void> {
+    const { judge } = this.#plan;
+    const show = (changed: readonly JudgedProperty[]) => {
+      if (changed.length > 0) this.context.changed();
+      for (const { name, verdict, message } of forTerminal(changed))
+        if (verdict === 'violated') this.context.tell(`Property "${name}": ${message}`);
+    };
+    this.context.changed();
+    try {
+      for await (const record of followSteps(this.processes.stepLog, this.#stopped.signal)) show(judge.next(record));
+    } catch (error) {
+      show(judge.giveUp(describeError(error)));
+    }
+  }
+
   #begin(name: string): void {
-    if (this.#origin !== undefined) this.processes.node(name).tell({ type: 'begin', origin: this.#origin });
+    const { origin } = this.processes;
+    if (origin !== undefined) this.processes.node(name).tell({ type: 'begin', origin });
   }
 }
 
 class ProtocolProcesses extends NodeProcesses {
   readonly names: readonly string[];
+  readonly stepLog = join(this.context.directory, '.steps', 'log');
+  /** The time 0 of the run. */
+  origin: number | undefined;
   readonly #run: ProtocolRun;
   readonly #clusterKey = randomBytes(32).toString('base64url');
   readonly #starts = new Map<string, number>();
@@ -86,12 +133,20 @@ class ProtocolProcesses extends NodeProcesses {
   protected configOf(setup: NodeSetup): ProtocolNodeConfig {
     const restarts = this.#starts.get(setup.node) ?? 0;
     this.#starts.set(setup.node, restarts + 1);
-    return { ...setup, run: this.#run, clusterKey: this.#clusterKey, restarts };
+    // A graceful restart is not reported as an exit.
+    if (restarts > 0) this.#logDown(setup.node);
+    return { ...setup, run: this.#run, clusterKey: this.#clusterKey, restarts, stepLog: this.stepLog };
+  }
+
+  #logDown(node: string): void {
+    const at = this.origin === undefined ? 0 : sharedNow() - this.origin;
+    logStep(this.stepLog, { type: 'crash', reason: 'the process has ended', node, seq: 0, at, clock: {} });
   }
 
   protected eventsOf(node: string): Omit<NodeProcessEvents, 'tells'> {
     return {
       exited: () => {
+        this.#logDown(node);
         for (const name of this.names) this.node(name).tell({ type: 'down', node });
       },
     };

@@ -10,6 +10,8 @@ import {
 import { type Clock, createLmdbStorage, createSystem, type System, systemClock } from '@synod/runtime';
 import type { ProtocolNodeConfig, ProtocolRun, ToNode } from '../launcher/messages.ts';
 import { sharedNow } from '../launcher/mutex-visits.ts';
+import { memberInput } from '../launcher/protocol.ts';
+import { logStep } from '../launcher/step-log.ts';
 import { PauseGate } from './gate.ts';
 import { type Launch, observe, sendToLauncher } from './launched.ts';
 import { reportFailure, reportLosses } from './protocol-reports.ts';
@@ -27,6 +29,7 @@ export async function runProtocolNode(launch: Launch<ProtocolNodeConfig>): Promi
   const { system, gate } = await openSystem(launch, runClock);
   faults.traceIn(system);
   const publisher = observe(config, system, config.run.protocol);
+  system.trace$.subscribe((record) => logStep(config.stepLog, record, config.restarts));
   reportLosses(system, configuration);
   const begun = new Promise<void>((resolve) => {
     process.on('message', (message: ToNode) => {
@@ -94,11 +97,11 @@ async function spawnMembers(
 ): Promise<void> {
   const own = members.filter(({ address }) => nodeOf(address) === system.node);
   await Promise.all(
-    own.map(({ address, role, input, changesOnRestart = [] }) => {
+    own.map((member) => {
+      const { address, role } = member;
       const protocol = roles[role];
       assert(protocol, `the specification has the role "${role}"`);
-      const changes = restarts > 0 ? changesOnRestart[(restarts - 1) % changesOnRestart.length] : undefined;
-      return system.spawn(actorOf(address), protocol, { input: { ...input, ...changes } });
+      return system.spawn(actorOf(address), protocol, { input: memberInput(member, restarts) });
     }),
   );
 }

@@ -10,6 +10,7 @@ import type { ReplayContext } from './context.ts';
 import type { TraceRecordOf } from './records.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
+type Comparison = Pick<ReplayContext, 'limits' | 'isCut'>;
 
 /** A difference between a record and the machine's behaviour. */
 export interface RecordDifference {
@@ -51,7 +52,7 @@ export function compareStep(
     readonly before: AnyMachineSnapshot;
     readonly after: AnyMachineSnapshot;
   },
-  context: ReplayContext,
+  context: Comparison,
 ): RecordDifference | undefined {
   const { before, after } = own;
   const [told, taken] = [transitions, own.transitions].map((refs) => refs.join(', ') || 'no transition');
@@ -85,7 +86,7 @@ function withHiddenItemsOf(own: unknown, told: unknown, isItem = false): unknown
   return Object.fromEntries(fields);
 }
 
-function differentField(changed: Fields, before: Fields, after: Fields, { limits, isCut }: ReplayContext) {
+function differentField(changed: Fields, before: Fields, after: Fields, { limits, isCut }: Comparison) {
   // Convert all fields together, as the recorder did: truncation depends on a value's depth and on the values before
   // it.
   const fields = Object.keys(changed);

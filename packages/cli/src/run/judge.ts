@@ -1,0 +1,167 @@
+import { memberInput, type PropertyJudge } from '@synod/cluster/launcher/protocol';
+import type { JudgedProperty } from '@synod/inspector/internal';
+import { type NodeView, nodeOf, type Property, type Protocol, type SimulationConfiguration } from '@synod/protocol';
+import type { NetworkView } from '@synod/protocol/internal/define';
+import { plainJson, type RecordedLine } from '@synod/protocol/internal/trace';
+import { evaluateWithoutNetwork, LINEARIZABILITY, type Roles } from '@synod/protocol/internal/verify';
+import { PropertyMonitor } from '@synod/simulator/internal';
+import { describeError } from '@synod/statechart/internal';
+import { MemberReplay } from '@synod/validator/internal';
+
+/** A member's new view. `where` names its cause, as in `when a@n1 received Vote, …`. */
+interface Change {
+  readonly member: number;
+  readonly view: NodeView;
+  readonly isStep: boolean;
+  readonly where: string;
+}
+
+const ENDLESS = 'a real run has no end by which it must have come true';
+const NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
+  eventually: ENDLESS,
+  leadsTo: ENDLESS,
+  deadlock: 'a real run cannot tell that nothing more will happen',
+};
+
+const notJudged = (why: string) => ({ verdict: 'open', message: `Not judged: ${why}.` }) as const;
+const HOLDS = { verdict: 'holds', message: 'Holds so far.' } as const;
+const NOT_REACHED = { verdict: 'open', message: 'Not reached so far.' } as const;
+
+/**
+ * Judges the properties of a simulation in a real run. It gets the steps of all nodes in the order in which they
+ * happened, and evaluates the properties after each one, as the simulator does.
+ */
+export class RunJudge implements PropertyJudge {
+  readonly #replays: readonly MemberReplay[];
+  readonly #verdicts = new Map<Property, JudgedProperty>();
+  /** The properties that a real run can judge, until they are violated or reached. */
+  readonly #undecided = new Set<Property>();
+  readonly #others: readonly JudgedProperty[];
+  /** The first view of each member, and the later changes that wait until all members have one. */
+  readonly #first = new Map<number, NodeView>();
+  readonly #waiting: Change[] = [];
+  #monitor: PropertyMonitor | undefined;
+  #where = 'at the start';
+  #changed: JudgedProperty[] = [];
+
+  constructor(roles: Roles, configuration: SimulationConfiguration) {
+    this.#replays = configuration.members.map((member) => new MemberReplay(member, roles[member.role] as Protocol));
+    this.#others = checksOfSimulatorOnly(configuration);
+    for (const property of configuration.properties) {
+      const why = NOT_JUDGED[property.kind];
+      if (!why) this.#undecided.add(property);
+      this.#set(property, notJudged(why ?? 'some members have not started yet'));
+    }
+    this.#changed = [];
+  }
+
+  get properties(): readonly JudgedProperty[] {
+    return [...this.#verdicts.values(), ...this.#others];
+  }
+
+  next(record: RecordedLine): readonly JudgedProperty[] {
+    if (this.#undecided.size === 0) return [];
+    try {
+      for (const change of this.#changesOf(record)) this.#take(change);
+    } catch (error) {
+      return this.giveUp(describeError(error));
+    }
+    return this.#changed.splice(0);
+  }
+
+  giveUp(why: string): readonly JudgedProperty[] {
+    for (const property of this.#undecided) this.#decide(property, notJudged(why));
+    return this.#changed.splice(0);
+  }
+
+  /** A record without an actor concerns all members of its node. */
+  #changesOf(record: RecordedLine): Change[] {
+    const actor = 'actor' in record ? record.actor : undefined;
+    const restarts = record.type === 'spawn' ? Number(record.input?.restarts) : 0;
+    return this.#replays.flatMap((replay, member) => {
+      const { address } = replay.member;
+      if (actor === undefined ? nodeOf(address) !== record.node : address !== actor) return [];
+      const view = replay.next(record, memberInput(replay.member, restarts));
+      if (!view) return [];
+      const isStep = record.type === 'transition';
+      const what = isStep ? `received ${record.event}` : view.up ? 'started' : 'crashed';
+      const when = `${(record.at / 1_000).toFixed(3)} s after the members started`;
+      return [{ member, view, isStep, where: `when ${address} ${what}, ${when}` }];
+    });
+  }
+
+  #take(change: Change): void {
+    if (this.#monitor) {
+      this.#where = change.where;
+      return this.#monitor.update(change.member, change.view, change.isStep);
+    }
+    if (this.#first.has(change.member)) this.#waiting.push(change);
+    else this.#first.set(change.member, change.view);
+    if (this.#first.size < this.#replays.length) return;
+    for (const property of this.#undecided) this.#set(property, property.kind === 'sometimes' ? NOT_REACHED : HOLDS);
+    const views = this.#replays.map((_, member) => this.#first.get(member) as NodeView);
+    // The monitor only decides when to evaluate a property; `#evaluate` notes the results.
+    const watched = [...this.#undecided].map((property) => ({
+      ...property,
+      holds: (...given: never[]) => this.#evaluate(property, given),
+    }));
+    this.#monitor = new PropertyMonitor(views, watched as Property[], () => {});
+    this.#monitor.check();
+    for (const each of this.#waiting.splice(0)) this.#take(each);
+  }
+
+  #evaluate(property: Property, given: readonly unknown[]): boolean {
+    if (!this.#undecided.has(property)) return true;
+    const call = (method: unknown, network?: NetworkView) =>
+      Reflect.apply(method as () => unknown, property, property.kind === 'step' ? given : [given[0], network]);
+    let holds: boolean | undefined;
+    try {
+      holds = evaluateWithoutNetwork(property.name, (network) => call(property.holds, network) as boolean);
+    } catch (error) {
+      this.#decide(property, notJudged(describeError(error).replace(/\.$/, '')));
+      return true;
+    }
+    if (holds === undefined) this.#decide(property, notJudged('it reads the network, which a real run cannot see'));
+    else if (property.kind === 'sometimes') {
+      if (holds) this.#decide(property, { verdict: 'holds', message: `Reached ${this.#where}.` });
+    } else if (!holds) {
+      const message = [`Violated ${this.#where}.`, summaryOf(() => property.evidence && call(property.evidence))];
+      this.#decide(property, { verdict: 'violated', message: message.filter(Boolean).join(' ') });
+    }
+    return holds ?? true;
+  }
+
+  #decide(property: Property, result: Pick<JudgedProperty, 'verdict' | 'message'>): void {
+    this.#undecided.delete(property);
+    this.#set(property, result);
+  }
+
+  #set(property: Property, { verdict, message }: Pick<JudgedProperty, 'verdict' | 'message'>): void {
+    const { name, kind, source, about } = property;
+    // The message may quote a context, so it passes the filter for credentials.
+    const judged = { name, kind, source, ...(about && { about }), verdict, message: String(plainJson(message, {})) };
+    this.#verdicts.set(property, judged);
+    this.#changed.push(judged);
+  }
+}
+
+/** The summary of a property's evidence. It has none if it fails, as it does when it reads the network. */
+function summaryOf(evidence: () => unknown): string | undefined {
+  try {
+    const found = evidence() as string | { readonly summary: string } | undefined;
+    return typeof found === 'object' ? found.summary : found;
+  } catch {
+    return undefined;
+  }
+}
+
+function checksOfSimulatorOnly({ oracles = [], progress, majority, object }: SimulationConfiguration) {
+  const named = (name: string, kind: JudgedProperty['kind'], why: string) => ({ name, kind, ...notJudged(why) });
+  return [
+    ...oracles.map(({ name }) => named(name, 'step', 'an oracle needs the step numbers of the simulator')),
+    ...[progress, majority].flatMap((each) =>
+      each ? [named(each.about, 'progress', 'it needs the simulator to control faults and time')] : [],
+    ),
+    ...(object ? [named(LINEARIZABILITY.name, 'linearizable', 'it needs the history of a finished run')] : []),
+  ];
+}
