@@ -97,7 +97,7 @@ describe('the judge', () => {
     let count = 0;
     const [changing, secret, plain] = [growing(() => count++), growing(() => 1, ['items']), growing(() => 1)];
     expect(await judge(changing, short)).toMatch(/^Not judged: .*one@n gives different results/);
-    expect(await judge(secret, short)).toMatch(/^Not judged: the trace of one@n lacks items/);
+    expect(await judge(secret, short)).toMatch(/^Not judged: the trace of one@n hides or cannot store items/);
     expect(await judge(plain, { ...short, holds: () => JSON.parse('') })).toMatch(/^Not judged: .*threw/);
   });
 });

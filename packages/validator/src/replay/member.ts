@@ -35,7 +35,8 @@ export class MemberReplay {
   next(line: RecordedLine, input: object | undefined): NodeView | undefined {
     const { record, opaque } = restoreRecordValues(line);
     const lacking = [...(record.hidden ?? []), ...opaque.filter((path) => !path.startsWith('context.'))];
-    if (lacking.length > 0) throw new Error(`the trace of ${this.member.address} lacks ${lacking.join(', ')}`);
+    if (lacking.length > 0)
+      throw new Error(`the trace of ${this.member.address} hides or cannot store ${lacking.join(', ')}`);
     if (record.type === 'spawn') return this.#start(record, input);
     if (record.type === 'transition') return this.#step(record);
     if (record.type === 'receive') this.#event = record.event;
