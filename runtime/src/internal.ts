@@ -1,5 +1,6 @@
 // For Synod's other packages. This entry is not published.
 
+export { checkSerialisable } from '@synod/protocol/internal/host';
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
 export { isPackableDate, withDatesOf } from './msgpack-dates.ts';
@@ -9,6 +10,5 @@ export type { StorageCondition, TableChange, TableReader } from './storage/stora
 export { packValue, unpackValue } from './stored-values.ts';
 export type { NodeIdentity } from './transport/identify.ts';
 export type { MemoryNetworkOptions } from './transport/memory.ts';
-export { checkSerialisable } from './transport/serialisable.ts';
 export type { TransportStats } from './transport/stats.ts';
 export type { EventOf, SpawnArguments } from './typing.ts';

@@ -1,4 +1,4 @@
-import { MAX_DEPTH } from './transport/serialisable.ts';
+import { MAX_DEPTH } from '@synod/protocol/internal/host';
 
 /** A value as plain data, with the paths of the parts that were omitted. */
 export interface PlainData {

@@ -1,5 +1,7 @@
 // The parts of the transports that other packages of Synod build on, without the actor system.
 // They may change in any release.
+
+export { checkSerialisable, MAX_DEPTH } from '@synod/protocol/internal/host';
 export type { TrackedAskOptions } from './asks.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
 export { logOf } from './log-of.ts';
@@ -19,7 +21,6 @@ export { SOCKET_OPTIONS, WITHIN_SOCKET } from './transport/option-names.ts';
 export { HEAD_BYTES, pack, packInto, type ReplaceBinary } from './transport/pack.ts';
 export { PageSocket } from './transport/page-socket.ts';
 export { PIECE_BYTES } from './transport/pieces.ts';
-export { checkSerialisable, MAX_DEPTH } from './transport/serialisable.ts';
 export { type ConnectOptions, readSettings, type TransportSettings } from './transport/settings.ts';
 export type { Socket, SocketEvents } from './transport/socket.ts';
 export type { SocketProvider } from './transport/socket-provider.ts';

@@ -1,7 +1,8 @@
-import type { CheckConfiguration } from '@synod/protocol';
-import type { Roles } from '@synod/protocol/internal/verify';
-import { checkOptions } from '@synod/statechart/internal';
+import { type CheckConfiguration, SynodError } from '@synod/protocol';
+import { NO_WARNINGS, type Roles } from '@synod/protocol/internal/verify';
+import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
+import { configurationOfSearch, mergeDraws } from './draws.ts';
 import type { CheckOptions } from './options.ts';
 import type { Normaliser } from './reduce/normaliser.ts';
 import { ASSERTIONS, type CheckResult, type PropertyResult, type StopReason } from './result.ts';
@@ -10,6 +11,7 @@ import { ancestorStates, appendViolatingStep, type ModelPath, retracePath } from
 import { type SearchTarget, StateSearch } from './search/search.ts';
 import { RandomWalk } from './search/walk.ts';
 import { SoundSearch } from './sound-search.ts';
+import type { AuditFindings } from './space/audit.ts';
 import { growingFields } from './space/growth.ts';
 import type { ModelProperty, StateSpace } from './space/state-space.ts';
 
@@ -59,13 +61,18 @@ export async function checkUntil(
   return checking.result();
 }
 
-const OPTIONS = `describeCause engineOf exact maxDepth maxMemoryMb maxSeconds maxStates memo onProgress
-  order reduction seed signal stopAtFirst symmetry`;
+const OPTIONS = `describeCause draws engineOf exact maxDepth maxMemoryMb maxSeconds maxStates memo onProgress
+  order reduction seed signal stopAtFirst strict symmetry`;
 
 class CheckRun {
   readonly #configuration: CheckConfiguration;
   readonly #options: CheckOptions;
-  readonly #search: SoundSearch;
+  readonly #searchOf: (draw: number) => SoundSearch;
+  readonly #findings: AuditFindings = { warnings: [], fixed: [] };
+  #search: SoundSearch;
+  #draw = 0;
+  /** The combined result of the draws before the current one. */
+  #earlier: CheckResult | undefined;
   readonly #begun = performance.now();
   #reportedAt = performance.now();
   #stopped: StopReason | undefined;
@@ -74,7 +81,14 @@ class CheckRun {
     checkOptions('check', options, OPTIONS);
     this.#configuration = configuration;
     this.#options = options;
-    this.#search = new SoundSearch(configuration, roles, options);
+    const { draws = 1, strict, order } = options;
+    if (!Number.isInteger(draws) || draws < 1)
+      throw new SynodError('CHECK_OPTIONS', `Invalid number of draws ${draws}; use an integer of at least 1.`);
+    if (draws > 1 && order === 'walk')
+      throw new SynodError('CHECK_OPTIONS', 'Random walks never reach a second draw; use another search, or one draw.');
+    this.#searchOf = (draw) =>
+      new SoundSearch(configurationOfSearch(configuration, { draw, strict }), roles, options, this.#findings);
+    this.#search = this.#searchOf(0);
   }
 
   get #space(): StateSpace {
@@ -95,12 +109,13 @@ class CheckRun {
 
   /** Runs one slice of the search. Returns false when the search has ended. */
   slice(isEnough?: IsEnough): boolean {
-    if (!this.#search.advance()) return false;
+    if (!withPatchedGlobals(() => this.#search.advance()) && !this.#startNextDraw()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
     const { isTesting, bytes, violations } = this.#search;
+    const distinct = this.#runner.distinct + (this.#earlier?.distinct ?? 0);
     if (signal?.aborted) this.#stopped = 'interrupted';
-    else if (!isTesting && (this.#runner.distinct >= maxStates || isEnough?.(this.#runner))) this.#stopped = 'states';
+    else if (!isTesting && (distinct >= maxStates || isEnough?.(this.#runner))) this.#stopped = 'states';
     else if (this.#seconds >= maxSeconds) this.#stopped = 'time';
     else if (!isTesting && bytes >= maxMemoryMb * 2 ** 20) this.#stopped = 'memory';
     else if (!isTesting && stopAtFirst && violations > 0) this.#stopped = 'violation';
@@ -108,16 +123,43 @@ class CheckRun {
     return this.#stopped === undefined;
   }
 
+  /** Returns false if no further draw is due. */
+  #startNextDraw(): boolean {
+    const { draws = 1, stopAtFirst } = this.#options;
+    if (this.#draw + 1 >= draws || this.#findings.fixed.length === 0) return false;
+    const result = this.result();
+    if (stopAtFirst && result.properties.some(({ verdict, trace }) => trace && verdict === 'violated')) {
+      this.#stopped = 'violation';
+      return false;
+    }
+    this.#earlier = result;
+    this.#search = this.#searchOf(++this.#draw);
+    return true;
+  }
+
   #progress(): void {
     const now = performance.now();
     if (now - this.#reportedAt < 1_000) return;
     this.#reportedAt = now;
-    const { states, distinct, depth } = this.#runner;
+    const { depth } = this.#runner;
+    const states = this.#runner.states + this.#search.abandoned.states + (this.#earlier?.states ?? 0);
+    const distinct = this.#runner.distinct + (this.#earlier?.distinct ?? 0);
     const waiting = this.#runner instanceof RandomWalk ? 0 : this.#runner.waiting;
     this.#options.onProgress?.({ states, distinct, depth, waiting, seconds: this.#seconds });
   }
 
   result(): CheckResult {
+    const { warnings, fixed } = this.#findings;
+    const last = withPatchedGlobals(() => this.#resultOfDraw());
+    return {
+      ...(this.#earlier ? mergeDraws(this.#earlier, last) : last),
+      ...(fixed.length > 0 && { fixed, draws: this.#draw + 1 }),
+      ...(warnings.length > 0 && { warnings }),
+    };
+  }
+
+  #resultOfDraw(): CheckResult {
+    const { abandoned } = this.#search;
     const { states, distinct, depth, counts } = this.#runner;
     const cut = this.#runner instanceof StateSearch && this.#runner.cutByDepth;
     const stopped = this.#stopped ?? (cut ? 'depth' : undefined);
@@ -129,11 +171,13 @@ class CheckRun {
     const caveat: Partial<PropertyResult> = gap ? { verdict: 'unknown', message: gap } : sampled;
     const isBounded = this.#configuration.within !== undefined || this.#configuration.maxInFlight !== undefined;
     return {
-      states,
-      distinct,
+      states: states + abandoned.states,
+      distinct: complete ? distinct : Math.max(distinct, abandoned.distinct),
       ...(this.#runner instanceof StateSearch && isBounded && { outside: this.#runner.outside }),
-      ...counts,
+      machineSteps: counts.machineSteps + abandoned.machineSteps,
+      faults: counts.faults + abandoned.faults,
       depth,
+      ...(abandoned.searches > 0 && { restarts: abandoned.searches }),
       seconds: this.#seconds,
       complete,
       ...(stopped && { stopped }),
@@ -178,7 +222,7 @@ class CheckRun {
     if (!path && kind === 'linearizable' && !this.#space.histories?.hasResults)
       return { name, kind, verdict: 'unknown', message: 'no client emitted "operation.returned"' };
     if (!path) return { name, kind, verdict: complete && !this.#normaliser.isApproximate ? 'holds' : 'unknown' };
-    const message = VIOLATION_MESSAGES[kind];
+    const message = property === NO_WARNINGS ? 'the run ends with a warning' : VIOLATION_MESSAGES[kind];
     return { name, kind, verdict: 'violated', message, trace: counterexampleOf(this.#space, path, undefined) };
   }
 
@@ -194,6 +238,8 @@ class CheckRun {
 
   /** Returns the run that violates or reaches a property, if one was found. */
   #path(sought: SearchTarget): ModelPath | undefined {
+    if (sought === NO_WARNINGS && this.#space.brokenAtStart.length > 0)
+      return { rows: [this.#space.initial()], actions: [] };
     if (this.#runner instanceof RandomWalk) return this.#runner.paths.get(sought);
     const finding = this.#runner.findings.get(sought);
     if (!finding) return undefined;

@@ -27,6 +27,8 @@ export interface Counterexample {
   readonly trace: readonly TraceRecord[];
   /** For an infinite run: the index of the first step of the part that repeats forever. */
   readonly cycleFrom?: number;
+  /** The draw of random numbers and time in which the run was found. Absent for the first. */
+  readonly draw?: number;
   /** The result of each property along the run. */
   readonly tracks: readonly PropertyTrack[];
 }
@@ -75,7 +77,14 @@ class CounterexampleBuilder {
       return describeAction(this.#space, action);
     });
     const tracks = propertyTracksOf(this.#space, this.#path);
-    return { steps, trace: this.#records, ...(cycleFrom !== undefined && { cycleFrom }), tracks };
+    const { draw } = this.#space.configuration;
+    return {
+      steps,
+      trace: this.#records,
+      ...(cycleFrom !== undefined && { cycleFrom }),
+      ...(draw && { draw }),
+      tracks,
+    };
   }
 
   #step(action: ModelAction, before: StateVector, after: StateVector): void {

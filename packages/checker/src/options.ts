@@ -37,6 +37,13 @@ export interface CheckOptions {
   readonly describeCause?: (error: unknown) => string | undefined;
   /** Stop at the first violation. Default false. */
   readonly stopAtFirst?: boolean;
+  /** Whether a step that causes a warning violates a property, which then has a counterexample. Default false. */
+  readonly strict?: boolean;
+  /**
+   * If a step depends on a random number or the time: the number of searches, each with other values. The limits apply
+   * to all of them together. Default 1.
+   */
+  readonly draws?: number;
   /** Returns the engine that executes steps. Default: XState's interpreter. */
   readonly engineOf?: (protocol: Protocol) => Engine;
   /** Called about once per second. */

@@ -1,7 +1,8 @@
 import { type CheckConfiguration, type Specification, SynodError } from '@synod/protocol';
-import { type FaultOptions, LINEARIZABILITY, withFaults, withMutant } from '@synod/protocol/internal/verify';
+import { type FaultOptions, LINEARIZABILITY, NO_WARNINGS, withFaults, withMutant } from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import { checkUntil } from './check.ts';
+import { configurationOfSearch } from './draws.ts';
 import type { CheckOptions } from './options.ts';
 import { ASSERTIONS, type CheckResult, type PropertyResult } from './result.ts';
 
@@ -12,6 +13,8 @@ export interface RecheckOptions extends Pick<CheckOptions, 'order' | 'seed' | 'm
   readonly faults?: FaultOptions;
   readonly mutant?: string;
   readonly property: string;
+  /** The `draw` of the counterexample. */
+  readonly draw?: number;
   /** A breadth-first search covers at least all runs of this many steps. */
   readonly minSteps?: number;
   /** The search takes at least this many steps in all, unless it is complete earlier. Default 500,000. */
@@ -27,7 +30,7 @@ export interface RecheckResult {
 }
 
 const MIN_STATES = 500_000;
-const OPTIONS = 'faults maxDepth minStates minSteps model mutant nodes order property reduction seed symmetry';
+const OPTIONS = 'draw faults maxDepth minStates minSteps model mutant nodes order property reduction seed symmetry';
 
 /**
  * Searches a model again for a violation of one property, or for a machine that throws. Tests from
@@ -36,12 +39,12 @@ const OPTIONS = 'faults maxDepth minStates minSteps model mutant nodes order pro
  */
 export async function recheck(specification: Specification, options: RecheckOptions): Promise<RecheckResult> {
   checkOptions('recheck', options, OPTIONS);
-  const { model, nodes, faults = {}, mutant, property, minSteps = 0, minStates = MIN_STATES, ...search } = options;
+  const { model, nodes, faults = {}, mutant, property, draw, minSteps = 0, minStates = MIN_STATES, ...search } = options;
   const whole = withFaults(named(specification.models, 'model', model).configure(nodes), faults);
   const { roles } =
     mutant === undefined ? specification : withMutant(specification, named(specification.mutants, 'mutant', mutant));
   const result = await checkUntil(
-    withOnly(property, whole),
+    withOnly(property, configurationOfSearch(whole, { draw, strict: property === NO_WARNINGS.name })),
     roles,
     // A mutant may react to messages that the original machine ignores forever.
     { ...search, ...(mutant !== undefined && { reduction: false }), stopAtFirst: true, maxSeconds: Infinity },

@@ -1,3 +1,4 @@
+import type { ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { Counterexample } from './counterexample.ts';
 import type { GrowingField } from './space/growth.ts';
 
@@ -20,9 +21,18 @@ export interface PropertyResult {
   readonly trace?: Counterexample;
 }
 
+/** A value that the search has fixed, and the first step whose outcome depends on it. */
+export interface FixedValue {
+  /** `random`: `input.seed` or `event.entropy`. `time`: `event.at` or `event.wall`. */
+  readonly value: 'random' | 'time';
+  readonly actor: string;
+  /** The type of the step's event. Absent for the actor's start. */
+  readonly event?: string;
+}
+
 /** The result of `check`: the size of the search, and the verdict on each property. */
 export interface CheckResult {
-  /** Number of steps, including those to known states. */
+  /** Number of steps, including those to known states and those before a restart of the search. */
   readonly states: number;
   readonly distinct: number;
   /**
@@ -44,6 +54,14 @@ export interface CheckResult {
   readonly growing?: readonly GrowingField[];
   /** Number of random walks. */
   readonly walks?: number;
+  /** How often the search started again, because a reduction or a merge of states was unsound. Absent if never. */
+  readonly restarts?: number;
+  /** The values that the search has fixed although steps depend on them. The verdicts apply only to those tried. */
+  readonly fixed?: readonly FixedValue[];
+  /** With `fixed`: the number of searches, each with other values. The counts are their sums. */
+  readonly draws?: number;
+  /** Messages that the runtime would lose or change, and steps that are not pure. Absent if there are none. */
+  readonly warnings?: readonly ProtocolWarning[];
   readonly properties: readonly PropertyResult[];
 }
 

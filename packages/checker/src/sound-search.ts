@@ -6,6 +6,7 @@ import { Normaliser } from './reduce/normaliser.ts';
 import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
 import { StateSearch } from './search/search.ts';
 import { RandomWalk } from './search/walk.ts';
+import type { AuditFindings } from './space/audit.ts';
 import { StateSpace } from './space/state-space.ts';
 import type { KeyPrecision } from './space/variants.ts';
 import { MergeTest } from './variants/merge-test.ts';
@@ -18,6 +19,8 @@ export class SoundSearch {
   space: StateSpace;
   normaliser!: Normaliser;
   runner!: StateSearch | RandomWalk;
+  /** The work of the searches that were given up. `distinct` is the largest number that one has reached. */
+  readonly abandoned = { searches: 0, states: 0, machineSteps: 0, faults: 0, distinct: 0 };
   #options: CheckOptions;
   readonly #spaceOf: (precision: KeyPrecision) => StateSpace;
   #reductions!: StateSpaceReductions;
@@ -28,10 +31,10 @@ export class SoundSearch {
   #tested = -1;
   #isExhausted = false;
 
-  constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions) {
+  constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions, findings: AuditFindings) {
     const { memo = 1_000_000, engineOf, order } = options;
     this.#options = options;
-    this.#spaceOf = (precision) => new StateSpace(configuration, roles, { memo, engineOf, precision });
+    this.#spaceOf = (precision) => new StateSpace(configuration, roles, { memo, engineOf, precision, findings });
     this.space = this.#spaceOf(order === 'walk' ? 'references' : 'value');
     this.#start();
   }
@@ -80,10 +83,21 @@ export class SoundSearch {
     this.normaliser = new Normaliser(space, this.#reductions);
     const reductions = { normalise: this.normaliser.normalise, losesLazily: this.#reductions.lazyLoss };
     const graph = liveness !== undefined;
+    const abandoned: StateSearch | RandomWalk | undefined = this.runner;
     this.runner =
       order === 'walk'
         ? new RandomWalk(space, { seed, maxDepth: maxDepth ?? 1_000 })
         : new StateSearch(space, { order, exact, graph, maxDepth, onState: this.#merges.record, ...reductions });
+    if (abandoned) this.#count(abandoned);
+  }
+
+  #count({ states, counts, distinct }: StateSearch | RandomWalk): void {
+    const { abandoned } = this;
+    abandoned.searches++;
+    abandoned.states += states;
+    abandoned.machineSteps += counts.machineSteps;
+    abandoned.faults += counts.faults;
+    abandoned.distinct = Math.max(abandoned.distinct, distinct);
   }
 
   /** The merges are tested after the first slice, after each violation, and at the end. */

@@ -24,7 +24,7 @@ export function propertyTracksOf(space: StateSpace, { rows, actions }: ModelPath
     const place = property.kind === 'step' ? -1 : evaluator.properties.indexOf(property);
     const holds = (step: number): boolean =>
       property.kind === 'step'
-        ? !actions[step - 1]?.outcome?.broken.includes(property)
+        ? !(step === 0 ? space.brokenAtStart : actions[step - 1]?.outcome?.broken)?.includes(property)
         : evaluator.holds(marks[step] as number, place);
     const all = rows.map((_, step) => holds(step));
     if (kind === 'leadsTo')

@@ -11,6 +11,7 @@ import {
   type TimerEffect,
 } from '@synod/protocol/internal/host';
 import { durableRecord, type TraceEvent } from '@synod/protocol/internal/trace';
+import { auditStep, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { type GuardOutcome, type GuardOutcomeListener, seedFrom, type TransitionRef } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import type { CoverageCallback, NodeResources, SimHost, UnsentMessage } from './host.ts';
@@ -44,6 +45,7 @@ export class SimActor {
   #transitions: TransitionRef[] = [];
   readonly #asked: GuardOutcomeListener | undefined;
   #guards: GuardOutcome[] = [];
+  readonly #warn = (warning: ProtocolWarning) => this.#host.warned(this.index, warning);
   #outbox: Waiting[] = [];
   /** The number of the actor's last disk record. */
   #written = 0;
@@ -93,7 +95,7 @@ export class SimActor {
   start(): void {
     const recovered = this.node.disk.recover(this.index);
     const seed = seedFrom(`${this.#host.seed}/machine/${this.address}/${this.#incarnations}`);
-    const first = this.#initial(seed, recovered);
+    const first = this.#initial(seed, recovered, this.#taken);
     if (!first) return;
     this.#snapshot = first.snapshot;
     this.ended = false;
@@ -141,7 +143,7 @@ export class SimActor {
     this.#transitions = [];
     this.#guards = [];
     try {
-      next = this.#stepper.take(before, event, this.#taken, this.#asked);
+      next = auditStep(this, event.type, () => this.#stepper.take(before, event, this.#taken, this.#asked), this.#warn);
     } catch (error) {
       refuseImpure(this.protocol, error, before);
       host.failed(this.index, error);
@@ -207,9 +209,9 @@ export class SimActor {
     return Stepper.input(this.address, seed, recovered, changes ? { ...own, ...changes } : own);
   }
 
-  #initial(seed: number, recovered: DurableState | undefined): HostStep | undefined {
+  #initial(seed: number, recovered: DurableState | undefined, taken?: CoverageCallback): HostStep | undefined {
     try {
-      return this.#stepper.start(this.#input(seed, recovered));
+      return auditStep(this, undefined, () => this.#stepper.start(this.#input(seed, recovered), taken), this.#warn);
     } catch (error) {
       refuseImpure(this.protocol, error);
       this.#host.failed(this.index, error);

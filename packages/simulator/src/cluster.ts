@@ -3,7 +3,7 @@ import { nodeOf, SynodError } from '@synod/protocol';
 import { toReceivedEvent, toTimedEvent, viewOf } from '@synod/protocol/internal/define';
 import { type DurableChange, Stepper } from '@synod/protocol/internal/host';
 import type { DropReason } from '@synod/protocol/internal/trace';
-import type { Roles } from '@synod/protocol/internal/verify';
+import { auditMessage, type ProtocolWarning, type Roles } from '@synod/protocol/internal/verify';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { SimActor } from './actor.ts';
@@ -210,6 +210,8 @@ export class SimCluster implements SimHost {
     }
     const envelope = this.recorder?.send(millis(this.now), sender.address, to, message);
     this.network.sent[from] = (this.network.sent[from] as number) + 1;
+    const warning = auditMessage(sender, to, receiver, message);
+    if (warning) this.warned(index, warning);
     if (!receiver) return this.#drop(envelope, 'dead-letter');
     const target = receiver.node.index;
     const sent = {
@@ -231,6 +233,10 @@ export class SimCluster implements SimHost {
 
   emitted(index: number, event: EventObject): void {
     this.#observer.emitted((this.actors[index] as SimActor).address, event);
+  }
+
+  warned(index: number, warning: ProtocolWarning): void {
+    this.#observer.warned((this.actors[index] as SimActor).address, warning);
   }
 
   failed(index: number, error: unknown): void {
@@ -262,7 +268,9 @@ export class SimCluster implements SimHost {
     }
     if (actor.ended) return this.#drop(envelope, 'stopped');
     const taken = message as Message;
-    if (!Object.hasOwn(actor.protocol.messages, taken.type)) return this.#drop(envelope, 'invalid-message');
+    // As in the runtime, a message within one node needs no schema.
+    if (source !== node.index && !Object.hasOwn(actor.protocol.messages, taken.type))
+      return this.#drop(envelope, 'invalid-message');
     if (envelope) this.recorder?.deliver(millis(this.now), envelope);
     this.steps++;
     actor.take(toReceivedEvent(taken, from as Address, node.clock.read(this.now)), scheduled);

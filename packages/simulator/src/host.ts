@@ -1,6 +1,6 @@
 import type { Address, Message } from '@synod/protocol';
 import type { DurableChange, HostStep } from '@synod/protocol/internal/host';
-import type { ObservedStep } from '@synod/protocol/internal/verify';
+import type { ObservedStep, ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { TakenTransitions } from '@synod/statechart/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
@@ -26,6 +26,8 @@ export interface SimHost {
   synced(node: number, changes: readonly DurableChange[]): void;
   send(actor: number, to: Address, message: Message): void;
   emitted(actor: number, event: EventObject): void;
+  /** Reports a warning about a step or a message of an actor. */
+  warned(actor: number, warning: ProtocolWarning): void;
   /** Reports that a machine threw. */
   failed(actor: number, error: unknown): void;
 }

@@ -1,6 +1,6 @@
 import { type NodeView, streamOf, upTo } from '@synod/protocol';
 import { type RandomStream, seedOf } from '@synod/protocol/internal/values';
-import type { MajorityProgress } from '@synod/protocol/internal/verify';
+import { addWarning, type MajorityProgress, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';
@@ -8,7 +8,7 @@ import type { ForkTrigger } from './observer.ts';
 import type { SimulationPlan } from './options.ts';
 import type { LinkCut } from './partition.ts';
 import { micros, millis } from './time.ts';
-import { assertionViolation, type Violation } from './violation.ts';
+import { assertionViolation, type Violation, warningViolation } from './violation.ts';
 
 /** While a kind of event is rare, its n-th occurrence triggers a fork with probability `FORKS / √n`. */
 const FORKS = { write: 0.4, message: 0.1, restart: 0.4 } as const;
@@ -36,6 +36,11 @@ type LastingFault = Despite['faults'][number] & Omit<Despite, 'faults'>;
 
 type Failure = Omit<Violation, 'atMs'>;
 
+/** Where forks add the transitions that they take and their warnings: to those of the run. */
+interface RunFindings extends Pick<SimClusterOptions, 'covered'> {
+  readonly warnings: ProtocolWarning[];
+}
+
 /** Checks that a connected majority makes progress, in copies of the cluster. The run itself is not affected. */
 export class MajorityForks {
   /** Number of forks whose progress was checked. */
@@ -44,9 +49,11 @@ export class MajorityForks {
   readonly #progress: MajorityProgress;
   readonly #stream: RandomStream;
   readonly #countByKind = new Map<string, number>();
+  readonly #findings: RunFindings;
   #events = 0;
 
-  constructor(plan: SimulationPlan, progress: MajorityProgress) {
+  constructor(plan: SimulationPlan, progress: MajorityProgress, findings: RunFindings) {
+    this.#findings = findings;
     this.#plan = plan;
     this.#progress = progress;
     this.#stream = streamOf(plan.seed, 'forks');
@@ -72,7 +79,8 @@ export class MajorityForks {
   ): Failure | undefined {
     const seed = seedOf(this.#plan.seed, 'fork', String(cluster.events), String(this.count));
     for (const lasting of [undefined, ...this.#drawLastingFaults(seed)]) {
-      const forkWith = (options: SimClusterOptions) => new Fork(this.#plan, this.#progress, cluster, options, lasting);
+      const forkWith = (options: SimClusterOptions) =>
+        new Fork(this.#plan, this.#progress, cluster, { ...options, ...this.#findings }, lasting);
       const fork = forkWith({ seed });
       const outcome = fork.run(focus);
       if (outcome === 'no majority') break;
@@ -110,7 +118,7 @@ class Fork {
     plan: SimulationPlan,
     progress: MajorityProgress,
     original: SimCluster,
-    options: SimClusterOptions,
+    { warnings, ...options }: SimClusterOptions & RunFindings,
     lasting: LastingFault | undefined,
   ) {
     this.#lasting = lasting;
@@ -124,6 +132,10 @@ class Fork {
       },
       failed: (part: `${string}@${string}`, error: unknown) =>
         this.#fail(assertionViolation(part, error, plan.describeCause?.(error))),
+      warned: (part: `${string}@${string}`, warning: ProtocolWarning) => {
+        addWarning(warnings, warning);
+        if (plan.strict) this.#fail(warningViolation(part, warning));
+      },
       fault: () => {},
     };
     const { latencyMs, syncMs } = lasting ?? {};

@@ -1,6 +1,6 @@
 import type { Address, NodeView } from '@synod/protocol';
 import { viewOf } from '@synod/protocol/internal/define';
-import type { ObservedStep } from '@synod/protocol/internal/verify';
+import type { ObservedStep, ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { EventObject } from 'xstate';
 import type { SimHost } from './host.ts';
 import type { ScheduledEvent } from './queue.ts';
@@ -16,6 +16,7 @@ export interface SimObserver {
   changed(actor: number, view: NodeView, stepped: boolean): void;
   emitted(actor: Address, event: EventObject): void;
   failed(actor: Address, error: unknown): void;
+  warned(actor: Address, warning: ProtocolWarning): void;
   fault(scheduled: ScheduledEvent): void;
   /** Called after each event of the queue, once its messages are sent. */
   settled?(): void;

@@ -52,6 +52,8 @@ export interface SimulateOptions {
   readonly describeCause?: (error: unknown) => string | undefined;
   /** Whether to record which transitions are taken. Default true. */
   readonly coverage?: boolean;
+  /** Whether a step that causes a warning is a violation, which ends the run. Default false. */
+  readonly strict?: boolean;
   /** Indices of the configuration's requests to make. Default: all. The shrinker omits some. */
   readonly requests?: readonly number[];
   /**
@@ -77,6 +79,7 @@ export interface SimulationPlan {
   /** The kinds of faults that the options ask for. */
   readonly asked: readonly string[];
   readonly mutant: string | undefined;
+  readonly strict?: boolean;
   readonly describeCause?: SimulateOptions['describeCause'];
 }
 
@@ -122,6 +125,7 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
     conditions: { network: options.network ?? drawn.network, disk: options.disk ?? drawn.disk },
     asked: options.schedule ? [...new Set(schedule.map(({ kind }) => kind))] : asked,
     mutant,
+    strict: options.strict === true,
     describeCause: options.describeCause,
   };
 }
@@ -206,7 +210,7 @@ const invalid = (part: string, wanted: string): SynodError =>
 
 /** The options of `simulate` that also apply to each run of `swarm`. */
 export const RUN_OPTIONS = `simulation nodes clients seconds faults schedule requests deviations network disk mutant
-  coverage guards onChange onReached`;
+  coverage guards strict onChange onReached`;
 export const SIMULATE_OPTIONS = `${RUN_OPTIONS} seed trace onEmit describeCause` as const;
 export const WITHIN_SIMULATE = {
   network: 'latency loss duplicates reorders bytesPerSecond links',

@@ -11,7 +11,8 @@ import { parseSchedule, type Schedule } from './faults.ts';
 import type { Deviation } from './fork/controller.ts';
 import type { NetworkOptions } from './network.ts';
 import { resolveSimulationPlan, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_SIMULATE } from './options.ts';
-import { type SimulationResult, simulate } from './simulate.ts';
+import type { SimulationResult } from './result.ts';
+import { simulate } from './simulate.ts';
 import type { Violation } from './violation.ts';
 
 /** The written version of the replay format. Version 1, whose trace recorded faults as notes, can still be read. */
@@ -36,6 +37,7 @@ export interface ReplayFile {
   readonly schedule: Schedule;
   /** For a fork: the steps that the user chose. */
   readonly deviations?: readonly Deviation[];
+  readonly strict?: boolean;
   /** The violation; absent if there was none. */
   readonly violation?: Violation;
   readonly trace: readonly TraceRecord[];
@@ -57,7 +59,7 @@ export function recordReplay(specification: Specification, options: SimulateOpti
   checkOptions('recordReplay', options, SIMULATE_OPTIONS, { within: WITHIN_SIMULATE });
   const plan = resolveSimulationPlan(specification, options);
   const { simulation, nodes, clients, seed, seconds, schedule, mutant } = plan;
-  const { requests, network, disk, deviations } = options;
+  const { requests, network, disk, deviations, strict } = options;
   const { trace, violations } = simulate(specification, { ...options, trace: true, guards: true });
   const [violation] = violations.map(({ cause: _, ...rest }) => rest);
   return {
@@ -75,6 +77,7 @@ export function recordReplay(specification: Specification, options: SimulateOpti
     ...(disk && { disk }),
     schedule,
     ...(deviations && { deviations }),
+    ...(strict && { strict }),
     ...(violation && { violation }),
     trace: trace ?? [],
   };
@@ -139,6 +142,7 @@ const replaySchema = v.strictObject({
   disk: v.optional(diskSchema),
   schedule: v.unknown(),
   deviations: v.optional(v.array(v.strictObject({ after: v.pipe(count, v.minValue(0)), choice: text }))),
+  strict: v.optional(v.boolean()),
   violation: v.optional(
     v.strictObject({
       property: text,

@@ -1,7 +1,9 @@
 import { type Specification, SynodError } from '@synod/protocol';
+import { addWarning, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { type Coverage, mergeCoverage } from './coverage.ts';
 import { resolveSimulationPlan, type SimulateOptions } from './options.ts';
-import { type SimulationResult, simulatePlan } from './simulate.ts';
+import type { SimulationResult } from './result.ts';
+import { simulatePlan } from './simulate.ts';
 import type { Violation } from './violation.ts';
 
 /** A range of integers; both ends are included. */
@@ -16,6 +18,8 @@ export interface FailingSeed {
   readonly violations: readonly Violation[];
 }
 
+type SeedWarning = ProtocolWarning & { readonly seed: number };
+
 /** The combined result of several runs. */
 export interface SeedsResult {
   readonly runs: number;
@@ -24,6 +28,8 @@ export interface SeedsResult {
   readonly events: number;
   readonly simulatedSeconds: number;
   readonly coverage: Coverage;
+  /** The warnings of the runs, each with the lowest seed that has it. Absent if there are none. */
+  readonly warnings?: readonly SeedWarning[];
 }
 
 /**
@@ -64,7 +70,8 @@ export function runSeeds(
 function addRun(total: SeedsResult | undefined, run: SimulationResult): SeedsResult {
   const { seed, violations, steps, events, simulatedSeconds, coverage } = run;
   const failing = violations.length > 0 ? [{ seed, violations }] : [];
-  const one = { runs: 1, failing, steps, events, simulatedSeconds, coverage };
+  const warnings = run.warnings?.map((warning) => ({ ...warning, seed }));
+  const one = { runs: 1, failing, steps, events, simulatedSeconds, coverage, ...(warnings && { warnings }) };
   return total ? mergeSeedsResults(total, one) : one;
 }
 
@@ -77,4 +84,11 @@ export const mergeSeedsResults = (a: SeedsResult, b: SeedsResult): SeedsResult =
   // Round to whole microseconds, so that the sum does not depend on the order.
   simulatedSeconds: Math.round((a.simulatedSeconds + b.simulatedSeconds) * 1e6) / 1e6,
   coverage: mergeCoverage(a.coverage, b.coverage),
+  ...((a.warnings ?? b.warnings) && { warnings: mergeWarnings(a, b) }),
 });
+
+function mergeWarnings({ warnings: a = [] }: SeedsResult, { warnings: b = [] }: SeedsResult): SeedWarning[] {
+  const merged: SeedWarning[] = [];
+  for (const warning of [...a, ...b].sort((x, y) => x.seed - y.seed)) addWarning(merged, warning);
+  return merged;
+}

@@ -12,7 +12,8 @@ import {
   WITHIN_SIMULATE,
 } from './options.ts';
 import { restrictFaultToNodes } from './restrict-fault.ts';
-import { type SimulationResult, simulatePlan } from './simulate.ts';
+import type { SimulationResult } from './result.ts';
+import { simulatePlan } from './simulate.ts';
 import { isJudgedAtEnd, type Violation } from './violation.ts';
 
 /**

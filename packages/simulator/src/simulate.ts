@@ -1,8 +1,8 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
 import type { Specification, TraceRecord } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
-import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
-import { checkOptions } from '@synod/statechart/internal';
+import { addWarning, LINEARIZABILITY, type ProtocolWarning } from '@synod/protocol/internal/verify';
+import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
 import { type Coverage, TransitionCounter } from './coverage.ts';
@@ -21,8 +21,9 @@ import {
   type SimulationPlan,
   WITHIN_SIMULATE,
 } from './options.ts';
+import type { SimulationResult } from './result.ts';
 import { micros, millis } from './time.ts';
-import { assertionViolation, type Violation } from './violation.ts';
+import { assertionViolation, type Violation, warningViolation } from './violation.ts';
 
 /** The default time that a healed cluster has to make progress. */
 const HEALED_MS = 10_000;
@@ -32,33 +33,6 @@ const BOUNDS = { maxSeconds: 3_600, explainSeconds: 3_600 };
 
 /** The interval at which a healed cluster is checked for progress. */
 const PROGRESS_CHECK_MS = 100;
-
-/** The result of a run. Apart from `wallSeconds`, it depends only on the seed and the options. */
-export interface SimulationResult {
-  readonly seed: number;
-  readonly nodes: number;
-  readonly clients: number;
-  readonly schedule: Schedule;
-  /** The settings and features that a swarm simulation has drawn from the seed. */
-  readonly drawn?: readonly string[];
-  /** `steps`: steps of machines. `events`: all events, including lost messages and faults. */
-  readonly steps: number;
-  readonly events: number;
-  /** Number of messages that members sent, including lost ones. */
-  readonly messages: number;
-  readonly simulatedSeconds: number;
-  readonly wallSeconds: number;
-  /** The violations that ended the run. Empty if there were none. */
-  readonly violations: readonly Violation[];
-  /**
-   * Whether the clients' history was checked.
-   * False after another violation, without an object, or if the history is too large.
-   */
-  readonly historyJudged: boolean;
-  readonly coverage: Coverage;
-  /** The trace, if requested. */
-  readonly trace?: readonly TraceRecord[];
-}
 
 /**
  * Runs a cluster in simulated time. In the first phase, faults occur and the safety properties must hold.
@@ -78,11 +52,13 @@ export function simulatePlan(
   controller = controllerOf(options),
 ): SimulationResult {
   const started = performance.now();
-  const run = new SimulationRun(plan, options, controller);
-  run.underFaults();
-  run.healed();
-  run.judgeHistory();
-  return run.result(started);
+  return withPatchedGlobals(() => {
+    const run = new SimulationRun(plan, options, controller);
+    run.underFaults();
+    run.healed();
+    run.judgeHistory();
+    return run.result(started);
+  });
 }
 
 /** Creates the controller that executes a run's deviations, if it has any. */
@@ -106,6 +82,7 @@ class SimulationRun {
   readonly #history = new HistoryRecorder();
   readonly #counter: TransitionCounter;
   readonly #violations: Violation[] = [];
+  readonly #warnings: ProtocolWarning[] = [];
   readonly #trace: TraceRecord[] | undefined;
   readonly #onEmit: SimulateOptions['onEmit'];
   readonly #forks: MajorityForks | undefined;
@@ -121,7 +98,9 @@ class SimulationRun {
     );
     this.#counter = new TransitionCounter(Object.fromEntries(roles));
     const { trace } = options;
-    this.#forks = configuration.majority && new MajorityForks(plan, configuration.majority);
+    const covered = options.coverage === false ? undefined : this.#counter.covered;
+    this.#forks =
+      configuration.majority && new MajorityForks(plan, configuration.majority, { covered, warnings: this.#warnings });
     this.#onEmit = options.onEmit;
     this.#trace = trace === true ? [] : undefined;
     const sink = typeof trace === 'function' ? trace : (record: TraceRecord) => void this.#trace?.push(record);
@@ -130,7 +109,7 @@ class SimulationRun {
       ...plan.conditions,
       recorder: trace ? new Recorder(sink, options.onChange) : undefined,
       guards: options.guards === true,
-      covered: options.coverage === false ? undefined : this.#counter.covered,
+      covered,
       mayContinue: controller && ((cluster) => controller.mayContinue(cluster, configuration, plan.schedule)),
     });
     this.#network = networkViewOf(this.#cluster);
@@ -223,6 +202,7 @@ class SimulationRun {
       simulatedSeconds: now / 1e6,
       wallSeconds: (performance.now() - started) / 1_000,
       violations: this.#violations,
+      ...(this.#warnings.length > 0 && { warnings: this.#warnings }),
       historyJudged: this.#historyJudged,
       coverage: this.#coverage(),
       ...(this.#trace ? { trace: this.#trace } : {}),
@@ -285,6 +265,10 @@ class SimulationRun {
         if (this.#history.add(actor, event, this.#cluster.now) && this.#isHealed) this.#monitor.checkGoal();
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error, this.#plan.describeCause?.(error))),
+      warned: (part, warning) => {
+        addWarning(this.#warnings, warning);
+        if (this.#plan.strict && this.#isRunning) this.#violated(warningViolation(part, warning));
+      },
       settled: () => this.#checkNetwork(),
       stepped: startOracles(this.#plan.configuration.oracles ?? [], (violation) => this.#violated(violation)),
       occurred: this.#forks && ((occasion, kind, node) => this.#forkAfter(occasion, kind, node)),

@@ -1,5 +1,6 @@
 import type { Address } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
+import { NO_WARNINGS, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { AssertionError, describeError } from '@synod/statechart/internal';
 
 /**
@@ -48,3 +49,11 @@ export function assertionViolation(part: Address, error: unknown, cause?: string
     ...(cause && { cause }),
   };
 }
+
+/** The violation for a warning under the option `strict`. */
+export const warningViolation = (part: Address, { message }: ProtocolWarning): Omit<Violation, 'atMs'> => ({
+  property: NO_WARNINGS.name,
+  kind: 'step',
+  message,
+  part,
+});

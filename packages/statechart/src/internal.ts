@@ -23,6 +23,7 @@ export {
   wrapActorActions,
 } from './actor-hooks.ts';
 export { EndlessDraws, VirtualEnvironment } from './ambient/environment.ts';
+export { WatchedEnvironment } from './ambient/watched.ts';
 export {
   inVirtualTime,
   isInStep,

@@ -1,9 +1,9 @@
 import { assert, type Envelope, type Message, SynodError } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal/define';
+import { checkSerialisable, MAX_DEPTH } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
 import { pack, type ReplaceBinary } from './pack.ts';
-import { checkSerialisable, MAX_DEPTH } from './serialisable.ts';
 import { unpack } from './unpack.ts';
 
 /** The version of the wire format: the first byte of every frame. A node refuses frames of any other version. */

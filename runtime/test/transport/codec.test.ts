@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 import { isSynodError, type Message, Sequence, SynodError } from '@synod/protocol';
+import { MAX_DEPTH } from '@synod/protocol/internal/host';
 import { batchFrame, envelope, rawFrame } from '@synod/test-support/transport/support';
 import fc from 'fast-check';
 // This import enables msgpackr's native string decoder, as the storage does in a real process. The other tests run
@@ -16,7 +17,6 @@ import {
   encodeWelcome,
   WIRE_VERSION,
 } from '../../src/transport/codec.ts';
-import { MAX_DEPTH } from '../../src/transport/serialisable.ts';
 
 const MAX_BYTES = 1024 * 1024;
 const decode = (bytes: Uint8Array) => decodeFrame(bytes, MAX_BYTES);

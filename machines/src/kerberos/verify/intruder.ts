@@ -44,7 +44,7 @@ interface Compromise {
 const { types, guard, act, delay } = rulesFor<{
   context: IntruderContext;
   event:
-    | Received<OverheardMessage>
+    | Received<OverheardMessage | { readonly type: 'KRB_ERROR' }>
     | (Move & { readonly type: 'intruder.replay' })
     | (Move & { readonly type: 'intruder.forge' })
     | Compromise;
@@ -94,6 +94,8 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(() => 1) 
   }),
   on: {
     ...Object.fromEntries(HEARD.map((type) => [type, { actions: 'analyse' } as const])),
+    // Errors reveal nothing to the intruder, and a forged error has the same effect on a client as a timeout.
+    KRB_ERROR: {},
     'intruder.compromise': { actions: 'learnOldKeys' },
   },
   initial: 'listening',
@@ -115,14 +117,11 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(() => 1) 
   },
 });
 
-// Errors reveal nothing to the intruder, and a forged error has the same effect on a client as a timeout.
-const { KRB_ERROR: _, ...answers } = replies;
-
 /** The intruder's protocol, for models only. */
 export const intruder = defineProtocol({
   name: 'kerberos-intruder',
   machine,
-  messages: { ...requests, ...answers },
+  messages: { ...requests, ...replies },
   secrets: SHARED_PROTOCOL_OPTIONS.secrets,
   view: { story: intruderStory },
 });

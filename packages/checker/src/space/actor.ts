@@ -16,10 +16,11 @@ import {
   type PendingWrite,
   type StepOutcome,
 } from './actor-state.ts';
+import type { ActorAudit } from './audit.ts';
 import { type ExactKeys, fieldsOf } from './exact-keys.ts';
 import { type Disk, saveSlowly } from './slow-disk.ts';
 import { ActorStateKeys } from './state-keys.ts';
-import { withModelHostValues } from './supplies.ts';
+import { modelInput, seedOfDraw, withModelHostValues } from './supplies.ts';
 import { VariantInterner, type VariantScope } from './variants.ts';
 
 /** The key under which `steps` caches a restart. */
@@ -36,6 +37,9 @@ export class ModelActor {
   readonly stable: boolean;
   readonly protocol: Protocol;
   readonly member: Member;
+  readonly draw: number;
+  readonly #seed: number;
+  readonly #audit: ActorAudit | undefined;
   readonly #stepper: Stepper;
   readonly #keys: ActorStateKeys;
   readonly #exact: ExactKeys;
@@ -61,12 +65,16 @@ export class ModelActor {
     configuration: CheckConfiguration,
     memoLimit: number,
     scope: VariantScope,
+    auditOf?: (actor: ModelActor) => ActorAudit,
   ) {
     this.member = member;
     this.address = member.address;
     this.node = nodeOf(member.address);
     this.stable = member.stable ?? false;
     this.protocol = protocol;
+    this.draw = configuration.draw ?? 0;
+    this.#seed = seedOfDraw(this.draw, configuration.members.indexOf(member));
+    this.#audit = auditOf?.(this);
     // Only a slow disk needs the durable changes of each step.
     this.#stepper = new Stepper(configuration.faults?.slowDisks ? protocol : { ...protocol, durable: [] }, engine);
     this.#exact = scope.keys;
@@ -126,7 +134,10 @@ export class ModelActor {
   start(recovered?: Readonly<Record<string, unknown>>): StepOutcome {
     try {
       const first = this.#firstStep(recovered);
-      return { ...outcomeOf(this.#up(first, []), this.#outputsOf(first), []), isIdle: false };
+      return {
+        ...outcomeOf(this.#up(first, []), this.outputsOf(first), this.#audit?.judge(first) ?? []),
+        isIdle: false,
+      };
     } catch (error) {
       refuseImpure(this.protocol, error);
       throw error;
@@ -134,24 +145,19 @@ export class ModelActor {
   }
 
   #firstStep(recovered?: Readonly<Record<string, unknown>>): HostStep {
-    const start = () => this.#stepper.start(this.#input(recovered));
-    const step = this.#starts.get(recovered) ?? start();
-    if (!this.#starts.has(recovered)) this.#keys.findConstants(step, start);
+    const known = this.#starts.get(recovered);
+    if (known) return known;
+    const start = (seed = this.#seed) => this.#stepper.start(modelInput(this, recovered, seed));
+    const step = this.#audit?.execute(undefined, start) ?? start();
+    this.#keys.findConstants(step, start);
     this.#starts.set(recovered, step);
+    this.#audit?.probeStart(step, this.#seed, start);
     return step;
   }
 
   /** Repeats a start to report its transitions. */
   restarted(recovered: Readonly<Record<string, unknown>> | undefined, taken: TakenTransitions): void {
-    this.#stepper.start(this.#input(recovered), taken);
-  }
-
-  #input(recovered: Readonly<Record<string, unknown>> | undefined): Readonly<Record<string, unknown>> {
-    const { input, inputOnNewDisk = input } = this.member;
-    const hasNewDisk = this.protocol.durable.length > 0 && recovered && Object.keys(recovered).length === 0;
-    // Use another seed, so that random values distinguish the new disk from the old one.
-    if (hasNewDisk) return Stepper.input(this.address, 2, undefined, inputOnNewDisk);
-    return Stepper.input(this.address, 1, recovered, input);
+    this.#stepper.start(modelInput(this, recovered, this.#seed), taken);
   }
 
   /** Restarts the machine from the durable fields of `state`. */
@@ -220,11 +226,12 @@ export class ModelActor {
   #take(from: ActorState, event: ActorEvent, isNew: boolean): StepOutcome {
     const received = this.#received(from, event);
     const before = from.snapshot as AnyMachineSnapshot;
-    const step = this.#stepper.take(before, received);
-    if (isNew) this.#keys.findConstants(step, () => this.#stepper.take(before, received), before);
+    const execute = () => this.#stepper.take(before, received);
+    const step = this.#audit?.execute(received.type, execute) ?? execute();
+    if (isNew) this.#keys.findConstants(step, execute, before);
     // A timer that fired is inactive, unless the step sets it again.
     const timers = from.timers.length === 0 ? from.timers : from.timers.filter((timer) => timer.event !== event.id);
-    const outputs = this.#outputsOf(step);
+    const outputs = this.outputsOf(step);
     const saved =
       this.written === undefined ? undefined : saveSlowly(from, { ...step, outputs }, this.protocol.durable);
     const isUnchanged = step.snapshot === before && step.timers.length === 0 && timers.length === from.timers.length;
@@ -233,6 +240,8 @@ export class ModelActor {
       (property) =>
         !evaluateProperty(property.name, () => property.holds(from.view, viewOf(this.member, step.snapshot, true))),
     );
+    if (this.#audit) broken.push(...this.#audit.judge(step));
+    if (isNew) this.#audit?.probeStep(step, before, received, this.#stepper);
     return outcomeOf(next, saved?.outputs ?? outputs, broken);
   }
 
@@ -245,7 +254,7 @@ export class ModelActor {
   }
 
   /** The outputs of a step that the model observes. */
-  #outputsOf({ outputs }: HostStep): readonly ActorOutput[] {
+  outputsOf({ outputs }: HostStep): readonly ActorOutput[] {
     if (outputs.length === 0) return outputs;
     return outputs.filter(
       (output) => output.kind === 'send' || (this.#hasHistory && OPERATION_EVENTS.includes(output.event.type)),

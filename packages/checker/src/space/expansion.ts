@@ -248,6 +248,7 @@ export class StateExpansion {
       this.#set(index, start.next);
       this.#send(index, start, ALL_MESSAGES);
       if (start.failure !== undefined) this.outcome = start;
+      else if (start.broken.length > 0) this.outcome ??= start;
     }
     this.#visit();
   }

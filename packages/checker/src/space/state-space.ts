@@ -10,11 +10,12 @@ import {
   type Protocol,
   SynodError,
 } from '@synod/protocol';
-import { isAddress, type NetworkView } from '@synod/protocol/internal/define';
-import { checkPropertyKinds, LINEARIZABILITY, type Roles } from '@synod/protocol/internal/verify';
+import { isAddress, type NetworkView, type StepProperty } from '@synod/protocol/internal/define';
+import { checkPropertyKinds, LINEARIZABILITY, NO_WARNINGS, type Roles } from '@synod/protocol/internal/verify';
 import type { Engine } from '@synod/statechart';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
+import { ActorAudit, type AuditFindings } from './audit.ts';
 import { HistorySummaries } from './histories.ts';
 import { Inboxes } from './inbox.ts';
 import { PairMap } from './pair-map.ts';
@@ -47,6 +48,8 @@ interface StateSpaceOptions {
   readonly engineOf?: ((protocol: Protocol) => Engine) | undefined;
   /** Default `references`. A search with another precision needs a `MergeTest`. */
   readonly precision?: KeyPrecision;
+  /** Receives the warnings and the fixed values. Without it, steps are audited only for the property `NO_WARNINGS`. */
+  readonly findings?: AuditFindings;
 }
 
 /** The fixed structure of a model: its actors, the layout of its state vectors, and its possible partitions. */
@@ -82,6 +85,8 @@ export class StateSpace {
   wasNetworkRead = false;
   /** Whether a property or `within` has read the network. */
   isNetworkJudged = false;
+  /** The step properties that the members violate by starting. Set by `initial`. */
+  brokenAtStart: readonly StepProperty[] = [];
   /** Steps with the same messages share one list, which then stays in the processor's cache. */
   readonly #deliveryLists: (readonly ModelDelivery[])[] = [[]];
   /** By list and delivery: the list with that delivery appended. */
@@ -91,7 +96,7 @@ export class StateSpace {
   constructor(
     configuration: CheckConfiguration,
     roles: Roles,
-    { memo = Number.POSITIVE_INFINITY, engineOf, precision = 'references' }: StateSpaceOptions = {},
+    { memo = Number.POSITIVE_INFINITY, engineOf, precision = 'references', findings }: StateSpaceOptions = {},
   ) {
     if (configuration.members.length === 0)
       throw new SynodError('MODEL_INVALID', 'The model has no members; add at least one.');
@@ -101,6 +106,9 @@ export class StateSpace {
     const { members, network, properties, object, symmetry } = configuration;
     this.properties = object ? [...properties, LINEARIZABILITY] : properties;
     this.histories = object && new HistorySummaries(object, symmetry?.nodes ?? []);
+    const isAudited = findings !== undefined || properties.includes(NO_WARNINGS);
+    const found = findings ?? { warnings: [], fixed: [] };
+    const auditOf = isAudited ? (actor: ModelActor) => new ActorAudit(this, actor, found) : undefined;
     this.actors = members.map((member) => {
       const protocol = roles[member.role];
       assert(
@@ -108,7 +116,14 @@ export class StateSpace {
         `member ${member.address} has the role "${member.role}", which the specification does not define`,
       );
       assert(isAddress(member.address) && actorOf(member.address), `"${member.address}" is not an address`);
-      return new ModelActor(member, { protocol, engine: engineOf?.(protocol) }, configuration, memo, this.scope);
+      return new ModelActor(
+        member,
+        { protocol, engine: engineOf?.(protocol) },
+        configuration,
+        memo,
+        this.scope,
+        auditOf,
+      );
     });
     for (const [index, { address }] of this.actors.entries()) {
       assert(!this.#indices.has(address), `${address} appears twice among the members`);
@@ -159,6 +174,7 @@ export class StateSpace {
     row[this.cuts] = faults?.partitions ?? 0;
     row[this.disks] = faults?.lostDisks ?? 0;
     const starts = this.actors.map((actor) => actor.start());
+    this.brokenAtStart = starts.flatMap(({ broken }) => broken);
     for (const [index, inboxes] of this.inboxes.entries()) row[this.firstInbox + index] = inboxes.empty;
     for (const [index, { next }] of starts.entries()) row[index] = next;
     for (const [index, start] of starts.entries()) {

@@ -5,9 +5,9 @@ import { isSpecificationName, specificationIn } from '@synod/workbench/load/spec
 import { type Command, Option } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
 
-const MACHINE_OR_FOLDER = ['maxEvents', 'maxValues', 'waits', 'draws', 'complete', 'strict', 'assumptions', 'lines'];
+const MACHINE_OR_FOLDER = ['maxEvents', 'maxValues', 'waits', 'complete', 'assumptions', 'lines'];
 const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_OR_FOLDER];
-const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json'.split(' ');
+const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json strict draws'.split(' ');
 
 /** Adds the options with which `check` and `sim` take an ordinary machine. */
 export const withAppOptions = (command: Command): Command =>
@@ -22,8 +22,12 @@ export const withAppOptions = (command: Command): Command =>
     .option('--waits <ms>', 'pauses to try for code that reads the clock, separated by commas, or "none"', (text) =>
       text === 'none' ? [] : text.split(',').map((each) => wholeNumber(1, Number.MAX_SAFE_INTEGER)(each)),
     )
-    .option('--draws <count>', 'sequences of random numbers to try in each step that draws', wholeNumber(1, 10_000))
-    .option('--strict', 'exit with status 1 on warnings and unreached states too')
+    .option(
+      '--draws <count>',
+      'sequences of random numbers to try in each step that draws; to check a protocol: searches, each with other random numbers and another time',
+      wholeNumber(1, 10_000),
+    )
+    .option('--strict', "exit with status 1 on warnings too, and on a machine's unreached states")
     .option('--assumptions', 'print each assumption with its places, instead of one line for each kind')
     .addOption(
       new Option('--lines', 'print only the findings, as "file:line: message", for editors').conflicts([
@@ -35,9 +39,10 @@ export const withAppOptions = (command: Command): Command =>
 /** Runs `check` or `sim` if the argument names an ordinary machine. Returns false for a protocol. */
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {
   const isApp = await namesMachine(reference);
-  const allowed = [...MACHINE_ONLY, ...SHARED, ...(command.name() === 'sim' ? ['seed', 'seeds'] : [])];
+  const isSim = command.name() === 'sim';
+  const allowed = [...MACHINE_ONLY, ...SHARED, ...(isSim ? ['seed', 'seeds'] : [])];
   if (isApp) refuseFlags(command, 'an ordinary machine', (name) => !allowed.includes(name));
-  else refuseFlags(command, 'a protocol', (name) => MACHINE_ONLY.includes(name));
+  else refuseFlags(command, 'a protocol', (name) => MACHINE_ONLY.includes(name) || (name === 'draws' && isSim));
   if (!isApp) return false;
   const { runAppCheck } = await import('./run.ts');
   process.exitCode = await runAppCheck(reference, command.name(), command.opts(), output);

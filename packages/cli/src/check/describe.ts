@@ -2,6 +2,7 @@ import type { CheckResult } from '@synod/checker';
 import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, paint } from '@synod/terminal/output';
+import { describeWarnings } from '../verdict.ts';
 
 const out = process.stdout;
 
@@ -37,9 +38,13 @@ export function describeCheckResult(result: CheckResult): string {
     properties,
     growing = [],
     walks,
+    restarts,
+    fixed = [],
   } = result;
   const rate = formatCount(states / Math.max(seconds, 0.001));
-  const end = stopped ? `${paint('yellow', 'Incomplete', out)}: ${STOPPED[stopped]}.` : 'Complete.';
+  const end = stopped
+    ? `${paint('yellow', 'Incomplete', out)}: ${STOPPED[stopped]}.`
+    : `Complete${fixed.length > 0 ? ` for ${describeFixed(result)}` : ''}.`;
   return [
     `${formatCount(distinct)} distinct of ${formatCount(states)} states, depth ${depth}, in ${seconds.toFixed(2)} s (${rate} states/s). ${end}`,
     `Covered: ${countWithNoun(machineSteps, 'step')} of machines, ${countWithNoun(faults, 'fault')}.`,
@@ -52,13 +57,29 @@ export function describeCheckResult(result: CheckResult): string {
           `${formatCount(outside)} of them are outside the model's bounds: their properties were checked, but not their successors.`,
         ]),
     ...(walks === undefined ? [] : [`${formatCount(walks)} random walks.`]),
+    ...(restarts === undefined
+      ? []
+      : [
+          `The search started again ${countWithNoun(restarts, 'time')}, to tell more states apart; the steps and the time include that.`,
+        ]),
+    ...forTerminal(fixed).map(
+      ({ value, actor, event }) =>
+        `The search fixed the ${FIXED[value]}, but ${event === undefined ? 'the start' : `the step on "${event}"`} of ${actor} has another outcome with other values. To try more, raise --draws, or use synod sim.`,
+    ),
     ...describeGrowth(forTerminal(growing)),
     '',
     ...properties.map((property) =>
       describeProperty(property, Math.max(10, ...properties.map(({ kind }) => kind.length))),
     ),
+    ...describeWarnings(result),
   ].join('\n');
 }
+
+const FIXED = { random: 'random numbers', time: 'time' } as const;
+
+/** The values to which the verdicts apply; undefined if no step depends on a random number or the time. */
+export const describeFixed = ({ fixed, draws = 1 }: CheckResult): string | undefined =>
+  fixed && `${countWithNoun(draws, 'draw')} of the ${fixed.map(({ value }) => FIXED[value]).join(' and the ')}`;
 
 /** A search that was stopped cannot tell a large model from an infinite one. */
 function describeGrowth(growing: NonNullable<CheckResult['growing']>): string[] {

@@ -3,7 +3,7 @@ import type { CheckResult } from '@synod/checker';
 import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
 import { writeText } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
-import { LINEARIZABILITY, type Model } from '@synod/protocol/internal/verify';
+import { LINEARIZABILITY, type Model, NO_WARNINGS } from '@synod/protocol/internal/verify';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
@@ -24,9 +24,9 @@ import {
   encodeCounterexample,
 } from '@synod/workbench/saved-runs/counterexample-file';
 import { describeExplanation } from '../sim/story.ts';
-import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
+import { countWarnings, VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeCounterexample } from './counterexample.ts';
-import { describeCheckProgress, describeCheckResult } from './describe.ts';
+import { describeCheckProgress, describeCheckResult, describeFixed } from './describe.ts';
 import { type ModelSearchOptions, searchModel } from './search.ts';
 
 export interface CheckCommandOptions extends ModelSearchOptions {
@@ -89,7 +89,9 @@ function modelsOf(specification: Specification, options: CheckCommandOptions): r
   for (const model of models) modelNodeCount(model, options.nodes);
   if (property === undefined) return models;
   const { properties, object } = chosen.configure(modelNodeCount(chosen, options.nodes));
-  const names = [...properties, ...(object ? [LINEARIZABILITY] : [])].map(({ name }) => name);
+  const names = [...properties, ...(object ? [LINEARIZABILITY] : []), ...(options.strict ? [NO_WARNINGS] : [])].map(
+    ({ name }) => name,
+  );
   if (names.includes(property)) return models;
   throw usageError(
     `Model "${chosen.name}" has no property "${property}"; choose one of ${names.map((name) => `"${name}"`).join(', ')}.`,
@@ -139,7 +141,7 @@ async function report(
   const verdict = worstOf(verdicts, result.complete && !isFaultless);
   const search = `${result.complete ? 'all' : 'stopped after'} ${countWithNoun(result.distinct, 'state')}`;
   const bounds = [`model ${model.name}`, countWithNoun(nodes, 'node'), faultArguments(faults).join(' '), search];
-  text.push(verdictLine(verdict, bounds));
+  text.push(verdictLine(verdict, [...bounds, describeFixed(result), countWarnings(result)]));
   const properties = result.properties.map((each) => ({ ...each, ...explanations.get(each) }));
   output.result(text.join('\n'), { ...facts, ...(options.trace ? { ...result, properties } : withoutTraces(result)) });
   return verdict;
@@ -156,6 +158,8 @@ function commandOf({ name }: Specification, model: Model, nodes: number, options
     ...faultArguments(options),
     ...(search === 'breadth' ? [] : ['--search', search]),
     ...(seed === undefined ? [] : ['--seed', `${seed}`]),
+    ...(options.strict ? ['--strict'] : []),
+    ...(options.draws === undefined ? [] : ['--draws', `${options.draws}`]),
     ...(options.symmetry ? [] : ['--no-symmetry']),
     ...(options.reduction ? [] : ['--no-reduction']),
   ].join(' ');

@@ -21,6 +21,8 @@ export interface ModelSearchOptions extends FaultOptions {
   readonly maxSeconds?: number;
   readonly maxMemory: number;
   readonly first?: boolean;
+  readonly strict?: boolean;
+  readonly draws?: number;
 }
 
 /** Explores a model in this thread. */
@@ -70,5 +72,7 @@ function searchOptions(options: ModelSearchOptions) {
     ...(maxSeconds !== undefined && { maxSeconds }),
     maxMemoryMb: options.maxMemory,
     stopAtFirst: options.first ?? false,
+    strict: options.strict ?? false,
+    draws: options.draws ?? 1,
   };
 }

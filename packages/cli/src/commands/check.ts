@@ -24,13 +24,14 @@ const PROTOCOL_EXAMPLES = `
   synod check raft --crashes 2 --max-seconds 60
   synod check raft --search walk --seed 7 --json
   synod check raft --all-models --workers nats://10.0.0.1:4222    (see synod worker --help)
-  synod check ./lease.ts --model small`;
+  synod check ./lease.ts --model small --strict --draws 10`;
 
 const FLAG_GROUPS = {
-  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws --complete',
-  'Report, for a machine or a folder:': '--strict --assumptions --lines',
-  'Faults and limits, for a machine or a protocol:': '--crashes --drops --max-depth --max-states --max-seconds --first',
-  'Results:': '--save --no-save --no-trace --json',
+  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --complete',
+  'Report, for a machine or a folder:': '--assumptions --lines',
+  'Faults and limits, for a machine or a protocol:':
+    '--crashes --drops --draws --max-depth --max-states --max-seconds --first',
+  'Results:': '--strict --save --no-save --no-trace --json',
   'Browser globals:': '--dom --setup',
 };
 

@@ -17,7 +17,7 @@ Examples:
   synod sim raft --seeds 1..10000 --workers 2
   synod sim raft --seeds 1..1000000 --workers nats://10.0.0.1:4222    (see synod worker --help)
   synod sim multi-paxos --mutant forgets-promise --seeds 1..200
-  synod sim ./lease.ts --seeds 1..100
+  synod sim ./lease.ts --seeds 1..100 --strict
 
 Faults: drop, delay, duplicate, reorder, partition, crash, pause, skew, disk, or all. Each can have
 an intensity, low, medium or high, for example crash:high. Only faults that the protocol claims to
@@ -28,8 +28,8 @@ A fault schedule is a JSON list, for example
 
 const FLAG_GROUPS = {
   'For a machine:': '--properties --cases --outside --max-events --max-values --waits --draws',
-  'Report, for a machine:': '--strict --assumptions --lines',
-  'Runs and results, for a machine or a protocol:': '--seed --seeds --save --no-save --json',
+  'Report, for a machine:': '--assumptions --lines',
+  'Runs and results, for a machine or a protocol:': '--seed --seeds --strict --save --no-save --json',
   'For a protocol:': '--simulation --nodes --clients --mutant --workers',
   'Faults, for a protocol:': '--faults --schedule --minutes --seconds',
   'Results, for a protocol:': '--story --trace --no-shrink',
@@ -79,7 +79,7 @@ export function addSimCommand(program: Command): void {
   withAppOptions(command)
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
-    .addHelpText('after', verdictHelp('a property is violated') + NATS_EXIT_STATUS_HELP)
+    .addHelpText('after', verdictHelp('a property is violated, or --strict fails') + NATS_EXIT_STATUS_HELP)
     .action(async (protocol: string | undefined, options: SimCommandOptions) => {
       const output = new Output(options.json === true);
       const { listSimulations, runSim } = await import('../sim/plan.ts');

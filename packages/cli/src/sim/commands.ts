@@ -13,7 +13,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
 import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
 import { createProgressBar, createStatusLine } from '@synod/terminal/progress';
-import { VERDICT_EXIT, verdictLine } from '../verdict.ts';
+import { countWarnings, VERDICT_EXIT, verdictLine } from '../verdict.ts';
 import { describeRunSize, describeSimulation, describeSwarm, describeSwarmProgress } from './describe.ts';
 import { runSimulation, type SimOutcome } from './run.ts';
 import { describeExplanation, describeStory } from './story.ts';
@@ -66,7 +66,7 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
       : [describeSimulation(result), ...describeExplanation(explanation)];
     const verdict = verdictOf(result.violations.length > 0, result.coverage);
     const more = { ...verdict, complete: true, replay: replay ?? null, ...(story && { story }) };
-    text.push(verdictLine(verdict.verdict, boundsOf(plan, 1, `seed ${seed}`)));
+    text.push(verdictLine(verdict.verdict, [...boundsOf(plan, 1, `seed ${seed}`), countWarnings(result)]));
     output.result(text.join('\n'), { ...about, ...result, ...more, ...(explanation && { explanation }) });
     return VERDICT_EXIT[verdict.verdict];
   });
@@ -92,7 +92,10 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
     const verdict = verdictOf(result.failing.length > 0, result.coverage, result.complete);
     const explanation = outcome?.story?.explanation?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
-    const last = verdictLine(verdict.verdict, boundsOf(plan, result.runs, `seeds ${range}`));
+    const last = verdictLine(verdict.verdict, [
+      ...boundsOf(plan, result.runs, `seeds ${range}`),
+      countWarnings(result),
+    ]);
     output.result([describeSwarm(result, range), ...describeExplanation(explanation), last].join('\n'), {
       ...about,
       ...result,

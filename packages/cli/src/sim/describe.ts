@@ -2,6 +2,7 @@ import { type SimulationResult, type Violation, whyNothingChecked } from '@synod
 import type { Coverage, ShrinkSize, SwarmProgress } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
+import { describeWarnings } from '../verdict.ts';
 
 const describeViolation = ({ property, kind, atMs, part, message, cause }: Violation): string =>
   failureLine(
@@ -27,6 +28,7 @@ export function describeSimulation(result: SimulationResult): string {
     ...(drawn ?? []).map((line) => `  ${line}`),
     ...(violations.length > 0 ? violations.map(describeViolation) : [passed('no property was violated', coverage)]),
     ...describeCoverage(coverage),
+    ...describeWarnings(result),
   ].join('\n');
 }
 
@@ -45,6 +47,7 @@ export function describeSwarm(result: SwarmProgress, seeds: string): string {
   return [
     `seeds ${seeds}: ${part} runs, ${formatCount(steps)} steps, ${rate(simulatedSeconds, wallSeconds)}.`,
     ...describeCoverage(coverage),
+    ...describeWarnings(result),
     ...(failing.length === 0
       ? [passed('no seed failed', coverage)]
       : [

@@ -28,6 +28,7 @@ export interface SimCommandOptions {
   readonly mutant?: string;
   readonly trace?: string;
   readonly story?: boolean;
+  readonly strict?: boolean;
   /** Path of the replay file. False: write none. */
   readonly save?: string | boolean;
   readonly shrink: boolean;
@@ -85,6 +86,7 @@ function planOf(protocol: string, specification: Specification, options: SimComm
       simulation: simulation.name,
       ...size,
       seconds: length,
+      ...(options.strict && { strict: true }),
       ...(schedule === undefined
         ? { faults: parseFaults(faults ?? 'all') }
         : { schedule: readJson(schedule, 'fault schedule', 'SCHEDULE_INVALID', parseSchedule) }),

@@ -29,6 +29,7 @@ const seeds = v.strictObject({
     seconds,
     mutant: maybe(name),
     faults: maybe(v.record(name, name)),
+    strict: maybe(v.boolean()),
     schedule: maybe(v.array(v.unknown())),
   }),
 });
@@ -73,6 +74,8 @@ export const RemoteSearchOptions = v.object({
   maxSeconds: maybe(count),
   maxMemory: count,
   first: maybe(v.boolean()),
+  strict: maybe(v.boolean()),
+  draws: maybe(size(1, 10_000)),
 });
 
 /** A task of `synod check`. */
@@ -94,6 +97,7 @@ export const TaskAnswer = v.union([
 export type TaskAnswer = v.InferInput<typeof TaskAnswer>;
 
 const texts = v.array(v.string());
+const warnings = maybe(v.array(v.object({ code: v.string(), subject: v.string(), message: v.string() })));
 
 // The schemas below validate only the fields that the commands use.
 
@@ -103,6 +107,7 @@ export const RemoteSeedsResult = v.object({
   steps: count,
   events: count,
   simulatedSeconds: seconds,
+  warnings,
   coverage: v.object({
     transitions: v.record(v.string(), v.object({ taken: texts, missing: texts })),
     sometimes: v.record(v.string(), v.boolean()),
@@ -129,6 +134,7 @@ export const RemoteCheckResult = v.object({
   depth: count,
   seconds,
   complete: v.boolean(),
+  warnings,
   properties: v.array(
     v.object({
       name: v.string(),

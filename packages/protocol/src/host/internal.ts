@@ -30,5 +30,6 @@ export {
   type NetworkFaults,
   noNetworkFaults,
 } from './network-faults.ts';
+export { checkSerialisable, MAX_DEPTH } from './serialisable.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';

@@ -1,3 +1,6 @@
+import { canonical } from './canonical.ts';
+import { isPlain } from './plain.ts';
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** The path at which two values differ, with both values at that path. */
@@ -15,6 +18,9 @@ export interface Equality {
   /** Compares all other values. */
   readonly isSame: (a: unknown, b: unknown) => boolean;
 }
+
+/** Equality by value, as `canonical` defines it. */
+export const BY_VALUE: Equality = { hasFields: isPlain, isSame: (a, b) => canonical(a) === canonical(b) };
 
 /** Finds where two values first differ, in the order of the fields of `a`. Undefined fields count as absent. */
 export function firstDifference(a: unknown, b: unknown, equality: Equality): Difference | undefined {

@@ -4,7 +4,7 @@
 export { SequenceComparer } from './agreement.ts';
 export { builtInStateOf } from './built-in-state.ts';
 export { canonical } from './canonical.ts';
-export { type Equality, firstDifference } from './difference.ts';
+export { BY_VALUE, type Equality, firstDifference } from './difference.ts';
 export { escapeCommands, escapeLine, escapeSource, escapeText, joinEscaped } from './escape.ts';
 export { contentsOf, isIterator, isReadable, withSymbolFields } from './instance-contents.ts';
 export * from './literal.ts';

@@ -1,6 +1,7 @@
 // Specifications: the models, simulations and mutants of a protocol.
 // This entry is for Synod's other packages, and is not published.
 
+export { addWarning, auditMessage, auditStep, NO_WARNINGS, type ProtocolWarning } from './audit.ts';
 export type { ExternalRequest } from './cluster.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options.ts';

@@ -109,6 +109,8 @@ export interface CheckConfiguration extends ClusterConfiguration {
    * This keeps the search finite when ballots grow without bound, and lets it find livelocks as cycles.
    */
   readonly ordered?: readonly string[];
+  /** Selects the fixed random numbers and time. Set it to the `draw` of a counterexample to repeat it. Default 0. */
+  readonly draw?: number;
 }
 
 /** The known result of a model. A test compares it, to detect unintended changes of the machine or the checker. */

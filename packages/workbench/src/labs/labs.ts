@@ -1,7 +1,8 @@
+import { configurationOfSearch } from '@synod/checker/internal';
 import type { Lab, Recording } from '@synod/inspector/internal';
 import { encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
 import { formatCompact } from '@synod/protocol/internal/trace';
-import { type Model, withMutant } from '@synod/protocol/internal/verify';
+import { type Model, NO_WARNINGS, withMutant } from '@synod/protocol/internal/verify';
 import type { ReplayFile } from '@synod/simulator';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { behaviourOf, firstDifference } from '@synod/trace';
@@ -84,7 +85,10 @@ export function labOfCounterexample(specification: Specification, file: Countere
   const { model: name, nodes, mutant, faults, verdicts } = file;
   const model = findModel(specification, name);
   const choice = { nodes, ...faults, ...(mutant && { mutant }) };
-  const found = { ...modelWith(specification, model, choice), ...(verdicts && { searchVerdicts: verdicts }) };
+  const modelled = modelWith(specification, model, choice);
+  const strict = verdicts?.some((each) => each.name === NO_WARNINGS.name);
+  const configuration = configurationOfSearch(modelled.configuration, { draw: file.draw, strict });
+  const found = { ...modelled, configuration, ...(verdicts && { searchVerdicts: verdicts }) };
   const comparable = (records: readonly TraceRecord[]) =>
     withoutPathDependence(records.map(behaviourOf), found.configuration.ignored);
   const compare = (records: readonly TraceRecord[]) => firstDifference(comparable(file.trace), comparable(records));

@@ -123,6 +123,7 @@ const schema = v.strictObject({
     ),
   ),
   cycleFrom: v.optional(whole),
+  draw: v.optional(whole),
   steps: v.array(v.strictObject({ action: text, node: text, text })),
   trace: v.array(traceRecordSchema),
 });

@@ -7,7 +7,7 @@ import type { CounterexampleFile } from '../saved-runs/counterexample-file.ts';
  * The test fails while the search finds a violation. For a mutant, it fails if the search finds none.
  */
 export function testOfCounterexample(file: CounterexampleFile, module: string): string {
-  const { model, nodes, faults, mutant, property, kind, steps, search, command } = file;
+  const { model, nodes, faults, mutant, property, draw, kind, steps, search, command } = file;
   // Earlier releases saved the options of the search only in the command.
   if (!search && / --(search|no-)/.test(command))
     throw usageError(`The file lacks the options of its search; save it again with "${command} --save FILE".`);
@@ -17,6 +17,7 @@ export function testOfCounterexample(file: CounterexampleFile, module: string): 
     faults,
     mutant,
     property,
+    draw,
     ...(!search?.order && { minSteps: steps.length }),
     ...search,
   };

@@ -1,5 +1,6 @@
-import { SynodError } from '@synod/protocol';
-import { isName } from '@synod/protocol/internal/define';
+/// <reference lib="es2024.string" />
+import { SynodError } from '@synod/statechart/internal';
+import { isName } from '../define/address.ts';
 
 /** Maximum nesting depth of a message. Deeper nesting is treated as a cycle. */
 export const MAX_DEPTH = 64;

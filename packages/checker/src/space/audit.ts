@@ -1,0 +1,82 @@
+import type { StepProperty } from '@synod/protocol/internal/define';
+import type { HostStep, Stepper } from '@synod/protocol/internal/host';
+import {
+  addWarning,
+  auditMessage,
+  auditStep,
+  NO_WARNINGS,
+  type ProtocolWarning,
+} from '@synod/protocol/internal/verify';
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { FixedValue } from '../result.ts';
+import type { ModelActor } from './actor.ts';
+import { DependenceProbe } from './dependence.ts';
+import { fieldsOf } from './exact-keys.ts';
+import type { StateSpace } from './state-space.ts';
+
+/** What a check has found besides its verdicts. All its searches add to the same lists. */
+export interface AuditFindings {
+  readonly warnings: ProtocolWarning[];
+  readonly fixed: FixedValue[];
+}
+
+const auditedOf = ({ address, member, protocol }: ModelActor) => ({ address, role: member.role, protocol });
+
+/** Finds the warnings about an actor's steps and messages, and the fixed values on which its steps depend. */
+export class ActorAudit {
+  readonly #space: StateSpace;
+  readonly #actor: ReturnType<typeof auditedOf>;
+  readonly #warnings: ProtocolWarning[];
+  readonly #probe: DependenceProbe;
+  /** By receiver and the exact contents of a message: its warning, if it has one. */
+  readonly #judged = new Map<string, ProtocolWarning | undefined>();
+  /** The steps that have read the system's clock or random numbers. Repeating them would show nothing. */
+  readonly #impure = new WeakSet<HostStep>();
+
+  constructor(space: StateSpace, actor: ModelActor, { warnings, fixed }: AuditFindings) {
+    this.#space = space;
+    this.#actor = auditedOf(actor);
+    this.#warnings = warnings;
+    this.#probe = new DependenceProbe(actor, space.configuration.ignored, fixed);
+  }
+
+  /** Executes the step for an event of this type, or the start. */
+  execute(event: string | undefined, execute: () => HostStep): HostStep {
+    let isImpure = false;
+    const step = auditStep(this.#actor, event, execute, (warning) => {
+      isImpure = true;
+      addWarning(this.#warnings, warning);
+    });
+    if (isImpure) this.#impure.add(step);
+    return step;
+  }
+
+  probeStart(step: HostStep, seed: number, start: (seed: number) => HostStep): void {
+    if (!this.#impure.has(step)) this.#probe.ofStart(step, seed, start);
+  }
+
+  probeStep(step: HostStep, before: AnyMachineSnapshot, event: EventObject, stepper: Stepper): void {
+    if (!this.#impure.has(step)) this.#probe.ofStep(step, before, event, stepper);
+  }
+
+  /** Judges the messages of a step. Returns `NO_WARNINGS` if the model has this property, and the step violates it. */
+  judge(step: HostStep): StepProperty[] {
+    const { actors, scope, properties } = this.#space;
+    let hasWarning = this.#impure.has(step);
+    for (const output of step.outputs) {
+      if (output.kind !== 'send') continue;
+      const { to, message } = output;
+      const receiver = actors[this.#space.index(to) ?? -1];
+      // A message to a non-member has no key: it is in no state, and reading it could change how states are compared.
+      const key = receiver && `${to} ${scope.keys.contents(fieldsOf(message, message.constructor))}`;
+      const isKnown = key !== undefined && this.#judged.has(key);
+      const warning = isKnown
+        ? this.#judged.get(key)
+        : auditMessage(this.#actor, to, receiver && auditedOf(receiver), message);
+      if (key && !isKnown) this.#judged.set(key, warning);
+      if (warning) addWarning(this.#warnings, warning);
+      hasWarning ||= warning !== undefined;
+    }
+    return hasWarning && properties.includes(NO_WARNINGS) ? [NO_WARNINGS] : [];
+  }
+}
