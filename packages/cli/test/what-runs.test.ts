@@ -208,7 +208,7 @@ it('the figures include a search that was given up', () => {
     event,
   }));
   const result = specify(a, undefined, undefined, { requests } as Any).checked();
-  expect(result.restarts).toBe(1);
+  expect(result).toMatchObject({ complete: true, restarts: 1 });
   // A single search would count one step for each state but the first, plus the few that lead to known states.
   expect(result.states).toBeGreaterThan(1.5 * result.distinct);
 });

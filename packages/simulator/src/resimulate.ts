@@ -1,6 +1,8 @@
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
+import { NO_WARNINGS } from '@synod/protocol/internal/verify';
 import { configurationOf, type SimulateOptions } from './options.ts';
-import { type SimulationResult, simulate } from './simulate.ts';
+import type { SimulationResult } from './result.ts';
+import { simulate } from './simulate.ts';
 import { isJudgedAtEnd, type Violation } from './violation.ts';
 
 /** The result of `resimulate`. */
@@ -52,7 +54,7 @@ function wasJudged(
   { steps, coverage: { checks } }: SimulationResult,
   { properties, oracles = [] }: SimulationConfiguration,
 ): boolean {
-  if (kind === 'assertion') return steps > 0;
+  if (kind === 'assertion' || property === NO_WARNINGS.name) return steps > 0;
   if (kind === 'history') return checks.histories > 0;
   if (kind === 'progress') return checks.progress + checks.forks > 0;
   const isDeclared = [...properties, ...oracles].some(({ name }) => name === property);
