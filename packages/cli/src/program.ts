@@ -20,7 +20,7 @@ import { addNewCommand } from './commands/new.ts';
 import { addPropertyCommand } from './commands/property.ts';
 import { addRecoverCommand } from './commands/recover.ts';
 import { addReplayCommand } from './commands/replay.ts';
-import { addRunCommand } from './commands/run.ts';
+import { addRunCommand, runsProtocol } from './commands/run.ts';
 import { addSimCommand } from './commands/sim.ts';
 import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
@@ -83,12 +83,17 @@ const RUNNING_MODULES = [
 ];
 
 /** Whether a command may run the user's modules, which may print, and leave timers and servers running. */
-export const runsModules = ([command = '', action]: readonly string[]): boolean =>
-  RUNNING_MODULES.includes(command) || (command === 'entities' && action === 'migrate');
+export function runsModules(args: readonly string[]): boolean {
+  const [command = '', action] = args;
+  return RUNNING_MODULES.includes(command) || (command === 'entities' && action === 'migrate') || runsProtocol(args);
+}
 
 /** Commander's `help` reads only one name, so `help kv put` becomes `kv put --help`. */
-const withNestedHelp = (args: readonly string[]): readonly string[] =>
-  args[0] === 'help' && args.length > 2 ? [...args.slice(1), '--help'] : args;
+function withNestedHelp(args: readonly string[]): readonly string[] {
+  if (args[0] === 'help' && args.length > 2) return withNestedHelp([...args.slice(1), '--help']);
+  // Commander would show the help of `run`, which lacks the flags.
+  return runsProtocol(args) && args.includes('--help') ? ['run', 'protocol', '--help'] : args;
+}
 
 /** Runs one command. Prints an error to stderr and sets the exit code of the process. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {

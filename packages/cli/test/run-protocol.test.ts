@@ -54,7 +54,11 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
     const parent = await mkdtemp(fileURLToPath(new URL('../dist/new-', import.meta.url)));
     onTestFinished(() => rm(parent, { recursive: true }));
     await synod('new', join(parent, 'lease'));
-    const { launcher, data, recordsOf, command, stopAndValidate } = await runProtocol(join(parent, 'lease'), '--nodes', '1');
+    const { launcher, data, recordsOf, command, stopAndValidate } = await runProtocol(
+      join(parent, 'lease'),
+      '--nodes',
+      '1',
+    );
     await expect.poll(() => recordsOf('n0'), WITHIN).toContainEqual(expect.objectContaining({ type: 'durable' }));
     const { nodes } = await synodJson<{ nodes: NodeInfo[] }>('status', '--data', data);
     expect(new Set(nodes.map(({ pid }) => pid)).size).toBe(2);
@@ -70,7 +74,9 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
   it('does not repeat the requests of a node that restarts', async () => {
     const { recordsOf, command, stopAndValidate } = await runProtocol('gossip', '--nodes', '2');
     const requests = async () =>
-      (await recordsOf('n1')).flatMap((record) => (record.type === 'receive' && record.from === 'system@n1' ? [record] : []));
+      (await recordsOf('n1')).flatMap((record) =>
+        record.type === 'receive' && record.from === 'system@n1' ? [record] : [],
+      );
     await expect.poll(async () => (await requests()).length, WITHIN).toBeGreaterThan(1);
     await command('fault', 'kill', 'n1');
     const before = await requests();
@@ -92,14 +98,22 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
 
   it('loses no first message, keeps the sender of a request, and follows crashStop', async () => {
     const { recordsOf, command, stopAndValidate } = await runProtocol(CARELESS, '--simulation', 'crash-stop');
-    const events = async () => (await recordsOf('b')).flatMap((record) => (record.type === 'receive' ? [record.event] : []));
-    for (const event of [{ count: 1, from: 'peer@a' }, { count: 2, from: 'guest@c' }])
+    const events = async () =>
+      (await recordsOf('b')).flatMap((record) => (record.type === 'receive' ? [record.event] : []));
+    for (const event of [
+      { count: 1, from: 'peer@a' },
+      { count: 2, from: 'guest@c' },
+    ])
       await expect.poll(events, WITHIN).toContainEqual(expect.objectContaining(event));
     await command('fault', 'kill', 'a');
     await expect.poll(events, WITHIN).toContainEqual(expect.objectContaining({ type: 'down', down: 'peer@a' }));
     expect((await command('fault', 'restart', 'a')).err).toMatch(/CLUSTER_KIND: .*stays down/);
     await stopAndValidate();
   });
+});
+
+it('the help for a protocol lists its flags', async () => {
+  expect((await synod('run', 'gossip', '--help')).out).toMatch(/^ {2}--simulation /m);
 });
 
 it.for([

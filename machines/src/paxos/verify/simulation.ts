@@ -3,8 +3,6 @@ import type { Simulation } from '@synod/protocol/internal/verify';
 import type { LearnerContext } from '../context.ts';
 import { paxosProperties } from './properties.ts';
 
-/** Simulated milliseconds between the beginnings of two decrees. */
-const EVERY_MS = 1_000;
 /** Decrees of a run, each an instance of the algorithm. */
 const DECREES = 15;
 
@@ -37,7 +35,7 @@ const properties = paxosProperties.map(ofEach);
  * Builds one Paxos instance with an acceptor on every node, two learners, and `count` proposers with different
  * values.
  */
-function decree(number: number, nodes: number, count: number) {
+function decree(number: number, nodes: number, count: number, atMs: number) {
   const at = (role: string, node: number): Address => `${role}-${number}@n${((node - 1) % nodes) + 1}`;
   const acceptors = upTo(nodes).map((node) => at('acceptor', node));
   const proposers = upTo(count).map((index) => at('proposer', number + index));
@@ -49,7 +47,7 @@ function decree(number: number, nodes: number, count: number) {
   ];
   const requests = proposers.map((to, index) => ({
     to,
-    atMs: number * EVERY_MS + index * 3,
+    atMs: atMs + index * 3,
     event: { type: 'proposer.propose', value: `v${number}-${index + 1}` },
   }));
   return { members, requests };
@@ -66,24 +64,35 @@ const areAllLearned = (nodes: readonly NodeView[]): boolean => {
   return learners.every(({ actor, context }) => context.chosen !== null || !asked.has(decreeOf(actor)));
 };
 
+/** `everyMs`: the time between the beginnings of two decrees. */
+const decrees = (everyMs: number): Omit<Simulation, 'name' | 'about'> => ({
+  nodes: { default: 5, min: 3, max: 9 },
+  clients: { default: 2, min: 1, max: 3 },
+  configure: ({ nodes, clients }) => {
+    const all = upTo(DECREES).map((number) => decree(number, nodes, clients, number * everyMs));
+    return {
+      members: all.flatMap(({ members }) => members),
+      requests: all.flatMap(({ requests }) => requests),
+      properties,
+      progress: {
+        about: 'every learner knows every decree that a proposer was asked for',
+        withinMs: 60_000,
+        holds: areAllLearned,
+      },
+    };
+  },
+});
+
 export const paxosSimulations: readonly Simulation[] = [
   {
     name: 'decrees',
     about: 'A series of decrees. For each one, several proposers propose different values.',
-    nodes: { default: 5, min: 3, max: 9 },
-    clients: { default: 2, min: 1, max: 3 },
-    configure: ({ nodes, clients }) => {
-      const all = upTo(DECREES).map((number) => decree(number, nodes, clients));
-      return {
-        members: all.flatMap(({ members }) => members),
-        requests: all.flatMap(({ requests }) => requests),
-        properties,
-        progress: {
-          about: 'every learner knows every decree that a proposer was asked for',
-          withinMs: 60_000,
-          holds: areAllLearned,
-        },
-      };
-    },
+    ...decrees(1_000),
+  },
+  {
+    name: 'slow',
+    about: 'Like decrees, but with a decree every six seconds, to watch with `synod run`.',
+    live: true,
+    ...decrees(6_000),
   },
 ];

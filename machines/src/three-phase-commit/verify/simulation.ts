@@ -15,6 +15,8 @@ interface Variant {
   /** More requests of the app for each transaction. */
   readonly later?: typeof laterRequests;
   readonly votesByNode?: true;
+  /** Default: `EVERY_MS`. */
+  readonly everyMs?: number;
 }
 
 /** From one to six participants, which may share nodes with each other and with the coordinator. */
@@ -28,6 +30,7 @@ const scattered = (number: number, nodes: number): readonly Address[] =>
  * Without `votesByNode`, all other nodes take part.
  */
 function transactions(nodes: number, clients: number, variant: Variant) {
+  const { everyMs = EVERY_MS } = variant;
   const numbers = upTo(clients * TRANSACTIONS);
   const each = numbers.map((number) => {
     const home = (number % nodes) + 1;
@@ -39,7 +42,7 @@ function transactions(nodes: number, clients: number, variant: Variant) {
       : upTo(nodes)
           .filter((node) => node !== home)
           .map((node): Address => `participant-${number}@n${node}`);
-    const atMs = Math.ceil(number / clients) * EVERY_MS + (number % clients);
+    const atMs = Math.ceil(number / clients) * everyMs + (number % clients);
     // Every fifth transaction fails at one participant, shortly before or after the vote request.
     const failing = number % 5 === 0 ? [participants[number % participants.length] as Address] : [];
     return {
@@ -48,7 +51,7 @@ function transactions(nodes: number, clients: number, variant: Variant) {
         ...participants.map((address) => ({
           address,
           role: variant.participant,
-          input: { ...waiting(participants, coordinator), ...voting },
+          input: { ...waiting(participants, coordinator, everyMs), ...voting },
         })),
       ] satisfies Member[],
       requests: [
@@ -62,10 +65,10 @@ function transactions(nodes: number, clients: number, variant: Variant) {
 }
 
 /** A participant's input. Its VoteRequest timeout lasts beyond the start of the last transaction. */
-const waiting = (participants: readonly Address[], coordinator: Address) => ({
+const waiting = (participants: readonly Address[], coordinator: Address, everyMs: number) => ({
   participants,
   coordinator,
-  voteRequestTimeoutMs: (TRANSACTIONS + 5) * EVERY_MS,
+  voteRequestTimeoutMs: (TRANSACTIONS + 5) * everyMs,
 });
 
 const areAllDecided = (role: string) => (nodes: readonly NodeView[]) =>
@@ -112,4 +115,13 @@ export const commitSimulations: readonly Simulation[] = [
     { coordinator: 'quorumCoordinator', participant: 'quorumParticipant', votesByNode: true },
     atomicCommitment,
   ),
+  {
+    ...simulation(
+      'slow',
+      'Like quorums, but with a transaction every five seconds, to watch with `synod run`.',
+      { coordinator: 'quorumCoordinator', participant: 'quorumParticipant', everyMs: 5_000 },
+      atomicCommitment,
+    ),
+    live: true,
+  },
 ];

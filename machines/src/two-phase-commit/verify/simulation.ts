@@ -16,7 +16,7 @@ const resourceAt = (node: number): Address => `resource@n${node}`;
  * Generates transfers between two nodes, each coordinated by a third. Transfers share accounts, which causes lock
  * conflicts.
  */
-function transfers(nodes: number, clients: number) {
+function transfers(nodes: number, clients: number, everyMs: number) {
   return upTo(clients * TRANSACTIONS).map((number) => {
     const [home, from, to] = [0, 1, 2].map((offset) => ((number + offset) % nodes) + 1) as [number, number, number];
     const coordinator: Address = `coordinator-${number}@n${home}`;
@@ -35,11 +35,11 @@ function transfers(nodes: number, clients: number) {
           resource: resourceAt(parties[index] as number),
           operations: { [account]: index === 0 ? -amount : amount },
           // Long enough for the transaction to have started, if it ever does.
-          prepareTimeoutMs: (TRANSACTIONS + 10) * EVERY_MS,
+          prepareTimeoutMs: (TRANSACTIONS + 10) * everyMs,
         },
       })),
     ];
-    const atMs = Math.ceil(number / clients) * EVERY_MS + (number % clients) * 2;
+    const atMs = Math.ceil(number / clients) * everyMs + (number % clients) * 2;
     return {
       members,
       request: { to: coordinator, atMs, event: { type: 'coordinator.commit' } },
@@ -48,14 +48,14 @@ function transfers(nodes: number, clients: number) {
   });
 }
 
-const bank: Simulation = {
+const bankWith = (everyMs: number): Simulation => ({
   name: 'bank',
   about:
     'Transfers between accounts on different nodes. No money is lost under any faults, and all locks are finally released.',
   nodes: { default: 4, min: 3, max: 7 },
   clients: { default: 3, min: 1, max: 8 },
   configure: ({ nodes, clients }) => {
-    const all = transfers(nodes, clients);
+    const all = transfers(nodes, clients, everyMs);
     const accounts = upTo(ACCOUNTS).map((number) => [`account-${number - 1}`, BALANCE] as const);
     return {
       members: [
@@ -75,7 +75,9 @@ const bank: Simulation = {
       },
     };
   },
-};
+});
+
+const bank = bankWith(EVERY_MS);
 
 const requests: Simulation = {
   ...bank,
@@ -84,7 +86,7 @@ const requests: Simulation = {
   clients: { ...bank.clients, default: 1 },
   configure: (parameters) => {
     const { properties, ...rest } = bank.configure(parameters);
-    const all = transfers(parameters.nodes, parameters.clients);
+    const all = transfers(parameters.nodes, parameters.clients, EVERY_MS);
     return {
       ...rest,
       requests: all.flatMap(({ request, later }) => [request, ...later]),
@@ -93,4 +95,12 @@ const requests: Simulation = {
   },
 };
 
-export const commitSimulations: readonly Simulation[] = [bank, requests];
+const slow: Simulation = {
+  ...bankWith(5_000),
+  name: 'slow',
+  about: 'The bank, with a transfer every five seconds, to watch with `synod run`.',
+  clients: { ...bank.clients, default: 1 },
+  live: true,
+};
+
+export const commitSimulations: readonly Simulation[] = [bank, requests, slow];

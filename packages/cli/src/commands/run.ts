@@ -5,13 +5,7 @@ import type { ClusterKind, ManagedCluster } from '@synod/cluster/launcher/manage
 import { MUTEX_ALGORITHMS, type MutexAlgorithm } from '@synod/cluster/launcher/mutex-algorithms';
 import type { SecurityOptions, SecuritySettings } from '@synod/cluster/launcher/security';
 import { interruptible, untilAborted } from '@synod/terminal/interrupt';
-import {
-  parseByteSize,
-  parseDirectory,
-  parseFilePath,
-  parseName,
-  wholeNumber,
-} from '@synod/terminal/options';
+import { parseByteSize, parseDirectory, parseFilePath, parseName, wholeNumber } from '@synod/terminal/options';
 import { EXIT_HELP, Output, paint } from '@synod/terminal/output';
 import { type Command, Option } from 'commander';
 import { groupFlags } from '../help.ts';
@@ -55,7 +49,6 @@ interface MutexRunOptions extends RunOptions {
 
 const RUN_HELP = `
 You can leave out "protocol": "synod run gossip" is "synod run protocol gossip".
-Its flags are listed by "synod run protocol --help".
 
 Examples:
   synod run three-phase-commit
@@ -106,6 +99,10 @@ const MUTEX_FLAG_GROUPS = {
   'The cluster:': '--nodes --processes --data --cluster --port --host',
 };
 
+/** Whether these arguments run a protocol's simulation, and not another kind of cluster. */
+export const runsProtocol = ([command, what = '-']: readonly string[]): boolean =>
+  command === 'run' && !/^(kv$|swim$|mutex$|-)/.test(what);
+
 export function addRunCommand(program: Command): void {
   const run = program
     .command('run')
@@ -124,7 +121,7 @@ function addProtocol(run: Command): void {
   withRun(command, DEFAULT_DATA.protocol, 'protocol')
     .argument('<protocol>', 'the name of a built-in protocol, or a folder or module with a specification')
     .description("run a protocol's simulation in real processes, with disks and WebSockets")
-    .option('--simulation <name>', "simulation to run; default: the protocol's first")
+    .option('--simulation <name>', 'simulation to run; default: the one that is marked live, else the first')
     .option('--nodes <count>', "number of nodes; default: the simulation's", wholeNumber(1, 64))
     .option('--clients <count>', "number of clients; default: the simulation's", wholeNumber(0, 1_000))
     .option('--seed <number>', 'seed for the inputs and requests; default: random', wholeNumber(0, 2 ** 53 - 1))

@@ -42,7 +42,12 @@ export function announceSwim(output: Output, nodes: readonly string[], url: stri
 }
 
 /** Prints the address of the inspector, and commands to try. */
-export function announceMutex(output: Output, algorithm: MutexAlgorithm, nodes: readonly string[], url: string | null): void {
+export function announceMutex(
+  output: Output,
+  algorithm: MutexAlgorithm,
+  nodes: readonly string[],
+  url: string | null,
+): void {
   const last = nodes.at(-1) ?? '';
   const lines = [
     ...(url ? [`${label('Inspector')} ${url}`] : []),

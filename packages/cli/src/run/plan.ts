@@ -1,8 +1,8 @@
 import { randomInt } from 'node:crypto';
 import type { ProtocolPlan } from '@synod/cluster/launcher/protocol';
-import { withUserCause } from '@synod/files/internal/modules';
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
 import { configurationOf, resolveModuleFile, simulationOf } from '@synod/simulator/internal';
+import { showModuleOutput } from '@synod/terminal/stdout';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
 import { RunJudge } from './judge.ts';
 
@@ -25,15 +25,12 @@ export async function planRun(protocol: string, choice: SimulationChoice): Promi
     throw invalid(
       `${specification.name} has no simulation, from which a run takes its nodes and requests; add one to its specification, or check its models with "synod check".`,
     );
-  const simulation = simulationOf(specification, choice.simulation);
+  const live = specification.simulations.find((each) => each.live);
+  const simulation = simulationOf(specification, choice.simulation ?? live?.name);
   const { nodes = simulation.nodes.default, clients = simulation.clients.default, seconds } = choice;
   const parameters = { nodes, clients, seconds, seed: choice.seed ?? randomInt(2 ** 31) };
-  let configuration: SimulationConfiguration;
-  try {
-    configuration = configurationOf(specification, { ...parameters, simulation: simulation.name, schedule: [] });
-  } catch (error) {
-    throw withUserCause(error);
-  }
+  const configuration = configurationOf(specification, { ...parameters, simulation: simulation.name, schedule: [] });
+  await showModuleOutput();
   checkMembers(specification, configuration);
   const module = resolveModuleFile(locateSpecification(protocol));
   const named = isSpecificationName(protocol) ? protocol : module;

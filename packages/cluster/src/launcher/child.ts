@@ -18,7 +18,8 @@ const KEEP_CODE = '--no-flush-bytecode';
 export function startChild(...command: ['node' | 'protocol', directory: string] | ['members']): ChildProcess {
   const child = fork(MAIN, command, {
     execArgv: [...process.execArgv, KEEP_CODE],
-    stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    // What a user's machine prints must not mix with the launcher's result.
+    stdio: ['ignore', command[0] === 'protocol' ? process.stderr.fd : 'inherit', 'inherit', 'ipc'],
   });
   child.on('error', () => {});
   return child;

@@ -1,4 +1,4 @@
-import { loadModule } from '@synod/files/internal/modules';
+import { loadModule, withUserCause } from '@synod/files/internal/modules';
 import {
   actorOf,
   assert,
@@ -50,6 +50,8 @@ export async function runProtocolNode(launch: Launch<ProtocolNodeConfig>): Promi
   };
   try {
     await Promise.race([work(), ending]);
+  } catch (error) {
+    throw withUserCause(error);
   } finally {
     await publisher?.stop();
     await system.shutdown();

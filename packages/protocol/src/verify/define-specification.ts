@@ -60,7 +60,7 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
     ...rest
   } = definition;
   for (const model of models) checkOptions('A model', model, 'name about nodes expected configure');
-  for (const each of simulations) checkOptions('A simulation', each, 'name about nodes clients swarm configure');
+  for (const each of simulations) checkOptions('A simulation', each, 'name about nodes clients swarm live configure');
   for (const mutant of mutants)
     checkOptions('A mutant', mutant, 'name mistake source role mutate violates check simulate');
   const withProperties = <T extends ClusterConfiguration>(given: Configured<T>) =>

@@ -173,5 +173,7 @@ export interface Simulation {
    * `synod sim` runs such a simulation by default.
    */
   readonly swarm?: boolean;
+  /** Whether `synod run` runs this simulation by default, for example because it is slow enough to watch. */
+  readonly live?: boolean;
   configure(run: SimulationParameters): SimulationConfiguration;
 }
