@@ -61,6 +61,8 @@ const actions = {
   analyse: act(HEARD, (intruder, { from: _, at: __, ...message }) => ({
     change: extendKnowledge(intruder, { heard: [message] }),
   })),
+  // Errors reveal nothing to the intruder, and a forged error has the same effect on a client as a timeout.
+  ignoreError: act('KRB_ERROR', () => ({})),
   learnOldKeys: act('intruder.compromise', (intruder, { key }) => {
     const keys = ticketsIn(intruder.heard).flatMap(({ encPart }) => cachedUnseal(TICKET, key, encPart)?.key ?? []);
     return { change: extendKnowledge(intruder, { keys }) };
@@ -94,8 +96,7 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(() => 1) 
   }),
   on: {
     ...Object.fromEntries(HEARD.map((type) => [type, { actions: 'analyse' } as const])),
-    // Errors reveal nothing to the intruder, and a forged error has the same effect on a client as a timeout.
-    KRB_ERROR: {},
+    KRB_ERROR: { actions: 'ignoreError' },
     'intruder.compromise': { actions: 'learnOldKeys' },
   },
   initial: 'listening',
