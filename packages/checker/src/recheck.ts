@@ -1,5 +1,11 @@
 import { type CheckConfiguration, type Specification, SynodError } from '@synod/protocol';
-import { type FaultOptions, LINEARIZABILITY, NO_WARNINGS, withFaults, withMutant } from '@synod/protocol/internal/verify';
+import {
+  type FaultOptions,
+  LINEARIZABILITY,
+  NO_WARNINGS,
+  withFaults,
+  withMutant,
+} from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import { checkUntil } from './check.ts';
 import { configurationOfSearch } from './draws.ts';
@@ -39,7 +45,17 @@ const OPTIONS = 'draw faults maxDepth minStates minSteps model mutant nodes orde
  */
 export async function recheck(specification: Specification, options: RecheckOptions): Promise<RecheckResult> {
   checkOptions('recheck', options, OPTIONS);
-  const { model, nodes, faults = {}, mutant, property, draw, minSteps = 0, minStates = MIN_STATES, ...search } = options;
+  const {
+    model,
+    nodes,
+    faults = {},
+    mutant,
+    property,
+    draw,
+    minSteps = 0,
+    minStates = MIN_STATES,
+    ...search
+  } = options;
   const whole = withFaults(named(specification.models, 'model', model).configure(nodes), faults);
   const { roles } =
     mutant === undefined ? specification : withMutant(specification, named(specification.mutants, 'mutant', mutant));
@@ -51,7 +67,8 @@ export async function recheck(specification: Specification, options: RecheckOpti
     // The initial state has depth 1, and the deepest states are not yet explored.
     ({ states, depth }) => states >= Math.max(minStates, MIN_STATES) && depth > minSteps + 1,
   );
-  const covered = `"${property}" in model ${model} with ${nodes} node${nodes === 1 ? '' : 's'}: ${describeExtent(result, search.order)}.`;
+  const fixed = result.fixed ? ', for one draw of the random numbers and the time' : '';
+  const covered = `"${property}" in model ${model} with ${nodes} node${nodes === 1 ? '' : 's'}: ${describeExtent(result, search.order)}${fixed}.`;
   const violated = result.properties.find(({ verdict }) => verdict === 'violated');
   if (violated) return { violation: describeViolation(violated), covered };
   const { verdict, kind, message } = named(result.properties, 'property', property);

@@ -1,6 +1,7 @@
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
 import { NO_WARNINGS } from '@synod/protocol/internal/verify';
-import { configurationOf, type SimulateOptions } from './options.ts';
+import { checkOptions } from '@synod/statechart/internal';
+import { configurationOf, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_SIMULATE } from './options.ts';
 import type { SimulationResult } from './result.ts';
 import { simulate } from './simulate.ts';
 import { isJudgedAtEnd, type Violation } from './violation.ts';
@@ -27,6 +28,7 @@ export function resimulate(
   saved: SavedViolation,
   options: SimulateOptions & { readonly seconds: number },
 ): ResimulateResult {
+  checkOptions('resimulate', options, SIMULATE_OPTIONS, { within: WITHIN_SIMULATE });
   const first = judge(specification, saved, options);
   if (first.violations.length > 0 || isJudgedAtEnd(saved)) return first;
   return judge(specification, saved, { ...options, seconds: options.seconds + EXTRA_SECONDS });
