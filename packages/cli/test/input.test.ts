@@ -36,7 +36,7 @@ describe('bad input gives a one-sentence error and exit status 2', () => {
     { args: ['delay', 'n1', 'n2', '60001'], says: /Expected a number from 0 to 60000/ },
     { args: ['duplicate', 'n1', 'n2'], says: /Missing required argument 'chance'/ },
     { args: ['skew', 'n1', '11'], says: /Expected a number from 0.1 to 10/ },
-    { args: ['run'], says: /^error USAGE: Missing required argument 'what'; see --help/ },
+    { args: ['run'], says: /^error USAGE: Missing required argument 'protocol'; see --help/ },
     { args: ['run', 'kv', '--nonsense'], says: /^error USAGE: Unknown option '--nonsense'; see --help/ },
     { args: ['run', 'kv', '--data', ''], says: /--data.*path of a directory/ },
     {

@@ -96,15 +96,11 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
     await command('stop');
   });
 
-  it('loses no first message, keeps the sender of a request, and follows crashStop', async () => {
+  it('loses no first message, and follows crashStop', async () => {
     const { recordsOf, command, stopAndValidate } = await runProtocol(CARELESS, '--simulation', 'crash-stop');
     const events = async () =>
       (await recordsOf('b')).flatMap((record) => (record.type === 'receive' ? [record.event] : []));
-    for (const event of [
-      { count: 1, from: 'peer@a' },
-      { count: 2, from: 'guest@c' },
-    ])
-      await expect.poll(events, WITHIN).toContainEqual(expect.objectContaining(event));
+    await expect.poll(events, WITHIN).toContainEqual(expect.objectContaining({ count: 1, from: 'peer@a' }));
     await command('fault', 'kill', 'a');
     await expect.poll(events, WITHIN).toContainEqual(expect.objectContaining({ type: 'down', down: 'peer@a' }));
     expect((await command('fault', 'restart', 'a')).err).toMatch(/CLUSTER_KIND: .*stays down/);
@@ -120,6 +116,7 @@ it.for([
   { args: ['entity-activation'], says: /SIMULATION_INVALID: entity-activation has no simulation, from which/ },
   { args: ['gossip', '--simulation', 'x'], says: /SIMULATION_INVALID: .*one of replicas, / },
   { args: ['paxos', '--nodes', '60'], says: /SIMULATION_INVALID: .*nodes 60; use an integer from/ },
+  { args: ['raft', '--simulation', 'swarm', '--seed', '1'], says: /SIMULATION_INVALID: A request has the sender / },
   { args: [CARELESS, '--simulation', 'no-role'], says: /SIMULATION_INVALID: peer@a has the unknown role "judge"/ },
   { args: [CARELESS, '--simulation', 'astray'], says: /SIMULATION_INVALID: A request is addressed to peer@z/ },
 ])('synod run says why it cannot run, before it starts anything: $says', async ({ args, says }) => {

@@ -46,6 +46,11 @@ function checkMembers({ roles }: Specification, { members, requests = [] }: Simu
   const addresses = new Set(members.map(({ address }) => address));
   const astray = requests.find(({ to }) => !addresses.has(to));
   if (astray) throw invalid(`A request is addressed to ${astray.to}, which is not a member; correct its address.`);
+  const named = requests.find(({ from }) => from !== undefined);
+  if (named)
+    throw invalid(
+      `A request has the sender ${named.from}, and only the simulator can send in another's name; leave out "from", let a member send the message, or choose another simulation with --simulation.`,
+    );
 }
 
 const invalid = (text: string): SynodError => new SynodError('SIMULATION_INVALID', text);

@@ -15,8 +15,8 @@ export function reportFailure({ level, code, text, count, error }: LogEntry): vo
 }
 
 /** Prints the messages that are lost by a mistake in the protocol, once for each type of message and reason. */
-export function reportLosses(system: System, { members, requests = [] }: SimulationConfiguration): void {
-  const known = new Set([...members.map(({ address }) => address), ...requests.map(({ from }) => from)]);
+export function reportLosses(system: System, { members }: SimulationConfiguration): void {
+  const known = new Set(members.map(({ address }) => address));
   const told = new Set<string>();
   system.trace$.subscribe((record) => {
     if (record.type !== 'drop' || record.to === undefined) return;

@@ -1,6 +1,5 @@
 import { nodeOf, type SimulationConfiguration } from '@synod/protocol';
 import { type Clock, type System, systemClock } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 
 /** Milliseconds before members are notified of a crash. By then the crashed node's last messages have arrived. */
 export const DETECTION_MS = 500;
@@ -17,10 +16,9 @@ export function makeRequests(
   const schedule = (index: number): void => {
     const request = own[index];
     if (!request) return;
-    const { from, to, event, atMs } = request;
+    const { to, event, atMs } = request;
     const make = () => {
-      if (from) internalsOf(system).host.send(from, to, event);
-      else system.send(to, event);
+      system.send(to, event);
       schedule(index + 1);
     };
     clock.setTimer(make, Math.max(0, atMs - clock.now()), true);
