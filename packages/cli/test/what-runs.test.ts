@@ -12,7 +12,11 @@ import {
 import { encodeReplay, parseReplay, recordReplay, replay, simulate } from '@synod/simulator';
 import { runSeeds } from '@synod/simulator/internal';
 import { labOfCounterexample } from '@synod/workbench/labs/labs';
-import { counterexampleFile, encodeCounterexample, parseCounterexample } from '@synod/workbench/saved-runs/counterexample-file';
+import {
+  counterexampleFile,
+  encodeCounterexample,
+  parseCounterexample,
+} from '@synod/workbench/saved-runs/counterexample-file';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise } from 'xstate';
@@ -57,7 +61,8 @@ function specify(a: Protocol, b?: Protocol, to: Address = 'b@n2', more: Partial<
         properties.find(({ verdict }) => verdict === 'violated') as Any,
         properties,
       );
-      return labOfCounterexample(specification, parseCounterexample(JSON.parse(encodeCounterexample(file as Any)))).first.verdict;
+      return labOfCounterexample(specification, parseCounterexample(JSON.parse(encodeCounterexample(file as Any))))
+        .first.verdict;
     },
   };
 }
