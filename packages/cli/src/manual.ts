@@ -30,7 +30,7 @@ const PAGES: Readonly<Record<string, string>> = {
   property: book('values'),
   recover: book('restore'),
   replay: book('replay'),
-  run: book('kv'),
+  run: book('run-protocol'),
   sim: book('models'),
   status: book('kv'),
   stop: book('kv'),

@@ -40,6 +40,6 @@ it('each command of the lease tutorial gives the documented output', { tags: 'ex
   // The page says that its simulation needs the store's guard.
   const store = join(folder, 'lease/store.ts');
   await writeFile(store, (await readFile(store, 'utf8')).replace('token >= store.token', 'true'));
-  const text = 'npx synod sim lease --seeds 1..50 --faults pause';
+  const text = 'npx synod sim lease --strict --seeds 1..50 --faults pause';
   expect(await typed(folder, { text, info: 'fails' }, file)).toContain('Fencing');
 });

@@ -35,4 +35,5 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   kv: 'read write keys etcd',
   'first-bug': 'write own custom protocol algorithm',
   models: 'simulate simulation network partition fault injection chaos',
+  'run-protocol': 'launch real processes record trace validation Stately inspector',
 };

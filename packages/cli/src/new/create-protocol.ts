@@ -64,8 +64,9 @@ const created = (place: string): readonly string[] =>
 const next = (place: string, install: readonly string[]): readonly string[] => [
   'Next:',
   ...install.map((command) => `  ${command}`),
-  `  npx synod check ${place}`,
-  `  npx synod sim ${place}`,
+  `  npx synod check ${place} --strict`,
+  `  npx synod sim ${place} --strict`,
+  `  npx synod run ${place}`,
   `  npx vitest run ${place}`,
 ];
 

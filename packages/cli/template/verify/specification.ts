@@ -39,7 +39,7 @@ export const specification = defineSpecification({
       }),
     },
   ],
-  // `synod sim`: random faults.
+  // `synod sim`: random faults. `synod run`: real processes.
   simulations: [
     {
       name: 'rounds',
