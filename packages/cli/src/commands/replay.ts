@@ -12,7 +12,7 @@ Examples:
   synod replay synod-raft-42.json --inspect
   synod replay synod-raft-42.json --as-test seed-42.test.ts
   synod check raft --mutant forgets-vote --save found.json; synod replay found.json
-  synod check lease --save found.json; synod replay found.json --module lease --as-test lease.test.ts`;
+  synod replay found.json --module lease --as-test lease.test.ts`;
 
 const FLAG_GROUPS = {
   'Results:': '--inspect --port --as-test --last --all --json',

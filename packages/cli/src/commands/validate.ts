@@ -13,8 +13,8 @@ interface ValidateOptions {
 }
 
 const EXAMPLES = `
-Several files are parts of one run: one file per node, as written by "synod run --trace", or in an app
-by recordTrace(system, file) of synod/runtime.
+Several files are parts of one run: one file per node, as written by "synod run --trace", or in an
+app by recordTrace(system, file) of synod/runtime.
 
 Examples:
   synod sim raft --trace trace.jsonl; synod validate trace.jsonl --machine raft
