@@ -52,7 +52,8 @@ describe('the API pages', { tags: ['exhaustive'] }, () => {
 
   it('print the dots of a rest parameter, also in the type of a constant or a field', () => {
     expect(pages.get('synod.md')).toContain('forgetting: (...fields: readonly string[])');
-    expect(signatures().filter((code) => /^(streamOf|within)\b/.test(code) && code.includes('(...')).length).toBe(2);
+    expect(pages.get('synod.md')).toContain('streamOf: (seed: number, ...purpose: readonly string[])');
+    expect(matches(/within\?: \(nodes: readonly NodeView[^)]*, \.\.\.network/g)).not.toEqual([]);
     expect(signatures().filter((code) => code.includes('__namedParameters'))).toEqual([]);
   });
 
