@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { followSteps, logStep } from '@synod/cluster/launcher/step-log';
 import type { JudgedProperty } from '@synod/inspector/internal';
-import { defineProtocol, type Property, type Protocol, type TraceRecord } from '@synod/protocol';
+import { defineProtocol, encodeRecording, type Property, type Protocol, type TraceRecord } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
 import { emptyDirectory, startCommand, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -42,7 +42,8 @@ describe('synod run', () => {
   }, 300_000);
 
   it('reports no violation of a correct protocol, and names what it cannot judge', async () => {
-    const { verdicts } = await run('careful');
+    const { launcher, verdicts } = await run('careful');
+    await launcher.saw(/Property "Few messages": Not judged: it reads the network/);
     expect(await verdicts()).toMatchObject({
       'One winner': 'Holds so far.',
       'A winner has a vote': 'Holds so far.',
@@ -91,6 +92,18 @@ describe('the judge', () => {
     const list = growing(() => 1);
     expect(await judge(list, short)).toMatch(/^Violated when one@n received add/);
     expect(await judge(list, short, false)).toBe('Not judged: some members have not started yet.');
+  });
+
+  it('says that the name of a field has made it a secret', () => {
+    const judged = new RunJudge(
+      { list: growing(() => 1) },
+      { members: [{ address: 'one@n', role: 'list' }], properties: [short] },
+    );
+    const event = { type: 'add', token: { queue: ['n2'] } };
+    judged.next(
+      JSON.parse(encodeRecording({ type: 'receive', actor: 'one@n', event, node: 'n', seq: 1, at: 0, clock: {} })),
+    );
+    expect(judged.properties[0]?.message).toMatch(/event\.token \(a secret\); .* so rename one that is none\.$/);
   });
 
   it('does not judge what it cannot reconstruct or evaluate', async () => {

@@ -61,7 +61,9 @@ it('the story of a cycle names its start and the stuck actors', async () => {
 it("a user's protocol without a view is narrated and explained", async () => {
   const { out } = await synod('sim', LOCK_WRONG, '--seed', '1', '--faults', 'delay', '--story', '--no-save');
   expect(out).toMatch(/n\d goes from \w+ to inside on Grant from s1\./);
-  expect(out).toMatch(/Mutual Exclusion is violated\. n\d has state inside; n\d has state inside\./);
+  expect(out).toMatch(
+    /Mutual Exclusion is violated\. n1 has state waiting; n2 has state inside; n3 has state inside\./,
+  );
 });
 
 it("the exported page of a user's protocol shows the earlier conflicting step, given its module", async () => {

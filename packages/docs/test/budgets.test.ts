@@ -4,7 +4,7 @@ import { pageFiles } from '../src/paths.ts';
 
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
-  { part: 'the book', files: /^packages\/docs\/book\//, words: 43_850 },
+  { part: 'the book', files: /^packages\/docs\/book\//, words: 43_860 },
   { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_000 },
   { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 35_910 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 31_810 },

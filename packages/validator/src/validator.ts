@@ -23,7 +23,7 @@ import {
   type TraceRecordOf,
 } from './replay/records.ts';
 import { type MissingSendReason, SkippedParts } from './skipped.ts';
-import type { RestoredRecord } from './trace/restore.ts';
+import { describeOpaque, type RestoredRecord } from './trace/restore.ts';
 import type { TraceVerdict, ValidationSummary, ValidationTarget, ValidatorOptions } from './verdict.ts';
 
 const DEFAULT_GUARANTEES = { fifo: true, once: true, prompt: true, byReference: false };
@@ -213,7 +213,9 @@ export class Validator {
     const lacks = opaque.filter((each) => each.startsWith(input ? 'input.' : 'context.'));
     if (!role || lacks.length > 0) {
       this.#actors.delete(address);
-      const why = role ? `the file could not store ${lacks.join(', ')}` : `"${protocol}" is not among the machines`;
+      const why = role
+        ? `the file could not store ${describeOpaque(lacks)}`
+        : `"${protocol}" is not among the machines`;
       this.#skipped.actor(address, why);
       return;
     }
@@ -271,7 +273,7 @@ export class Validator {
       this.#actors.delete(actor.address);
       this.#skipped.actor(
         actor.address,
-        `from record ${this.#counts.records} on: the file could not store ${opaque.join(', ')}`,
+        `from record ${this.#counts.records} on: the file could not store ${describeOpaque(opaque)}`,
       );
       return;
     }

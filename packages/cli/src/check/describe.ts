@@ -85,7 +85,7 @@ export const describeFixed = ({ fixed, draws = 1 }: CheckResult): string | undef
 function describeGrowth(growing: NonNullable<CheckResult['growing']>): string[] {
   if (growing.length === 0) return [];
   return [
-    'These values were still growing when the search stopped. If one has no limit, bound it with "within" in the model:',
+    'These values were still growing when the search stopped. If one has no limit, bound it in the model with "within", or messages with "maxInFlight":',
     ...growing.map(({ actor, field, largest }) => `  ${field} of ${actor} has reached ${formatCount(largest)}`),
   ];
 }

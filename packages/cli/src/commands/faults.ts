@@ -52,7 +52,7 @@ function addProcessCommands(program: Command): void {
     });
 
   withClusterOptions(program.command('restart').argument('<node>', 'a node, or "all" for every node that is down'))
-    .description('start a node; stop it first if it is running')
+    .description('start a node; one that you name is stopped first if it is running')
     .addHelpText('after', '\nExamples:\n  synod fault restart n2\n  synod fault restart all')
     .action(async (which: string, options: ClusterLocation) => {
       const running = await runningCluster(options);

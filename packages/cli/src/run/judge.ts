@@ -1,4 +1,4 @@
-import { memberInput, type PropertyJudge } from '@synod/cluster/launcher/protocol';
+import { memberInput, NOT_JUDGED, type PropertyJudge } from '@synod/cluster/launcher/protocol';
 import type { JudgedProperty } from '@synod/inspector/internal';
 import { type NodeView, nodeOf, type Property, type Protocol, type SimulationConfiguration } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
@@ -17,13 +17,13 @@ interface Change {
 }
 
 const ENDLESS = 'a real run has no end by which it must have come true';
-const NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
+const WHY_NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
   eventually: ENDLESS,
   leadsTo: ENDLESS,
   deadlock: 'a real run cannot tell that nothing more will happen',
 };
 
-const notJudged = (why: string) => ({ verdict: 'open', message: `Not judged: ${why}.` }) as const;
+const notJudged = (why: string) => ({ verdict: 'open', message: `${NOT_JUDGED}: ${why}.` }) as const;
 const HOLDS = { verdict: 'holds', message: 'Holds so far.' } as const;
 const NOT_REACHED = { verdict: 'open', message: 'Not reached so far.' } as const;
 
@@ -48,7 +48,7 @@ export class RunJudge implements PropertyJudge {
     this.#replays = configuration.members.map((member) => new MemberReplay(member, roles[member.role] as Protocol));
     this.#others = checksOfSimulatorOnly(configuration);
     for (const property of configuration.properties) {
-      const why = NOT_JUDGED[property.kind];
+      const why = WHY_NOT_JUDGED[property.kind];
       if (!why) this.#undecided.add(property);
       this.#set(property, notJudged(why ?? 'some members have not started yet'));
     }

@@ -30,6 +30,9 @@ export interface PropertyJudge {
   giveUp(why: string): readonly JudgedProperty[];
 }
 
+/** The start of the message of a property that has no verdict. */
+export const NOT_JUDGED = 'Not judged';
+
 /** The input of a member whose node has been started `restarts` times before. */
 export const memberInput = ({ input, changesOnRestart = [] }: Member, restarts: number) => ({
   ...input,
@@ -98,8 +101,10 @@ export class ProtocolCluster extends ProcessCluster {
     const { judge } = this.#plan;
     const show = (changed: readonly JudgedProperty[]) => {
       if (changed.length > 0) this.context.changed();
+      // Silence must mean that the properties hold, so the terminal also shows one that is no longer judged.
       for (const { name, verdict, message } of forTerminal(changed))
-        if (verdict === 'violated') this.context.tell(`Property "${name}": ${message}`);
+        if (verdict === 'violated' || message?.startsWith(NOT_JUDGED))
+          this.context.tell(`Property "${name}": ${message}`);
     };
     this.context.changed();
     try {

@@ -4,7 +4,7 @@ import { applyDurable, type DurableChange, type DurableState, Stepper } from '@s
 import { plainJson, type RecordedLine, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { sameJson } from '../same.ts';
-import { restoreRecordValues } from '../trace/restore.ts';
+import { describeOpaque, restoreRecordValues } from '../trace/restore.ts';
 import { compareStep } from './compare.ts';
 import type { TraceRecordOf } from './records.ts';
 
@@ -36,7 +36,7 @@ export class MemberReplay {
     const { record, opaque } = restoreRecordValues(line);
     const lacking = [...(record.hidden ?? []), ...opaque.filter((path) => !path.startsWith('context.'))];
     if (lacking.length > 0)
-      throw new Error(`the trace of ${this.member.address} hides or cannot store ${lacking.join(', ')}`);
+      throw new Error(`the trace of ${this.member.address} hides or cannot store ${describeOpaque(lacking)}`);
     if (record.type === 'spawn') return this.#start(record, input);
     if (record.type === 'transition') return this.#step(record);
     if (record.type === 'receive') this.#event = record.event;

@@ -97,3 +97,10 @@ const invalid = (path: TypeNote[0]): SynodError =>
     'TRACE_INVALID',
     `A line of the trace has a type for "${path.join('.')}" that does not match the value; check whether the file was edited.`,
   );
+
+/** Lists the values that a file could not store. Users rarely know that a field's name can make it a secret. */
+export const describeOpaque = (opaque: RestoredRecord['opaque']): string =>
+  opaque.join(', ') +
+  (opaque.some((each) => each.endsWith('(a secret)'))
+    ? '; a trace hides each field with the name of a credential, so rename one that is none'
+    : '');
