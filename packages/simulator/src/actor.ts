@@ -95,6 +95,8 @@ export class SimActor {
   start(): void {
     const recovered = this.node.disk.recover(this.index);
     const seed = seedFrom(`${this.#host.seed}/machine/${this.address}/${this.#incarnations}`);
+    // The record of the last step holds the previous list.
+    this.#transitions = [];
     const first = this.#initial(seed, recovered, this.#taken);
     if (!first) return;
     this.#snapshot = first.snapshot;
