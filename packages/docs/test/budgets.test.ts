@@ -10,7 +10,7 @@ const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 31_810 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_630 },
   { part: 'the changelog', files: /^CHANGELOG/, words: 6_150 },
-  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_080 },
+  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_070 },
 ];
 
 const pages = pageFiles().map((file) => ({

@@ -13,24 +13,25 @@ import { shell } from './support/shell.ts';
 
 afterAll(uninstall);
 
-/** The template has no mutant, so the test adds one. */
+/** The template has no mutant, so the test adds one, and a crash that reveals it. */
 const MUTANT = `mutants: [{ name: 'forgets-queue', mistake: 'The queue is not durable.', role: 'server',
-  mutate: forgetting('queue'), simulate: { simulation: 'rounds', faults: ['crash:high'], seeds: 300, seconds: 30 } }],`;
+  mutate: forgetting('queue'), check: { model: 'once', nodes: 2 } }],`;
 
 /** Each command for protocols with its output, in an order in which they work on the folder `lock`. */
 const COMMANDS: readonly (readonly [command: string, output: RegExp, status?: number | 'keeps running'])[] = [
   ['check lock --strict --model once --nodes 2 --crashes 1 --drops 1 --draws 2 --max-seconds 60', /Verdict: holds/],
-  ['check lock --all-models --workers 1', /holds/],
+  ['check lock --all-models', /holds/],
   ['check lock --search walk --seed 7 --max-seconds 1 --json', /"unknown"/, 3],
-  ['check lock --mutant forgets-queue --crashes 1 --property "Mutual Exclusion" --first --save found.json', /✗/, 1],
+  ['check lock --mutant forgets-queue --property "Mutual Exclusion" --first --save found.json', /✗/, 1],
   ['replay found.json --module lock', /It goes wrong at/],
   ['replay found.json --module lock --as-test found.test.ts', /found\.test\.ts/],
   ['mutants lock --only forgets-queue --workers 1', /1 of 1 mutants found/],
-  ['sim lock --strict --seeds 1..3 --seconds 5 --workers 1', /no seed failed/],
+  ['sim lock --strict --seeds 1..3 --minutes 0.1 --workers 1', /no seed failed/],
   [
     'sim lock --simulation rounds --seed 1 --seconds 9 --nodes 2 --clients 0 --faults delay:high --story --no-save --trace run.jsonl',
     /no property was violated/,
   ],
+  ['sim lock --mutant forgets-queue --seed 1 --seconds 5 --faults none', /no property was violated/],
   ['validate run.jsonl --machine lock', /^valid: /m],
   ['generate lock --role server --coverage transitions --out server.test.ts --json', /server\.test\.ts/],
   ['generate lock --cluster --model once --nodes 2 --out cluster.test.ts', /Wrote/],
@@ -54,7 +55,8 @@ function documentedCommands(): string[] {
   const protocols = readdirSync(join(ROOT, 'machines/src')).filter((name) => /^[a-z-]+$/.test(name) && name !== 'swim');
   const command = new RegExp(`(?<=synod )[a-z]+ (${protocols.join('|')})\\b[^\\n\`"#;|(]*`, 'g');
   const found = [...pageFiles(), ...help].flatMap((file) => read(file).match(command) ?? []);
-  return found.filter((each) => !/^(new|experiment|torture|bench) /.test(each));
+  // Workers on other computers need a NATS server, and have their own tests.
+  return found.filter((each) => !/^(new|experiment|torture|bench) |nats:/.test(each));
 }
 
 it('the list of commands has each flag that the manual shows for a built-in protocol', () => {
@@ -69,7 +71,9 @@ describe('in an app', { tags: 'exhaustive' }, () => {
     const folder = await installedApp();
     expect(await shell(folder, 'synod new lock').status).toBe(0);
     const file = join(folder, 'lock/verify/specification.ts');
-    const specification = (await readFile(file, 'utf8')).replace('  models: [', `${MUTANT}\n$&`);
+    const specification = (await readFile(file, 'utf8'))
+      .replace('  models: [', `${MUTANT}\n$&`)
+      .replace('members: members(count),', '$& faults: { crashes: 1 },');
     await writeFile(file, `import { forgetting } from 'synod';\n${specification}`);
     for (const [command, output, status = 0] of COMMANDS) {
       const running = shell(folder, `synod ${command}`);
@@ -89,7 +93,7 @@ describe('in an app', { tags: 'exhaustive' }, () => {
   }, 300_000);
 
   it("the README's command starts three-phase commit", async () => {
-    const [command] = /^npx synod run three-phase-commit/m.exec(read('README.md')) ?? [];
+    const [command] = /(?<=`)npx synod run three-phase-commit(?=`)/.exec(read('README.md')) ?? [];
     const running = shell(await installedApp(), `${command} --port 0`);
     expect(await running.shows(/^Inspector +http/m), running.output).toBe(true);
   }, 120_000);

@@ -8,7 +8,7 @@ import { formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
 import { loadMachine } from '@synod/testgen';
 import { requireSingleRole } from '@synod/workbench/load/machine-source';
-import { isSpecificationName, loadNamedSpecification } from '@synod/workbench/load/specifications';
+import { isSpecificationName, loadNamedSpecification, specificationIn } from '@synod/workbench/load/specifications';
 import { withImports } from '@synod/workbench/machine/scan';
 import { openSavedRun } from '@synod/workbench/saved-runs/records';
 import { type ChartFormat, countingRecords, EXPORT_FORMATS, type ExportFormat, type TraceFormat } from './formats.ts';
@@ -55,8 +55,8 @@ function checkFit(format: ExportFormat, source: string, options: ExportOptions):
   }
   if (format.of === 'page' && (actor.length > 0 || (node ?? from ?? to) !== undefined))
     throw usageError('The format html always contains the whole run; remove --actor, --node, --from and --to.');
-  if (role !== undefined && !isSpecificationName(source))
-    throw usageError(`--role applies only to built-in protocols, and ${source} is none; remove --role.`);
+  if (role !== undefined && !isMachine(source))
+    throw usageError(`--role applies only to protocols, and ${source} is a run; choose its actor with --actor.`);
   for (const [option, formats] of Object.entries(OPTIONS_OF)) {
     if (options[option as keyof typeof OPTIONS_OF] !== undefined && !formats.includes(options.export))
       throw usageError(
@@ -81,9 +81,11 @@ async function pageText(source: string, module: string | undefined): Promise<str
   return standalonePage(await loadRecording(source, module));
 }
 
-/** Whether the source is a machine and not the file of a run. */
+const isProtocol = (source: string): boolean => isSpecificationName(source) || specificationIn(source) !== undefined;
+
+/** Whether the source is a machine or a protocol, and not the file of a run. */
 const isMachine = (source: string): boolean =>
-  !existsSync(source) ? source.includes('#') || isSpecificationName(source) : /\.[cm]?[jt]sx?$/.test(source);
+  isProtocol(source) || (existsSync(source) ? /\.[cm]?[jt]sx?$/.test(source) : source.includes('#'));
 
 async function chartText(format: ChartFormat, source: string, options: ExportOptions, output: Output): Promise<string> {
   const library = await import('@synod/inspector/export');
@@ -99,7 +101,7 @@ async function chartText(format: ChartFormat, source: string, options: ExportOpt
 }
 
 async function machineChart(source: string, options: ExportOptions, remark: (text: string) => void): Promise<Chart> {
-  if (!isSpecificationName(source)) {
+  if (options.role === undefined && !isProtocol(source)) {
     const { machine, file } = await loadMachine(source);
     for (const note of describeLoading(file)) remark(note);
     // A processor of SCXML looks guards up by name.
