@@ -66,6 +66,8 @@ export interface ChartTransition {
   readonly description?: string;
   /** The source from `meta.source`, as for a state. */
   readonly source?: string;
+  /** Set by `meta: { usual: true }`: the transition is part of the usual way through the chart. */
+  readonly usual?: true;
 }
 
 /** A stable name of a transition: source state, event, and position among the candidates for that event. */
@@ -186,6 +188,7 @@ function transition(ref: TransitionRef, definition: Definition, delayOf: DelayOf
     reenter: definition.reenter,
     ...(definition.description ? { description: definition.description } : {}),
     ...sourceOf(definition.meta),
+    ...(Object(definition.meta).usual === true && { usual: true as const }),
   };
 }
 
