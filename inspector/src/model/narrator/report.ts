@@ -74,20 +74,6 @@ const MAX_SUMMARY = 200;
 /** The width of a text in average characters. Capitals are wider. */
 const widthOf = (text: string): number => text.length + 0.4 * (text.match(/[A-Z]/g)?.length ?? 0);
 
-/** Describes a mutant's steps by what they did, because the story's templates describe the original. */
-export function linesWithMutations(
-  { lines, wording, trace }: Narrator,
-  verdicts: Verdicts | undefined,
-): readonly NarratedLine[] {
-  const mutated = new Map(verdicts?.diagnosis?.mutatedSteps.map((step) => [step.record, step]));
-  if (mutated.size === 0) return lines;
-  return lines.map((line) => {
-    const step = line.tone !== 'routine' && line.index >= trace.first && mutated.get(line.index);
-    if (!step || trace.kind(line.index) !== 'transition') return line;
-    return { ...line, detail: undefined, others: [], ...wording.stepAt(line.index, step) };
-  });
-}
-
 /** Builds the report on a run's violation. */
 export function reportViolation(narrator: Narrator, verdicts: Verdicts | undefined): ViolationReport | undefined {
   const explanation = explainViolation(narrator.trace, verdicts, narrator.unit);

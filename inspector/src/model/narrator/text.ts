@@ -8,8 +8,9 @@ import { TraceLineError } from '../system/read.ts';
 import type { Verdicts } from '../system/verdicts.ts';
 import type { TimeUnit } from '../time-text.ts';
 import { causeText, lineTimeText, type NarratedLine, narratedSentenceOf } from './lines.ts';
+import { linesWithMutations } from './mutated-lines.ts';
 import { Narrator } from './narrator.ts';
-import { linesWithMutations, reportViolation } from './report.ts';
+import { reportViolation } from './report.ts';
 import { reportLines } from './report-lines.ts';
 
 /** One line of a story, as text. */
