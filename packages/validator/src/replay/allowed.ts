@@ -60,7 +60,7 @@ const brief = ({ ref, kind, event, guard, targets }: ChartState['transitions'][n
  */
 const IGNORED = new Set([
   ...['view', 'messages', 'member', 'source', 'description', 'delayMs', 'history', 'otherwise', 'invoke', 'output'],
-  ...['guard', 'actions', 'entry', 'exit', 'actionLabels', 'entryLabels', 'exitLabels'],
+  ...['guard', 'actions', 'entry', 'exit', 'actionLabels', 'entryLabels', 'exitLabels', 'usual'],
 ]);
 
 /** Serialises a chart with sorted keys and without the ignored fields. */
