@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext } from './context.ts';
 import { decision, proposal, reminder, report } from './messages.ts';
 import { actions, delays, guards, types } from './rules.ts';
@@ -33,7 +34,13 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
             { guard: 'hasReported', target: 'reporting' },
           ],
           on: {
-            'consensus.start': { guard: 'isBit', target: 'reporting', actions: 'start', description: 'Step 0: r := 1' },
+            'consensus.start': {
+              guard: 'isBit',
+              target: 'reporting',
+              actions: 'start',
+              description: 'Step 0: r := 1',
+              ...usual,
+            },
           },
         },
         reporting: {
@@ -44,13 +51,19 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
             target: 'proposing',
             actions: 'propose',
             description: 'Step 2: after N − t reports, propose the value that more than N/2 have, or else "?"',
+            ...usual,
           },
           after: { remindInterval: { target: 'reporting', reenter: true, actions: 'remind' } },
         },
         proposing: {
           description: 'Step 2: send (2, r, v, D) or (2, r, ?) to all',
           entry: 'sendProposal',
-          always: { guard: 'hasProposals', target: 'counting', description: 'Step 3: N − t proposals have arrived' },
+          always: {
+            guard: 'hasProposals',
+            target: 'counting',
+            description: 'Step 3: N − t proposals have arrived',
+            ...usual,
+          },
           after: { remindInterval: { target: 'proposing', reenter: true, actions: ['remind', 'sendReport'] } },
         },
         counting: {
@@ -60,12 +73,14 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
               target: '#benOr.decided',
               actions: 'decide',
               description: 'Step 3 (b): decide v',
+              ...usual,
             },
             {
               guard: 'oneProposes',
               target: 'reporting',
               actions: 'adopt',
               description: 'Steps 3 (a) and 4: x := v, next round',
+              ...usual,
             },
             {
               guard: 'hasCoin',
@@ -73,12 +88,12 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
               actions: 'toss',
               description: 'Steps 3 (c) and 4: x := the coin, next round',
             },
-            { target: 'tossing', actions: 'askForCoin' },
+            { target: 'tossing', actions: 'askForCoin', ...usual },
           ],
         },
         tossing: {
           description: 'Step 3 (c) with the coin of the embedder',
-          on: { 'coin.fall': { guard: 'isBit', target: 'reporting', actions: 'takeCoin' } },
+          on: { 'coin.fall': { guard: 'isBit', target: 'reporting', actions: 'takeCoin', ...usual } },
         },
       },
     },

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { delay, types } from './context.ts';
 import * as keys from './keys.ts';
 import * as lookups from './lookups.ts';
@@ -35,7 +36,7 @@ const machine = setup({
     starting: {
       always: [
         { guard: 'startsAsMember', target: 'member', description: 'A founder, or a member that restarts' },
-        { target: 'joining' },
+        { target: 'joining', ...usual },
       ],
     },
     joining: {
@@ -43,7 +44,7 @@ const machine = setup({
       entry: 'findPlace',
       after: { interval: { target: 'joining', reenter: true } },
       on: {
-        State: { guard: 'isPlaceToJoin', target: 'member', actions: ['abandonLookups', 'join', 'notify'] },
+        State: { guard: 'isPlaceToJoin', target: 'member', actions: ['abandonLookups', 'join', 'notify'], ...usual },
         'chord.leave': { target: 'left', actions: 'abandonLookups' },
       },
     },
@@ -53,7 +54,7 @@ const machine = setup({
       on: {
         'chord.lookup': { actions: 'findOwner' },
         'chord.put': { actions: 'findOwner' },
-        'chord.leave': { target: 'leaving', actions: ['abandonLookups', 'leave', 'handOverKeys'] },
+        'chord.leave': { target: 'leaving', actions: ['abandonLookups', 'leave', 'handOverKeys'], ...usual },
         FindSuccessor: { actions: 'answerLookup' },
         Found: { guard: 'isAwaited', actions: 'conclude' },
         GetState: { actions: 'tellState' },
@@ -69,7 +70,7 @@ const machine = setup({
           },
           initial: 'idle',
           states: {
-            idle: { after: { interval: 'fromSuccessor' } },
+            idle: { after: { interval: { target: 'fromSuccessor', ...usual } } },
             fromSuccessor: {
               description: 'Asks its successor for predecessor and successor list',
               entry: 'askSuccessor',
@@ -79,15 +80,16 @@ const machine = setup({
                     guard: 'namesCloserNode',
                     target: 'fromPredecessor',
                     actions: ['adoptSuccessors', 'askCloserNode'],
+                    ...usual,
                   },
-                  { guard: 'isAnswer', target: 'idle', actions: ['adoptSuccessors', 'notify'] },
+                  { guard: 'isAnswer', target: 'idle', actions: ['adoptSuccessors', 'notify'], ...usual },
                 ],
               },
               after: { timeout: { target: 'fromSuccessor', reenter: true, actions: 'dropSuccessor' } },
             },
             fromPredecessor: {
               description: "The successor's predecessor is closer. It becomes the successor if it answers",
-              on: { State: { guard: 'isAnswer', target: 'idle', actions: ['adoptSuccessors', 'notify'] } },
+              on: { State: { guard: 'isAnswer', target: 'idle', actions: ['adoptSuccessors', 'notify'], ...usual } },
               after: { timeout: { target: 'idle', actions: 'notify' } },
             },
           },
@@ -95,16 +97,25 @@ const machine = setup({
         rectify: {
           on: {
             Notify: [
-              { guard: 'isCloserPredecessor', target: '.idle', actions: ['adoptPredecessor', 'handOverKeys'] },
+              {
+                guard: 'isCloserPredecessor',
+                target: '.idle',
+                actions: ['adoptPredecessor', 'handOverKeys'],
+                ...usual,
+              },
               { guard: 'isFromPredecessor', actions: 'handOverKeys' },
             ],
           },
           initial: 'idle',
           states: {
-            idle: { on: { Notify: { guard: 'isFartherPredecessor', target: 'checking', actions: 'pingPredecessor' } } },
+            idle: {
+              on: {
+                Notify: { guard: 'isFartherPredecessor', target: 'checking', actions: 'pingPredecessor', ...usual },
+              },
+            },
             checking: {
               description: 'A node before the predecessor has notified. It takes over if the predecessor is dead',
-              on: { Pong: { guard: 'isFromPredecessor', target: 'idle', actions: 'keepPredecessor' } },
+              on: { Pong: { guard: 'isFromPredecessor', target: 'idle', actions: 'keepPredecessor', ...usual } },
               after: { timeout: { target: 'idle', actions: 'replacePredecessor' } },
             },
           },
@@ -125,7 +136,7 @@ const machine = setup({
     },
     leaving: {
       description: 'Hands its keys to its successor[ {before.successors.0.address}]',
-      always: { guard: 'hasNothingToHandOver', target: 'left' },
+      always: { guard: 'hasNothingToHandOver', target: 'left', ...usual },
       on: { Taken: { target: 'leaving', reenter: true, actions: 'releaseKeys' } },
       after: { timeout: { target: 'leaving', reenter: true, actions: ['tryNextSuccessor', 'handOverKeys'] } },
     },

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { rumorContext } from './rumor-context.ts';
 import { actions, delays, guards, types } from './rumor-rules.ts';
 
@@ -17,7 +18,12 @@ export const rumorMachine = setup({ types, delays, guards, actions }).createMach
           { guard: 'isTooLong', actions: 'refuse', description: 'Nobody would take it up' },
           { target: 'infected', actions: 'hear', description: 'The first to know' },
         ],
-        Rumor: { target: 'infected', actions: ['hear', 'sayWasNews'], description: 'Hears the rumour: spreads it' },
+        Rumor: {
+          target: 'infected',
+          actions: ['hear', 'sayWasNews'],
+          description: 'Hears the rumour: spreads it',
+          ...usual,
+        },
       },
       after: {
         cycle: { guard: 'pulls', target: 'susceptible', reenter: true, actions: 'ask' },
@@ -29,7 +35,7 @@ export const rumorMachine = setup({ types, delays, guards, actions }).createMach
         RumorFeedback: { actions: 'takeFeedback' },
       },
       after: {
-        cycle: { target: 'judging', description: 'A cycle is over' },
+        cycle: { target: 'judging', description: 'A cycle is over', ...usual },
       },
       initial: 'fresh',
       states: {
@@ -53,11 +59,13 @@ export const rumorMachine = setup({ types, delays, guards, actions }).createMach
           target: 'removed',
           actions: ['rest', 'ask'],
           description: 'k contacts were for nothing, or the coin says so',
+          ...usual,
         },
         {
           target: 'infected.spreading',
           actions: 'contact',
           description: 'Tells a random other (push), asks it (pull), or both',
+          ...usual,
         },
       ],
     },

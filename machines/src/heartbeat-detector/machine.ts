@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext } from './context.ts';
 import { actions, delays, guards, types } from './rules.ts';
 
@@ -43,6 +44,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
             target: 'suspected',
             actions: 'suspect',
             description: 'No heartbeat for Δ(p): suspect p',
+            ...usual,
           },
         ],
       },
@@ -69,6 +71,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
             target: 'alive',
             actions: ['hear', 'learnFromMistake', 'trust'],
             description: 'It was a mistake: trust p again and increase Δ(p)',
+            ...usual,
           },
           {
             guard: 'isBack',

@@ -1,5 +1,6 @@
 import { defineProtocol, type HostInput, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { type Key, unseal } from './crypto.ts';
 import { issueTicket } from './issue.ts';
@@ -105,7 +106,10 @@ const machine = setup({ types, guards, actions }).createMachine({
   states: {
     listening: {
       entry: 'forgetRequest',
-      on: { KRB_AS_REQ: { target: 'verifying', actions: 'decrypt' }, 'kerberos.clock': { actions: 'setClock' } },
+      on: {
+        KRB_AS_REQ: { target: 'verifying', actions: 'decrypt', ...usual },
+        'kerberos.clock': { actions: 'setClock' },
+      },
     },
     verifying: {
       always: [
@@ -114,7 +118,7 @@ const machine = setup({ types, guards, actions }).createMachine({
         { guard: 'failsPreauth', target: 'listening', actions: 'sendPreauthFailed' },
         { guard: 'isOutOfSkew', target: 'listening', actions: 'sendSkew' },
         { guard: 'isNeverValid', target: 'listening', actions: 'sendNeverValid' },
-        { target: 'listening', actions: 'issueTicket', description: 'A ticket-granting ticket' },
+        { target: 'listening', actions: 'issueTicket', description: 'A ticket-granting ticket', ...usual },
       ],
     },
   },

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './client-context.ts';
 import { actions, delays, guards } from './client-rules.ts';
 import { replies } from './messages.ts';
@@ -23,7 +24,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
       on: {
         'kerberos.login': [
           { guard: 'hasNoKey', actions: 'tellInvalid' },
-          { target: 'asExchange', actions: 'sendAsReq' },
+          { target: 'asExchange', actions: 'sendAsReq', ...usual },
         ],
         'kerberos.authenticate': { actions: 'tellLoggedOut' },
         'kerberos.renew': { actions: 'tellLoggedOut' },
@@ -31,7 +32,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
     },
     asExchange: {
       on: {
-        KRB_AS_REP: { guard: 'answersRequest', target: 'loggedIn', actions: 'keepTgt' },
+        KRB_AS_REP: { guard: 'answersRequest', target: 'loggedIn', actions: 'keepTgt', ...usual },
         KRB_ERROR: { guard: 'refusesRequest', target: 'loggedOut', actions: 'tellError' },
         'kerberos.logout': { target: 'loggedOut', actions: 'tellLoggedOut' },
       },
@@ -50,22 +51,29 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
             'kerberos.authenticate': [
               { guard: 'namesNoService', actions: 'tellInvalid' },
               { guard: 'hasTicket', target: 'apExchange', actions: ['want', 'sendApReq'] },
-              { target: 'tgsExchange', actions: ['want', 'sendTgsReq'] },
+              { target: 'tgsExchange', actions: ['want', 'sendTgsReq'], ...usual },
             ],
             'kerberos.renew': { target: 'renewing', actions: 'sendRenewal' },
             'kerberos.login': [
               { guard: 'hasNoKey', actions: 'tellInvalid' },
               { target: '#kerberosClient.asExchange', actions: ['destroyCredentials', 'sendAsReq'] },
             ],
-            'kerberos.logout': { target: '#kerberosClient.loggedOut' },
+            'kerberos.logout': { target: '#kerberosClient.loggedOut', ...usual },
           },
         },
         tgsExchange: {
-          on: { KRB_TGS_REP: { guard: 'answersRequest', target: 'apExchange', actions: ['keepTicket', 'sendApReq'] } },
+          on: {
+            KRB_TGS_REP: {
+              guard: 'answersRequest',
+              target: 'apExchange',
+              actions: ['keepTicket', 'sendApReq'],
+              ...usual,
+            },
+          },
           after: { timeout: { target: 'idle', actions: 'tellTimeout' } },
         },
         apExchange: {
-          on: { KRB_AP_REP: { guard: 'provesService', target: 'idle', actions: 'tellAuthenticated' } },
+          on: { KRB_AP_REP: { guard: 'provesService', target: 'idle', actions: 'tellAuthenticated', ...usual } },
           after: { timeout: { target: 'idle', actions: 'tellTimeout' } },
         },
         renewing: {

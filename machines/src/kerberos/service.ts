@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, type HostInput, rulesFor } from '@synod/protocol';
 import * as v from 'valibot';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { checksum, drawKey, type Key, seal } from './crypto.ts';
 import {
@@ -128,14 +129,22 @@ const machine = setup({ types, guards, actions }).createMachine({
   states: {
     listening: {
       entry: 'forgetRequest',
-      on: { KRB_AP_REQ: { target: 'verifying', actions: 'decrypt' }, 'kerberos.clock': { actions: 'setClock' } },
+      on: {
+        KRB_AP_REQ: { target: 'verifying', actions: 'decrypt', ...usual },
+        'kerberos.clock': { actions: 'setClock' },
+      },
     },
     verifying: {
       always: [
         ...TICKET_CHECKS,
         { guard: 'isReplay', target: 'listening', actions: 'sendRepeat' },
         { guard: 'isCacheFull', target: 'listening', actions: 'sendUnavailable' },
-        { target: 'listening', actions: 'accept', description: 'Proves itself in turn, and chooses the subkey' },
+        {
+          target: 'listening',
+          actions: 'accept',
+          description: 'Proves itself in turn, and chooses the subkey',
+          ...usual,
+        },
       ],
     },
   },

@@ -1,5 +1,6 @@
 import { defineProtocol, type HostInput, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { checksum, type Key } from './crypto.ts';
 import { issueTicket, type TicketGrant } from './issue.ts';
@@ -124,7 +125,10 @@ const machine = setup({ types, guards, actions }).createMachine({
   states: {
     listening: {
       entry: 'forgetRequest',
-      on: { KRB_TGS_REQ: { target: 'verifying', actions: 'decrypt' }, 'kerberos.clock': { actions: 'setClock' } },
+      on: {
+        KRB_TGS_REQ: { target: 'verifying', actions: 'decrypt', ...usual },
+        'kerberos.clock': { actions: 'setClock' },
+      },
     },
     verifying: {
       always: [
@@ -132,7 +136,7 @@ const machine = setup({ types, guards, actions }).createMachine({
         { guard: 'isModified', target: 'listening', actions: 'sendModified' },
         { guard: 'hasEnded', target: 'listening', actions: 'sendExpired' },
         { guard: 'asksToRenew', target: 'renewing' },
-        { target: 'granting' },
+        { target: 'granting', ...usual },
       ],
     },
     granting: {
@@ -142,6 +146,7 @@ const machine = setup({ types, guards, actions }).createMachine({
           target: 'listening',
           actions: 'issueTicket',
           description: 'It ends no later than the ticket-granting ticket',
+          ...usual,
         },
       ],
     },

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './context.ts';
 import { memberActions, memberGuards } from './member.ts';
 import * as messages from './messages.ts';
@@ -22,9 +23,9 @@ const machine = setup({
     process: {
       initial: 'idle',
       states: {
-        idle: { on: { 'mutex.request': { target: 'requesting', actions: 'request' } } },
+        idle: { on: { 'mutex.request': { target: 'requesting', actions: 'request', ...usual } } },
         requesting: {
-          always: { guard: 'hasAllLocks', target: 'critical', actions: 'tellGranted' },
+          always: { guard: 'hasAllLocks', target: 'critical', actions: 'tellGranted', ...usual },
           on: {
             Locked: { actions: 'countLock' },
             Failed: { actions: 'yieldAll' },
@@ -35,29 +36,29 @@ const machine = setup({
             ],
           },
         },
-        critical: { on: { 'mutex.release': { target: 'idle', actions: 'release' } } },
+        critical: { on: { 'mutex.release': { target: 'idle', actions: 'release', ...usual } } },
       },
     },
     member: {
       initial: 'free',
       states: {
-        free: { on: { Request: { target: 'locked', actions: 'lock' } } },
+        free: { on: { Request: { target: 'locked', actions: 'lock', ...usual } } },
         locked: {
           on: {
             Request: [
-              { guard: 'isFirst', target: 'inquiring', actions: 'inquire' },
+              { guard: 'isFirst', target: 'inquiring', actions: 'inquire', ...usual },
               { actions: 'refuse', description: 'An earlier request goes first' },
             ],
             Release: [
               { guard: 'isAwaited', target: 'locked', actions: 'lockNext' },
-              { target: 'free', actions: 'unlock' },
+              { target: 'free', actions: 'unlock', ...usual },
             ],
           },
         },
         inquiring: {
           on: {
             Request: [{ guard: 'isFirst', actions: 'overtake' }, { actions: 'refuse' }],
-            Yield: { target: 'locked', actions: 'exchange' },
+            Yield: { target: 'locked', actions: 'exchange', ...usual },
             Release: {
               target: 'locked',
               actions: 'lockNext',

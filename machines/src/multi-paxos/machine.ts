@@ -1,5 +1,6 @@
 import { setup } from 'xstate';
 import type { StateMachine } from '../_shared/replicated/index.ts';
+import { usual } from '../_shared/usual.ts';
 import * as acceptor from './acceptor.ts';
 import * as clients from './clients.ts';
 import * as connection from './connection.ts';
@@ -44,6 +45,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
           target: '.passive',
           actions: ['promise', 'replyPromise'],
           description: 'Phase 1b: promise, and tell what was accepted (§2.2)',
+          ...usual,
         },
         { actions: 'replyNack', description: 'A higher ballot was promised: say so (§2.2, its end)' },
       ],
@@ -85,7 +87,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
               description:
                 'No leader was heard since its own ballot: ask first whether a majority would answer another',
             },
-            { target: 'preparing', description: 'No message from a leader: start a ballot (§2.4, §3)' },
+            { target: 'preparing', description: 'No message from a leader: start a ballot (§2.4, §3)', ...usual },
           ],
         },
         on: {
@@ -100,6 +102,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
           guard: 'isPrepared',
           target: 'leading',
           description: 'A majority has promised, for all slots at once (§3)',
+          ...usual,
         },
         after: {
           leaderTimeout: [
@@ -119,6 +122,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
             target: 'passive',
             actions: 'adoptPromised',
             description: 'Abandon the ballot, and wait before the next (§2.2, §2.4)',
+            ...usual,
           },
         },
       },
@@ -138,7 +142,7 @@ export const replicaMachine = (stateMachine: StateMachine) =>
             actions: ['countAccepted', 'advanceChosen', 'propose'],
             description: 'Chosen, once a majority has accepted (§2.2)',
           },
-          Nack: { guard: 'isPreempted', target: 'passive', actions: 'adoptPromised' },
+          Nack: { guard: 'isPreempted', target: 'passive', actions: 'adoptPromised', ...usual },
           Pong: { actions: 'hear' },
           // A leader has already caught up and counts later slots itself, so it ignores a late CatchUp.
           CatchUp: {},

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { associationActions, associationGuards } from './association.ts';
 import { initialContext, types } from './context.ts';
 import { disciplineActions, disciplineGuards } from './discipline.ts';
@@ -31,10 +32,17 @@ const machine = setup({
   states: {
     NSET: {
       always: { guard: 'isTuned', target: 'FSET' },
-      on: { update: { target: 'FREQ', actions: ['noteFirst', 'step'], description: 'The clock is set' } },
+      on: { update: { target: 'FREQ', actions: ['noteFirst', 'step'], description: 'The clock is set', ...usual } },
     },
     FSET: {
-      on: { update: { target: 'SYNC', actions: 'step', description: 'The clock is set, and its frequency is known' } },
+      on: {
+        update: {
+          target: 'SYNC',
+          actions: 'step',
+          description: 'The clock is set, and its frequency is known',
+          ...usual,
+        },
+      },
     },
     FREQ: {
       on: {
@@ -42,7 +50,7 @@ const machine = setup({
           { guard: 'isEarlySpike', actions: 'suspect' },
           { guard: 'isEarly', actions: 'slewFast', description: 'The frequency is measured for 900 s' },
           { guard: 'isSpike', target: 'SYNC', actions: ['tuneByMeasurement', 'step'] },
-          { target: 'SYNC', actions: ['tuneByMeasurement', 'slew'] },
+          { target: 'SYNC', actions: ['tuneByMeasurement', 'slew'], ...usual },
         ],
       },
     },
@@ -54,6 +62,7 @@ const machine = setup({
             target: 'SPIK',
             actions: ['noteSpike', 'suspect'],
             description: 'Above 128 ms: wait and see',
+            ...usual,
           },
           { actions: ['tuneByLoop', 'slew'] },
         ],
@@ -64,7 +73,7 @@ const machine = setup({
         update: [
           { guard: 'isEarlySpike', actions: 'suspect' },
           { guard: 'isSpike', target: 'SYNC', actions: 'step', description: 'It has lasted 900 s: it is no spike' },
-          { target: 'SYNC', actions: ['tuneByLoop', 'slew'], description: 'It is over' },
+          { target: 'SYNC', actions: ['tuneByLoop', 'slew'], description: 'It is over', ...usual },
         ],
       },
     },

@@ -1,6 +1,7 @@
 import { type Address, rulesFor } from '@synod/protocol';
 import { isQuorum } from '@synod/quorum';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { isHigherBallot, sameBallot } from './ballot.ts';
 import { type LearnerContext, type LearnerInput, learnerContext } from './context.ts';
 import type { Chosen, ChosenKnown, LearnerEvent, PaxosMessage, Proposal, Value } from './messages.ts';
@@ -72,6 +73,7 @@ export const learnerMachine = rules.createMachine({
           target: 'learned',
           actions: 'learn',
           description: 'A majority has accepted one proposal: its value is chosen (§2.3)',
+          ...usual,
         },
       ],
       after: {

@@ -1,6 +1,7 @@
 import { assert, rulesFor } from '@synod/protocol';
 import { isQuorum } from '@synod/quorum';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { type Ballot, isHigherBallot, sameBallot } from './ballot.ts';
 import {
   drawBackoff,
@@ -80,7 +81,12 @@ export const proposerMachine = rules.createMachine({
   id: 'proposer',
   context: ({ input }) => proposerContext(input),
   on: {
-    Chosen: { target: '.decided', actions: 'learnChosen', description: 'A learner tells what was chosen (§2.3)' },
+    Chosen: {
+      target: '.decided',
+      actions: 'learnChosen',
+      description: 'A learner tells what was chosen (§2.3)',
+      ...usual,
+    },
   },
   initial: 'idle',
   states: {
@@ -91,7 +97,7 @@ export const proposerMachine = rules.createMachine({
         description: 'After a crash: begin a ballot higher than all before (§2.5)',
       },
       on: {
-        'proposer.propose': { target: 'preparing', actions: 'takeValue' },
+        'proposer.propose': { target: 'preparing', actions: 'takeValue', ...usual },
       },
     },
 
@@ -101,6 +107,7 @@ export const proposerMachine = rules.createMachine({
         guard: 'isPrepared',
         target: 'proposing',
         description: 'Phase 2a: a majority has promised (§2.2)',
+        ...usual,
       },
       after: {
         roundTimeout: { target: 'backingOff', description: 'Something was lost: give the ballot up' },
@@ -112,6 +119,7 @@ export const proposerMachine = rules.createMachine({
           target: 'backingOff',
           actions: 'adoptPromised',
           description: 'Abandon a proposal that cannot be accepted any more (§2.2, its end)',
+          ...usual,
         },
       },
     },
@@ -122,14 +130,18 @@ export const proposerMachine = rules.createMachine({
         roundTimeout: { target: 'backingOff' },
       },
       on: {
-        Nack: { guard: 'isPreempted', target: 'backingOff', actions: 'adoptPromised' },
+        Nack: { guard: 'isPreempted', target: 'backingOff', actions: 'adoptPromised', ...usual },
       },
     },
 
     backingOff: {
       entry: ['abandonBallot', 'drawBackoff'],
       after: {
-        backoff: { target: 'preparing', description: 'Try again, after a wait in which others may finish (§2.4)' },
+        backoff: {
+          target: 'preparing',
+          description: 'Try again, after a wait in which others may finish (§2.4)',
+          ...usual,
+        },
       },
       on: {
         Nack: { guard: 'isPreempted', actions: 'adoptPromised' },

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext } from './context.ts';
 import { actions, delays, guards, types } from './rules.ts';
 
@@ -32,12 +33,12 @@ export const phiMachine = setup({ types, delays, guards, actions }).createMachin
             actions: 'countAnew',
             description: 'The timer is late: this process was paused, and its own silence is no evidence',
           },
-          { target: 'suspected', actions: 'suspect', description: 'φ has reached the threshold' },
+          { target: 'suspected', actions: 'suspect', description: 'φ has reached the threshold', ...usual },
         ],
       },
     },
     suspected: {
-      on: { Heartbeat: { guard: 'isFresh', target: 'alive', actions: ['sample', 'announceTrusted'] } },
+      on: { Heartbeat: { guard: 'isFresh', target: 'alive', actions: ['sample', 'announceTrusted'], ...usual } },
       after: {
         failThreshold: [
           { guard: 'stoodStill', target: 'suspected', reenter: true, actions: 'countAnew' },

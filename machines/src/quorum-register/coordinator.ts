@@ -2,6 +2,7 @@ import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
 import { read, write } from '../_shared/store/messages.ts';
 import { isInvalid, reject, rejectInvalidTransition } from '../_shared/store/validation.ts';
+import { usual } from '../_shared/usual.ts';
 import { coordinatorContext, types } from './context.ts';
 import { propagateReply, queryReply } from './messages.ts';
 import { actions, delays, guards } from './rules.ts';
@@ -28,7 +29,7 @@ const machine = setup({
   },
   initial: 'idle',
   states: {
-    idle: { id: 'idle', always: { guard: 'hasRequest', target: 'operating', actions: 'begin' } },
+    idle: { id: 'idle', always: { guard: 'hasRequest', target: 'operating', actions: 'begin', ...usual } },
     operating: {
       after: { timeout: { target: 'idle', actions: 'giveUp' } },
       initial: 'querying',
@@ -38,7 +39,7 @@ const machine = setup({
           entry: 'sendQuery',
           on: { QueryReply: { guard: 'isCurrent', actions: 'noteAnswer' } },
           after: { retry: { target: 'querying', reenter: true } },
-          always: { guard: 'hasReadQuorum', target: 'deciding' },
+          always: { guard: 'hasReadQuorum', target: 'deciding', ...usual },
         },
         deciding: {
           always: [
@@ -47,6 +48,7 @@ const machine = setup({
               target: 'propagating',
               actions: 'chooseVersion',
               description: 'A version above all that it has seen',
+              ...usual,
             },
             {
               guard: 'needsWriteBack',
@@ -61,7 +63,7 @@ const machine = setup({
           entry: 'sendLatest',
           on: { PropagateReply: { guard: 'isCurrent', actions: 'noteHolder' } },
           after: { retry: { target: 'propagating', reenter: true } },
-          always: { guard: 'hasWriteQuorum', target: '#idle', actions: 'respond' },
+          always: { guard: 'hasWriteQuorum', target: '#idle', actions: 'respond', ...usual },
         },
       },
     },

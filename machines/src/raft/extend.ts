@@ -16,6 +16,7 @@ interface Transition<Guard, Action> {
   readonly reenter?: true;
   readonly actions?: OneOrMore<Action>;
   readonly description?: string;
+  readonly meta?: { readonly usual: true };
 }
 
 /** A part of a chart, in XState's notation. */

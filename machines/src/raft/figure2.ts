@@ -1,5 +1,6 @@
 import { setup } from 'xstate';
 import type { StateMachine } from '../_shared/replicated/index.ts';
+import { usual } from '../_shared/usual.ts';
 import { clientActions } from './clients.ts';
 import { initialContext } from './context.ts';
 import { leaderActions, leaderGuards } from './leader.ts';
@@ -35,6 +36,7 @@ export const figure2Machine = (stateMachine: StateMachine) =>
         target: '.follower',
         actions: ['adoptTerm', 'handleAgain'],
         description: 'A higher term: set currentTerm = T, convert to follower (§5.1)',
+        ...usual,
       },
       RequestVote: {
         guard: 'seesNoHigherTerm',
@@ -61,6 +63,7 @@ export const figure2Machine = (stateMachine: StateMachine) =>
             target: 'candidate',
             description:
               'No message from a leader and no vote granted for an election timeout: start an election (§5.2)',
+            ...usual,
           },
         },
         on: {
@@ -100,12 +103,14 @@ export const figure2Machine = (stateMachine: StateMachine) =>
           guard: 'hasMajority',
           target: 'leader',
           description: 'Votes received from a majority of servers: become leader (§5.2)',
+          ...usual,
         },
         after: {
           electionTimeout: {
             target: 'candidate',
             reenter: true,
             description: 'Election timeout elapses: start a new election (§5.2)',
+            ...usual,
           },
         },
         on: {
@@ -115,6 +120,7 @@ export const figure2Machine = (stateMachine: StateMachine) =>
             target: 'follower',
             actions: 'handleAgain',
             description: 'AppendEntries received from the new leader: convert to follower (§5.2)',
+            ...usual,
           },
         },
       },

@@ -1,5 +1,6 @@
 import { type Address, defineProtocol, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { type Branch, type CoordinatorEvent, type ToParticipant, toCoordinator, type Vote } from './messages.ts';
 import { coordinatorStory } from './story.ts';
 import { KEEP_MS, MAX_VOTE_RETRIES, RETRY_MS } from './timing.ts';
@@ -116,11 +117,17 @@ export const coordinatorMachine = setup({
   initial: 'initial',
   states: {
     initial: {
-      on: { 'transaction.begin': { target: 'preparing', description: 'Phase 1: ask one participant after the other' } },
+      on: {
+        'transaction.begin': {
+          target: 'preparing',
+          description: 'Phase 1: ask one participant after the other',
+          ...usual,
+        },
+      },
     },
     preparing: {
       entry: 'askNext',
-      always: { guard: 'haveAllVoted', target: 'deciding' },
+      always: { guard: 'haveAllVoted', target: 'deciding', ...usual },
       after: {
         retry: [
           {
@@ -141,7 +148,7 @@ export const coordinatorMachine = setup({
           actions: 'countVote',
           description: 'A vote is yes: ask the next participant',
         },
-        Refused: { target: 'aborted', actions: 'noteVoteNo', description: 'A vote is no: abort' },
+        Refused: { target: 'aborted', actions: 'noteVoteNo', description: 'A vote is no: abort', ...usual },
       },
     },
     deciding: {
@@ -156,6 +163,7 @@ export const coordinatorMachine = setup({
           target: 'committing',
           actions: 'logCommit',
           description: 'Phase 2: all votes are yes, write the commit record',
+          ...usual,
         },
       ],
     },
@@ -165,6 +173,7 @@ export const coordinatorMachine = setup({
         guard: 'haveAllAcked',
         target: 'committed',
         description: 'All have acknowledged: the client gets its answer',
+        ...usual,
       },
       after: {
         retry: { target: 'committing', reenter: true, description: 'Tell those again that have not acknowledged' },

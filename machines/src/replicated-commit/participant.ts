@@ -1,5 +1,6 @@
 import { type Address, defineProtocol, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { type Branch, type ParticipantEvent, type ToCoordinator, toParticipant, type Vote } from './messages.ts';
 import { participantStory } from './story.ts';
 import { RETRY_MS } from './timing.ts';
@@ -69,13 +70,19 @@ export const participantMachine = setup({ types, guards, actions, delays: { retr
           target: 'waiting',
           actions: 'logPart',
           description: 'Write the redo record, and queue for the locks',
+          ...usual,
         },
       },
     },
     waiting: {
       on: {
-        'locks.granted': { target: 'prepared', actions: 'logVote', description: 'It has its locks: vote yes' },
-        'locks.refused': { target: 'idle', actions: 'voteNo', description: 'Too many wait: vote no' },
+        'locks.granted': {
+          target: 'prepared',
+          actions: 'logVote',
+          description: 'It has its locks: vote yes',
+          ...usual,
+        },
+        'locks.refused': { target: 'idle', actions: 'voteNo', description: 'Too many wait: vote no', ...usual },
         Abort: { target: 'idle' },
       },
     },
@@ -91,13 +98,19 @@ export const participantMachine = setup({ types, guards, actions, delays: { retr
           target: 'committing',
           actions: 'logBranch',
           description: 'Do what the redo record says',
+          ...usual,
         },
-        Abort: { target: 'idle', description: 'Release the locks' },
+        Abort: { target: 'idle', description: 'Release the locks', ...usual },
       },
     },
     committing: {
       on: {
-        'redo.done': { target: 'committed', actions: 'logResult', description: 'Release the locks, and acknowledge' },
+        'redo.done': {
+          target: 'committed',
+          actions: 'logResult',
+          description: 'Release the locks, and acknowledge',
+          ...usual,
+        },
       },
     },
     committed: {
@@ -105,7 +118,7 @@ export const participantMachine = setup({ types, guards, actions, delays: { retr
       after: { retry: { target: 'committed', reenter: true, description: 'Acknowledge again' } },
       on: {
         Commit: { actions: 'sendAck', description: 'Its Ack was lost' },
-        Forget: { target: 'idle' },
+        Forget: { target: 'idle', ...usual },
       },
     },
   },

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './callee-context.ts';
 import { actions, guards } from './callee-rules.ts';
 import { toCallee } from './messages.ts';
@@ -20,16 +21,22 @@ const machine = setup({ types, guards, actions }).createMachine({
       description: 'Knows nothing of the activity, and needs no memory',
       on: {
         Bind: { target: 'bound', actions: ['newBinding', 'sendBound', 'keepWaiting'] },
-        Call: { guard: 'isNewCall', target: 'bound.executing', actions: ['newBinding', 'execute'] },
+        Call: { guard: 'isNewCall', target: 'bound.executing', actions: ['newBinding', 'execute'], ...usual },
       },
     },
     bound: {
       on: {
         Bind: { actions: ['sendBound', 'keepWaiting'] },
-        Call: { guard: 'isNewCall', target: '.executing', actions: 'execute', description: 'The duplicate filter' },
+        Call: {
+          guard: 'isNewCall',
+          target: '.executing',
+          actions: 'execute',
+          description: 'The duplicate filter',
+          ...usual,
+        },
         Cancel: { guard: 'isThisOrLater', target: '.idle', actions: ['discard', 'sendUnknown'] },
         More: { guard: 'isThisCall', actions: ['dropItems', 'keepWaiting'] },
-        'rpc.silence': { target: 'unbound', actions: 'forget' },
+        'rpc.silence': { target: 'unbound', actions: 'forget', ...usual },
       },
       initial: 'idle',
       states: {
@@ -49,7 +56,7 @@ const machine = setup({ types, guards, actions }).createMachine({
             Cancel: { guard: 'isThisOrLater', target: 'idle', actions: ['abort', 'discard', 'sendUnknown'] },
             'rpc.yield': { guard: 'hasRoom', actions: 'sendItem' },
             'rpc.return': [
-              { guard: 'keepsResult', target: 'replied', actions: ['executed', 'sendResult'] },
+              { guard: 'keepsResult', target: 'replied', actions: ['executed', 'sendResult'], ...usual },
               { target: 'idle', actions: ['executed', 'sendResult'] },
             ],
             'rpc.deadline': [
@@ -64,7 +71,7 @@ const machine = setup({ types, guards, actions }).createMachine({
           on: {
             Call: { guard: 'isDuplicate', actions: ['retransmit', 'keepWaiting'] },
             Probe: { guard: 'isThisCall', actions: ['dropItems', 'retransmit', 'keepWaiting'] },
-            Ack: { guard: 'isThisCall', target: 'idle', actions: 'discard' },
+            Ack: { guard: 'isThisCall', target: 'idle', actions: 'discard', ...usual },
           },
         },
       },

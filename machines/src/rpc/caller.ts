@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './caller-context.ts';
 import { actions, delays, guards } from './caller-rules.ts';
 import { toCaller } from './messages.ts';
@@ -16,7 +17,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
         'rpc.call': [
           { guard: 'needsBinding', target: 'outstanding.binding', actions: 'begin' },
           { guard: 'sendsOnce', target: 'outstanding.waiting', actions: ['begin', 'sendCall'], description: 'Maybe' },
-          { target: 'outstanding.calling', actions: 'begin' },
+          { target: 'outstanding.calling', actions: 'begin', ...usual },
         ],
       },
       initial: 'idle',
@@ -24,7 +25,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
         idle: {},
         returned: {
           description: 'The next call acknowledges the result, if it comes soon',
-          after: { ackDelay: { target: 'idle', actions: 'sendAck' } },
+          after: { ackDelay: { target: 'idle', actions: 'sendAck', ...usual } },
         },
         cancelling: {
           entry: 'sendCancel',
@@ -35,7 +36,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
     },
     outstanding: {
       on: {
-        Result: { guard: 'isItsResult', target: 'free.returned', actions: 'takeResult' },
+        Result: { guard: 'isItsResult', target: 'free.returned', actions: 'takeResult', ...usual },
         Unknown: [
           { guard: 'mayRunAgain', target: '.calling', description: 'At least once' },
           { guard: 'isThisCall', target: 'free', actions: ['dropBinding', 'failUnknown'] },
@@ -60,7 +61,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
           entry: 'sendCall',
           after: { retransmit: { target: 'calling', reenter: true, actions: 'backOff' } },
           on: {
-            Ack: { guard: 'isThisCall', target: 'waiting', actions: 'keepWaiting' },
+            Ack: { guard: 'isThisCall', target: 'waiting', actions: 'keepWaiting', ...usual },
             Item: { guard: 'isNewItem', target: 'waiting', actions: ['takeItem', 'keepWaiting'] },
             'rpc.reconnected': { actions: 'sendCall' },
           },

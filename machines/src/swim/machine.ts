@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { callActions } from './calls.ts';
 import { initialContext } from './context.ts';
 import { exchangeActions, exchangeDelays, exchangeGuards } from './exchange.ts';
@@ -73,7 +74,7 @@ export const swimMachine = setup({
     joining: {
       entry: 'askSeed',
       always: [
-        { guard: 'knowsOthers', target: 'member', actions: 'announce', description: 'A seed let it in' },
+        { guard: 'knowsOthers', target: 'member', actions: 'announce', description: 'A seed let it in', ...usual },
         { guard: 'hasNoSeeds', target: 'member', actions: 'announceAlone', description: 'The first of its cluster' },
       ],
       after: {
@@ -93,7 +94,7 @@ export const swimMachine = setup({
     member: {
       type: 'parallel',
       on: {
-        'member.leave': { target: 'leaving' },
+        'member.leave': { target: 'leaving', ...usual },
         'member.call': { actions: 'call', description: 'The host asks which of these nodes answer' },
         'member.suspect': { actions: 'suspectSilent', description: 'These members answer no calls' },
         'member.exchange': { actions: 'exchangeWith', description: 'The host has found a node that is no member' },
@@ -102,7 +103,7 @@ export const swimMachine = setup({
         detector: {
           initial: 'settling',
           states: {
-            settling: { after: { settling: 'probing' } },
+            settling: { after: { settling: { target: 'probing', ...usual } } },
             probing: {
               entry: 'startProbe',
               after: {
@@ -119,12 +120,14 @@ export const swimMachine = setup({
               initial: 'direct',
               states: {
                 direct: {
-                  always: { guard: 'isAnswered', target: 'answered' },
-                  after: { pingTimeout: { target: 'indirect', description: 'No answer: ask k others (§3.1)' } },
+                  always: { guard: 'isAnswered', target: 'answered', ...usual },
+                  after: {
+                    pingTimeout: { target: 'indirect', description: 'No answer: ask k others (§3.1)', ...usual },
+                  },
                 },
                 indirect: {
                   entry: 'askOthers',
-                  always: { guard: 'isAnswered', target: 'answered' },
+                  always: { guard: 'isAnswered', target: 'answered', ...usual },
                 },
                 answered: {},
               },
@@ -155,7 +158,7 @@ export const swimMachine = setup({
       entry: ['leave', 'sayGoodbye'],
       always: { guard: 'isAlone', target: 'left' },
       on: { PushPull: { guard: 'isJoinRequest', description: 'Only a member admits a joiner' } },
-      after: { leaving: { target: 'left', description: 'The notified members spread the news' } },
+      after: { leaving: { target: 'left', description: 'The notified members spread the news', ...usual } },
     },
 
     left: { type: 'final', entry: 'announceDeparture' },

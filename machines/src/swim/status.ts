@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { actions, guards, types } from './status-rules.ts';
 
 const accept = { guard: 'overrides', actions: ['accept', 'spread'] } as const;
@@ -21,7 +22,7 @@ export const statusMachine = setup({ types, guards, actions }).createMachine({
     unknown: {
       description: 'Confirm and Leave are ignored, or tables would pass former members around forever',
       on: {
-        Alive: { target: 'alive', actions: ['accept', 'spread'], description: 'The member has joined' },
+        Alive: { target: 'alive', actions: ['accept', 'spread'], description: 'The member has joined', ...usual },
         Suspect: { target: 'suspect', actions: ['accept', 'spread'] },
       },
     },
@@ -30,7 +31,7 @@ export const statusMachine = setup({ types, guards, actions }).createMachine({
       on: {
         Alive: { ...accept, description: 'Alive i overrides Alive j if i > j (§4.2)' },
         Suspect: [
-          { ...accept, target: 'suspect', description: 'Suspect i overrides Alive j if i ≥ j (§4.2)' },
+          { ...accept, target: 'suspect', description: 'Suspect i overrides Alive j if i ≥ j (§4.2)', ...usual },
           refuted,
         ],
         Confirm: [{ ...accept, target: 'suspect', description: 'A reported death only starts a suspicion' }, refuted],
@@ -42,13 +43,18 @@ export const statusMachine = setup({ types, guards, actions }).createMachine({
       entry: 'startSuspicion',
       exit: 'endSuspicion',
       on: {
-        Alive: { ...accept, target: 'alive', description: 'Alive i overrides Suspect j if i > j (§4.2)' },
+        Alive: { ...accept, target: 'alive', description: 'Alive i overrides Suspect j if i > j (§4.2)', ...usual },
         Suspect: suspectedAgain,
         Confirm: suspectedAgain,
         Leave: { ...accept, target: 'gone.left' },
         'suspicion.elapsed': [
           { guard: 'wasPaused', actions: 'startSuspicion', description: 'A refutation may be waiting unread' },
-          { target: 'gone.dead', actions: 'spread', description: 'The member has not refuted in time (§4.2)' },
+          {
+            target: 'gone.dead',
+            actions: 'spread',
+            description: 'The member has not refuted in time (§4.2)',
+            ...usual,
+          },
         ],
       },
     },

@@ -1,5 +1,6 @@
 import { assert } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { abortUnstarted, forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
@@ -35,6 +36,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
           target: 'wait',
           actions: 'requestVotes',
           description: 'Phase 1: write start-3PC record, send VOTE-REQ to all participants',
+          ...usual,
         },
         FinishedRequest: abortUnstarted('abort'),
       },
@@ -47,6 +49,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
         target: 'preCommit',
         actions: 'sendPreCommit',
         description: 'Phase 2: all votes are yes, send PRE-COMMIT to all participants',
+        ...usual,
       },
       after: {
         voteTimeout: {
@@ -58,7 +61,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
       on: {
         Vote: [
           { guard: 'isYes', actions: 'countVote' },
-          { target: 'abort', actions: 'sendAbort', description: 'A vote is no: decide abort' },
+          { target: 'abort', actions: 'sendAbort', description: 'A vote is no: decide abort', ...usual },
         ],
       },
     },
@@ -77,6 +80,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
             target: '#coordinator.commit',
             actions: 'sendCommit',
             description: 'Phase 3: all have acknowledged, send COMMIT to all participants',
+            ...usual,
           },
           after: {
             ackTimeout: {

@@ -1,3 +1,4 @@
+import { usual } from '../_shared/usual.ts';
 import { abortUnstarted } from '../two-phase-commit/forgetting.ts';
 
 // The transitions that the participant and the quorum participant have in common.
@@ -15,8 +16,9 @@ export const transitionsBeforeVote = {
         target: 'wait',
         actions: 'voteYes',
         description: 'Write a yes record, vote yes: from now on it is uncertain',
+        ...usual,
       },
-      { target: 'abort', actions: 'voteNo', description: 'Vote no and abort' },
+      { target: 'abort', actions: 'voteNo', description: 'Vote no and abort', ...usual },
     ],
     Abort: { target: 'abort' },
     StateRequest: {

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { participantContext } from './context.ts';
 import { actions, delays, guards, types } from './participant-rules.ts';
@@ -135,14 +136,19 @@ export const participantMachine = participant.createMachine({
 
     wait: {
       description: 'Has voted yes, and is uncertain',
-      on: adoptDecision,
+      on: { ...adoptDecision, Abort: { target: 'abort', ...usual } },
       initial: 'following',
-      states: { following, collecting, judging, recovering },
+      states: {
+        following: { ...following, on: { ...following.on, PreCommit: { ...following.on.PreCommit, ...usual } } },
+        collecting,
+        judging,
+        recovering,
+      },
     },
 
     preCommit: {
       description: 'Knows that all have voted yes',
-      on: adoptDecision,
+      on: { ...adoptDecision, Commit: { target: 'commit', ...usual } },
       initial: 'following',
       states: {
         following,

@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { abortUnstarted, forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
@@ -26,6 +27,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
           target: 'wait',
           actions: 'requestVotes',
           description: 'Phase 1: ask all participants for their votes',
+          ...usual,
         },
         FinishedRequest: abortUnstarted('abort'),
         StateRequest: {
@@ -42,6 +44,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
         guard: 'haveAllVoted',
         target: 'preCommit',
         description: 'Phase 2: all votes are yes',
+        ...usual,
       },
       after: {
         voteTimeout: {
@@ -60,7 +63,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
             description: 'Ordered: ask the next participant, with a new timeout',
           },
           { guard: 'isYes', actions: 'countVote' },
-          { target: 'abort', actions: 'sendAbort', description: 'A vote is no: abort' },
+          { target: 'abort', actions: 'sendAbort', description: 'A vote is no: abort', ...usual },
         ],
         StateRequest: {
           guard: 'hasVote',
@@ -78,6 +81,7 @@ export const quorumCoordinatorMachine = setup({ types, delays, guards, actions }
         target: 'commit',
         actions: 'sendCommit',
         description: 'Phase 3: a commit quorum is prepared to commit',
+        ...usual,
       },
       after: {
         ackTimeout: {

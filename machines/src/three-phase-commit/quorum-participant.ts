@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { forgetWhenAllFinished, forgotten } from '../two-phase-commit/forgetting.ts';
 import { participantContext } from './context.ts';
 import { adoptDecision, transitionsBeforeVote } from './participant-transitions.ts';
@@ -78,14 +79,17 @@ export const quorumParticipantMachine = participant.createMachine({
           target: 'preCommit',
           actions: 'ackPreCommit',
           description: 'All have voted yes: prepare to commit',
+          ...usual,
         },
         PreAbort: {
           target: 'preAbort',
           actions: 'ackPreAbort',
           description: 'An abort quorum may be had: prepare to abort',
+          ...usual,
         },
         StateRequest: { actions: 'replyState' },
         ...adoptDecision,
+        Abort: { target: 'abort', ...usual },
       },
       initial: 'following',
       states: {
@@ -118,6 +122,7 @@ export const quorumParticipantMachine = participant.createMachine({
         PreCommit: { actions: 'ackPreCommit' },
         StateRequest: { actions: 'replyState' },
         ...adoptDecision,
+        Commit: { target: 'commit', ...usual },
       },
       initial: 'following',
       states: {
@@ -153,6 +158,7 @@ export const quorumParticipantMachine = participant.createMachine({
         PreAbort: { actions: 'ackPreAbort' },
         StateRequest: { actions: 'replyState' },
         ...adoptDecision,
+        Abort: { target: 'abort', ...usual },
       },
       initial: 'following',
       states: {

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './context.ts';
 import { electionActions, electionGuards } from './election.ts';
 import * as messages from './messages.ts';
@@ -44,11 +45,16 @@ const machine = setup({
   context: ({ input }) => initialContext(input),
   initial: 'starting',
   states: {
-    starting: { always: [{ guard: 'isFirst', target: 'resting' }, { target: 'idle' }] },
+    starting: {
+      always: [
+        { guard: 'isFirst', target: 'resting' },
+        { target: 'idle', ...usual },
+      ],
+    },
     idle: {
       on: {
         ...electing('remindIfAsked'),
-        'mutex.request': { target: 'requesting', actions: 'ask' },
+        'mutex.request': { target: 'requesting', actions: 'ask', ...usual },
         Request: { actions: ['ask', 'noteRequest'] },
         Token: [old, { guard: 'isAsked', actions: ['take', 'pass'] }, { target: 'resting', actions: 'take' }],
         'mutex.down': [
@@ -61,7 +67,7 @@ const machine = setup({
       on: {
         ...electing('remind'),
         Request: { actions: 'noteRequest' },
-        Token: [old, { target: 'critical', actions: ['take', 'tellGranted'] }],
+        Token: [old, { target: 'critical', actions: ['take', 'tellGranted'], ...usual }],
         'mutex.down': { actions: ['passOver', 'askAgain', 'stand'] },
       },
     },
@@ -69,7 +75,7 @@ const machine = setup({
       on: {
         ...keeping,
         Request: { actions: 'noteRequest' },
-        'mutex.release': [{ guard: 'isAsked', target: 'idle', actions: 'pass' }, { target: 'resting' }],
+        'mutex.release': [{ guard: 'isAsked', target: 'idle', actions: 'pass', ...usual }, { target: 'resting' }],
         'mutex.down': { actions: ['passOver', 'standWithToken'] },
       },
     },

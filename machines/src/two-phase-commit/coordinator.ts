@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { coordinatorContext } from './context.ts';
 import { actions, delays, guards, types } from './coordinator-rules.ts';
 import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.ts';
@@ -24,6 +25,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
           target: 'preparing',
           actions: 'sendPrepare',
           description: 'Phase 1: ask all participants to prepare; no record is written',
+          ...usual,
         },
         DecisionRequest: {
           target: 'aborted',
@@ -40,6 +42,7 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
         target: 'committing',
         actions: ['forgetVotes', 'logCommit', 'tellCommit'],
         description: 'Phase 2: all votes are yes, force a commit record',
+        ...usual,
       },
       after: {
         voteTimeout: {
@@ -58,14 +61,19 @@ export const coordinatorMachine = setup({ types, delays, guards, actions }).crea
             description: 'Ordered: ask the next participant, with a new timeout',
           },
           { guard: 'isYes', actions: 'countVote' },
-          { target: 'aborted', actions: ['forgetVotes', 'sendAbort'], description: 'A vote is no: abort' },
+          { target: 'aborted', actions: ['forgetVotes', 'sendAbort'], description: 'A vote is no: abort', ...usual },
         ],
       },
     },
 
     committing: {
       entry: 'sendCommit',
-      always: { guard: 'haveAllAcked', target: 'ended', description: 'All have acknowledged: write an end record' },
+      always: {
+        guard: 'haveAllAcked',
+        target: 'ended',
+        description: 'All have acknowledged: write an end record',
+        ...usual,
+      },
       after: {
         ackTimeout: {
           target: 'committing',

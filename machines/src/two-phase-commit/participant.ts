@@ -1,4 +1,5 @@
 import { setup } from 'xstate';
+import { usual } from '../_shared/usual.ts';
 import { participantContext } from './context.ts';
 import { abortUnstarted, forgetWhenAllFinished, forgotten } from './forgetting.ts';
 import { actions, delays, guards, types } from './participant-rules.ts';
@@ -24,7 +25,7 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
         prepareTimeout: { target: 'aborting', actions: 'tellAbort', description: 'Nobody asked: abort by itself' },
       },
       on: {
-        Prepare: { target: 'locking' },
+        Prepare: { target: 'locking', ...usual },
         Abort: { target: 'aborting', actions: 'tellAbort' },
         DecisionRequest: {
           target: 'aborting',
@@ -43,8 +44,9 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
           target: 'prepared',
           actions: 'voteYes',
           description: 'Force a prepare record, vote yes: from now on it is in doubt',
+          ...usual,
         },
-        Refused: { target: 'aborting', actions: ['tellAbort', 'voteNo'], description: 'Vote no and abort' },
+        Refused: { target: 'aborting', actions: ['tellAbort', 'voteNo'], description: 'Vote no and abort', ...usual },
         Abort: { target: 'aborting', actions: 'tellAbort' },
         DecisionRequest: { target: 'aborting', actions: ['tellAbort', 'replyAbort'] },
       },
@@ -52,8 +54,8 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
 
     prepared: {
       on: {
-        Commit: { target: 'committing', actions: 'tellCommit' },
-        Abort: { target: 'aborting', actions: 'tellAbort' },
+        Commit: { target: 'committing', actions: 'tellCommit', ...usual },
+        Abort: { target: 'aborting', actions: 'tellAbort', ...usual },
         DecisionRequest: { actions: 'replyUncertain', description: 'It cannot tell either' },
       },
       initial: 'waiting',
@@ -95,7 +97,7 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
       entry: 'commit',
       after: { resourceTimeout: { target: 'committing', reenter: true } },
       on: {
-        Done: { target: 'committed', actions: 'sendAck', description: 'Done, locks released: acknowledge' },
+        Done: { target: 'committed', actions: 'sendAck', description: 'Done, locks released: acknowledge', ...usual },
         DecisionRequest: { actions: 'replyCommit' },
       },
     },
@@ -111,7 +113,7 @@ export const participantMachine = setup({ types, delays, guards, actions }).crea
       entry: 'abort',
       after: { resourceTimeout: { target: 'aborting', reenter: true } },
       on: {
-        Done: { target: 'aborted' },
+        Done: { target: 'aborted', ...usual },
         Prepare: { actions: 'voteNo' },
         DecisionRequest: { actions: 'replyAbort' },
       },

@@ -12,6 +12,7 @@ import {
   upTo,
 } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../usual.ts';
 import type { KeyValueCommand, KeyValueResponse } from './key-value.ts';
 import {
   type ClientReplies,
@@ -183,20 +184,20 @@ const clientMachine = setup({
       after: { patience: { target: 'registering', reenter: true, actions: 'turn' } },
       on: {
         RegisterClientReply: [
-          { guard: 'isRegistered', target: 'thinking', actions: 'openSession' },
+          { guard: 'isRegistered', target: 'thinking', actions: 'openSession', ...usual },
           { target: 'refused', actions: 'turn' },
         ],
       },
     },
     refused: { after: { backoff: 'registering' } },
-    thinking: { after: { think: { target: 'asking', actions: 'begin' } } },
+    thinking: { after: { think: { target: 'asking', actions: 'begin', ...usual } } },
     asking: {
       entry: 'ask',
       after: { patience: { target: 'asking', reenter: true, actions: 'turn' } },
       on: {
         ClientReplies: { actions: 'unpack' },
         ClientReply: [
-          { guard: 'isAnswer', target: 'thinking', actions: 'tell' },
+          { guard: 'isAnswer', target: 'thinking', actions: 'tell', ...usual },
           { guard: 'isRefusal', target: 'waiting', actions: 'turn' },
           {
             guard: 'isExpired',

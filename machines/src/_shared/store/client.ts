@@ -9,6 +9,7 @@ import {
   rulesFor,
 } from '@synod/protocol';
 import { setup } from 'xstate';
+import { usual } from '../usual.ts';
 import { reply, type StoreReply, type StoreRequest, type StoreValue } from './messages.ts';
 import { story } from './story.ts';
 
@@ -117,12 +118,12 @@ const machine = setup({
   initial: 'pausing',
   states: {
     pausing: {
-      always: { guard: 'isFinished', target: 'finished' },
-      after: { pause: { target: 'asking', actions: 'invoke' } },
+      always: { guard: 'isFinished', target: 'finished', ...usual },
+      after: { pause: { target: 'asking', actions: 'invoke', ...usual } },
     },
     asking: {
       exit: 'shortenPause',
-      on: { Reply: { guard: 'isAwaited', target: 'pausing', actions: 'report' } },
+      on: { Reply: { guard: 'isAwaited', target: 'pausing', actions: 'report', ...usual } },
       after: { patience: { target: 'pausing', description: 'The outcome of the operation stays unknown' } },
     },
     finished: {},

@@ -1,4 +1,5 @@
 import type { Received } from '@synod/protocol';
+import { usual } from '../../_shared/usual.ts';
 import { timeoutsAfter } from '../campaigns.ts';
 import { latestConfiguration, otherVotersIn } from '../configuration.ts';
 import type { RaftContext } from '../context.ts';
@@ -29,6 +30,7 @@ export const preVoteExtension = () =>
               guard: 'asksFirst',
               target: 'preCandidate',
               description: 'Ask first who would vote (dissertation §9.6)',
+              ...usual,
             },
           },
           on: { RequestVote: disregard, 'leader.silent': { actions: 'missLeader' } },
@@ -36,7 +38,7 @@ export const preVoteExtension = () =>
         preCandidate: {
           description: 'Asks who would vote for it',
           entry: 'requestPreVotes',
-          always: { guard: 'hasMajority', target: 'candidate', description: 'A majority would vote for it' },
+          always: { guard: 'hasMajority', target: 'candidate', description: 'A majority would vote for it', ...usual },
           after: { heartbeatInterval: { target: 'preCandidate', reenter: true, description: 'Ask again' } },
           on: {
             PreVoteReply: [
@@ -50,11 +52,11 @@ export const preVoteExtension = () =>
               },
             ],
             RequestVote: { guard: 'grantsVote', target: 'follower', actions: 'grantVote' },
-            AppendEntries: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' },
+            AppendEntries: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain', ...usual },
           },
         },
         candidate: {
-          after: { electionTimeout: { guard: 'asksFirst', target: 'preCandidate' } },
+          after: { electionTimeout: { guard: 'asksFirst', target: 'preCandidate', ...usual } },
           on: {
             RequestVoteReply: {
               guard: 'stoodInOldTerm',
