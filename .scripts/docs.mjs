@@ -2,6 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { mermaidChart } from '../inspector/dist/export/index.js';
+import { MermaidIds } from '../inspector/dist/export/mermaid-text.js';
 import { chartOf } from '../packages/protocol/dist/index.js';
 import { specificationNames } from '../packages/workbench/dist/load/specifications.js';
 
@@ -60,9 +61,23 @@ function charts(machines) {
   return Object.fromEntries(
     machines.map(([name, machine]) => [
       `chart ${name}`,
-      `\`\`\`mermaid\n${mermaidChart(chartOf(machine), { detail: 'compact' })}\n\`\`\``,
+      `\`\`\`mermaid\n${withShortIds(mermaidChart(chartOf(machine), { detail: 'compact' }))}\n\`\`\``,
     ]),
   );
+}
+
+/** Makes a state's name its id, if the name is unique and no keyword. An arrow in its own block then declares it. */
+function withShortIds(diagram) {
+  const states = [...diagram.matchAll(/^( *)state "(.*)" as (\w+)/gm)];
+  const isUnique = (name) => states.filter(([, , ...names]) => names.includes(name)).length === 1;
+  const isSafe = (name) => new MermaidIds().of(name) === name && !/^(click|href|scale)$/i.test(name);
+  let text = diagram;
+  for (const [, indent, name, id] of states.filter(([, , name]) => isUnique(name) && isSafe(name))) {
+    text = text.replace(`"${name}" as ${id}`, name).replace(new RegExp(`\\b${id}\\b`, 'g'), name);
+    const hasArrow = new RegExp(`^${indent}(\\S+ --> )?${name}\\b`, 'm').test(text);
+    text = text.replace(`${indent}state ${name}\n`, hasArrow ? '' : `${indent}${name}\n`);
+  }
+  return text;
 }
 
 /**
