@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { ProtocolChart } from '../src/replay/allowed.ts';
 
-const door = (on: Record<string, string>) =>
+const door = (on: Record<string, string | { target: string; meta: object }>) =>
   createMachine({ id: 'door', initial: 'shut', states: { shut: { on }, open: { on: { SHUT: 'shut' } } } });
 
 it.each<[change: string, fits: boolean, on: Record<string, string>]>([
@@ -27,4 +27,10 @@ it('a chart with the labels of the inspector fits its machine', () => {
   }));
   const chart = new ProtocolChart(defineProtocol({ name: 'door', machine, messages: {} }));
   expect(chart.is({ id, root: { ...root, states } })).toBe(true);
+});
+
+it('a chart that was recorded before a transition was marked as usual fits its machine', () => {
+  const machine = door({ OPEN: { target: 'open', meta: { usual: true } } });
+  const chart = new ProtocolChart(defineProtocol({ name: 'door', machine, messages: {} }));
+  expect(chart.is(chartOf(door({ OPEN: 'open' })))).toBe(true);
 });
