@@ -123,7 +123,9 @@ it('the mouse and the keys move and zoom the view, which then stays until Follow
   expect((await place()).y).toBeCloseTo(y - 40, -0.5);
   await page.keyboard.press('-');
   expect((await place()).width).toBeLessThan(width);
+  await page.keyboard.down('Control');
   for (let turn = 0; turn < 3; turn++) await page.mouse.wheel(0, -150);
+  await page.keyboard.up('Control');
   await expect.poll(async () => (await place()).width).toBeGreaterThan(1.3 * width);
   // After the gesture, the chart is painted at its new size.
   await expect.poll(() => page.locator('.chart > svg').evaluate((svg) => svg.style.scale)).toBe('1');
@@ -132,6 +134,43 @@ it('the mouse and the keys move and zoom the view, which then stays until Follow
   await shows('.leaf.active').toBe(0);
   await press(page, 'Follow the active state');
   await shows('.leaf.active').toBe(1);
+});
+
+it('scrolling pans, and a pinch zooms the chart but never the page', async (context) => {
+  const { page } = await play(context, wizard, []);
+  const touches = await page.context().newCDPSession(page);
+  const place = () => rectOf(page, '[data-state="m.step0"] > .frame');
+  const reachesPage = (init: WheelEventInit) =>
+    page
+      .locator('.map-area > .chart')
+      .evaluate((pane, init) => pane.dispatchEvent(new WheelEvent('wheel', { ...init, cancelable: true })), init);
+  for (const [init, x, y] of [
+    [{ deltaX: 10, deltaY: 40 }, -10, -40],
+    [{ deltaY: 3, deltaMode: 1 }, 0, -96],
+    [{ deltaY: -20, shiftKey: true }, 20, 0],
+  ] as const) {
+    const before = await place();
+    expect(await reachesPage(init)).toBe(false);
+    const after = await place();
+    expect(Math.hypot(after.x - before.x - x, after.y - before.y - y, after.width - before.width)).toBeLessThan(2);
+  }
+  expect(await page.getByRole('button', { name: 'Follow the active state' }).getAttribute('aria-pressed')).toBe(
+    'false',
+  );
+  const { width } = await place();
+  const { x, y } = await rectOf(page, '.map-area');
+  for (const [type, spread] of [
+    ['touchStart', 40],
+    ['touchMove', 80],
+    ['touchEnd', 80],
+  ] as const) {
+    const touchPoints = [-spread, spread].map((offset) => ({ x: x + 150 + offset, y: y + 100 }));
+    await touches.send('Input.dispatchTouchEvent', { type, touchPoints: type === 'touchEnd' ? [] : touchPoints });
+  }
+  await expect.poll(async () => (await place()).width).toBeGreaterThan(1.5 * width);
+  for (let turn = 0; turn < 8; turn++) expect(await reachesPage({ deltaY: -100, ctrlKey: true })).toBe(false);
+  await expect.poll(() => page.locator('.chart > svg').evaluate((svg) => svg.style.scale)).toBe('1');
+  expect(await reachesPage({ deltaY: -100, ctrlKey: true })).toBe(false);
 });
 
 it('the overview covers no part that has the focus', async (context) => {
@@ -147,12 +186,12 @@ it('the overview covers no part that has the focus', async (context) => {
   expect(hidden).toEqual([]);
 });
 
-it('a row leads to its target, and the target leads back', async (context) => {
+it('a row leads to its target', async (context) => {
   const { page, shows } = await play(context, wizard, []);
   await page.locator('[data-state="m.step0"] .jump[data-target="m.failed"]').click();
   await shows('[data-state="m.failed"]:focus > .title').toBe(1);
-  await page.locator('[data-state="m.failed"] .jump[data-target="m.step12"]').press('Enter');
-  await shows('[data-state="m.step12"]:focus').toBe(1);
+  await page.locator('[data-state="m.step23"] .jump[data-target="m.step0"]').press('Enter');
+  await shows('[data-state="m.step0"]:focus').toBe(1);
 });
 
 it('a state folds in place, stays folded when it is entered, and opens for the search', async (context) => {

@@ -55,13 +55,7 @@ it('a compact chart names a transition to an ancestor, which has no edge', async
   const on = { RESTART: { target: '#turn', actions: assign({ moves: 0 }) }, TICK: { actions: 'count' } };
   const machine = createMachine({ id: 'turn', initial: 'a', states: { a: { on } } });
   const svg = svgOf(await drawChart(machine, { detail: 'compact' }), { theme: 'light', css: '' });
-  expect(svg.match(/(?<=<text class="(?:event|target|action)[^>]*>)[^<]+/g)).toEqual([
-    'RESTART',
-    '→ turn',
-    '← from',
-    'a',
-    '(RESTART)',
-  ]);
+  expect(svg.match(/(?<=<text class="(?:event|target|action)[^>]*>)[^<]+/g)).toEqual(['RESTART', '→ turn']);
 });
 
 it('a chart names an inline actor after its state', async () => {

@@ -77,7 +77,7 @@ function expectSound(chart: Chart, drawing: Drawing): void {
       expect(contains(page, rect), 'lines and labels lie within the drawing').toBe(true);
 }
 
-/** Each transition has one row. Without an edge, the row and its target link to each other. */
+/** Each transition has one row. Without an edge, the row links to its target. */
 function expectEachTransitionOnce(chart: Chart, { boxes, edges }: Drawing): void {
   const shown = [
     ...boxes.flatMap(({ id, rows }) => rows.map((row) => ({ row, from: id, to: id }))),
@@ -96,14 +96,6 @@ function expectEachTransitionOnce(chart: Chart, { boxes, edges }: Drawing): void
           places[0]?.row.spans.map(({ state }) => state),
           ref,
         ).toContain(target);
-        const parent = states.find((each) =>
-          each.states.some((child) => child.id === target && child.kind === 'history'),
-        );
-        const waysIn = shown.filter(({ row, from }) => row.kind === 'from' && from === (parent?.id ?? target));
-        expect(
-          waysIn.flatMap(({ row }) => row.spans.map(({ state }) => state)),
-          ref,
-        ).toContain(id);
       }
     }
 }
@@ -242,8 +234,8 @@ describe('a chain of twenty states', () => {
   const sourcesOf = async (event: string) =>
     (await drawn('chain', chart, 'full')).edges.flatMap(({ from, refs }) => (refs[0]?.includes(event) ? from : []));
 
-  it('has one edge to a target that all states share', async () => {
-    expect(await sourcesOf('FAIL')).toEqual(['m.s19']);
+  it('has no edge to a target that all states share', async () => {
+    expect(await sourcesOf('FAIL')).toEqual([]);
   });
 
   it('has an edge for each step, but a row for the long way back', async () => {

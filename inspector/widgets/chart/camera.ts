@@ -19,6 +19,15 @@ function union(a: Rect, b: Rect): Rect {
   return { x, y, width: right - x, height: bottom - y };
 }
 
+/** Browsers report a pinch on a trackpad as the wheel with Ctrl. */
+const isZooming = ({ ctrlKey, metaKey }: MouseEvent): boolean => ctrlKey || metaKey;
+
+/** How far a turn of the wheel scrolls. It may count pixels, lines or pages, and Shift turns it sideways. */
+function pixelsOf({ deltaMode, deltaX, deltaY, shiftKey }: WheelEvent, pane: Element): Point {
+  const unit = [1, 32, pane.clientHeight][deltaMode] ?? 1;
+  return shiftKey && deltaX === 0 ? { x: deltaY * unit, y: 0 } : { x: deltaX * unit, y: deltaY * unit };
+}
+
 /** Chooses the part of a drawing that a pane shows. Points and rectangles are in the drawing's coordinates. */
 export class Camera {
   readonly #pane: HTMLElement;
@@ -36,13 +45,14 @@ export class Camera {
     this.#isEmbedded = isEmbedded;
     this.#zoom
       .clickDistance(4)
+      .touchable(true)
       .filter((event: MouseEvent | TouchEvent) => {
         if ('touches' in event) return !isEmbedded || event.touches.length > 1;
-        if (event.type === 'wheel') return !isEmbedded || event.ctrlKey || event.metaKey;
+        if (event.type === 'wheel') return isZooming(event);
         return event.type === 'mousedown' && event.button === 0 && !event.ctrlKey;
       })
-      // A pinch arrives as small turns of the wheel with Ctrl. The limit is for a real wheel with Ctrl.
-      .wheelDelta(({ deltaY, deltaMode, ctrlKey }) => clamp(-deltaY / (deltaMode || ctrlKey ? 50 : 500), -0.3, 0.3));
+      // The limit is for a mouse wheel, whose turns are much larger than those of a pinch.
+      .wheelDelta((event) => clamp(-pixelsOf(event, pane).y / 50, -0.3, 0.3));
     let start = zoomTransform(pane);
     this.#zoom.on('start zoom end', ({ type, transform, sourceEvent }: D3ZoomEvent<HTMLElement, unknown>) => {
       if (type === 'start') start = transform;
@@ -51,14 +61,17 @@ export class Camera {
       const isFar = transform.k !== start.k || Math.hypot(transform.x - start.x, transform.y - start.y) > 4;
       if (type !== 'start') onMove(type === 'zoom' && Boolean(sourceEvent) && isFar);
     });
-    const swipe = (event: WheelEvent): void => {
-      if (Math.abs(event.deltaX) <= Math.abs(event.deltaY) || this.showsAll) return;
+    const scroll = (event: WheelEvent): void => {
+      // At the limits of the scale, the browser would zoom the whole page.
+      if (isZooming(event)) return event.preventDefault();
+      const { x, y } = pixelsOf(event, pane);
+      // The document around an embedded chart keeps its vertical scrolling.
+      if (isEmbedded && (Math.abs(x) <= Math.abs(y) || this.showsAll)) return;
       event.preventDefault();
-      event.stopImmediatePropagation();
-      this.moveBy(event.deltaX / this.scale, 0);
+      this.#zoom.translateBy(select(pane), -x / this.scale, -y / this.scale);
       onMove(true);
     };
-    pane.addEventListener('wheel', swipe, { passive: false });
+    pane.addEventListener('wheel', scroll, { passive: false });
     select(pane).call(this.#zoom);
   }
 

@@ -24,8 +24,8 @@ export function TransitionNote({
   if (!found)
     return (
       <p class="transition-note hint" aria-live="polite">
-        Drag to move, scroll to zoom. Point at a transition to see {hasSteps ? 'the results of its guards' : 'its rule'}
-        .
+        Scroll to move, pinch or Ctrl+scroll to zoom. Point at a transition to see{' '}
+        {hasSteps ? 'the results of its guards' : 'its rule'}.
       </p>
     );
   const { state, transition } = found;

@@ -1,4 +1,6 @@
-import type { DrawnEdge, InitialDot, Point, StateBox } from './drawing.ts';
+import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';
+
+export const CONTENT_PADDING = 14;
 
 /** A laid-out state and its contents, positioned at the origin. Its own box comes first. */
 export interface LayoutBlock {
@@ -40,14 +42,47 @@ export function encloseBlocks(
   };
 }
 
-/** Enlarges a block, keeping its contents centred. Edges that start at its left border stay attached to it. */
-export function growBlock(block: LayoutBlock, width: number, height: number): LayoutBlock {
-  const [own, ...inner] = block.boxes;
-  if (!own) return { ...block, width, height };
-  const inside = moveBlock({ ...block, boxes: inner }, (width - block.width) / 2, 0);
-  const edges = inside.edges.map((edge, index) => {
-    const start = block.edges[index]?.points[0];
-    return start?.x === 0 ? { ...edge, points: [start, ...edge.points.slice(1)] } : edge;
+/** Rates a layout by its area and by that of the smallest viewport around it with this aspect ratio. */
+export const costOf = ({ width, height }: Pick<Rect, 'width' | 'height'>, ratio: number): number =>
+  2 * width * height + Math.max(width, height * ratio) ** 2 / ratio;
+
+const GAP = 12;
+
+/** Packs blocks below the header of `own`, at the width that costs least. Each block keeps its size. */
+export function packBlocks(own: StateBox, blocks: readonly LayoutBlock[], ratio: number): LayoutBlock {
+  let limit = CONTENT_PADDING;
+  const choices = blocks.map(({ width }) => {
+    limit += width + GAP;
+    const places = placesWithin(Math.max(limit, own.width - CONTENT_PADDING), own.header, blocks);
+    return {
+      places,
+      width: Math.max(own.width, ...places.map(({ x, width }) => x + width + CONTENT_PADDING)),
+      height: Math.max(...places.map(({ y, height }) => y + height + CONTENT_PADDING)),
+    };
   });
-  return { ...inside, width, height, boxes: [{ ...own, width, height }, ...inside.boxes], edges };
+  const [{ places, width, height } = { ...own, places: [] }] = choices.sort(
+    (a, b) => costOf(a, ratio) - costOf(b, ratio),
+  );
+  return encloseBlocks(
+    own,
+    width,
+    height,
+    places.map(({ block, x, y }) => moveBlock(block, x, y)),
+  );
+}
+
+/** Puts each block as high as it can go below the earlier ones. Only one that is too wide alone passes `right`. */
+function placesWithin(right: number, top: number, blocks: readonly LayoutBlock[]) {
+  const places: (Rect & { readonly block: LayoutBlock })[] = [];
+  for (const block of blocks) {
+    const { width, height } = block;
+    const at = (x: number): Point => {
+      const above = places.filter((other) => other.x < x + width + GAP && x < other.x + other.width + GAP);
+      return { x, y: Math.max(top, ...above.map((other) => other.y + other.height + GAP)) };
+    };
+    const lefts = new Set(places.map((other) => other.x + other.width + GAP).filter((x) => x + width <= right));
+    const highest = [...lefts].map(at).reduce((best, each) => (each.y < best.y ? each : best), at(CONTENT_PADDING));
+    places.push({ ...highest, width, height, block });
+  }
+  return places;
 }

@@ -3,7 +3,7 @@ import type { ChartDetail, EdgeLabel, StateBadge, StateBox } from './drawing.ts'
 import type { FoldedContents } from './fold.ts';
 import { pathToState } from './lookup.ts';
 import type { ChartRoutes, EdgeRoute, RoutedTransition } from './routes.ts';
-import { type RowContext, stackRows, stateActionRows, transitionRow, wayInRows } from './rows.ts';
+import { LINE_HEIGHT, type RowContext, stackRows, stateActionRows, transitionRow } from './rows.ts';
 
 // Computes the sizes of state boxes and labels, before layout.
 
@@ -28,6 +28,17 @@ export const FOLD_BUTTON = 24;
 const TALL = 9;
 
 const HISTORY = 28;
+
+/** Matches a line of a description: whole words of up to 40 characters, or a part of a longer word. */
+const DESCRIPTION_LINE = /\S.{0,39}(?=\s|$)|\S{40}/gu;
+const MAX_DESCRIPTION_LINES = 4;
+
+function wrapDescription(description = ''): readonly string[] {
+  const lines = description.replace(/\s+/g, ' ').match(DESCRIPTION_LINE) ?? [];
+  return lines.length > MAX_DESCRIPTION_LINES
+    ? [...lines.slice(0, MAX_DESCRIPTION_LINES - 1), `${lines[MAX_DESCRIPTION_LINES - 1]} …`]
+    : lines;
+}
 
 /** A state's badges: its kind, its tags and the number of folded states. */
 function badgesOf(
@@ -71,20 +82,23 @@ export function stateBox(state: ChartState, sizing: SizingContext): StateBox {
   const isWide = state.states.length > 0;
   const { all, omitted } = rowsOf(state, sizing);
   const columns = isWide || depth === 0 ? Math.min(3, Math.ceil(all.length / TALL)) : 1;
-  const { rows, width, height } = stackRows(all, SIDE, TITLE + 5, columns);
+  const lines = sizing.detail === 'full' ? wrapDescription(state.description) : [];
+  const top = TITLE + 5 + lines.length * LINE_HEIGHT;
+  const { rows, width, height } = stackRows(all, SIDE, top, columns);
   const badges = badgesOf(state, folded?.states, sizing);
   const badgesWidth = badges.reduce((sum, { width }) => sum + width + BADGE_GAP, common.folds ? FOLD_BUTTON : 0);
   const title = measure(shorten(state.key), 'title') + badgesWidth;
   const figures = sizing.hasFigures && depth > 0 ? figuresSize(isWide ? 'parent' : 'leaf') : { width: 0, height: 0 };
-  const header = (rows.length > 0 ? TITLE + 5 + height + 6 : TITLE) + figures.height;
+  const header = (rows.length + lines.length > 0 ? top + height + 6 : TITLE) + figures.height;
   return {
     ...common,
     ...description,
+    ...(lines.length > 0 && { descriptionLines: lines }),
     badges,
     header,
     rows,
     hidden: [...(folded?.refs ?? []), ...omitted.map(({ transition }) => transition.ref)],
-    width: Math.ceil(Math.max(title, width, figures.width) + 2 * SIDE),
+    width: Math.ceil(Math.max(title, width, figures.width, ...lines.map((line) => measure(line, 'plain'))) + 2 * SIDE),
     height: header,
   };
 }
@@ -98,16 +112,9 @@ function rowsOf(state: ChartState, sizing: SizingContext) {
   const { routes, detail } = sizing;
   const own = routes.rows.filter(({ source }) => source === state.id);
   const omitted = own.filter(({ transition }) => detail !== 'full' && transition.targets.length === 0);
-  const routed = [...routes.rows, ...routes.lines.flatMap(({ members }) => members)];
-  // The symbol of a history state has no room for its ways in.
-  const entered = [state, ...state.states.filter(({ kind }) => kind === 'history')];
   const all = [
     ...(detail === 'full' ? stateActionRows(state, sizing) : []),
     ...own.flatMap((each) => (omitted.includes(each) ? [] : transitionRow(shownPartOf(each, sizing), 'row', sizing))),
-    ...wayInRows(
-      routed.filter(({ named }) => entered.some(({ id }) => named.includes(id))),
-      sizing,
-    ),
   ];
   return { all, omitted };
 }

@@ -23,9 +23,10 @@ export interface TextSpan extends Point {
   readonly state?: string;
 }
 
-/** A list of actions, one transition, or ways into a state. The spans' coordinates are relative to the row. */
+/** A list of actions, or one transition. The spans' coordinates are relative to the row. */
 export interface TextRow extends Rect {
   readonly icon?: IconName;
+  /** No row has the kind `from` any longer. */
   readonly kind: 'entry' | 'exit' | 'invoke' | 'event' | 'after' | 'always' | 'done' | 'failed' | 'from';
   readonly spans: readonly TextSpan[];
   readonly ref?: TransitionRef;
@@ -47,6 +48,8 @@ export interface StateBox extends Rect {
   readonly kind: ChartState['kind'];
   readonly history?: 'shallow' | 'deep';
   readonly description?: string;
+  /** The start of the description, as it is shown below the title. */
+  readonly descriptionLines?: readonly string[];
   readonly source?: string;
   /** Whether the state has children and can be folded. */
   readonly folds: boolean;

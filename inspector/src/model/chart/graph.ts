@@ -1,5 +1,5 @@
 import type { ChartState } from '@synod/statechart/internal';
-import type { LayoutBlock } from './block.ts';
+import { CONTENT_PADDING, type LayoutBlock } from './block.ts';
 import { edgeLabel, type SizingContext } from './boxes.ts';
 import type { DrawnEdge, EdgeLabel } from './drawing.ts';
 import type { ElkEdge, ElkNode, LayoutOptions } from './elk.ts';
@@ -10,7 +10,6 @@ import type { EdgeRoute } from './routes.ts';
 // the same graph.
 
 export const INITIAL_DOT_SIZE = 10;
-export const CONTENT_PADDING = 14;
 
 export type LayoutDirection = 'DOWN' | 'RIGHT';
 
@@ -53,7 +52,7 @@ export function subgraphOf(
     id: 'island',
     layoutOptions: { ...optionsFor(style, open.length > 1), ...placementFor(wires.length) },
     children: nodes(state, blocks, wires, { ...sizing, ...style }, true),
-    edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires))],
+    edges: [...wires.map(edge), ...open.flatMap((each) => ties(each, wires, sizing))],
   };
   return { graph, wires };
 }
@@ -94,24 +93,27 @@ function edgesOf(open: readonly ChartState[], order: readonly string[], sizing: 
 const LOOSE_COLUMNS = 4;
 
 /**
- * Invisible edges from the initial state to siblings without an incoming edge,
- * which ELK might otherwise place above it.
+ * Invisible edges that place the children without an incoming edge: each after the first sibling with a row that leads
+ * to it, or else after the initial state.
  */
-function ties(state: ChartState, wires: readonly SubgraphEdge[]): ElkEdge[] {
+function ties(state: ChartState, wires: readonly SubgraphEdge[], { routes }: SizingContext): ElkEdge[] {
   const first = firstChild(state);
   const childOf = childByDescendant(state);
   const held = wires.flatMap(({ from, to, forward }) => {
     const [source, target] = [childOf.get(from)?.id, childOf.get(to)?.id];
     return source === undefined || target === undefined || source === target ? [] : forward ? target : source;
   });
-  const loose = state.states.filter(({ id }) => id !== first && !held.includes(id));
-  return first === undefined
-    ? []
-    : loose.map(({ id }, at) => ({
-        id: `tie:${id}`,
-        sources: [loose[at - LOOSE_COLUMNS]?.id ?? first],
-        targets: [id],
-      }));
+  const order = childrenOf(state, routes.lines).map(({ id }) => id);
+  const followers = new Map<string, string[]>();
+  return order.flatMap((id, at) => {
+    if (first === undefined || id === first || held.includes(id)) return [];
+    const rows = routes.rows.filter(({ named }) => named.some((target) => childOf.get(target)?.id === id));
+    const leader =
+      order.slice(0, at).find((each) => rows.some(({ source }) => childOf.get(source)?.id === each)) ?? first;
+    const earlier = followers.get(leader) ?? [];
+    followers.set(leader, [...earlier, id]);
+    return { id: `tie:${id}`, sources: [earlier.at(-LOOSE_COLUMNS) ?? leader], targets: [id] };
+  });
 }
 
 function nodes(

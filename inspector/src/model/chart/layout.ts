@@ -1,15 +1,15 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState } from '@synod/statechart/internal';
 import { withActorNames } from './actor-names.ts';
-import { encloseBlocks, growBlock, type LayoutBlock, moveBlock } from './block.ts';
+import { costOf, encloseBlocks, type LayoutBlock, packBlocks } from './block.ts';
 import { type SizingContext, stateBox } from './boxes.ts';
 import { layoutDefects } from './defects.ts';
-import type { ChartDetail, Drawing, DrawnEdge, StateBox } from './drawing.ts';
+import type { ChartDetail, Drawing } from './drawing.ts';
 import type { Elk } from './elk.ts';
 import { foldStates } from './fold.ts';
-import { CONTENT_PADDING, type LayoutDirection, subgraphOf } from './graph.ts';
+import { type LayoutDirection, subgraphOf } from './graph.ts';
 import { placeSubgraph } from './place.ts';
-import { edgeRoutesOf, longEdgesIn } from './routes.ts';
+import { edgeRoutesOf, longGroupsIn } from './routes.ts';
 import { namesIn } from './rows.ts';
 import { statesIn } from './states.ts';
 import { type MeasureText, truncateName } from './text.ts';
@@ -34,7 +34,7 @@ export async function layoutChart(given: Chart, options: ChartLayoutOptions): Pr
   const names = [...new Set(statesIn(shown.root).flatMap(namesIn))];
   const shorten = (name: string, length?: number) => truncateName(name, length, names);
   const fallbacks = new Map<string, 'sealed' | 'bare'>();
-  let long: readonly DrawnEdge[] = [];
+  let long: readonly string[] = [];
   for (;;) {
     const routes = edgeRoutesOf(shown, fallbacks, long);
     const work: LayoutContext = { ...options, chart, routes, shorten, ratio, folded, failed: [] };
@@ -43,7 +43,7 @@ export async function layoutChart(given: Chart, options: ChartLayoutOptions): Pr
     for (const id of failed) fallbacks.set(id, fallbacks.has(id) ? 'bare' : 'sealed');
     if (failed.length > 0) continue;
     // One further layout is enough to get rid of most long edges.
-    long = long.length > 0 ? [] : longEdgesIn(edges);
+    long = long.length > 0 ? [] : longGroupsIn(edges, routes);
     if (long.length === 0) return { width, height, boxes: boxes.toSorted((a, b) => a.depth - b.depth), edges, dots };
   }
 }
@@ -62,11 +62,15 @@ async function layoutState(state: ChartState, work: LayoutContext): Promise<Layo
     return encloseBlocks(own, own.width, height, []);
   }
   const blocks = await inner(state, work);
-  const of = (children: readonly ChartState[]) => children.flatMap((child) => blocks.get(child.id) ?? []);
-  if (state.kind !== 'parallel')
-    return (await layoutSubgraph(state, blocks, work)) ?? pack(own, of(state.states), work.ratio, false);
-  const regions = pack(own, of(state.states.filter(({ kind }) => kind !== 'history')), work.ratio, true);
-  return below(regions, of(state.states.filter(({ kind }) => kind === 'history')));
+  const placed = state.kind === 'parallel' ? undefined : await layoutSubgraph(state, blocks, work);
+  return (
+    placed ??
+    packBlocks(
+      own,
+      state.states.flatMap(({ id }) => blocks.get(id) ?? []),
+      work.ratio,
+    )
+  );
 }
 
 /**
@@ -108,7 +112,7 @@ async function layoutSubgraph(
     const down = await attempt('DOWN', ordered);
     if (down && down.edges.length > MAX_EDGES_SIDEWAYS) return down;
     const found = [down, await attempt('RIGHT', ordered)].filter((placed) => placed !== undefined);
-    found.sort((a, b) => cost(a, ratio) - cost(b, ratio));
+    found.sort((a, b) => costOf(a, ratio) - costOf(b, ratio));
     const best = found.find((placed) => beginsAtTop(state, placed)) ?? found[0];
     if (best) return best;
   }
@@ -120,58 +124,4 @@ async function layoutSubgraph(
 function beginsAtTop({ initial, states }: ChartState, { boxes }: LayoutBlock): boolean {
   const top = boxes.find(({ id }) => id === initial)?.y ?? 0;
   return !boxes.some(({ id, y, height }) => y + height <= top && states.some((child) => child.id === id));
-}
-
-/** The width of the smallest viewport with this aspect ratio that contains the block. */
-const cost = ({ width, height }: Pick<LayoutBlock, 'width' | 'height'>, ratio: number): number =>
-  Math.max(width, height * ratio);
-
-const GAP = 12;
-
-/**
- * Packs blocks into a grid below the header of `own`, with the column count that best fits `ratio`.
- * `stretch` fills the rows.
- */
-function pack(own: StateBox, blocks: readonly LayoutBlock[], ratio: number, stretch: boolean): LayoutBlock {
-  const choices = blocks.map((_, index) => inColumns(own, blocks, index + 1, stretch));
-  const best = choices.sort((a, b) => cost(a, ratio) - cost(b, ratio))[0];
-  return best ?? encloseBlocks(own, own.width, own.height, []);
-}
-
-function inColumns(own: StateBox, blocks: readonly LayoutBlock[], columns: number, stretch: boolean): LayoutBlock {
-  const rows: LayoutBlock[][] = [];
-  for (let index = 0; index < blocks.length; index += columns) rows.push(blocks.slice(index, index + columns));
-  const wide = (row: readonly LayoutBlock[]): number =>
-    row.reduce((sum, block) => sum + block.width, 0) + (row.length - 1) * GAP;
-  const innerWidth = Math.max(own.width - 2 * CONTENT_PADDING, ...rows.map(wide));
-  let y = own.header;
-  const placed = rows.flatMap((row) => {
-    const tall = Math.max(...row.map((block) => block.height));
-    const extra = stretch ? (innerWidth - wide(row)) / row.length : 0;
-    let x = CONTENT_PADDING;
-    const line = row.map((block) => {
-      const grown = stretch ? growBlock(block, block.width + extra, tall) : block;
-      const moved = moveBlock(grown, x, y);
-      x += grown.width + GAP;
-      return moved;
-    });
-    y += tall + GAP;
-    return line;
-  });
-  return encloseBlocks(own, innerWidth + 2 * CONTENT_PADDING, y - GAP + CONTENT_PADDING, placed);
-}
-
-/** Adds a row of history symbols at the bottom of a block. */
-function below(block: LayoutBlock, signs: readonly LayoutBlock[]): LayoutBlock {
-  const [own, ...boxes] = block.boxes;
-  if (!own || signs.length === 0) return block;
-  let right = CONTENT_PADDING;
-  const placed = signs.map((sign) => {
-    const moved = moveBlock(sign, right, block.height - CONTENT_PADDING + GAP);
-    right += sign.width + GAP;
-    return moved;
-  });
-  const tall = Math.max(...signs.map(({ height }) => height));
-  const width = Math.max(block.width, right - GAP + CONTENT_PADDING);
-  return encloseBlocks(own, width, block.height + GAP + tall, [{ ...block, boxes }, ...placed]);
 }

@@ -2,6 +2,7 @@
 
 import { FOLD_BUTTON } from './boxes.ts';
 import type { Drawing, DrawnEdge, EdgeLabel, IconName, Point, Rect, StateBox, TextRow } from './drawing.ts';
+import { LINE_HEIGHT } from './rows.ts';
 
 // Converts a drawing to an SVG tree, which becomes DOM elements or text.
 // Boxes come first, then edges, then labels, so that nothing covers text.
@@ -101,12 +102,15 @@ const headingPart = (box: StateBox, marks: ChartHighlights): SvgNode =>
   part('g', { class: 'heading', transform: at(box.x, box.y) }, headingParts(box, marks));
 
 function headingParts(box: StateBox, marks: ChartHighlights): (SvgNode | undefined)[] {
-  const { width, header, rows } = box;
+  const { width, header, rows, descriptionLines = [] } = box;
   return [
     part('text', { class: 'title', x: 12, y: 20 }, [box.key]),
     ...badgeParts(box),
     rows.length > 0 ? part('path', { class: 'rule', d: `M0 31H${round(width)}` }) : undefined,
     rows.length > 0 && !isLeaf(box) ? part('path', { class: 'rule', d: `M0 ${header}H${round(width)}` }) : undefined,
+    ...descriptionLines.map((line, at) =>
+      part('text', { class: 'state-description', x: 12, y: 48 + at * LINE_HEIGHT }, [line]),
+    ),
     ...rows.map((row) => rowPart(row, marks)),
     ...(box.folds ? foldParts(box) : []),
   ];

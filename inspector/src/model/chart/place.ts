@@ -61,13 +61,16 @@ function nested(
 interface Frame extends Point {
   /** The y coordinate below the title and rows. */
   readonly header: number;
-  /** Edges right of this x coordinate can start at the top border. Infinite if the header has rows or badges. */
+  /** Edges right of this x coordinate can start at the top border. Infinite if the header has more than a title. */
   readonly free: number;
 }
 
 /** The points where edges attach to a state's border. The outermost state's header lies above ELK's graph. */
 function frameOf(own: StateBox, at: Point, { measure }: SizingContext): Frame {
-  const free = own.rows.length + own.badges.length > 0 ? Number.POSITIVE_INFINITY : measure(own.key, 'title') + 24;
+  const free =
+    own.rows.length + own.badges.length > 0 || own.descriptionLines
+      ? Number.POSITIVE_INFINITY
+      : measure(own.key, 'title') + 24;
   return { ...at, header: at.y + own.header, free: at.x + free };
 }
 

@@ -6,6 +6,7 @@ import { idsInOrder } from './order.ts';
 import { statesIn } from './states.ts';
 
 // Decides which transitions are drawn as edges and which as rows inside a state.
+// Edges with the same events and the same target form a group, which is drawn either as edges or as rows.
 
 export interface RoutedTransition {
   readonly source: string;
@@ -25,6 +26,7 @@ interface Ends {
 
 /** An edge to draw, and the transitions in its label. */
 export interface EdgeRoute extends Ends {
+  readonly group: string;
   readonly members: RoutedTransition[];
 }
 
@@ -49,8 +51,11 @@ const MANY = 4;
 
 const keyOf = ({ kind, from, to }: Ends | DrawnEdge): string => JSON.stringify([kind, from, to]);
 
-/** Splits a chart's transitions into edges and rows. The `long` edges of an earlier layout become rows. */
-export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly DrawnEdge[]): ChartRoutes {
+/** The events of a result differ only by the name of the actor or state that has ended. */
+const eventOf = ({ event }: ChartTransition): string => /^xstate\.(done|error)\./.exec(event)?.[0] ?? event;
+
+/** Splits a chart's transitions into edges and rows. The `long` groups of an earlier layout become rows. */
+export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly string[]): ChartRoutes {
   const states = statesIn(chart.root);
   const all = states.flatMap(({ id, transitions }) =>
     transitions.map((transition) => ({
@@ -59,10 +64,16 @@ export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly 
       ends: endsOf(chart, id, transition.targets, fallbacks),
     })),
   );
-  const possible = new Map(all.flatMap(({ ends }) => (ends ? [[keyOf(ends), ends]] : [])));
-  const crowded = new Set([...crowdedEdges(chart, [...possible.values()]), ...long].map(keyOf));
+  const events = new Map<string, readonly string[]>();
   const lines = new Map<string, EdgeRoute>();
-  for (const [key, ends] of possible) if (!crowded.has(key)) lines.set(key, { ...ends, members: [] });
+  for (const { ends, transition } of all) {
+    if (!ends) continue;
+    const key = keyOf(ends);
+    events.set(key, [...new Set(events.get(key)).add(eventOf(transition))].sort());
+    lines.set(key, { ...ends, group: JSON.stringify([ends.to, events.get(key)]), members: [] });
+  }
+  const asRows = new Set([...crowdedEdges(chart, [...lines.values()]).map(({ group }) => group), ...long]);
+  for (const [key, { group }] of lines) if (asRows.has(group)) lines.delete(key);
   const rows: RoutedTransition[] = [];
   for (const { source, transition, ends } of all) {
     const { targets } = transition;
@@ -72,33 +83,31 @@ export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly 
   }
   for (const { id, otherwise = [] } of states) {
     const ends = endsOf(chart, id, otherwise, fallbacks);
-    if (ends?.kind === 'transition') lines.set(id, { ...ends, kind: 'otherwise', members: [] });
+    if (ends?.kind === 'transition') lines.set(id, { ...ends, kind: 'otherwise', group: id, members: [] });
   }
   const pierced = new Set([...lines.values()].flatMap((line) => bordersCrossedBy(chart, line)));
   return { lines: [...lines.values()], rows, pierced };
 }
 
 /**
- * Finds the edges that would cross the whole chart, such as those to `failed`. One edge to such a target stays,
- * and gives it its place. So do a few edges without which their source would have none.
+ * Finds the edges that would cross the whole chart, such as those to `failed`. One small group to such a target stays,
+ * and gives it its place. So do edges without which their source would have none, unless many of them lead back.
  */
-function crowdedEdges(chart: Chart, all: readonly Ends[]): readonly Ends[] {
+function crowdedEdges(chart: Chart, all: readonly EdgeRoute[]): readonly EdgeRoute[] {
   const edges = all.filter(({ from, to }) => from !== to);
   if (edges.length <= FEW_EDGES) return [];
   const order = idsInOrder(chart.root, edges);
   edges.sort((a, b) => order.indexOf(a.from) - order.indexOf(b.from));
   const isOnlyExit = (edge: Ends) => edges.every((other) => other === edge || other.from !== edge.from);
-  const isShared = (id: string) => edges.filter(({ to }) => to === id).length >= MANY;
-  return statesIn(chart.root).flatMap(({ id, kind }) => {
+  return statesIn(chart.root).flatMap(({ id }) => {
     const inward = edges.filter(({ from, within }) => from === id && within === id);
     const incoming = edges.filter(({ to }) => to === id);
     const onlyExits = incoming.filter(isOnlyExit);
-    // A state that leads no further stands after its last source. An initial state has its place already.
-    const leadsOn =
-      kind === 'compound' || kind === 'parallel' || edges.some(({ from, to }) => from === id && !isShared(to));
-    const { initial, id: parent } = pathToState(chart, id).at(-2) ?? {};
-    const placing = incoming.filter(({ from, within }) => from !== within && (id !== initial || within !== parent));
-    const kept = [placing.at(leadsOn ? 0 : -1), ...(onlyExits.length < MANY ? onlyExits : [])];
+    const groupOf = (edge: EdgeRoute) => incoming.filter(({ group }) => group === edge.group);
+    const forward = incoming.filter(({ from, within }) => from !== within && order.indexOf(from) < order.indexOf(id));
+    const placing = forward.map(groupOf).find(({ length }) => length < MANY) ?? [];
+    const keepsExits = onlyExits.length < MANY || onlyExits.every((edge) => forward.includes(edge));
+    const kept = [...placing, ...(keepsExits ? onlyExits : [])];
     return [
       ...(inward.length < MANY ? [] : inward),
       ...(incoming.length < MANY ? [] : incoming.filter((edge) => !kept.includes(edge))),
@@ -114,12 +123,15 @@ function spanOf({ points }: DrawnEdge): number {
   return start && end ? Math.hypot((end.x - start.x) / 1.5, end.y - start.y) : 0;
 }
 
-/** Finds the edges of a layout that are too long to follow. Each state keeps its shortest way in. */
-export function longEdgesIn(edges: readonly DrawnEdge[]): readonly DrawnEdge[] {
+/** Finds the groups with an edge that is too long to follow. Each state keeps the group of its shortest way in. */
+export function longGroupsIn(edges: readonly DrawnEdge[], { lines }: ChartRoutes): readonly string[] {
   if (edges.length <= FEW_EDGES) return [];
-  const hasShorter = (edge: DrawnEdge) =>
-    edges.some((other) => other.to === edge.to && other.from !== edge.to && spanOf(other) < spanOf(edge));
-  return edges.filter((edge) => spanOf(edge) > MAX_SPAN && hasShorter(edge));
+  const groups = new Map(lines.map((line) => [keyOf(line), line.group]));
+  const waysIn = edges.filter(({ from, to }) => from !== to).sort((a, b) => spanOf(a) - spanOf(b));
+  return waysIn.flatMap((edge) => {
+    const [group, shortest = edge] = [groups.get(keyOf(edge)), waysIn.find(({ to }) => to === edge.to)];
+    return group && spanOf(edge) > MAX_SPAN && group !== groups.get(keyOf(shortest)) ? group : [];
+  });
 }
 
 /** Returns the edge of a transition, if it can have one. No edge crosses the border of a parallel state. */

@@ -9,7 +9,7 @@ import type { ChartFont, MeasureText } from './text.ts';
 
 // Lays out rows of text: entry and exit actions, transitions inside a state, and edge labels.
 
-const LINE_HEIGHT = 17;
+export const LINE_HEIGHT = 17;
 const ICON = 17;
 /** The baseline's offset from the top of a line. */
 const BASELINE = 12.5;
@@ -152,7 +152,8 @@ export function transitionRow(
   place: keyof typeof WRAP,
   context: RowContext,
 ): TextRow {
-  const { ref, actionLabels: actions = transition.actions, reenter, source } = transition;
+  const { ref, actionLabels: actions = transition.actions, source } = transition;
+  const reenter = transition.reenter && transition.targets.length > 0;
   const { chart, shorten } = context;
   const isLabel = place === 'label';
   const kind = rowKind(transition);
@@ -166,6 +167,7 @@ export function transitionRow(
   const words: Word[] = [
     ...trigger,
     ...named.map((state): Word => ({ text: `→ ${shorten(shortStateName(chart, state))}`, role: 'target', state })),
+    ...wordsOf(reenter ? '(reenter)' : '', 'action', context),
     ...actionWords(actions, context).map((word, at) =>
       at > 0 ? word : { ...word, text: `/ ${word.text}`, fresh: isLong(event, condition, ...actions) },
     ),
@@ -180,25 +182,6 @@ export function transitionRow(
     ...(source ? { source } : {}),
     ...wrapWords(words, WRAP[place], icon ? ICON : 0, context),
   };
-}
-
-/** Lists the transitions that enter a state without an edge. Sources with the same events share a row. */
-export function wayInRows(ways: readonly RoutedTransition[], context: RowContext): TextRow[] {
-  const { chart, shorten } = context;
-  const sourcesByEvents = new Map<string, readonly string[]>();
-  for (const id of new Set(ways.map(({ source }) => source))) {
-    const labels = ways.flatMap(({ source, transition }) => (source === id ? eventLabel(transition) : []));
-    const events = `(${[...new Set(labels)].join(', ')})`;
-    sourcesByEvents.set(events, [...(sourcesByEvents.get(events) ?? []), id]);
-  }
-  return [...sourcesByEvents].map(([events, sources]) => {
-    const links = sources.map((state, at): Word => {
-      const name = shorten(shortStateName(chart, state));
-      return { text: at < sources.length - 1 ? `${name},` : name, role: 'action', state };
-    });
-    const words: Word[] = [{ text: '← from', role: 'action' }, ...links, ...wordsOf(events, 'action', context)];
-    return { kind: 'from', ...wrapWords(words, WRAP.row, 0, context) };
-  });
 }
 
 const COLUMN_GAP = 28;
