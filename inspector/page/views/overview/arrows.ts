@@ -1,7 +1,7 @@
 import { rectsOverlap } from '../../../src/model/chart/defects.ts';
 import type { Point, Rect } from '../../../src/model/chart/drawing.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
-import type { OutlineEdge } from './outline.ts';
+import { lineBreaks, type OutlineEdge } from '../../../src/model/chart/outline.ts';
 
 // Routes the arrows between the overview's state tiles and places their labels. Each arrow and label takes the
 // candidate position with the lowest penalty. Overlaps have the highest penalty.
@@ -138,13 +138,6 @@ export interface ArrowLabel extends Rect {
 }
 
 export const LABEL_LINE_HEIGHT = 14;
-
-/** The candidate layouts of a text: one line, or two lines broken near the middle. */
-function lineBreaks(text: string): readonly (readonly string[])[] {
-  const breaks = [...text.matchAll(/(?<=[ ._])|(?<=[a-z])(?=[A-Z])/g)].map(({ index }) => index);
-  const [at] = breaks.sort((a, b) => Math.abs(a - text.length / 2) - Math.abs(b - text.length / 2));
-  return at === undefined ? [[text]] : [[text], [text.slice(0, at).trim(), text.slice(at)]];
-}
 
 /** Label offsets: above, below, right, left and centred. */
 const SIDES = [

@@ -15,7 +15,7 @@ import { LABEL_LINE_HEIGHT, placeArrowLabels, routeArrows, type TileArrow } from
 import { ActorChip, type PlacedChip, svgButtonProps } from './chip.tsx';
 import { layoutChips } from './chip-layout.ts';
 import { latestStateChange } from './moves.ts';
-import { type ChartOutline, mainTransition, shortTriggerLabel } from './outline.ts';
+import { arrowLabel, type ChartOutline, isUsual, shortTriggerLabel } from '../../../src/model/chart/outline.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
 import { measureText, truncateToWidth, wrapText } from './text.ts';
 import { layoutTiles, minGridHeight } from './tiles.ts';
@@ -100,7 +100,7 @@ function Picture({
       <Arrows
         layout={layout}
         highlighted={highlighted}
-        words={highlighted && shortTriggerLabel(mainTransition(highlighted.edge, move?.taken))}
+        words={highlighted && arrowLabel(highlighted.edge.transitions, move?.taken)}
       />
       {placed.map((each) => (
         <ActorChip key={each.member.actor.address} placed={each} edges={outline.edges} />
@@ -241,7 +241,7 @@ interface ArrowsProps {
 
 const Arrows = memo(({ layout: { arrows, tiles, bounds }, highlighted, words }: ArrowsProps) => {
   const texts = arrows.map((arrow) =>
-    arrow === highlighted && words ? words : shortTriggerLabel(mainTransition(arrow.edge)),
+    arrow === highlighted && words ? words : arrowLabel(arrow.edge.transitions),
   );
   const labels = useMemo(
     () =>
@@ -254,13 +254,15 @@ const Arrows = memo(({ layout: { arrows, tiles, bounds }, highlighted, words }: 
       ),
     [arrows, texts.join('\n')],
   );
+  const hasUsual = arrows.some(({ edge }) => isUsual(edge));
   return (
     <g>
       {arrows.map((arrow, at) => {
         const [start, ...rest] = arrow.curve.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
         const label = labels[at];
+        const emphasis = hasUsual ? (isUsual(arrow.edge) ? ' usual' : ' unusual') : '';
         return (
-          <g key={at} class={arrow === highlighted ? 'passage taken' : 'passage'}>
+          <g key={at} class={arrow === highlighted ? 'passage taken' : `passage${emphasis}`}>
             <title>{[...new Set(arrow.edge.transitions.map(shortTriggerLabel))].join('\n')}</title>
             <path class="course" d={`M${start}C${rest.join(' ')}`} />
             <path class="tip" d={arrowheadPath(arrow.points)} />

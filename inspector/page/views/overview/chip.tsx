@@ -7,7 +7,7 @@ import { partitionLetter } from '../../state/membership.ts';
 import { isMotionReduced } from '../../ui/motion.ts';
 import { actorClockTime } from '../charts/now.ts';
 import { CAPTION_HEIGHT, type ChipSize, TIMER_RING_GAP } from './chip-layout.ts';
-import type { OutlineEdge } from './outline.ts';
+import type { OutlineEdge } from '../../../src/model/chart/outline.ts';
 import { type RoleMember, selectedChip } from './roles.ts';
 
 /** An actor's chip and its position. */

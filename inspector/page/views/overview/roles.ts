@@ -4,7 +4,7 @@ import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { nodeNames, system } from '../../state/store.ts';
 import { chartKey } from '../charts/layouts.ts';
-import { type ChartOutline, outlinesOf } from './outline.ts';
+import { type ChartOutline, outlinesOf } from '../../../src/model/chart/outline.ts';
 
 /** One of the actors in a `MachineRole`. */
 export interface RoleMember {

@@ -30,6 +30,8 @@ export interface TextRow extends Rect {
   readonly kind: 'entry' | 'exit' | 'invoke' | 'event' | 'after' | 'always' | 'done' | 'failed' | 'from';
   readonly spans: readonly TextSpan[];
   readonly ref?: TransitionRef;
+  /** The transitions of a row in an overview, which may stand for several. */
+  readonly refs?: readonly TransitionRef[];
   readonly description?: string;
   /** A reference to further documentation. */
   readonly source?: string;
@@ -79,6 +81,8 @@ export interface DrawnEdge {
   readonly points: readonly Point[];
   readonly refs: readonly TransitionRef[];
   readonly label?: EdgeLabel;
+  /** Whether the edge has a usual transition. Set only in the overview of a chart that has some. */
+  readonly isUsual?: boolean;
   /** @deprecated Never set, because each transition has a label. */
   readonly description?: string;
 }
@@ -101,7 +105,11 @@ export interface Drawing {
   readonly boxes: readonly StateBox[];
   readonly edges: readonly DrawnEdge[];
   readonly dots: readonly InitialDot[];
+  readonly isOverview?: true;
 }
 
-/** `compact` omits actions, and the transitions without a target. `outline` and `names` are aliases of it. */
-export type ChartDetail = 'full' | 'compact' | 'outline' | 'names';
+/**
+ * `compact` omits actions, and the transitions without a target. `outline` also omits the labels of edges, and `names`
+ * draws only the states. `overview` fits a screen: it has the names of states, and one labelled arrow for each pair.
+ */
+export type ChartDetail = 'full' | 'compact' | 'outline' | 'names' | 'overview';

@@ -7,6 +7,7 @@ import { layoutDefects } from './defects.ts';
 import type { ChartDetail, Drawing } from './drawing.ts';
 import type { Elk } from './elk.ts';
 import { foldStates } from './fold.ts';
+import { layoutOverview, type PaneSize } from './overview.ts';
 import { type LayoutDirection, subgraphOf } from './graph.ts';
 import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf, longGroupsIn } from './routes.ts';
@@ -22,6 +23,8 @@ export interface ChartLayoutOptions {
   readonly folded?: ReadonlySet<string>;
   /** The aspect ratio (width / height) to aim for. */
   readonly ratio?: number;
+  /** The size in pixels in which an overview must be readable. By default, it is 1,000 wide and has `ratio`. */
+  readonly pane?: PaneSize;
   /** Whether each state has room for figures, such as its number of entities. */
   readonly hasFigures?: boolean;
 }
@@ -30,6 +33,8 @@ export interface ChartLayoutOptions {
 export async function layoutChart(given: Chart, options: ChartLayoutOptions): Promise<Drawing> {
   const { folded: ids = new Set(), ratio = 1.3 } = options;
   const chart = withActorNames(given);
+  if (options.detail === 'overview')
+    return layoutOverview({ pane: { width: 1000, height: 1000 / ratio }, ...options, chart, folded: ids });
   const { chart: shown, folded } = foldStates(chart, ids);
   const names = [...new Set(statesIn(shown.root).flatMap(namesIn))];
   const shorten = (name: string, length?: number) => truncateName(name, length, names);

@@ -49,12 +49,13 @@ export function chartSvgTree(drawing: Drawing, label: string, marks: ChartHighli
   const { boxes, edges, dots } = drawing;
   const { x, y, width, height } = boundsOf(drawing);
   const frame = { viewBox: `${x} ${y} ${width} ${height}`, width, height };
-  return part('svg', { xmlns: 'http://www.w3.org/2000/svg', ...frame, role: 'img', 'aria-label': label }, [
+  const view = drawing.isOverview && { 'data-overview': '' };
+  return part('svg', { xmlns: 'http://www.w3.org/2000/svg', ...frame, role: 'img', 'aria-label': label, ...view }, [
     ...boxes.map((box) => boxPart(box, marks)),
     ...edges.map((edge) => edgePart(edge, marks)),
     ...boxes.map((box) => (isLeaf(box) ? undefined : headingPart(box, marks))),
     ...dots.map(({ x, y }) => part('circle', { class: 'start', cx: round(x), cy: round(y), r: 4.5 })),
-    ...edges.map((edge) => edge.label && labelPart(edge.label, marks)),
+    ...edges.map((edge) => edge.label && labelPart(edge.label, emphasisOf(edge), marks)),
   ]);
 }
 
@@ -153,7 +154,7 @@ function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
   const { kind, points, refs, label } = edge;
   // A line is too thin to point at.
   const hit = { d: roundedPath(points), fill: 'none', 'stroke-width': 8, 'pointer-events': 'stroke' };
-  return part('g', refsPart(refs, `edge ${kind}`, marks), [
+  return part('g', refsPart(refs, `edge ${kind}${emphasisOf(edge)}`, marks), [
     label && part('path', hit),
     part('path', { class: 'line', d: roundedPath(points) }),
     part('path', { class: 'arrow', d: arrowheadPath(points) }),
@@ -166,16 +167,20 @@ function ringPart(refs: readonly string[], { x, y }: Point): SvgNode | undefined
   return part('circle', { class: 'ring alone', cx: round(x), cy: round(y), r: 6, pathLength: 1 });
 }
 
-function labelPart(label: EdgeLabel, marks: ChartHighlights): SvgNode {
-  const refs = label.rows.flatMap(({ ref }) => ref ?? []);
-  return part('g', { ...refsPart(refs, 'label', marks), transform: at(label.x, label.y) }, [
+const emphasisOf = ({ isUsual }: DrawnEdge): string => (isUsual === undefined ? '' : isUsual ? ' usual' : ' unusual');
+
+const refsOf = ({ ref, refs = ref ? [ref] : [] }: TextRow): readonly string[] => refs;
+
+function labelPart(label: EdgeLabel, emphasis: string, marks: ChartHighlights): SvgNode {
+  const refs = label.rows.flatMap(refsOf);
+  return part('g', { ...refsPart(refs, `label${emphasis}`, marks), transform: at(label.x, label.y) }, [
     part('rect', { class: 'plate', width: label.width, height: label.height, rx: 5 }),
     ...label.rows.map((row) => rowPart(row, marks)),
   ]);
 }
 
 function rowPart(row: TextRow, marks: ChartHighlights): SvgNode {
-  const attributes = refsPart(row.ref ? [row.ref] : [], `row ${row.kind}`, marks);
+  const attributes = refsPart(refsOf(row), `row ${row.kind}`, marks);
   return part('g', { ...attributes, transform: at(row.x, row.y) }, [
     tooltip(row),
     part('rect', { class: 'hit', width: round(row.width), height: row.height }),

@@ -107,7 +107,7 @@ const DONE = /^xstate\.done\.(state|actor)\.(.+)$/;
 const FAILED = /^xstate\.error\.actor\.(.+)$/;
 
 /** Classifies a transition, separating XState's done and error events from ordinary ones. */
-const rowKind = ({ kind, event }: ChartTransition): TextRow['kind'] =>
+export const rowKind = ({ kind, event }: ChartTransition): TextRow['kind'] =>
   kind !== 'event' ? kind : DONE.test(event) ? 'done' : FAILED.test(event) ? 'failed' : 'event';
 
 /**

@@ -1,0 +1,124 @@
+import type { Chart } from '@synod/protocol';
+import type { ChartState, ChartTransition } from '@synod/statechart/internal';
+import type { EdgeLabel, StateBox, TextRow } from './drawing.ts';
+import { pathToState, shortStateName } from './lookup.ts';
+import { arrowLabel, isUsual, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
+import { rowKind } from './rows.ts';
+import { statesIn } from './states.ts';
+import { type MeasureText, truncateName } from './text.ts';
+
+// The boxes and labels of the detail `overview`, and the choice between an arrow and a note such as "→ failed".
+
+export interface OverviewContext {
+  /** The chart before folding. */
+  readonly chart: Chart;
+  readonly measure: MeasureText;
+}
+
+/** An outline with no more edges than this has an arrow for each. */
+const FEW_EDGES = 10;
+/** The number of states from which a target counts as shared. */
+const MANY = 4;
+
+/**
+ * The edges that get an arrow. One to a shared target, such as `failed`, gets none if it leads back in `order` or if
+ * most edges to that target have its label. Each state keeps its usual edges, and at least one.
+ */
+export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly string[]): readonly OutlineEdge[] {
+  if (edges.length <= FEW_EDGES) return edges;
+  const sharing = (edge: OutlineEdge): number => {
+    const all = edges.filter(({ to }) => to === edge.to);
+    const alike = all.filter(({ transitions }) => arrowLabel(transitions) === arrowLabel(edge.transitions));
+    const isAside = alike.length >= MANY - 1 || order.indexOf(edge.to) < order.indexOf(edge.from);
+    return all.length >= MANY && isAside ? all.length : 0;
+  };
+  const shares = new Map(edges.map((edge) => [edge, sharing(edge)]));
+  const isLeastShared = (edge: OutlineEdge) =>
+    edges.every((other) => other.from !== edge.from || Number(shares.get(other)) >= Number(shares.get(edge)));
+  return edges.filter((edge) => isUsual(edge) || isLeastShared(edge));
+}
+
+const [LINE, BASELINE, ICON, TITLE, SIDE] = [15, 11.5, 17, 30, 12];
+/** A label with more characters takes two lines. */
+const SHORT_LABEL = 13;
+/** Notes stand side by side up to this width, or up to that of their state. */
+const NOTES_WIDTH = 130;
+const MAX_NOTE_LINES = 3;
+
+function textRow(lines: readonly string[], transitions: readonly ChartTransition[], measure: MeasureText): TextRow {
+  const width = Math.max(...lines.map((text) => measure(text, 'plain')));
+  const spans = lines.map((text, at) => ({ text, role: 'action' as const, x: 0, y: at * LINE + BASELINE }));
+  const description = [...new Set(transitions.map(shortTriggerLabel))].join('\n');
+  const refs = transitions.map(({ ref }) => ref);
+  return { kind: 'event', x: 0, y: 0, width, height: lines.length * LINE + 1, spans, refs, description };
+}
+
+export function overviewLabel({ transitions }: OutlineEdge, { measure }: OverviewContext): EdgeLabel {
+  const text = arrowLabel(transitions);
+  const plain = textRow(text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text], transitions, measure);
+  const spans = plain.spans.map((span) => ({ ...span, x: ICON }));
+  // The clock carries the countdown ring.
+  const row: TextRow = transitions.every((each) => rowKind(each) === 'after')
+    ? { ...plain, kind: 'after', icon: 'clock', width: plain.width + ICON, spans }
+    : plain;
+  return { x: 0, y: 0, width: row.width + 6, height: row.height + 2, rows: [{ ...row, x: 3, y: 1 }] };
+}
+
+/** Places rows from left to right in lines. The number of those that find no room ends the last line. */
+function flow(rows: readonly TextRow[], width: number, top: number, measure: MeasureText): TextRow[] {
+  const placed: TextRow[] = [];
+  let [x, line] = [0, 0];
+  for (const [at, row] of rows.entries()) {
+    const isFull = x > 0 && x + row.width > width;
+    const isLast = isFull && line === MAX_NOTE_LINES - 1;
+    if (isFull && !isLast) [x, line] = [0, line + 1];
+    const shown = isLast ? textRow([`+${rows.length - at}`], [], measure) : row;
+    placed.push({ ...shown, x: SIDE + x, y: top + line * LINE });
+    if (isLast) break;
+    x += row.width + 10;
+  }
+  return placed;
+}
+
+/**
+ * The box of a state around contents of this `width`. A folded state lists its children. A note names each target
+ * that none of `arrows` joins with this very state.
+ */
+export function overviewBox(
+  state: ChartState,
+  arrows: readonly OutlineEdge[],
+  width: number,
+  { chart, measure }: OverviewContext,
+): StateBox {
+  const { id, kind, description, transitions } = state;
+  const path = pathToState(chart, id);
+  const isOpen = state.states.length > 0;
+  const inner = isOpen ? [] : (path.at(-1)?.states ?? []);
+  const own = arrows.filter(({ from }) => from === id);
+  const targets = new Set(transitions.flatMap((each) => each.targets));
+  const notes = [...targets]
+    .filter((target) => target !== id && !own.some(({ to }) => to === target))
+    .map((target) => {
+      const leading = transitions.filter((each) => each.targets.includes(target));
+      const note = `→ ${truncateName(shortStateName(chart, target), 28)}`;
+      return textRow([isOpen ? `${arrowLabel(leading)} ${note}` : note], leading, measure);
+    });
+  const names = inner.map(({ key }, at) => truncateName(key, 28) + (at < inner.length - 1 ? ',' : ''));
+  const siblings = path.at(-2)?.states.map(({ key }) => key);
+  const key = truncateName(state.key, 32, siblings);
+  const room = Math.max(NOTES_WIDTH, measure(key, 'title'), width - 2 * SIDE);
+  const children = names.map((name) => textRow([name], [], measure));
+  const listed = flow(children, room, TITLE - 5, measure);
+  const rows = [...listed, ...flow(notes, room, (listed.at(-1)?.y ?? TITLE - 5 - LINE) + LINE, measure)];
+  const header = Math.max(TITLE, ...rows.map(({ y }) => y + LINE + 6));
+  const drawn = [...own.flatMap((edge) => edge.transitions.map(({ ref }) => ref)), ...rows.flatMap(({ refs }) => refs)];
+  const all = [state, ...inner.flatMap(statesIn)].flatMap((each) => each.transitions.map(({ ref }) => ref));
+  return {
+    ...{ id, key, kind, header, rows, x: 0, y: 0, height: header, depth: path.length - 1, folds: false, badges: [] },
+    ...(description !== undefined && { description }),
+    ...(inner.length > 0 && { folded: inner.flatMap(statesIn).length }),
+    region: path.at(-2)?.kind === 'parallel',
+    hidden: [...new Set(all)].filter((ref) => !drawn.includes(ref)),
+    width: Math.max(width, measure(key, 'title') + 2 * SIDE, ...rows.map((row) => row.x + row.width + SIDE)),
+  };
+}
