@@ -24,7 +24,7 @@ const NO_GUARDS: readonly GuardOutcome[] = [];
 /** The inputs of a layout. Changing any of them triggers a new layout. */
 interface LayoutInput {
   readonly chart: Chart;
-  readonly detail: 'full' | 'compact';
+  readonly detail: SynodChartElement['detail'];
   readonly folded: ReadonlySet<string>;
   readonly workerUrl: string;
 }
@@ -34,7 +34,15 @@ const isSame = (a: LayoutInput, b: LayoutInput): boolean =>
 
 export class ChartElement extends SynodElement implements SynodChartElement {
   static readonly observedAttributes = ['theme', 'detail', 'label', 'elk-worker-url'];
-  readonly #map = new ChartMap({ isEmbedded: true, onFold: (id, isFolded) => this.#fold(id, isFolded) });
+  readonly #map = new ChartMap({
+    isEmbedded: true,
+    onFold: (id, isFolded) => this.#fold(id, isFolded),
+    onView: (isOverview) => {
+      this.#hasLeftOverview = !isOverview;
+      this.changed();
+    },
+  });
+  #hasLeftOverview = false;
   #chart: Chart | undefined;
   #machine: { readonly machine: AnyStateMachine; readonly chart: Chart | undefined } | undefined;
   #actor: AnyActorRef | undefined;
@@ -132,10 +140,10 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     this.changed();
   }
 
-  get detail(): 'full' | 'compact' {
-    return knownValueOrFirst(this.getAttribute('detail'), ['full', 'compact']);
+  get detail(): SynodChartElement['detail'] {
+    return knownValueOrFirst(this.getAttribute('detail'), ['full', 'compact', 'overview']);
   }
-  set detail(detail: 'full' | 'compact') {
+  set detail(detail: SynodChartElement['detail']) {
     this.setAttribute('detail', detail);
   }
 
@@ -171,7 +179,9 @@ export class ChartElement extends SynodElement implements SynodChartElement {
     if (!chart) return this.#empty(undefined);
     const before = this.#layout;
     if (before?.chart.id !== chart.id) this.#folded = new Set();
-    const layout: LayoutInput = { chart, detail: this.detail, folded: this.#folded, workerUrl: this.elkWorkerUrl };
+    this.#map.views.element.hidden = this.detail !== 'overview';
+    const detail = this.detail === 'overview' && this.#hasLeftOverview ? 'full' : this.detail;
+    const layout: LayoutInput = { chart, detail, folded: this.#folded, workerUrl: this.elkWorkerUrl };
     if (before && isSame(before, layout)) return this.#highlight();
     this.#layout = layout;
     this.fail(undefined);

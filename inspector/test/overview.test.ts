@@ -5,11 +5,11 @@ import { few } from '@synod/test-support/few';
 import { describe, expect, it } from 'vitest';
 import { placeArrowLabels, routeArrows } from '../page/views/overview/arrows.ts';
 import { layoutChips } from '../page/views/overview/chip-layout.ts';
-import { type ChartOutline, mainTransition, outlinesOf, shortTriggerLabel } from '../page/views/overview/outline.ts';
 import { layoutTiles, minGridHeight } from '../page/views/overview/tiles.ts';
 import { stateHue } from '../src/model/chart/active.ts';
 import { rectsOverlap } from '../src/model/chart/defects.ts';
 import type { Point, Rect } from '../src/model/chart/drawing.ts';
+import { arrowLabel, type ChartOutline, outlinesOf } from '../src/model/chart/outline.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
 import { topStateValue } from '../src/model/spacetime/hues.ts';
 import { allCharts } from './support/all-charts.ts';
@@ -24,7 +24,7 @@ function planOf(outline: ChartOutline, width: number, height: number) {
   const bounds = { width, height: Math.max(height, minGridHeight(outline.states.length, width)) };
   const tiles = layoutTiles(outline, bounds);
   const arrows = routeArrows(outline.edges, tiles, bounds);
-  const texts = arrows.map(({ edge }) => shortTriggerLabel(mainTransition(edge)));
+  const texts = arrows.map(({ edge }) => arrowLabel(edge.transitions));
   const labels = placeArrowLabels(arrows, texts, [...tiles.values()], bounds, (text) =>
     estimateTextWidth(text, 'plain'),
   );
@@ -80,7 +80,7 @@ describe.each(
 it('a highlighted arrow is labelled with the transition just taken', () => {
   const edge = outlinesOf(raft)[0]?.edges.find(({ from }) => from === 'raft.leader');
   const taken = edge?.transitions.find(({ guard }) => guard === 'isRemoved');
-  expect(edge && taken && shortTriggerLabel(mainTransition(edge, [taken.ref]))).toBe('is removed');
+  expect(edge && taken && arrowLabel(edge.transitions, [taken.ref])).toMatch(/^is removed \+\d$/);
 });
 
 it('the overview draws a separate chart for each region of a parallel machine', () => {

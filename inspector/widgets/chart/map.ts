@@ -4,10 +4,12 @@ import { pathToState } from '../../src/model/chart/lookup.ts';
 import { chartSvgTree } from '../../src/model/chart/picture.ts';
 import { createElement, svgElement } from '../dom.ts';
 import { makeChartAccessible } from './accessibility.ts';
-import { Camera, centreOf, READABLE_SCALE } from './camera.ts';
+import { Camera, centreOf, LEAST_OVERVIEW_SCALE, READABLE_SCALE } from './camera.ts';
 import { LiveChart } from './live-chart.ts';
 import { Minimap } from './minimap.ts';
+import { type Destination, destinationOf, isInButton, landmarkOf, rectsOf, selectorOf } from './parts.ts';
 import { createStateSearch } from './search.ts';
+import { button, createViewSwitch } from './tools.ts';
 
 const ZOOM_STEP = 1.3;
 /** How far each key moves the view, in pixels. */
@@ -25,25 +27,18 @@ interface ChartMapOptions {
   readonly leastScale?: number | undefined;
   /** Asks for a drawing in which this state is folded, or open. */
   onFold(id: string, isFolded: boolean): void;
+  /** Asks for the outline or the details. `isChosen` is true if the user pressed the switch. */
+  onView(isOverview: boolean, isChosen: boolean): void;
+  /** Whether the owner opens a card at a click on a state. Only a double click then leads to the details. */
+  readonly hasCards?: boolean | undefined;
 }
 
-function button(text: string, label: string, onClick: () => void): HTMLElement {
-  const element = createElement('button', { type: 'button', title: label, 'aria-label': label }, text);
-  element.addEventListener('click', onClick);
-  return element;
-}
-
-/** Returns a selector for the same part in another drawing. */
-function selectorOf(part: Element | null): string | undefined {
-  const name = ['data-fold', 'data-state', 'data-refs'].find((each) => part?.hasAttribute(each));
-  return name && `[tabindex][${name}="${CSS.escape(part?.getAttribute(name) ?? '')}"]`;
-}
-
-/** A chart with zoom, drag, an overview and a search. Its owner lays it out, and places `area` and `tools`. */
+/** A chart with zoom, drag, a minimap and a search. Its owner lays it out, and places `area` and `tools`. */
 export class ChartMap {
   readonly pane = createElement('div', { class: 'chart', tabindex: '0' });
   readonly area = createElement('div', { class: 'map-area' }, this.pane);
   readonly tools = createElement('div', { class: 'map-tools', 'data-unpictured': '' });
+  readonly views = createViewSwitch((isOverview) => this.#options.onView(isOverview, true));
   readonly #options: ChartMapOptions;
   readonly #camera: Camera;
   readonly #minimap = new Minimap((point) => this.#takeOver().centre(point));
@@ -55,8 +50,10 @@ export class ChartMap {
   #shown: { readonly chart: Chart; readonly drawing: Drawing; readonly svg: SVGElement } | undefined;
   #followed: readonly string[] = [];
   #isFollowing = true;
-  /** The state to go to when its ancestors have been unfolded. */
-  #sought: string | undefined;
+  /** Where to go when the state has been drawn. */
+  #sought: Destination | undefined;
+  /** Returns to the user's place in the view that is not shown. */
+  #restoreOtherView: (() => void) | undefined;
   /** The part that regains the focus without the user's doing, which must not move the view. */
   #refocused: EventTarget | null = null;
 
@@ -67,6 +64,7 @@ export class ChartMap {
       this.#render();
     });
     this.tools.append(
+      this.views.element,
       this.#search.element,
       button('−', 'Zoom out', () => this.#zoomBy(1 / ZOOM_STEP)),
       button('+', 'Zoom in', () => this.#zoomBy(ZOOM_STEP)),
@@ -74,6 +72,7 @@ export class ChartMap {
       this.#followButton,
     );
     this.pane.addEventListener('click', (event) => this.#click(event));
+    this.pane.addEventListener('dblclick', (event) => this.#openDetails(event));
     this.pane.addEventListener('keydown', (event) => this.#press(event));
     this.pane.addEventListener('focusin', ({ target }) => this.#revealFocused(target as Element));
     this.pane.addEventListener('focusout', ({ target }) => (this.#refocused = document.hasFocus() ? null : target));
@@ -85,12 +84,18 @@ export class ChartMap {
     const { activeElement } = this.pane.getRootNode() as Document | ShadowRoot;
     const focused = this.pane.contains(activeElement) ? selectorOf(activeElement) : undefined;
     const isFolding = this.#shown?.chart === chart;
-    const anchor = this.#shown?.chart.id === chart.id && ((isFolding && focused) || this.#landmark(drawing));
+    const old = this.#shown?.drawing;
+    const isSwitch = old && old.isOverview !== drawing.isOverview;
+    const restore = isSwitch && this.#restoreOtherView;
+    if (isSwitch) this.#restoreOtherView = this.#savePlace();
+    const isKept = old && !isSwitch && !drawing.isOverview && this.#shown?.chart.id === chart.id;
+    const anchor = isKept && ((isFolding && focused) || landmarkOf(old, centreOf(this.#camera.view), drawing));
     const before = anchor && this.#rectsOf(anchor)[0];
     const svg = svgElement(chartSvgTree(drawing, label));
     this.#shown = { chart, drawing, svg };
     this.pane.replaceChildren(svg);
     makeChartAccessible(this.pane, drawing);
+    this.views.show(drawing.isOverview);
     this.#search.refresh();
     this.#minimap.draw(drawing);
     this.area.append(this.#minimap.element);
@@ -99,12 +104,13 @@ export class ChartMap {
     this.#render();
     const after = anchor && this.#rectsOf(anchor)[0];
     if (before && after) this.#camera.moveBy(after.x - before.x, after.y - before.y);
+    else if (restore) restore();
     else this.#start();
     if (!isFolding) this.#revealFollowed();
     const part = focused ? this.pane.querySelector<SVGElement>(focused) : null;
     this.#refocused = part;
     part?.focus({ preventScroll: true });
-    if (this.#sought !== undefined) this.goTo(this.#sought);
+    if (this.#sought) this.goTo(this.#sought.id, this.#sought.focus);
     return new LiveChart(this.pane);
   }
 
@@ -125,13 +131,14 @@ export class ChartMap {
   }
 
   /** Shows a state at a readable size, and gives it the focus. */
-  readonly goTo = (id: string): void => {
+  readonly goTo = (id: string, focus?: string): void => {
     const box = this.#boxOf(id);
-    this.#sought = box && box.id !== id ? id : undefined;
+    this.#sought = box && box.id !== id ? { id } : undefined;
     if (!box) return;
-    if (box.id !== id) return this.#options.onFold(box.id, false);
+    const isOverview = this.#shown?.drawing.isOverview;
+    if (box.id !== id) return isOverview ? this.#options.onView(false, false) : this.#options.onFold(box.id, false);
     const camera = this.#camera;
-    if (!camera.showsAll || camera.scale < READABLE_SCALE) {
+    if (!camera.showsAll || (camera.scale < READABLE_SCALE && !isOverview)) {
       this.#takeOver().scaleTo(Math.max(camera.scale, READABLE_SCALE));
       const edges = this.#shown?.drawing.edges.filter(({ from, to }) => from === id || to === id) ?? [];
       const labels = edges.flatMap(({ label }) => label ?? []);
@@ -142,7 +149,26 @@ export class ChartMap {
     const state = this.pane.querySelector<SVGElement>(`[data-state="${CSS.escape(id)}"]`);
     this.#refocused = state;
     state?.focus({ preventScroll: true });
+    if (focus) this.pane.querySelector<SVGElement>(focus)?.focus({ preventScroll: true });
   };
+
+  /** Returns a function that restores the scale and the position. */
+  #savePlace(): () => void {
+    const [{ scale, view }, isFollowing] = [this.#camera, this.#isFollowing];
+    return () => {
+      this.#takeOver().scaleTo(scale);
+      this.#camera.centre(centreOf(view));
+      this.#setFollowing(isFollowing);
+    };
+  }
+
+  /** Leads from a state or an arrow of the outline to its details. */
+  #openDetails(event: Event): void {
+    this.#sought = this.#shown?.drawing.isOverview && destinationOf(event.target as Element, this.#shown.chart);
+    if (!this.#sought) return;
+    this.#options.onView(false, false);
+    event.preventDefault();
+  }
 
   /** The box of a state, or of the folded state that contains it. */
   #boxOf(id: string): StateBox | undefined {
@@ -150,26 +176,7 @@ export class ChartMap {
     return this.#shown?.drawing.boxes.findLast((box) => path.some((state) => state.id === box.id));
   }
 
-  /** Measures the parts that match `selector`, in the drawing's coordinates. */
-  #rectsOf(selector: string): Rect[] {
-    const whole = this.#shown?.svg.getBoundingClientRect();
-    if (!whole?.width) return [];
-    const { bounds } = this.#camera;
-    const unit = bounds.width / whole.width;
-    return [...this.pane.querySelectorAll(selector)].map((part) => {
-      const { x, y, width, height } = part.getBoundingClientRect();
-      return new DOMRect(bounds.x + (x - whole.x) * unit, bounds.y + (y - whole.y) * unit, width * unit, height * unit);
-    });
-  }
-
-  /** Returns a selector for the state nearest to the middle of the view, among those that `next` has too. */
-  #landmark(next: Drawing): string | undefined {
-    const { x, y } = centreOf(this.#camera.view);
-    const distance = (box: Rect): number => Math.hypot(box.x - x, box.y - y);
-    const kept = this.#shown?.drawing.boxes.filter(({ id }) => next.boxes.some((box) => box.id === id)) ?? [];
-    const [nearest] = kept.sort((a, b) => distance(a) - distance(b));
-    return nearest && `[data-state="${CSS.escape(nearest.id)}"]`;
-  }
+  readonly #rectsOf = (selector: string): Rect[] => rectsOf(this.#shown?.svg, this.#camera.bounds, selector);
 
   #render(): void {
     if (!this.#shown) return;
@@ -198,7 +205,8 @@ export class ChartMap {
   /** Shows the whole chart if it is readable then, and otherwise the followed or initial state. */
   #start(): void {
     const camera = this.#takeOver();
-    camera.scaleTo(Math.max(camera.fittingScale, this.#options.leastScale ?? READABLE_SCALE));
+    const least = this.#shown?.drawing.isOverview ? LEAST_OVERVIEW_SCALE : this.#options.leastScale;
+    camera.scaleTo(Math.max(camera.fittingScale, least ?? READABLE_SCALE));
     camera.centre(centreOf(camera.bounds));
     const { edges = [], boxes = [] } = this.#shown?.drawing ?? {};
     const initial = boxes.find(({ id }) => edges.some(({ kind, to }) => kind === 'initial' && to === id)) ?? boxes[0];
@@ -262,7 +270,9 @@ export class ChartMap {
   }
 
   #click(event: Event): void {
-    const { fold, target } = (event.target as Element).closest<SVGElement>('[data-fold], .jump')?.dataset ?? {};
+    const part = event.target as Element;
+    if (!isInButton(part) && !(this.#options.hasCards && part.closest('.state'))) this.#openDetails(event);
+    const { fold, target } = part.closest<SVGElement>('[data-fold], .jump')?.dataset ?? {};
     if (fold !== undefined) this.#options.onFold(fold, this.#boxOf(fold)?.folded === undefined);
     else if (target !== undefined) this.goTo(target);
     else return;
@@ -277,7 +287,7 @@ export class ChartMap {
     else if (key === '+' || key === '=') this.#zoomBy(ZOOM_STEP);
     else if (key === '-') this.#zoomBy(1 / ZOOM_STEP);
     else if (key === '0') this.#fit();
-    else if ((key === 'Enter' || key === ' ') && part.matches('[data-fold], .jump, .state'))
+    else if ((key === 'Enter' || key === ' ') && part.matches('[data-fold], .jump, .state, [data-overview] .row'))
       part.dispatchEvent(new MouseEvent('click', { bubbles: true, cancelable: true }));
     else return;
     event.preventDefault();

@@ -58,14 +58,16 @@ interface InteractiveChartProps {
   readonly highlighted: boolean;
   /** Whether the trace records the chart's transitions and guards. Default true. */
   readonly hasSteps?: boolean;
+  /** Whether a click on a state opens a card. */
+  readonly hasCards?: boolean;
   readonly step?: ChartStep | undefined;
 }
 
 /** The map of an actor, with a note on the transition that the user points at. */
 export function InteractiveChart(props: InteractiveChartProps) {
-  const { actor, highlighted, step, hasSteps = true } = props;
+  const { actor, highlighted, step, hasSteps = true, hasCards = false } = props;
   const pointed = useSignal<TransitionRef | undefined>(undefined);
-  const shown = useChartMap(actor.chart, `Statechart of ${actor.protocol}`);
+  const shown = useChartMap(actor.chart, `Statechart of ${actor.protocol}`, { hasCards });
   const { map, live } = shown;
   useMarks(live, actor, highlighted, step);
   const path = useFollowedPath(actor, step?.state);

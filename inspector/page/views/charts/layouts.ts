@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import ElkConstructor from 'elkjs/lib/elk-api.js';
 import type { Drawing } from '../../../src/model/chart/drawing.ts';
 import type { Elk } from '../../../src/model/chart/elk.ts';
-import { layoutChart } from '../../../src/model/chart/layout.ts';
+import { type ChartLayoutOptions, layoutChart } from '../../../src/model/chart/layout.ts';
 import { measureByCanvas } from '../../../widgets/chart/measure.ts';
 import { workerUrl } from './worker-url.ts';
 
@@ -11,6 +11,9 @@ const MAX_CACHED = 50;
 const elk: Elk = new ElkConstructor({ workerFactory: () => new Worker(workerUrl) });
 /** The layouts, from the least recently used to the most. */
 const drawings = new Map<string, Promise<Drawing>>();
+
+/** The drawing that a map last showed, by `chartKey`. A saved picture has the same view. */
+export const shownDrawings = new Map<string, Drawing>();
 
 const definitions = new WeakMap<Chart, string>();
 
@@ -22,11 +25,15 @@ export function chartKey(chart: Chart): string {
 }
 
 /** Lays out a chart. The result is cached and shared by all nodes that run the same machine. */
-export function cachedChartLayout(chart: Chart, folded: readonly string[], hasFigures = false): Promise<Drawing> {
-  const key = JSON.stringify([hasFigures, folded, chartKey(chart)]);
+export function cachedChartLayout(
+  chart: Chart,
+  folded: readonly string[],
+  options: Partial<Pick<ChartLayoutOptions, 'detail' | 'pane' | 'hasFigures'>> = {},
+): Promise<Drawing> {
+  const key = JSON.stringify([options, folded, chartKey(chart)]);
   const measure = measureByCanvas(document.body);
   const drawing =
-    drawings.get(key) ?? layoutChart(chart, { elk, measure, detail: 'full', folded: new Set(folded), hasFigures });
+    drawings.get(key) ?? layoutChart(chart, { elk, measure, detail: 'full', folded: new Set(folded), ...options });
   drawings.delete(key);
   drawings.set(key, drawing);
   if (drawings.size > MAX_CACHED) drawings.delete(drawings.keys().next().value ?? '');

@@ -3,11 +3,20 @@ import type { Chart } from '@synod/protocol';
 
 const HEAT = 'synod-heat';
 const FOLDED = 'synod-folded';
+const VIEW = 'synod-chart-view';
 
 /** Whether transitions are coloured by how often they were taken. */
 export const isHeatMapShown = signal(localStorage.getItem(HEAT) !== 'off');
 
 effect(() => localStorage.setItem(HEAT, isHeatMapShown.value ? 'on' : 'off'));
+
+export type ChartView = 'outline' | 'details';
+
+/** The view that the user last chose with the switch, in this tab. */
+export const chosenView = (): ChartView | undefined =>
+  (['outline', 'details'] as const).find((view) => view === sessionStorage.getItem(VIEW));
+
+export const chooseView = (view: ChartView): void => sessionStorage.setItem(VIEW, view);
 
 /** The ids of the states that the user has folded, by the id of their chart. */
 const folds = signal(readFolds());

@@ -9,7 +9,7 @@ import { shownAppActor } from '../../state/app-events.ts';
 import { singleNode } from '../../state/single-node.ts';
 import { selectedActor, selectedNode, system } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
-import { cachedChartLayout } from './layouts.ts';
+import { cachedChartLayout, chartKey, shownDrawings } from './layouts.ts';
 import { foldedStatesOf, isHeatMapShown } from './options.ts';
 
 /** The actor of a node that the detailed chart shows. */
@@ -31,7 +31,8 @@ export function chartPicture(): SavableImage | undefined {
 }
 
 async function svgOfChart(actor: TracedActor): Promise<string> {
-  const drawing = await cachedChartLayout(actor.chart, foldedStatesOf(actor.chart));
+  const drawing =
+    shownDrawings.get(chartKey(actor.chart)) ?? (await cachedChartLayout(actor.chart, foldedStatesOf(actor.chart)));
   return svgOf(drawing, {
     theme: theme.value,
     css: `${themeCss}\n${drawingCss}`,

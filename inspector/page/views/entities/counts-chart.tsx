@@ -51,7 +51,7 @@ export function ChartCard(props: DashboardProps) {
 function CountsChart({ name, overview: { chart }, counts }: DashboardProps) {
   const states = statesByPath(chart);
   const selected = states.get(entitySelection.value.filter.state ?? '')?.id;
-  const shown = useChartMap(chart, `States of ${name}`, true);
+  const shown = useChartMap(chart, `States of ${name}`, { hasFigures: true });
   const { map, live, drawing } = shown;
   const layer = useMemo(() => svgElement({ tag: 'g', attributes: {}, children: [] }), []);
   useLayoutEffect(() => map.pane.firstElementChild?.append(layer), [live]);

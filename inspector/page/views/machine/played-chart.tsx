@@ -87,7 +87,7 @@ function MarkedChart({ state, machine }: ChartProps) {
       onKeyDown={(event) => (event.key === 'Enter' || event.key === ' ') && activate(event)}
     >
       <div class="large">
-        <InteractiveChart actor={actor} highlighted={machine.state !== null} hasSteps={false} />
+        <InteractiveChart actor={actor} highlighted={machine.state !== null} hasSteps={false} hasCards />
       </div>
     </div>
   );

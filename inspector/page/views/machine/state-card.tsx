@@ -63,6 +63,11 @@ function OpenCard({ machine, id, onClose }: { machine: ShownMachine; id: string;
       <header>
         <strong title={name}>{shortStateName(machine.chart, id)}</strong>
         <ChartLink part={id} />
+        {boxOf(id)?.closest('[data-overview]') && (
+          <button type="button" onClick={() => boxOf(id)?.dispatchEvent(new MouseEvent('dblclick', { bubbles: true }))}>
+            Show details
+          </button>
+        )}
         <button type="button" aria-label="Close" onClick={onClose}>
           ×
         </button>

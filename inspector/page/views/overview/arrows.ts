@@ -1,7 +1,7 @@
 import { rectsOverlap } from '../../../src/model/chart/defects.ts';
 import type { Point, Rect } from '../../../src/model/chart/drawing.ts';
-import type { ElementSize } from '../../ui/element-size.ts';
 import { lineBreaks, type OutlineEdge } from '../../../src/model/chart/outline.ts';
+import type { ElementSize } from '../../ui/element-size.ts';
 
 // Routes the arrows between the overview's state tiles and places their labels. Each arrow and label takes the
 // candidate position with the lowest penalty. Overlaps have the highest penalty.

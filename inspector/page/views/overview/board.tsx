@@ -3,6 +3,7 @@ import { memo } from 'preact/compat';
 import { useMemo, useRef } from 'preact/hooks';
 import { isHealthy, leafStateText, stateHue } from '../../../src/model/chart/active.ts';
 import type { Rect } from '../../../src/model/chart/drawing.ts';
+import { arrowLabel, type ChartOutline, isUsual, shortTriggerLabel } from '../../../src/model/chart/outline.ts';
 import { arrowheadPath } from '../../../src/model/chart/picture.ts';
 import { truncateToFit } from '../../../src/model/chart/text.ts';
 import { isRecordObject } from '../../../src/model/lists.ts';
@@ -15,7 +16,6 @@ import { LABEL_LINE_HEIGHT, placeArrowLabels, routeArrows, type TileArrow } from
 import { ActorChip, type PlacedChip, svgButtonProps } from './chip.tsx';
 import { layoutChips } from './chip-layout.ts';
 import { latestStateChange } from './moves.ts';
-import { arrowLabel, type ChartOutline, isUsual, shortTriggerLabel } from '../../../src/model/chart/outline.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
 import { measureText, truncateToWidth, wrapText } from './text.ts';
 import { layoutTiles, minGridHeight } from './tiles.ts';
@@ -240,9 +240,7 @@ interface ArrowsProps {
 }
 
 const Arrows = memo(({ layout: { arrows, tiles, bounds }, highlighted, words }: ArrowsProps) => {
-  const texts = arrows.map((arrow) =>
-    arrow === highlighted && words ? words : arrowLabel(arrow.edge.transitions),
-  );
+  const texts = arrows.map((arrow) => (arrow === highlighted && words ? words : arrowLabel(arrow.edge.transitions)));
   const labels = useMemo(
     () =>
       placeArrowLabels(

@@ -1,5 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import type { Point } from '../../../src/model/chart/drawing.ts';
+import type { OutlineEdge } from '../../../src/model/chart/outline.ts';
 import { onEachAnimationFrame } from '../../../widgets/chart/frames.ts';
 import { actorHue, actorStatusText } from '../../state/actor-status.ts';
 import { faults, isShowingLive } from '../../state/faults.ts';
@@ -7,7 +8,6 @@ import { partitionLetter } from '../../state/membership.ts';
 import { isMotionReduced } from '../../ui/motion.ts';
 import { actorClockTime } from '../charts/now.ts';
 import { CAPTION_HEIGHT, type ChipSize, TIMER_RING_GAP } from './chip-layout.ts';
-import type { OutlineEdge } from '../../../src/model/chart/outline.ts';
 import { type RoleMember, selectedChip } from './roles.ts';
 
 /** An actor's chip and its position. */

@@ -1,10 +1,10 @@
 import { computed, signal } from '@preact/signals';
 import type { Chart } from '@synod/protocol';
 import { isStatusChart } from '@synod/protocol/internal/observer';
+import { type ChartOutline, outlinesOf } from '../../../src/model/chart/outline.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { nodeNames, system } from '../../state/store.ts';
 import { chartKey } from '../charts/layouts.ts';
-import { type ChartOutline, outlinesOf } from '../../../src/model/chart/outline.ts';
 
 /** One of the actors in a `MachineRole`. */
 export interface RoleMember {

@@ -1,6 +1,6 @@
 import type { Rect } from '../../../src/model/chart/drawing.ts';
-import type { ElementSize } from '../../ui/element-size.ts';
 import type { ChartOutline } from '../../../src/model/chart/outline.ts';
+import type { ElementSize } from '../../ui/element-size.ts';
 
 // Places the top-level states on a grid that fills the pane.
 // An ELK layout has a fixed size, so its text would shrink in a small pane.

@@ -81,7 +81,7 @@ export interface DrawnEdge {
   readonly points: readonly Point[];
   readonly refs: readonly TransitionRef[];
   readonly label?: EdgeLabel;
-  /** Whether the edge has a usual transition. Set only in the overview of a chart that has some. */
+  /** Whether the edge has a usual transition. Set only in an overview, among edges of which some have one. */
   readonly isUsual?: boolean;
   /** @deprecated Never set, because each transition has a label. */
   readonly description?: string;

@@ -7,8 +7,9 @@ import { layoutDefects } from './defects.ts';
 import type { ChartDetail, Drawing } from './drawing.ts';
 import type { Elk } from './elk.ts';
 import { foldStates } from './fold.ts';
-import { layoutOverview, type PaneSize } from './overview.ts';
 import { type LayoutDirection, subgraphOf } from './graph.ts';
+import { layoutOverview } from './overview.ts';
+import type { Size } from './overview-graph.ts';
 import { placeSubgraph } from './place.ts';
 import { edgeRoutesOf, longGroupsIn } from './routes.ts';
 import { namesIn } from './rows.ts';
@@ -24,7 +25,7 @@ export interface ChartLayoutOptions {
   /** The aspect ratio (width / height) to aim for. */
   readonly ratio?: number;
   /** The size in pixels in which an overview must be readable. By default, it is 1,000 wide and has `ratio`. */
-  readonly pane?: PaneSize;
+  readonly pane?: Size;
   /** Whether each state has room for figures, such as its number of entities. */
   readonly hasFigures?: boolean;
 }

@@ -52,7 +52,7 @@ export function outlineOf(scope: ChartState, inherited: readonly ChartTransition
   return { scope, states, edges: [...edges.values()] };
 }
 
-export const isUsual = ({ transitions }: Pick<OutlineEdge, 'transitions'>): boolean =>
+export const isUsual = ({ transitions }: OutlineEdge): boolean =>
   transitions.some(({ usual }) => usual);
 
 /**

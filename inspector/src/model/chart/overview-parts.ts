@@ -2,40 +2,17 @@ import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { EdgeLabel, StateBox, TextRow } from './drawing.ts';
 import { pathToState, shortStateName } from './lookup.ts';
-import { arrowLabel, isUsual, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
+import { arrowLabel, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
 import { rowKind } from './rows.ts';
 import { statesIn } from './states.ts';
 import { type MeasureText, truncateName } from './text.ts';
 
-// The boxes and labels of the detail `overview`, and the choice between an arrow and a note such as "→ failed".
+// The boxes and labels of the detail `overview`.
 
 export interface OverviewContext {
   /** The chart before folding. */
   readonly chart: Chart;
   readonly measure: MeasureText;
-}
-
-/** An outline with no more edges than this has an arrow for each. */
-const FEW_EDGES = 10;
-/** The number of states from which a target counts as shared. */
-const MANY = 4;
-
-/**
- * The edges that get an arrow. One to a shared target, such as `failed`, gets none if it leads back in `order` or if
- * most edges to that target have its label. Each state keeps its usual edges, and at least one.
- */
-export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly string[]): readonly OutlineEdge[] {
-  if (edges.length <= FEW_EDGES) return edges;
-  const sharing = (edge: OutlineEdge): number => {
-    const all = edges.filter(({ to }) => to === edge.to);
-    const alike = all.filter(({ transitions }) => arrowLabel(transitions) === arrowLabel(edge.transitions));
-    const isAside = alike.length >= MANY - 1 || order.indexOf(edge.to) < order.indexOf(edge.from);
-    return all.length >= MANY && isAside ? all.length : 0;
-  };
-  const shares = new Map(edges.map((edge) => [edge, sharing(edge)]));
-  const isLeastShared = (edge: OutlineEdge) =>
-    edges.every((other) => other.from !== edge.from || Number(shares.get(other)) >= Number(shares.get(edge)));
-  return edges.filter((edge) => isUsual(edge) || isLeastShared(edge));
 }
 
 const [LINE, BASELINE, ICON, TITLE, SIDE] = [15, 11.5, 17, 30, 12];
@@ -75,7 +52,7 @@ function flow(rows: readonly TextRow[], width: number, top: number, measure: Mea
     const shown = isLast ? textRow([`+${rows.length - at}`], [], measure) : row;
     placed.push({ ...shown, x: SIDE + x, y: top + line * LINE });
     if (isLast) break;
-    x += row.width + 10;
+    x += row.width + 7;
   }
   return placed;
 }
@@ -95,9 +72,10 @@ export function overviewBox(
   const isOpen = state.states.length > 0;
   const inner = isOpen ? [] : (path.at(-1)?.states ?? []);
   const own = arrows.filter(({ from }) => from === id);
+  const isEntered = (target: string) => own.some(({ to }) => to === target || pathToState(chart, to).at(-1)?.initial === target);
   const targets = new Set(transitions.flatMap((each) => each.targets));
   const notes = [...targets]
-    .filter((target) => target !== id && !own.some(({ to }) => to === target))
+    .filter((target) => target !== id && !isEntered(target))
     .map((target) => {
       const leading = transitions.filter((each) => each.targets.includes(target));
       const note = `→ ${truncateName(shortStateName(chart, target), 28)}`;

@@ -47,7 +47,7 @@ const FLAG_GROUPS = {
   'The inspector:': '--port --module',
   'For a running cluster:': '--data --look',
   'For a model of a protocol:': '--model --nodes --mutant --partition --crashes --drops --duplicates',
-  'Export:': '--export --out --by --axis --theme --epoch',
+  'Export:': '--export --out --by --axis --theme --detail --epoch',
   'The part to export:': '--actor --node --role --from --to',
   'Browser globals:': '--dom --setup',
 };
@@ -120,14 +120,16 @@ const withExport = (command: Command): Command =>
       'for svg-spacetime: vertical axis; order: one event below the other (default); time: to scale; busy: to scale without idle times',
     )
     .option('--theme <name>', 'for svg and svg-spacetime: light (default) or dark')
+    .option('--detail <level>', 'for svg: full (default), or overview: the outline of the chart')
     .option('--role <name>', 'for the chart of a protocol: its role', parseName)
     .option('--epoch <date>', 'for otel: date and time at which the clock of the run was 0; default: 1970', parseDate);
 
 /** The values that these options accept. */
-const CHOICES: Readonly<Record<'by' | 'axis' | 'theme', readonly string[]>> = {
+const CHOICES: Readonly<Record<'by' | 'axis' | 'theme' | 'detail', readonly string[]>> = {
   by: ['actor', 'node'],
   axis: ['order', 'time', 'busy'],
   theme: ['light', 'dark'],
+  detail: ['full', 'overview'],
 };
 
 async function exportRun(path: string | undefined, options: ExportOptions, output: Output): Promise<void> {
@@ -141,10 +143,10 @@ async function exportRun(path: string | undefined, options: ExportOptions, outpu
 }
 
 function refuseWithoutExport(options: InspectCommandOptions): void {
-  const { out, actor, node, from, to, by, axis, theme, role, epoch } = options;
-  if ((out ?? actor ?? node ?? from ?? to ?? by ?? axis ?? theme ?? role ?? epoch) !== undefined)
+  const { out, actor, node, from, to, by, axis, theme, detail, role, epoch } = options;
+  if ((out ?? actor ?? node ?? from ?? to ?? by ?? axis ?? theme ?? detail ?? role ?? epoch) !== undefined)
     throw usageError(
-      '--out, --actor, --node, --from, --to, --by, --axis, --theme, --role and --epoch apply only to exports; add --export.',
+      '--out, --actor, --node, --from, --to, --by, --axis, --theme, --detail, --role and --epoch apply only to exports; add --export.',
     );
 }
 

@@ -49,7 +49,7 @@ export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
   svg: {
     of: 'chart',
     about: 'a chart as an image; for a run, with the current state and the transitions taken',
-    async write(_, { chart, actors }, { theme = 'light' }, remark) {
+    async write(_, { chart, actors }, { theme = 'light', detail = 'full' }, remark) {
       const { chartStyles, drawChart, chartHighlightsOf, formatStateValue, svgOf } = await import(
         '@synod/inspector/chart'
       );
@@ -58,7 +58,7 @@ export const EXPORT_FORMATS: Readonly<Record<string, ExportFormat>> = {
       const actor = actors.length === 1 ? actors[0] : undefined;
       const where = actor && (actor.phase === 'running' ? `at ${formatStateValue(actor.state)}` : actor.phase);
       const label = `Statechart of ${chart.id}${actor ? `: ${actor.address}, ${where}` : ''}`;
-      return svgOf(await drawChart(chart), {
+      return svgOf(await drawChart(chart, { detail }), {
         theme,
         css: await chartStyles(),
         label,

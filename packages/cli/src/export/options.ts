@@ -12,6 +12,7 @@ export interface ExportOptions {
   readonly by?: 'actor' | 'node';
   readonly axis?: 'time' | 'busy' | 'order';
   readonly theme?: 'light' | 'dark';
+  readonly detail?: 'full' | 'overview';
   readonly from?: TracePosition;
   readonly to?: TracePosition;
   /** Milliseconds since 1970. */

@@ -66,10 +66,11 @@ function checkFit(format: ExportFormat, source: string, options: ExportOptions):
 }
 
 /** Options that only some formats support. */
-const OPTIONS_OF: Readonly<Record<'by' | 'axis' | 'theme' | 'epoch', readonly string[]>> = {
+const OPTIONS_OF: Readonly<Record<'by' | 'axis' | 'theme' | 'detail' | 'epoch', readonly string[]>> = {
   by: ['mermaid-sequence', 'svg-spacetime'],
   axis: ['svg-spacetime'],
   theme: ['svg', 'svg-spacetime'],
+  detail: ['svg'],
   epoch: ['otel'],
 };
 
