@@ -195,10 +195,6 @@ describe('a chart drawing', () => {
     expect(width).toBeLessThan(1_600);
   });
 
-  it.each(['outline', 'names'] as const)('accepts the released detail %s', async (detail) => {
-    expect(await draw(charts.raftLike, detail)).toEqual(await drawn('raftLike', charts.raftLike, 'compact'));
-  });
-
   it('has a moderate aspect ratio, by using the better of two directions', async () => {
     const { width, height } = await draw(charts.raftLike, 'compact');
     expect(Math.max(width / height, height / width)).toBeLessThan(3);

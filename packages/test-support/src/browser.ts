@@ -65,7 +65,7 @@ export function useBrowser() {
   /** Opens a URL with clean browser state, and blocks requests to other hosts. */
   return async (context: TestContext, url: string, colorScheme: 'light' | 'dark' = 'dark'): Promise<WatchedPage> => {
     if (!browser) return context.skip('there is no Chromium on this machine');
-    const page = idle ?? (await (await browser.newContext()).newPage());
+    const page = idle ?? (await newPage(browser));
     idle = undefined;
     const profile = page.context();
     profile.setDefaultTimeout(PAGE_TIMEOUT_MS);
@@ -92,6 +92,14 @@ export function useBrowser() {
     await page.goto(url);
     return { page, complaints };
   };
+}
+
+/** Opens a page whose charts show their details, whatever their size. A test of the outline overwrites that choice. */
+async function newPage(from: Browser): Promise<Page> {
+  const profile = await from.newContext();
+  // An empty page has no storage.
+  await profile.addInitScript("try { sessionStorage['synod-chart-view'] ??= 'details'; } catch {}");
+  return profile.newPage();
 }
 
 /** Resets a page for reuse, because opening a new one takes Chromium a second. */

@@ -52,8 +52,7 @@ export function outlineOf(scope: ChartState, inherited: readonly ChartTransition
   return { scope, states, edges: [...edges.values()] };
 }
 
-export const isUsual = ({ transitions }: OutlineEdge): boolean =>
-  transitions.some(({ usual }) => usual);
+export const isUsual = ({ transitions }: OutlineEdge): boolean => transitions.some(({ usual }) => usual);
 
 /**
  * The label for the transitions of one arrow. It is their trigger if they share one. Otherwise it names the one that

@@ -12,7 +12,14 @@ function reachedFrom(start: string, edges: readonly OutlineEdge[]): ReadonlySet<
 export function flowOrder({ states, edges }: ChartOutline): readonly string[] {
   const [first = '', ...waiting] = states.map(({ id }) => id);
   // An edge leads back if its source can be reached only through its target.
-  const onward = edges.filter(({ from, to }) => to !== first && reachedFrom(first, edges.filter((edge) => edge.to !== to)).has(from));
+  const onward = edges.filter(
+    ({ from, to }) =>
+      to !== first &&
+      reachedFrom(
+        first,
+        edges.filter((edge) => edge.to !== to),
+      ).has(from),
+  );
   const order = [first];
   while (waiting.length > 0) {
     const ways = onward.filter(({ from, to }) => order.includes(from) && !order.includes(to));
@@ -44,7 +51,14 @@ export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly strin
   if (kept.length <= EDGES.many) return kept;
   // Of too many, those go that lead back or skip states.
   const onward = edges.filter((edge) => !isBackward(edge));
-  const skips = (edge: OutlineEdge) => reachedFrom(edge.from, onward.filter((other) => other !== edge)).has(edge.to);
-  const isOnlyWayIn = (edge: OutlineEdge) => !onward.some((other) => other !== edge && other.to === edge.to && !skips(other));
-  return edges.filter((edge) => isUsual(edge) || (onward.includes(edge) && !skips(edge) && (kept.includes(edge) || isOnlyWayIn(edge))));
+  const skips = (edge: OutlineEdge) =>
+    reachedFrom(
+      edge.from,
+      onward.filter((other) => other !== edge),
+    ).has(edge.to);
+  const isOnlyWayIn = (edge: OutlineEdge) =>
+    !onward.some((other) => other !== edge && other.to === edge.to && !skips(other));
+  return edges.filter(
+    (edge) => isUsual(edge) || (onward.includes(edge) && !skips(edge) && (kept.includes(edge) || isOnlyWayIn(edge))),
+  );
 }

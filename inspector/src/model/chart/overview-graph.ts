@@ -54,7 +54,10 @@ export async function layoutGraph(graph: OverviewGraph, ratio: number, elk: Elk)
   const styles =
     graph.edges.length === 0
       ? ratios.map((aspect) => ({ ...aspect, 'elk.algorithm': 'rectpacking' }))
-      : DIRECTIONS.map((to) => ({ 'elk.direction': to, 'elk.layered.nodePlacement.strategy': graph.edges.length > 40 ? 'BRANDES_KOEPF' : 'NETWORK_SIMPLEX' }));
+      : DIRECTIONS.map((to) => ({
+          'elk.direction': to,
+          'elk.layered.nodePlacement.strategy': graph.edges.length > 40 ? 'BRANDES_KOEPF' : 'NETWORK_SIMPLEX',
+        }));
   const straight = (await Promise.all(styles.map(attempt))).reduce(better);
   const misfit = Math.abs(Math.log2(straight.width / straight.height / ratio));
   if (graph.edges.length < 5 || misfit < 0.7) return straight;
@@ -65,7 +68,11 @@ export async function layoutGraph(graph: OverviewGraph, ratio: number, elk: Elk)
   return (await Promise.all(wrapped.map((block) => block.catch(() => straight)))).reduce(better, straight);
 }
 
-async function layoutWith({ id, blocks, edges, ties }: OverviewGraph, options: LayoutOptions, elk: Elk): Promise<LayoutBlock> {
+async function layoutWith(
+  { id, blocks, edges, ties }: OverviewGraph,
+  options: LayoutOptions,
+  elk: Elk,
+): Promise<LayoutBlock> {
   const order = [...blocks.keys()];
   // All edges point forward. If ELK broke cycles itself, it might put the initial state last.
   const isBackward = ({ from, to }: Pick<DrawnEdge, 'from' | 'to'>) => order.indexOf(from) > order.indexOf(to);
@@ -82,11 +89,25 @@ async function layoutWith({ id, blocks, edges, ties }: OverviewGraph, options: L
     })),
   });
   const inner = (answer.children ?? []).map(({ id: child, x = 0, y = 0 }) =>
-    moveBlock(blocks.get(child) ?? { width: DOT, height: DOT, boxes: [], edges: [], dots: [{ of: id, x: DOT / 2, y: DOT / 2 }] }, x, y),
+    moveBlock(
+      blocks.get(child) ?? {
+        width: DOT,
+        height: DOT,
+        boxes: [],
+        edges: [],
+        dots: [{ of: id, x: DOT / 2, y: DOT / 2 }],
+      },
+      x,
+      y,
+    ),
   );
   const routed = edges.map((edge, at): DrawnEdge => {
     const { sections = [], labels = [] } = answer.edges?.[at] ?? {};
-    const points = sections.flatMap(({ startPoint, bendPoints = [], endPoint }) => [startPoint, ...bendPoints, endPoint]);
+    const points = sections.flatMap(({ startPoint, bendPoints = [], endPoint }) => [
+      startPoint,
+      ...bendPoints,
+      endPoint,
+    ]);
     const label = edge.label && { ...edge.label, x: labels[0]?.x ?? 0, y: labels[0]?.y ?? 0 };
     return { ...edge, points: isBackward(edge) ? points.reverse() : points, ...(label && { label }) };
   });

@@ -72,7 +72,8 @@ export function overviewBox(
   const isOpen = state.states.length > 0;
   const inner = isOpen ? [] : (path.at(-1)?.states ?? []);
   const own = arrows.filter(({ from }) => from === id);
-  const isEntered = (target: string) => own.some(({ to }) => to === target || pathToState(chart, to).at(-1)?.initial === target);
+  const isEntered = (target: string) =>
+    own.some(({ to }) => to === target || pathToState(chart, to).at(-1)?.initial === target);
   const targets = new Set(transitions.flatMap((each) => each.targets));
   const notes = [...targets]
     .filter((target) => target !== id && !isEntered(target))

@@ -80,15 +80,25 @@ function withCache(elk: Elk): Elk {
 }
 
 /** `outer` are the arrows between the state and its siblings. */
-async function layoutState(state: ChartState, outer: readonly OutlineEdge[], ratio: number, work: Attempt): Promise<LayoutBlock> {
-  const contents = state.states.some(({ kind }) => kind !== 'history') ? await layoutChildren(state, ratio, work) : undefined;
+async function layoutState(
+  state: ChartState,
+  outer: readonly OutlineEdge[],
+  ratio: number,
+  work: Attempt,
+): Promise<LayoutBlock> {
+  const contents = state.states.some(({ kind }) => kind !== 'history')
+    ? await layoutChildren(state, ratio, work)
+    : undefined;
   const own = overviewBox(state, outer, contents?.width ?? 0, work);
   const inner = contents ? [moveBlock(contents, (own.width - contents.width) / 2, own.header)] : [];
   return encloseBlocks(own, own.width, own.header + (contents?.height ?? 0), inner);
 }
 
 async function layoutChildren(state: ChartState, ratio: number, work: Attempt): Promise<LayoutBlock> {
-  const outline = outlineOf(state, state.transitions.filter(({ usual }) => usual));
+  const outline = outlineOf(
+    state,
+    state.transitions.filter(({ usual }) => usual),
+  );
   const order = flowOrder(outline);
   const arrows = arrowsAmong(outline.edges, order);
   const blocks = new Map<string, LayoutBlock>();
@@ -105,10 +115,13 @@ async function layoutChildren(state: ChartState, ratio: number, work: Attempt): 
       ...(arrows.some(isUsual) && { isUsual: isUsual(edge) }),
     }),
   );
-  if (state.kind !== 'parallel') edges.unshift({ kind: 'initial', from: state.id, to: order[0] ?? '', points: [], refs: [] });
+  if (state.kind !== 'parallel')
+    edges.unshift({ kind: 'initial', from: state.id, to: order[0] ?? '', points: [], refs: [] });
   // A target without arrows stands after its last source.
   const bySource = outline.edges.toSorted((a, b) => order.indexOf(a.from) - order.indexOf(b.from));
   const loose = order.filter((id) => !edges.some(({ to }) => to === id));
-  const ties = loose.flatMap((id) => bySource.findLast(({ from, to }) => to === id && order.indexOf(from) < order.indexOf(id)) ?? []);
+  const ties = loose.flatMap(
+    (id) => bySource.findLast(({ from, to }) => to === id && order.indexOf(from) < order.indexOf(id)) ?? [],
+  );
   return layoutGraph({ id: state.id, blocks, edges, ties }, ratio, work.elk);
 }

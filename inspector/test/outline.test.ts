@@ -1,0 +1,113 @@
+/** @module-tag slow */
+
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, createMachine } from 'xstate';
+import { drawChart, svgOf } from '../src/chart/index.ts';
+import { layoutDefects } from '../src/model/chart/defects.ts';
+import type { Drawing } from '../src/model/chart/drawing.ts';
+import { CHART_FONTS } from '../src/model/chart/text.ts';
+import { hostile, nested, parallel, raftLike, single } from './support/machines.ts';
+
+const overviewOf = (machine: AnyStateMachine) => drawChart(machine, { detail: 'overview', ratio: 1.6 });
+
+const namesSize = ({ width, height }: Drawing) => CHART_FONTS.title.size * Math.min(1000 / width, 625 / height);
+
+const textOf = (rows: Drawing['boxes'][number]['rows'] = []) =>
+  rows.flatMap(({ spans }) => spans.map(({ text }) => text)).join(' ');
+
+const arrowsOf = ({ edges }: Drawing) =>
+  edges
+    .filter(({ kind }) => kind === 'transition')
+    .map(({ from, to, label }) => `${from} ${textOf(label?.rows)} ${to}`.replaceAll('m.', ''));
+
+/** A chain of invocations. Each can fail. */
+const flow = (length: number) => ({
+  initial: 'step0',
+  states: {
+    failed: { type: 'final' as const },
+    ...Object.fromEntries(
+      Array.from({ length }, (_, at) => [
+        `step${at}`,
+        { invoke: { src: 'call', onDone: `step${at + 1}`, onError: 'failed' } },
+      ]),
+    ),
+    [`step${length}`]: { type: 'final' as const },
+  },
+});
+
+it('wraps a long chain, and writes its shared target in each state', async () => {
+  const drawing = await overviewOf(createMachine({ id: 'm', ...flow(20) }));
+  expect(namesSize(drawing)).toBeGreaterThan(11);
+  expect(layoutDefects(drawing)).toEqual([]);
+  expect(arrowsOf(drawing)).toEqual(Array.from({ length: 20 }, (_, at) => `step${at} done step${at + 1}`));
+  expect(drawing.boxes.filter(({ rows }) => textOf(rows) === '→ failed')).toHaveLength(20);
+});
+
+it('opens nested states as far as their names stay readable, and lists the children of the others', async () => {
+  const states = { small: { ...flow(2), onDone: 'large' }, large: flow(70) };
+  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'small', states }));
+  expect(namesSize(drawing)).toBeGreaterThan(9.5);
+  expect(drawing.boxes.map(({ id }) => id)).toContain('m.small.step1');
+  const folded = drawing.boxes.filter((box) => box.folded !== undefined);
+  expect(folded.map(({ id, rows }) => `${id}: ${textOf(rows)}`)).toEqual([
+    expect.stringMatching(/^m.large: failed, step0, .* \+\d+$/),
+  ]);
+});
+
+it("writes a parent's transition once, in the parent", async () => {
+  const states = { a: { on: { GO: 'b' } }, b: { on: { GO: 'c' } }, c: {} };
+  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'a', on: { RESET: '.a' }, states }));
+  expect(arrowsOf(drawing)).toEqual(['a GO b', 'b GO c']);
+  expect(textOf(drawing.boxes[0]?.rows)).toBe('RESET → a');
+});
+
+describe('an arrow for several transitions', () => {
+  const draw = (on: object) =>
+    overviewOf(createMachine({ id: 'm', initial: 'a', states: { a: { on: { ...on, STOP: 'c' } }, b: {}, c: {} } }));
+
+  it('names the usual one, counts the others, and stands out', async () => {
+    const drawing = await draw({ Late: 'b', Commit: { target: 'b', meta: { usual: true } }, Forced: 'b' });
+    expect(arrowsOf(drawing)).toEqual(['a Commit +2 b', 'a STOP c']);
+    expect(svgOf(drawing, { theme: 'light', css: '' }).match(/edge transition \w+/g)).toEqual([
+      'edge transition usual',
+      'edge transition unusual',
+    ]);
+  });
+
+  it('shows their number if none is usual', async () => {
+    expect(arrowsOf(await draw({ Late: 'b', Commit: 'b' }))).toContain('a 2 transitions b');
+  });
+
+  it('shows the trigger that they share', async () => {
+    expect(arrowsOf(await draw({ Commit: [{ guard: 'isLate', target: 'b' }, 'b'] }))).toContain('a Commit b');
+  });
+});
+
+it.each(Object.entries({ hostile, nested, parallel, raftLike, single }))(
+  'the overview of %s has no defects, and a part to highlight for each transition',
+  async (_, machine) => {
+    const refsIn = (drawing: Drawing) =>
+      new Set([
+        ...drawing.edges.flatMap(({ refs }) => refs),
+        ...drawing.boxes.flatMap(({ rows, hidden }) => [
+          ...hidden,
+          ...rows.flatMap((row) => row.refs ?? row.ref ?? []),
+        ]),
+      ]);
+    const drawing = await overviewOf(machine);
+    expect(layoutDefects(drawing)).toEqual([]);
+    expect(refsIn(drawing)).toEqual(refsIn(await drawChart(machine, { detail: 'names' })));
+  },
+);
+
+it('the detail outline has every edge but no text besides names, and names has only the states', async () => {
+  const machine = createMachine({ id: 'm', ...flow(8) });
+  const [outline, names] = [
+    await drawChart(machine, { detail: 'outline' }),
+    await drawChart(machine, { detail: 'names' }),
+  ];
+  expect(arrowsOf(outline)).toHaveLength(16);
+  expect(outline.edges.filter(({ label }) => label)).toEqual([]);
+  expect([...outline.boxes, ...names.boxes].flatMap(({ rows }) => rows)).toEqual([]);
+  expect(names).toMatchObject({ edges: [], dots: [], boxes: { length: 11 } });
+});
