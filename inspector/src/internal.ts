@@ -3,7 +3,7 @@
 export { valuePathText } from './model/app/changes.ts';
 export { eventLabel, STEP_OUTCOME_LABELS } from './model/app/outcome.ts';
 export { activeStates } from './model/chart/active.ts';
-export { activeLeaves, pathToState, stateLabel, transitionsByRef } from './model/chart/lookup.ts';
+export { activeLeaves, pathToState, shortStateName, stateLabel, transitionsByRef } from './model/chart/lookup.ts';
 export { labelledChartOf } from './model/code/labels.ts';
 export type { NarratedStory, StoryLine } from './model/narrator/text.ts';
 export { skewSchema } from './model/system/control-frame.ts';

@@ -70,3 +70,31 @@ it('the list marks the first row after a gap in the recording, also under a filt
   await page.getByRole('button', { name: 'Had an effect 3' }).click();
   await lists(marked.locator('.event-text')).toEqual(['Moved: c → a']);
 });
+
+it('opens on the actor that acted last, stays there, and prefers the actor in the address', async (context) => {
+  const { page, inspect } = await connect(context);
+  const states = { a: { on: { GO: 'b' } }, b: { on: { GO: 'a' } } };
+  const bell = createMachine({ id: 'bell', initial: 'a', states });
+  const house = createMachine({ id: 'house', initial: 'a', states, invoke: { id: 'bell', src: bell } });
+  const actor = createActor(house, { inspect }).start();
+  const [events, shown] = [page.locator('.event-name'), page.locator('.actors [aria-pressed=true] strong')];
+  await lists(shown).toEqual(['house']);
+  actor.send({ type: 'GO' });
+  actor.getSnapshot().children.bell?.send({ type: 'GO' });
+  await lists(events).toHaveLength(2);
+  await lists(shown).toEqual(['house']);
+  const root = await page.locator('.actors li').first().getAttribute('data-actor');
+
+  await page.reload();
+  await lists(shown).toEqual([expect.stringContaining('bell')]);
+  actor.send({ type: 'GO' });
+  await lists(events).toHaveLength(3);
+  await lists(shown).toEqual([expect.stringContaining('bell')]);
+
+  actor.getSnapshot().children.bell?.send({ type: 'GO' });
+  await lists(events).toHaveLength(4);
+  await page.evaluate(`location.hash = ${JSON.stringify(`actor=${encodeURIComponent(root ?? '')}`)}`);
+  await page.reload();
+  await lists(events).toHaveLength(4);
+  await lists(shown).toEqual(['house']);
+});

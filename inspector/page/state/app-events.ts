@@ -17,6 +17,7 @@ import {
   follow,
   following,
   goToRecord,
+  recentActorsAtOpening,
   selectedActor,
   selectedRecord,
   selectNode,
@@ -148,14 +149,19 @@ export const appActors = computed(() => {
   return Object.values((end < cursor.value ? trace.value.systemAt(end) : system.value)[node]?.actors ?? {});
 });
 
-/** The selected actor or that of the selected event, or else the first root machine, preferably a running one. */
+/**
+ * The selected actor or that of the selected event. Otherwise, it is the machine that had acted last when the page
+ * opened, or else the first root machine, preferably a running one.
+ */
 export const shownAppActor = computed(() => {
   const all = appActors.value;
   const entry = following.value ? undefined : entries.value[currentEntryPosition.value];
   const wanted = selectedActor.value ?? (entry?.index === selectedRecord.value ? entry?.actor : undefined);
-  const roots = all.filter(({ chart, parent }) => parent === undefined && !isStatusChart(chart));
+  const machines = new Map(all.filter(({ chart }) => !isStatusChart(chart)).map((actor) => [actor.address, actor]));
+  const roots = [...machines.values()].filter(({ parent }) => parent === undefined);
   return (
     all.find(({ address }) => address === wanted) ??
+    machines.get(recentActorsAtOpening.value?.find((address) => machines.has(address)) ?? '') ??
     roots.find(({ phase }) => phase === 'running') ??
     roots[0] ??
     all[0]

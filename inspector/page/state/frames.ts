@@ -15,6 +15,7 @@ import {
   canPerformActions,
   controls,
   hostDeliversEvents,
+  noteOpening,
   notice,
   notifyTraceChanged,
   receivedCount,
@@ -136,6 +137,7 @@ function beginLiveRun({ world, faults }: Extract<ServerFrame, { type: 'world' }>
   beginRun({ base, inForce: faults, maxBytes: MAX_LIVE_BYTES }, receivedCount.value - lines.length);
   trace.value.entityTypes = internalActors.types;
   appendLines(lines);
+  noteOpening();
 }
 
 /** Acknowledges the verdicts of a live run, and announces a new violation. */

@@ -104,6 +104,21 @@ export const selectedActor = signal<string | undefined>(undefined);
 /** The index of the selected record. */
 export const selectedRecord = signal<number | undefined>(undefined);
 
+/** The actors that were running when the page opened, ordered by their last steps, the latest first. */
+export const recentActorsAtOpening = signal<readonly string[] | undefined>(undefined);
+
+/** Only the first call counts, so that a new connection does not change the view. */
+export function noteOpening(): void {
+  if (recentActorsAtOpening.value) return;
+  const [store, recent] = [trace.value, new Set<string>()];
+  for (let at = store.length - 1; at >= store.first; at--)
+    if (store.kind(at) === 'transition') recent.add(store.actor(at));
+  const nodes = Object.values(store.systemAt(store.length));
+  recentActorsAtOpening.value = [...recent].filter((each) =>
+    nodes.some(({ actors }) => actors[each]?.phase === 'running'),
+  );
+}
+
 export function selectNode(node: string | undefined): void {
   batch(() => {
     selectedNode.value = node;

@@ -57,6 +57,7 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   await shows('.machine-headline', /checkout is in cart/);
   await transition('PAY').click();
   await shows('.machine-run li', /Refused by a guard: hasItems was false \(context.items.length is 0\)/);
+  await page.getByRole('form', { name: 'ADD', exact: true }).getByText('Edit').click();
   const payload = page.getByLabel('Value for ADD');
   await payload.fill('{"sku":');
   await payload.press('Control+Enter');
@@ -290,10 +291,14 @@ it('plays by keyboard, previews a payload, takes the clicked arrow, and goes bac
   await shows('.machine-headline', /review is not active/);
   for (const key of ['n', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
   await shows('.next-step :focus', /^APPLY$/);
-  await shows('.next-step > :first-child', /APPLY +leads to review\nAPPLY with { amount: 1 } +leads to granted/);
+  await shows(
+    '.next-step > :first-child',
+    /APPLY { amount: 1000 } leads to review\nAPPLY with { amount: 1 } +leads to granted/,
+  );
   await row('APPLY[0]').press('Enter');
   await shows('.machine-headline', /cannot be taken now.*event.amount is 1000/);
 
+  await page.getByRole('form', { name: 'APPLY', exact: true }).getByText('Edit').click();
   const editor = page.getByLabel('Value for APPLY');
   await editor.fill('{');
   await shows('.value-editor', /not valid JSON/);
@@ -353,7 +358,9 @@ it('reaches every part of a run with keys alone', async (context) => {
 
   await shows('.row', /charge resolves/);
   await keyboard.press('n');
-  await tabTo('textarea');
+  await tabTo('button:text("Edit")');
+  await keyboard.press('Enter');
+  await page.locator('textarea:focus').waitFor();
   await keyboard.press('ControlOrMeta+a');
   await keyboard.type('{"type": "key.enter"}');
   await press('Control+Enter', /is in cart/);

@@ -53,3 +53,42 @@ it('goes to a state from its card, and links to the source', async (context) => 
   await shows('.state-card', /^$/);
   expect(complaints).toEqual([]);
 });
+
+const SCREEN = `import { createMachine, fromCallback } from 'xstate';
+export const screen = createMachine({ id: 'screen', initial: 'on', states: {
+  on: { initial: 'awake', invoke: { id: 'power', src: fromCallback(() => {}), onError: 'broken' }, states: {
+    awake: { description: 'The <b>light</b> is on.', after: { 5000: 'dim' }, on: {
+      KEY: { target: 'awake', reenter: true }, MOVE: 'awake',
+      SET: { target: 'dim', guard: ({ event }) => event.level < 3 } } },
+    dim: { on: { WAKE: 'awake' } } } },
+  broken: {},
+} });`;
+
+it('has short names, opens an editor on request, and explains a state as the check does', async (context) => {
+  const folder = appFolder({ 'screen.mjs': SCREEN });
+  const [url] = await startCommand(['inspect', 'screen.mjs'], undefined, folder).saw(/http:\S+/);
+  const { page, complaints } = await open(context, url);
+  const shows = (selector: string, text: RegExp) =>
+    expect.poll(async () => (await page.locator(selector).allTextContents()).join(), { timeout: 60_000 }).toMatch(text);
+  const step = (name: string) => page.getByRole('form', { name, exact: true });
+  const openCard = (id: string) => page.locator(`.state[data-state="screen.${id}"]`).press('Enter');
+
+  await shows('.machine-headline h2', /^screen is in awake.$/);
+  expect(await page.locator('.machine-headline h2').getAttribute('title')).toBe('on.awake');
+  expect(await step('after 5 s').getByTitle('leads to on.dim').textContent()).toBe('leads to dim');
+  expect(await page.locator('textarea').count()).toBe(0);
+  expect(await step('KEY').getByText('Edit').count()).toBe(0);
+  await step('SET').getByText('Edit').click();
+  expect(await page.getByLabel('Value for SET').inputValue()).toContain('level');
+  expect((await page.locator('.machine-run').boundingBox())?.height).toBeLessThan(45);
+
+  await shows('.machine-check', /\d situations.*broken can be reached.*leaves out the step “power fails”/);
+  await openCard('on.awake');
+  await shows('.state-card', /The <b>light<.b> is on.*Ways inWAKE from dim/);
+  await shows('[aria-label="Leaves the state and enters it again"]', /^KEY.*restarts its timers and invoked actors/);
+  await shows('[aria-label="Stays in the state"]', /^MOVE[^K]*$/);
+  await page.keyboard.press('Escape');
+  await openCard('broken');
+  await shows('.state-card', /Go here: 1 step.*The check did not reach this state/);
+  expect(complaints).toEqual([]);
+});

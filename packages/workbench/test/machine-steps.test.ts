@@ -36,6 +36,32 @@ it('a person can let a callback fail', async () => {
   ]);
 });
 
+it.each([
+  ['a callback fails', "invoke: { id: 'feed', src: fromCallback(() => {}), onError: 'b' }", '', /“feed fails”/],
+  ['"outside" omits an event', "on: { GO: 'b' }", 'export const check = { outside: [] };', /“GO”/],
+  ['an event has no cases', "on: { GO: 'b' }", 'export const cases = { events: { GO: [] } };', /“GO”/],
+  ['the check is bounded', "on: { GO: 'b' }", 'export const check = { maxEvents: 0 };', /stopped earlier/],
+])('a finding has the run of Go here, and says why the check lacks it, if %s', async (_, state, rest, reason) => {
+  const machine = await load(`{ id: 'job', initial: 'a', states: { a: { ${state} }, b: {}, c: {} } }`, rest);
+  const { findings, reachedStates } = await checkForPage(machine.source.subjects.module, machine.source, () => {});
+  const [b, c] = findings.filter(({ kind }) => kind === 'unreached');
+  expect(b).toMatchObject({
+    title: expect.stringContaining('b can be reached'),
+    detail: expect.stringMatching(reason),
+  });
+  expect(machine.view(b?.run ?? START).machines[0]?.state).toBe('b');
+  expect(c).toMatchObject({ title: 'c was never reached by the check.', run: undefined });
+  expect(reachedStates).toEqual(['job', 'job.a']);
+});
+
+it('names an inner actor by its id, unless another has the same', async () => {
+  const child = (id: string) => `{ src: createMachine({ invoke: { id: '${id}', src: fromPromise(async () => {}) } }) }`;
+  const labelsOf = async (config: string) => (await load(config)).view(START).choices.map(({ label }) => label);
+  expect(await labelsOf(`{ invoke: ${child('put')} }`)).toContain('put resolves');
+  const two = `{ invoke: [{ id: 'a', ...${child('put')} }, { id: 'b', ...${child('put')} }] }`;
+  expect(await labelsOf(two)).toEqual(expect.arrayContaining(['a/put resolves', 'b/put resolves']));
+});
+
 it('names equal steps after the states that handle them', async () => {
   const region = "{ invoke: { src: 'load', onDone: { actions: [] } } }";
   const machine = await load(
@@ -78,15 +104,15 @@ it('shows no secret of a step that no longer fits, or of the steps after it', as
   expect(JSON.stringify(steps)).not.toContain('hunter22');
 });
 
-it('marks the samples and the typed payloads that have a secret', async () => {
+it('hides the secrets of samples and typed payloads in their previews', async () => {
   const machine =
     await load(`{ on: { GO: { guard: { type: 'knows', params: { password: 'hunter22' } }, actions: [] } } },
     { guards: { knows: ({ event }, params) => event.password === params.password } }`);
   const [sample] = machine.view(START).choices[0]?.samples ?? [];
-  expect(sample).toMatchObject({ value: '{"password":"hunter22"}', hasSecret: true });
-  const hasSecret = (value: object) => machine.preview(START, { choice: GO, value: JSON.stringify(value) }).hasSecret;
-  expect(hasSecret({ text: 'a'.repeat(300), pin: 1234 })).toBe(true);
-  expect(hasSecret({ text: 'a' })).toBeUndefined();
+  expect(sample).toMatchObject({ value: '{"password":"hunter22"}', preview: expect.not.stringContaining('hunter22') });
+  const previewOf = (value: object) => machine.preview(START, { choice: GO, value: JSON.stringify(value) }).preview;
+  expect(previewOf({ pin: 1234 })).not.toContain('1234');
+  expect(previewOf({ text: 'a' })).toBe("{ text: 'a' }");
 });
 
 it.each([

@@ -16,10 +16,10 @@ export function CheckPane({ state }: { state: MachinePageState }) {
     >
       <header>
         <h2>Check</h2>
-        <span class="empty" role="status">
+        <span class="empty" role="status" title="A situation is one combination of active states, context and timers.">
           {checking === 'done' &&
             check &&
-            `${pluralize(check.states, 'state')} · ${pluralize(check.assumptions.length, 'assumption')}`}
+            `${pluralize(check.states, 'situation')} · ${pluralize(check.assumptions.length, 'assumption')}`}
           {(checking === 'waiting' || checking === 'running') && `${check ? 'Outdated. ' : ''}${progress}`}
         </span>
       </header>

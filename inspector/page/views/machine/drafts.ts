@@ -22,9 +22,3 @@ export function previewOf(choice: string): StepPreview | undefined {
   const [draft, preview] = [drafts.value.get(choice), previews.value.get(choice)];
   return draft && preview?.revision === revision.value && preview.value === draft.value ? preview : undefined;
 }
-
-/** Whether a choice has a draft that the server has not found to be free of secrets. */
-export function mayHaveSecretDraft(choice: string): boolean {
-  const [draft, sample] = [drafts.value.get(choice), previews.value.get(choice)?.sample];
-  return draft !== undefined && (sample?.value !== draft.value || sample?.hasSecret === true);
-}

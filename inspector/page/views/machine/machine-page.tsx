@@ -108,7 +108,8 @@ function Headline({ state, machine }: { state: MachinePageState; machine: ShownM
   const leaves = machine ? activeLeaves(machine.chart, machine.state).filter((id) => id !== machine.chart.root.id) : [];
   const entered = leaves.length > FEW_STATES ? leaves.filter((id) => machine?.entered?.includes(id)) : [];
   const ordered = [...new Set([...entered, ...leaves])];
-  const where = machine && joinWithAnd(ordered.map((id) => shortStateName(machine.chart, id, Infinity)));
+  const where = machine && joinWithAnd(ordered.map((id) => shortStateName(machine.chart, id)));
+  const paths = machine && ordered.map((id) => shortStateName(machine.chart, id, Infinity)).join('\n');
   let title = where ? `${name} ${machine.isDone ? 'has ended' : 'is'} in ${where}.` : `${name} is running.`;
   if (!machine) title = state.isLoading ? `Loading ${name} …` : `${name} cannot be loaded.`;
   else if (machine.state === null) title = `${name} is not running.`;
@@ -116,7 +117,7 @@ function Headline({ state, machine }: { state: MachinePageState; machine: ShownM
   const [advice, isBad] = adviceOf(state);
   return (
     <section class="machine-headline" aria-live="polite">
-      <h2 title={title}>{title}</h2>
+      <h2 title={paths || title}>{title}</h2>
       <p class={isBad ? 'bad' : ''}>{advice}</p>
       <Notice />
     </section>

@@ -1,14 +1,14 @@
 import { useSignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
-import { useEffect, useRef } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MachineChoice, MachinePageState, ValueSample } from '../../../src/model/system/machine-page.ts';
 import { request, requestPreview, take } from './connection.ts';
-import { drafts, mayHaveSecretDraft, previewOf, revision, setDraft } from './drafts.ts';
+import { drafts, previewOf, revision, setDraft } from './drafts.ts';
 import { ValueEditor } from './value-editor.tsx';
 
 /** An edited payload is tried after this pause in typing. */
 const PREVIEW_MS = 200;
-/** With more steps, the list has a filter, and no editor is open at first. */
+/** With more steps, the list has a filter. */
 const FEW_STEPS = 8;
 
 /** Lists every possible step, and where it leads. */
@@ -20,7 +20,6 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
     filter.value = '';
   }, [choices.map(({ id }) => id).join()]);
   const shown = choices.filter(({ label }) => label.toLowerCase().includes(filter.value.trim().toLowerCase()));
-  const opened = isLong ? undefined : choices.find(({ samples }) => samples[0]?.preview && !samples[0].hasSecret);
   return (
     <section class="machine-pane machine-next" aria-label="Next steps">
       <header>
@@ -39,7 +38,7 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
       <div class="machine-list">
         <div class="next-steps" tabIndex={-1}>
           {shown.map((choice) => (
-            <Choice key={choice.id} choice={choice} startsOpen={choice === opened} />
+            <Choice key={choice.id} choice={choice} />
           ))}
           {view && shown.length === 0 && <p class="empty">No step {isLong ? 'has this name' : 'is possible'}.</p>}
         </div>
@@ -51,18 +50,14 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
   );
 }
 
-function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boolean }) {
+function Choice({ choice }: { choice: MachineChoice }) {
   const { id, label, samples, branches } = choice;
   const [draft, preview] = [drafts.value.get(id), previewOf(id)];
   useEffect(() => {
     const timer = draft && setTimeout(() => requestPreview(id, draft.value), PREVIEW_MS);
     return () => clearTimeout(timer);
   }, [draft, revision.value]);
-  const isEditing = useRef(false);
-  const edit = (value: ValueSample | undefined) => {
-    isEditing.current = true;
-    setDraft(id, value);
-  };
+  const hasPayload = draft !== undefined || samples.some(({ value = '' }) => value !== '');
   const shown = draft ?? samples[0];
   const tried = draft ? preview?.sample : samples[0];
   // The first sample needs a line of its own once the edited payload leads elsewhere.
@@ -74,18 +69,28 @@ function Choice({ choice, startsOpen }: { choice: MachineChoice; startsOpen: boo
     <>
       <StepForm
         label={label}
-        startsOpen={startsOpen && (isEditing.current || !mayHaveSecretDraft(id))}
         payload={(tried ?? shown)?.preview}
         forecast={tried?.forecast ?? (preview ? 'cannot be sent' : '…')}
+        fullForecast={tried?.fullForecast}
         isRefused={tried?.isRefused ?? preview !== undefined}
         submit={() => take(choice, shown)}
       >
-        {shown?.value !== undefined && (
-          <ValueEditor {...{ label, samples, shown }} problem={preview?.problem} edit={edit} />
+        {hasPayload && (
+          <ValueEditor
+            {...{ label, samples, shown }}
+            problem={preview?.problem}
+            edit={(value) => setDraft(id, value)}
+          />
         )}
       </StepForm>
       {[...replaced, ...branches].map(({ label, sample }) => (
-        <StepForm key={label} label={label} forecast={sample.forecast} submit={() => take(choice, sample)} />
+        <StepForm
+          key={label}
+          label={label}
+          forecast={sample.forecast}
+          fullForecast={sample.fullForecast}
+          submit={() => take(choice, sample)}
+        />
       ))}
     </>
   );
@@ -121,22 +126,21 @@ interface FormProps {
   readonly label: string;
   readonly payload?: string | undefined;
   readonly forecast: string;
+  readonly fullForecast?: string | undefined;
   readonly isRefused?: boolean;
-  readonly startsOpen?: boolean;
   /** The editor of the payload. */
   readonly children?: ComponentChildren;
   submit(): void;
 }
 
-function StepForm({ label, payload, forecast, isRefused, startsOpen = false, children, submit }: FormProps) {
+function StepForm({ label, payload, forecast, fullForecast, isRefused, children, submit }: FormProps) {
   const form = useRef<HTMLFormElement>(null);
-  const chosen = useSignal<boolean | undefined>(undefined);
-  const isOpen = chosen.value ?? startsOpen;
+  const [isOpen, setOpen] = useState(false);
   useEffect(() => {
-    if (!chosen.value) return;
+    if (!isOpen) return;
     form.current?.querySelector('textarea')?.focus();
     form.current?.scrollIntoView({ block: 'nearest' });
-  }, [chosen.value]);
+  }, [isOpen]);
   return (
     <form
       ref={form}
@@ -151,10 +155,13 @@ function StepForm({ label, payload, forecast, isRefused, startsOpen = false, chi
         <button type="submit" class={isRefused ? 'refused' : ''}>
           {label}
         </button>{' '}
-        {payload && !isOpen && <code title={payload}>{payload}</code>} <span class="forecast">{forecast}</span>
+        {payload && !isOpen && <code title={payload}>{payload}</code>}{' '}
+        <span class="forecast" title={fullForecast}>
+          {forecast}
+        </span>
       </div>
       {children && (
-        <button type="button" aria-expanded={isOpen} onClick={() => (chosen.value = !isOpen)}>
+        <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           {isOpen ? 'Close' : 'Edit'}
         </button>
       )}

@@ -40,7 +40,6 @@ export function RunPane({ state: { view, isRepeated, isLoading, problem, canRetu
             <Step key={index} step={step} number={index + 1} taken={taken} />
           ))}
         </ol>
-        {steps.length === 0 && <p class="empty">You have taken no step yet.</p>}
         {isRepeated && taken > 0 && taken === steps.length && (
           <p class="empty">These steps were repeated after your last save.</p>
         )}

@@ -58,6 +58,7 @@ function OpenCard({ machine, id, onClose }: { machine: ShownMachine; id: string;
     };
   }, []);
   const name = stateLabel(machine.chart, id);
+  const description = pathToState(machine.chart, id).at(-1)?.description;
   return (
     <div ref={card} class="state-card" role="dialog" aria-label={`State ${name}`}>
       <header>
@@ -72,6 +73,7 @@ function OpenCard({ machine, id, onClose }: { machine: ShownMachine; id: string;
           ×
         </button>
       </header>
+      {description && <p class="state-description">{description}</p>}
       <StateRoute {...{ machine, id }} onGo={onClose} />
       <StateWays chart={machine.chart} id={id} />
     </div>

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { activeStates } from '../../../src/model/chart/active.ts';
-import { transitionsByRef } from '../../../src/model/chart/lookup.ts';
+import { pathToState, transitionsByRef } from '../../../src/model/chart/lookup.ts';
 import { pluralize } from '../../../src/model/narrator/phrases.ts';
 import type { FoundRoute, GuideAnswers } from '../../../src/model/system/machine-guide.ts';
 import type { ShownMachine } from '../../../src/model/system/machine-page.ts';
@@ -70,6 +70,9 @@ export function StateRoute({ machine, id, onGo }: { machine: ShownMachine; id: s
         {isHere ? 'You are here' : labelOf(route)}
       </button>
       {route.kind === 'found' && <RouteNotes route={route} />}
+      {route.kind !== 'searching' || isHere ? (
+        <CheckNote {...{ chart, id }} hasRun={isHere || route.kind === 'found'} />
+      ) : null}
       {obstacles.length > 0 && (
         <>
           <h3>{route.kind === 'searching' ? 'In the way so far' : 'In the way'}</h3>
@@ -83,6 +86,17 @@ export function StateRoute({ machine, id, onGo }: { machine: ShownMachine; id: s
       )}
     </div>
   );
+}
+
+/** Says so if the check has another result. It lacks the user's own values, and its search can be longer. */
+function CheckNote({ chart, id, hasRun }: { chart: ShownMachine['chart']; id: string; hasRun: boolean }) {
+  const { check, checking } = pageState.value ?? {};
+  if (!check || checking !== 'done') return null;
+  if (!hasRun) return check.reachedStates.includes(id) ? <p>The check has reached this state.</p> : null;
+  const path = pathToState(chart, id).map((state) => state.id);
+  const places = check.findings.flatMap(({ kind, places }) => (kind === 'unreached' ? places : []));
+  const isMissed = places.some((each) => each.chart === chart.id && path.includes(each.state));
+  return isMissed ? <p>The check did not reach this state, because it did not try this run.</p> : null;
 }
 
 function labelOf(route: Route): string {

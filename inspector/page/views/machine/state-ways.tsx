@@ -8,6 +8,10 @@ import {
 import { triggerText } from '../../../src/model/chart/rows.ts';
 import { ChartLink } from './source-lines.tsx';
 
+/** Whether `reenter` makes a transition leave its source, although all its targets are in that state. */
+const reentersSource = (chart: Chart, { state, transition: { reenter, targets } }: PlacedTransition): boolean =>
+  reenter && targets.length > 0 && targets.every((each) => pathToState(chart, each).includes(state));
+
 /** The transitions into a state and out of it. The ways out include those of its parents. */
 export function StateWays({ chart, id }: { chart: Chart; id: string }) {
   const path = pathToState(chart, id);
@@ -22,6 +26,9 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
       ({ kind, event, guard }) => kind === transition.kind && event === transition.event && guard === undefined,
     );
   };
+  // A transition from a child to the state itself does so even without `reenter`.
+  const entersAgain = (way: PlacedTransition) =>
+    way.state.id === id ? reentersSource(chart, way) : isInside(way.state.id) && way.transition.targets.includes(id);
   const histories = path
     .slice(0, -1)
     .flatMap((owner) =>
@@ -33,7 +40,8 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
     back: all.filter(({ transition }) => transition.targets.some((each) => each !== id && histories.includes(each))),
     in: all.filter(({ state, transition }) => !isInside(state.id) && transition.targets.some(isInside)),
     out: all.filter(({ state, transition }) => isInside(state.id) && !transition.targets.every(isInside)),
-    stay: all.filter(({ state, transition }) => state.id === id && transition.targets.every(isInside)),
+    again: all.filter(entersAgain),
+    stay: all.filter((way) => way.state.id === id && way.transition.targets.every(isInside) && !entersAgain(way)),
     above: all.filter(
       ({ state, transition }) => state.id !== id && path.includes(state) && !transition.targets.every(isInside),
     ),
@@ -59,6 +67,7 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
       {list('Ways in', ways.in)}
       {list('May return here by history', ways.back)}
       {list('Ways out', ways.out)}
+      {list('Leaves the state and enters it again', ways.again)}
       {list('Stays in the state', ways.stay)}
       {takesEvents &&
         list(
@@ -77,14 +86,17 @@ interface WayProps {
   readonly note?: string;
 }
 
-export function Way({ chart, id, way: { state, transition }, note }: WayProps) {
+export function Way({ chart, id, way, note }: WayProps) {
+  const { state, transition } = way;
+  const source = state === chart.root ? 'the root' : shortStateName(chart, state.id);
   const targets = transition.targets.filter((each) => each !== id).map((each) => shortStateName(chart, each));
   return (
     <li>
       <span>
         <b>{(transition.kind === 'after' ? 'after ' : '') + triggerText(chart, transition.ref)}</b>
-        {state.id !== id && ` from ${state === chart.root ? 'the root' : shortStateName(chart, state.id)}`}
+        {state.id !== id && ` from ${source}`}
         {targets.length > 0 && ` → ${targets.join(', ')}`}
+        {reentersSource(chart, way) && <p>Re-enters {source}, which restarts its timers and invoked actors.</p>}
         {note && <p>{note}</p>}
       </span>
       <ChartLink part={transition.ref} />

@@ -45,8 +45,6 @@ export interface ValueSample {
   /** Undefined if the step has no payload. */
   readonly value?: PlayedValue;
   readonly preview: string;
-  /** Set if `preview` hides a part of the value. */
-  readonly hasSecret?: true;
   /** Set by the page for text that the user has typed. */
   readonly isTyped?: true;
 }
@@ -63,6 +61,8 @@ export interface StepSample extends ValueSample {
   readonly taken: readonly { readonly actor: string; readonly ref: TransitionRef }[];
   /** The predicted outcome of the step: `leads to paid`. */
   readonly forecast: string;
+  /** The same with the paths of the states. */
+  readonly fullForecast?: string;
 }
 
 /** Repeats a request for a preview, with what the payload will do or why it cannot be sent. */
@@ -142,6 +142,8 @@ export interface MachineCheck {
   readonly states: number;
   /** How many of the chart's states and transitions the runs have reached, in words. */
   readonly reached: string;
+  /** The ids of those states. */
+  readonly reachedStates: readonly string[];
   /** The list omits the transitions of unreached states, and the count includes them. */
   readonly untaken: readonly string[];
   readonly untakenCount: number;

@@ -61,7 +61,7 @@ function findWayOut(app: App, state: AppState, goal: Goal, maxStates: number, wa
 function describeUndecided({ worlds }: AppState, property: string, seed: number | undefined): string {
   const where = [...worlds].map(([{ name }, { value }]) => `${describeState(value)}${name && ` (${name})`}`).join(', ');
   const run = seed === undefined ? 'a run' : `the run of seed ${seed}`;
-  return `"${property}" is undecided: ${run} may be stuck in ${where}. No way out was found, but further states, times or random numbers may have one.`;
+  return `"${property}" is undecided: ${run} may be stuck in ${where}. No way out was found, but further steps, times or random numbers may have one.`;
 }
 
 /**

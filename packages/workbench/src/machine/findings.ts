@@ -1,19 +1,9 @@
 import { resolve } from 'node:path';
-import {
-  eventLabel,
-  type MachineCheck,
-  type MachineFinding,
-  type PlayedRun,
-  stateLabel,
-  transitionsByRef,
-} from '@synod/inspector/internal';
-import type { Chart } from '@synod/protocol';
-import { machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
+import type { MachineCheck, MachineFinding, PlayedRun } from '@synod/inspector/internal';
 import { Output } from '@synod/terminal/output';
 import {
   App,
   type AppTransition,
-  ChartSource,
   countReached,
   describeAssumption,
   followSteps,
@@ -22,7 +12,7 @@ import {
 import { type AppReport, checkAppSource, shownReport } from '../check/app.ts';
 import type { AppSource } from '../load/app-source.ts';
 import { withTimers } from './choices.ts';
-import { shownChartOf } from './shown-chart.ts';
+import { reachedStatesOf, unreachedOf } from './reach.ts';
 import { hasPayload, payloadOf } from './steps.ts';
 import { PageValues } from './values.ts';
 import { isUnhandled, leavesOf, machinesIn } from './words.ts';
@@ -61,6 +51,7 @@ export async function checkForPage(
     verdict: report.verdict,
     states: report.states,
     reached: countReached(report),
+    reachedStates: reachedStatesOf(app, report),
     untaken: report.untaken.map(withoutInternalIds),
     untakenCount: report.reached.transitions.total - report.reached.transitions.reached,
     strictFailure: report.strictFailure,
@@ -74,17 +65,6 @@ export async function checkForPage(
 function detailOf({ message, evidence, deciding, story }: AppReport['failures'][number]): string {
   const cause = deciding && `It goes wrong at step ${deciding.step}: ${story[deciding.step]?.[0]}.`;
   return [message, cause ?? evidence].filter(Boolean).join(' ');
-}
-
-/** Names the transitions that have a state as their target. */
-function describeWaysInto(chart: Chart, id: string): string {
-  const ways = [...transitionsByRef(chart).values()]
-    .filter(({ transition }) => transition.targets.includes(id))
-    .map(({ state, transition: { kind, event, guard } }) => {
-      const trigger = kind === 'event' ? eventLabel({ type: event, chart, delayMs: undefined }) : `${kind} ${event}`;
-      return `${trigger.trim()}${guard === undefined ? '' : ` [${guard}]`} in ${stateLabel(chart, state.id)}`;
-    });
-  return ways.length > 0 ? `It is the target of ${ways.join(', ')}.` : '';
 }
 
 /** Returns the state that a run has entered last, and then a state of the machine that the page opens with. */
@@ -117,25 +97,4 @@ function playedRunOf(
   });
   if (values.jsonOf(input) === undefined || steps.some(({ value }) => value === undefined)) return undefined;
   return { input: values.jsonOf(input), steps, ...(property !== undefined && { property }) };
-}
-
-function unreachedOf({ roots }: App, { subjects }: AppSource, report: AppReport): readonly MachineFinding[] {
-  const code = new ChartSource(subjects.module, subjects.name);
-  const machines = [...new Set(roots.flatMap(machineAndDescendants))];
-  const doubt =
-    report.gaps.length > 0 || report.verdict === 'passed' ? ' The search was not complete, so this is no proof.' : '';
-  return report.unreached.flatMap((id) => {
-    const owners = machines.filter((machine) => unlessThrown(() => machine.getStateNodeById(`#${id}`)));
-    const [machine] = owners;
-    if (!machine) return [];
-    const chart = shownChartOf(machine);
-    return {
-      kind: 'unreached',
-      title: `${stateLabel(chart, id)} was never reached.`,
-      detail: `${describeWaysInto(chart, id)}${doubt}`.trim(),
-      ...code.locate({ state: machine.getStateNodeById(`#${id}`), keys: [] }),
-      // Machines without ids can have states with the same id.
-      places: owners.length === 1 ? [{ chart: chart.id, state: id }] : [],
-    };
-  });
 }

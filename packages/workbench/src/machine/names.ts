@@ -3,7 +3,7 @@ import {
   type MachineChoice,
   pathToState,
   type StepSample,
-  stateLabel,
+  shortStateName,
   transitionsByRef,
 } from '@synod/inspector/internal';
 import { truncateText } from '@synod/protocol/internal/trace';
@@ -43,7 +43,9 @@ export function nameChoices(
 function handlerOf(sample: StepSample | undefined, machines: readonly RunningMachine[]) {
   const chart = machines.find(({ id }) => id === sample?.actor)?.chart;
   const id = chart && transitionsByRef(chart).get(sample?.transitions[0] ?? '')?.state.id;
-  return chart && id ? { state: stateLabel(chart, id), depth: pathToState(chart, id).length } : { state: '', depth: 0 };
+  return chart && id
+    ? { state: shortStateName(chart, id), depth: pathToState(chart, id).length }
+    : { state: '', depth: 0 };
 }
 
 /** Shortens a long payload to the place where it differs from the usual one. */

@@ -58,7 +58,7 @@ export class PlayedMachine {
     }
   }
 
-  private constructor(source: AppSource, onWork: OnWork, mistake?: unknown) {
+  constructor(source: AppSource, onWork: OnWork, mistake?: unknown) {
     this.source = source;
     this.#onWork = onWork;
     this.#values = new PageValues(source.options);
@@ -240,6 +240,7 @@ export class PlayedMachine {
       refused: refused.map(({ transition }) => transition),
       reason,
       taken: transitionsOf(taken),
+      fullForecast: forecastOf(before, taken, this.#values, Infinity),
       forecast: isRefused && !taken.isFatal ? `is refused${reason && `: ${reason}`}` : forecast,
     };
   }

@@ -50,13 +50,13 @@ export class PageRoutes {
   }
 
   /** The same question continues a search that has not ended. */
-  answer({ played, actor, state }: RouteQuestion): RouteAnswer {
+  answer({ played, actor, state }: RouteQuestion, ms = SEARCH_MS): RouteAnswer {
     const key = JSON.stringify(played);
     const { run, search } = this.#last?.key === key ? this.#last : this.#begin(played);
     const target = { ...actorOfChart(this.#machine, run, actor), state };
     // A search cannot go on after an error.
     this.#last = undefined;
-    const found = search.find(target, SEARCH_MS);
+    const found = search.find(target, ms);
     this.#last = { key, run, search };
     if (typeof found !== 'string')
       return this.#confirm(found, { ...played, steps: played.steps.slice(0, run.length - 1) }, target);

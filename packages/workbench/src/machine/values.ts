@@ -87,8 +87,7 @@ export class PageValues {
   }
 
   sampleOf(value: unknown, index: number): ValueSample {
-    const hasSecret = this.jsonOf(this.shownAt(undefined, [], value)) !== this.jsonOf(withActorPaths(value));
-    return { value: this.jsonOf(value) ?? index, preview: this.preview(value), ...(hasSecret && { hasSecret }) };
+    return { value: this.jsonOf(value) ?? index, preview: this.preview(value) };
   }
 
   /** As `choiceIdOf`, without the credentials of the caller. */

@@ -5,6 +5,7 @@ import {
   formatDelay,
   type ShownStep,
   type StepSample,
+  shortStateName,
   stateLabel,
   transitionsByRef,
   valuePathText,
@@ -50,8 +51,13 @@ const MAX_VALUE_LENGTH = 40;
 
 export const machineIdOf = (member: string, path: string): string => `${member}:${path}`;
 
-/** An id that the user has chosen tells actors with the same logic apart. Other actors have the name of their logic. */
-const nameOf = (actor: Actor): string => (actorTitle(actor.ref.id) === actor.ref.id ? actor.path : titleOfActor(actor));
+/** Names an actor by its id, or by its path if another has that id. With a generated id, it has its logic's name. */
+function nameOf(actor: Actor, all: readonly Actor[]): string {
+  const { id } = actor.ref;
+  if (actorTitle(id) !== id) return titleOfActor(actor);
+  const isShared = all.some(({ ref, path }) => ref.id === id && path !== actor.path);
+  return isShared ? actor.path.split('/').map(actorTitle).join('/') : id;
+}
 
 /** Lists the running machines, each root before its children. */
 export const machinesIn = ({ worlds }: AppState): readonly RunningMachine[] =>
@@ -61,7 +67,7 @@ export const machinesIn = ({ worlds }: AppState): readonly RunningMachine[] =>
       .flatMap((actor) => {
         const logic: unknown = actor.ref.logic;
         if (!isMachine(logic)) return [];
-        const name = actor.path === '' ? member.name : nameOf(actor);
+        const name = actor.path === '' ? member.name : nameOf(actor, [...open.actors.values()]);
         return { id: machineIdOf(member.name, actor.path), name, actor, chart: shownChartOf(logic) };
       }),
   );
@@ -80,7 +86,7 @@ export function labelOf(step: AppStep, state: AppState, values: PageValues): str
   const actorAt = (path: string) => actorsIn(state).find((each) => each.path === path);
   const title = (path: string) => {
     const actor = actorAt(path);
-    return actor ? nameOf(actor) : actorTitle(path);
+    return actor ? nameOf(actor, actorsIn(state)) : actorTitle(path);
   };
   const action = describeStep(step, {
     actor: title,
@@ -165,8 +171,8 @@ export function outcomeOf(
   return { outcome: 'refused', summary: refusalsOf(app, calls, values) };
 }
 
-/** Says what a step will do, unless guards refuse it. */
-export function forecastOf(before: AppState, taken: AppTransition, values: PageValues): string {
+/** Says what a step will do, unless guards refuse it. A state's name has at least `least` keys of its path. */
+export function forecastOf(before: AppState, taken: AppTransition, values: PageValues, least = 1): string {
   const failure = taken.members.find((each) => each.failure)?.failure;
   if (failure) return `fails: ${truncateText(values.message(failure.message), MAX_FAILURE_LENGTH)}`;
   const earlier = machinesIn(before);
@@ -176,7 +182,7 @@ export function forecastOf(before: AppState, taken: AppTransition, values: PageV
     if (!was) continue;
     const owned = (name: string) => (now.name ? `${name} of ${now.name}` : name);
     const entered = leavesOf(now).filter((id) => !leavesOf(was).includes(id));
-    targets.push(...entered.map((id) => owned(stateLabel(now.chart, id))));
+    targets.push(...entered.map((id) => owned(shortStateName(now.chart, id, least))));
     fields.push(...differingFields(was.actor.snapshot.context, now.actor.snapshot.context).map(owned));
   }
   if (targets.length > 0) return `leads to ${targets.join(', ')}`;
