@@ -197,6 +197,11 @@ describe('the elements under a strict content security policy', () => {
     await set(chart, { detail: 'compact' });
     await expect.poll(() => chart.locator('text', { hasText: 'beep' }).count()).toBe(0);
     expect(await page.locator('.chart .guard').allTextContents()).toEqual(['[hasPower]']);
+    await set(chart, { detail: 'overview' });
+    await page.locator('[data-overview] [data-state="fan.off"]').click();
+    await expect.poll(() => chart.locator('text', { hasText: 'beep' }).count()).toBe(1);
+    await page.getByRole('button', { name: 'Outline' }).press('Enter');
+    await page.locator('[data-overview] .state.active[data-state="fan.on"]').waitFor();
     expect(complaints).toEqual([]);
   });
 });

@@ -68,10 +68,10 @@ describe.each(
     expect(labels).not.toContain(undefined);
     expect(arrows.map(({ edge }, at) => `${edge.from} ${texts[at]} ${edge.to}`.replaceAll('raft.', ''))).toEqual(
       expect.arrayContaining([
-        'follower election timeout candidate',
+        'follower election timeout +2 candidate',
         'candidate has majority leader',
-        'candidate AppendEntries follower',
-        'leader sees higher term follower',
+        'candidate AppendEntries +5 follower',
+        'leader sees higher term +5 follower',
       ]),
     );
   });
@@ -81,6 +81,15 @@ it('a highlighted arrow is labelled with the transition just taken', () => {
   const edge = outlinesOf(raft)[0]?.edges.find(({ from }) => from === 'raft.leader');
   const taken = edge?.transitions.find(({ guard }) => guard === 'isRemoved');
   expect(edge && taken && arrowLabel(edge.transitions, [taken.ref])).toMatch(/^is removed \+\d$/);
+});
+
+it('three-phase commit goes to commit by its usual transitions', () => {
+  const labels = ['coordinator', 'participant'].map((role) => {
+    const [outline] = outlinesOf(charts.get(`three-phase-commit ${role}`) as Chart);
+    const edge = outline?.edges.find(({ from, to }) => from.endsWith('.preCommit') && to.endsWith('.commit'));
+    return arrowLabel(edge?.transitions ?? []);
+  });
+  expect(labels).toEqual(['have all acked +3', 'Commit +6']);
 });
 
 it('the overview draws a separate chart for each region of a parallel machine', () => {

@@ -109,6 +109,12 @@ describe('synod inspect --export', () => {
     expect(unmarked(await exported(trace, '--actor', 'raft@n1', '--export', 'svg'))).toBe(unmarked(light[0] ?? ''));
   });
 
+  it('draws the outline with --detail overview', async () => {
+    const svg = await exported('raft', '--role', 'server', '--export', 'svg', '--detail', 'overview');
+    expect(svg).toContain('>has majority<');
+    expect(svg).not.toContain('class="guard"');
+  });
+
   it("draws an actor's state, last transitions and transition counts, at the end of a run or earlier", async () => {
     const at = async (...args: string[]) => {
       const svg = await exported(trace, '--actor', 'raft@n1', '--export', 'svg', ...args);

@@ -86,7 +86,12 @@ export function InteractiveChart(props: InteractiveChartProps) {
       <MapView {...shown}>
         <ChartBreadcrumb path={path} onChoose={map.goTo} />
       </MapView>
-      <TransitionNote actor={actor} transition={pointed.value} hasSteps={hasSteps} />
+      <TransitionNote
+        actor={actor}
+        transition={pointed.value}
+        hasSteps={hasSteps}
+        isOverview={shown.drawing?.isOverview}
+      />
     </>
   );
 }

@@ -12,8 +12,8 @@ const elk: Elk = new ElkConstructor({ workerFactory: () => new Worker(workerUrl)
 /** The layouts, from the least recently used to the most. */
 const drawings = new Map<string, Promise<Drawing>>();
 
-/** The drawing that a map last showed, by `chartKey`. A saved picture has the same view. */
-export const shownDrawings = new Map<string, Drawing>();
+/** The drawing that a map last showed. A saved picture has the same view. */
+export const shownDrawings = new WeakMap<Chart, Drawing>();
 
 const definitions = new WeakMap<Chart, string>();
 

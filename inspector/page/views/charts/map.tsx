@@ -69,7 +69,6 @@ export function useChartMap(given: Chart, label: string, { hasFigures = false, h
       .then((drawing) => {
         if (!isCurrent) return;
         first.view ??= drawing.isOverview ? 'outline' : 'details';
-        if (!hasFigures) shownDrawings.set(chartKey(chart), drawing);
         setShown({ map, drawing, live: map.show(chart, drawing, label) });
       })
       .catch((error: unknown) => {
@@ -82,6 +81,7 @@ export function useChartMap(given: Chart, label: string, { hasFigures = false, h
       isCurrent = false;
     };
   }, [chart, label, view, JSON.stringify(folded)]);
+  if (shown.drawing && !hasFigures) shownDrawings.set(given, shown.drawing);
   return shown;
 }
 

@@ -9,7 +9,7 @@ import { shownAppActor } from '../../state/app-events.ts';
 import { singleNode } from '../../state/single-node.ts';
 import { selectedActor, selectedNode, system } from '../../state/store.ts';
 import { theme } from '../../state/theme.ts';
-import { cachedChartLayout, chartKey, shownDrawings } from './layouts.ts';
+import { cachedChartLayout, shownDrawings } from './layouts.ts';
 import { foldedStatesOf, isHeatMapShown } from './options.ts';
 
 /** The actor of a node that the detailed chart shows. */
@@ -31,8 +31,7 @@ export function chartPicture(): SavableImage | undefined {
 }
 
 async function svgOfChart(actor: TracedActor): Promise<string> {
-  const drawing =
-    shownDrawings.get(chartKey(actor.chart)) ?? (await cachedChartLayout(actor.chart, foldedStatesOf(actor.chart)));
+  const drawing = shownDrawings.get(actor.chart) ?? (await cachedChartLayout(actor.chart, foldedStatesOf(actor.chart)));
   return svgOf(drawing, {
     theme: theme.value,
     css: `${themeCss}\n${drawingCss}`,

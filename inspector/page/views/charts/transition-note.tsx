@@ -14,13 +14,21 @@ export function TransitionNote({
   actor,
   transition: ref,
   hasSteps,
+  isOverview,
 }: {
+  isOverview: boolean | undefined;
   hasSteps: boolean;
   actor: TracedActor;
   transition: TransitionRef | undefined;
 }) {
   const Link = useContext(TransitionLink);
   const found = ref === undefined ? undefined : transitionsByRef(actor.chart).get(ref);
+  if (!found && isOverview)
+    return (
+      <p class="transition-note hint">
+        Click a state or an arrow for its details. “→ name” in a state is a further way out.
+      </p>
+    );
   if (!found)
     return (
       <p class="transition-note hint" aria-live="polite">

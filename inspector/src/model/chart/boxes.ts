@@ -111,7 +111,9 @@ const shownPartOf = (routed: RoutedTransition, { detail }: SizingContext): Route
 function rowsOf(state: ChartState, sizing: SizingContext) {
   const { routes, detail } = sizing;
   const own = routes.rows.filter(({ source }) => source === state.id);
-  const omitted = own.filter(({ transition }) => detail !== 'full' && transition.targets.length === 0);
+  const omitted = own.filter(({ transition }) =>
+    detail === 'compact' ? transition.targets.length === 0 : detail !== 'full',
+  );
   const all = [
     ...(detail === 'full' ? stateActionRows(state, sizing) : []),
     ...own.flatMap((each) => (omitted.includes(each) ? [] : transitionRow(shownPartOf(each, sizing), 'row', sizing))),
@@ -124,7 +126,7 @@ const LABEL_TOP = 3;
 
 /** An edge's label, positioned at the origin. */
 export function edgeLabel({ members }: EdgeRoute, sizing: SizingContext): EdgeLabel | undefined {
-  if (members.length === 0) return undefined;
+  if (members.length === 0 || sizing.detail === 'outline') return undefined;
   const unstacked = members.map((each) => transitionRow(shownPartOf(each, sizing), 'label', sizing));
   const { rows, width, height } = stackRows(unstacked, LABEL_SIDE, LABEL_TOP);
   return { x: 0, y: 0, width: Math.ceil(width + 2 * LABEL_SIDE), height: height + 2 * LABEL_TOP, rows };

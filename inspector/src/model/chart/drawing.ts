@@ -65,7 +65,7 @@ export interface StateBox extends Rect {
   readonly region: boolean;
   readonly depth: number;
   readonly rows: readonly TextRow[];
-  /** Transitions that are not drawn because of folding or the detail `compact`. */
+  /** Transitions that are not drawn because of folding or reduced detail. */
   readonly hidden: readonly TransitionRef[];
 }
 
@@ -83,7 +83,7 @@ export interface DrawnEdge {
   readonly label?: EdgeLabel;
   /** Whether the edge has a usual transition. Set only in an overview, among edges of which some have one. */
   readonly isUsual?: boolean;
-  /** @deprecated Never set, because each transition has a label. */
+  /** The tooltip of an edge without a label. */
   readonly description?: string;
 }
 

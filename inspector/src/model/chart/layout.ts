@@ -42,14 +42,14 @@ export async function layoutChart(given: Chart, options: ChartLayoutOptions): Pr
   const fallbacks = new Map<string, 'sealed' | 'bare'>();
   let long: readonly string[] = [];
   for (;;) {
-    const routes = edgeRoutesOf(shown, fallbacks, long);
+    const routes = edgeRoutesOf(shown, fallbacks, long, options.detail);
     const work: LayoutContext = { ...options, chart, routes, shorten, ratio, folded, failed: [] };
     const { width, height, boxes, edges, dots } = await layoutState(shown.root, work);
     const failed = work.failed.filter((id) => fallbacks.get(id) !== 'bare');
     for (const id of failed) fallbacks.set(id, fallbacks.has(id) ? 'bare' : 'sealed');
     if (failed.length > 0) continue;
     // One further layout is enough to get rid of most long edges.
-    long = long.length > 0 ? [] : longGroupsIn(edges, routes);
+    long = long.length > 0 || options.detail === 'outline' ? [] : longGroupsIn(edges, routes);
     if (long.length === 0) return { width, height, boxes: boxes.toSorted((a, b) => a.depth - b.depth), edges, dots };
   }
 }
@@ -68,7 +68,8 @@ async function layoutState(state: ChartState, work: LayoutContext): Promise<Layo
     return encloseBlocks(own, own.width, height, []);
   }
   const blocks = await inner(state, work);
-  const placed = state.kind === 'parallel' ? undefined : await layoutSubgraph(state, blocks, work);
+  const placed =
+    state.kind === 'parallel' || work.detail === 'names' ? undefined : await layoutSubgraph(state, blocks, work);
   return (
     placed ??
     packBlocks(

@@ -1,6 +1,6 @@
 import { arrowLabel, type ChartOutline, isUsual, type OutlineEdge } from './outline.ts';
 
-// Orders the states of an overview, and chooses the edges that get an arrow. The others become notes, such as "→ failed".
+// Orders the states of an overview, and chooses the edges that get an arrow. The others become notes.
 
 function reachedFrom(start: string, edges: readonly OutlineEdge[]): ReadonlySet<string> {
   const reached = new Set([start]);

@@ -19,8 +19,12 @@ interface OverviewGraph {
 }
 
 const DOT = 9;
-const SPACING: LayoutOptions = {
+/** A graph with no more states is not wrapped. */
+const FEW_STATES = 5;
+const COMMON: LayoutOptions = {
+  'elk.algorithm': 'layered',
   'elk.padding': '[top=2,left=10,bottom=10,right=10]',
+  'elk.layered.considerModelOrder.components': 'MODEL_ORDER',
   'elk.spacing.nodeNode': '14',
   'elk.spacing.edgeNode': '10',
   'elk.spacing.edgeEdge': '8',
@@ -55,12 +59,13 @@ export async function layoutGraph(graph: OverviewGraph, ratio: number, elk: Elk)
     graph.edges.length === 0
       ? ratios.map((aspect) => ({ ...aspect, 'elk.algorithm': 'rectpacking' }))
       : DIRECTIONS.map((to) => ({
+          ...ratios[0],
           'elk.direction': to,
           'elk.layered.nodePlacement.strategy': graph.edges.length > 40 ? 'BRANDES_KOEPF' : 'NETWORK_SIMPLEX',
         }));
   const straight = (await Promise.all(styles.map(attempt))).reduce(better);
   const misfit = Math.abs(Math.log2(straight.width / straight.height / ratio));
-  if (graph.edges.length < 5 || misfit < 0.7) return straight;
+  if (graph.edges.length === 0 || graph.blocks.size <= FEW_STATES || misfit < 0.7) return straight;
   const wrapped = DIRECTIONS.flatMap((to) =>
     ratios.map((aspect) => attempt({ ...aspect, 'elk.direction': to, 'elk.layered.wrapping.strategy': 'MULTI_EDGE' })),
   );
@@ -79,7 +84,7 @@ async function layoutWith(
   const dot: ElkNode[] = edges.length > 0 ? [{ id, width: DOT, height: DOT }] : [];
   const answer = await elk.layout({
     id: '(graph)',
-    layoutOptions: { 'elk.algorithm': 'layered', ...SPACING, ...options },
+    layoutOptions: { ...COMMON, ...options },
     children: [...dot, ...[...blocks].map(([child, block]) => ({ id: child, ...sizeOf(block) }))],
     edges: [...edges, ...ties].map((edge, at) => ({
       id: `(edge ${at})`,

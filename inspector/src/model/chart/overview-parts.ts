@@ -15,12 +15,12 @@ export interface OverviewContext {
   readonly measure: MeasureText;
 }
 
-const [LINE, BASELINE, ICON, TITLE, SIDE] = [15, 11.5, 17, 30, 12];
+const [LINE, BASELINE, ICON, TITLE, SIDE, GAP] = [15, 11.5, 17, 30, 12, 6];
 /** A label with more characters takes two lines. */
-const SHORT_LABEL = 13;
-/** Notes stand side by side up to this width, or up to that of their state. */
-const NOTES_WIDTH = 130;
-const MAX_NOTE_LINES = 3;
+const SHORT_LABEL = 16;
+/** The width of a line of notes or of children's names, unless their state is wider. */
+const NOTES_WIDTH = { least: 130, most: 260 };
+const MAX_NOTE_LINES = 4;
 
 function textRow(lines: readonly string[], transitions: readonly ChartTransition[], measure: MeasureText): TextRow {
   const width = Math.max(...lines.map((text) => measure(text, 'plain')));
@@ -52,7 +52,7 @@ function flow(rows: readonly TextRow[], width: number, top: number, measure: Mea
     const shown = isLast ? textRow([`+${rows.length - at}`], [], measure) : row;
     placed.push({ ...shown, x: SIDE + x, y: top + line * LINE });
     if (isLast) break;
-    x += row.width + 7;
+    x += row.width + GAP;
   }
   return placed;
 }
@@ -85,8 +85,14 @@ export function overviewBox(
   const names = inner.map(({ key }, at) => truncateName(key, 28) + (at < inner.length - 1 ? ',' : ''));
   const siblings = path.at(-2)?.states.map(({ key }) => key);
   const key = truncateName(state.key, 32, siblings);
-  const room = Math.max(NOTES_WIDTH, measure(key, 'title'), width - 2 * SIDE);
   const children = names.map((name) => textRow([name], [], measure));
+  const listWidth = children.reduce((sum, row) => sum + row.width + GAP, 0) / (MAX_NOTE_LINES - 1);
+  const room = Math.max(
+    NOTES_WIDTH.least,
+    Math.min(listWidth, NOTES_WIDTH.most),
+    measure(key, 'title'),
+    width - 2 * SIDE,
+  );
   const listed = flow(children, room, TITLE - 5, measure);
   const rows = [...listed, ...flow(notes, room, (listed.at(-1)?.y ?? TITLE - 5 - LINE) + LINE, measure)];
   const header = Math.max(TITLE, ...rows.map(({ y }) => y + LINE + 6));

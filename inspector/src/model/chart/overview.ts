@@ -3,7 +3,7 @@ import { encloseBlocks, type LayoutBlock, moveBlock } from './block.ts';
 import type { Drawing, DrawnEdge } from './drawing.ts';
 import type { Elk, ElkNode } from './elk.ts';
 import { foldStates } from './fold.ts';
-import { isUsual, type OutlineEdge, outlineOf } from './outline.ts';
+import { arrowLabel, isUsual, type OutlineEdge, outlineOf } from './outline.ts';
 import { arrowsAmong, flowOrder } from './overview-arrows.ts';
 import { costOf, layoutGraph, meanLength, type Size } from './overview-graph.ts';
 import { type OverviewContext, overviewBox, overviewLabel } from './overview-parts.ts';
@@ -24,12 +24,14 @@ interface Attempt extends OverviewOptions {
   readonly innerRatio: number;
 }
 
-/** The least scales in the pane: for opening a further state, and for keeping the labels. */
-const LEAST_SCALE = { open: 0.74, labelled: 0.66 };
+/** The least scales in the pane: for opening a further state, and for what a reader needs most. */
+const LEAST_SCALE = { open: 0.74, needed: 0.66 };
 /** A state stays folded if opening it makes the arrows longer than this, on average. */
 const MAX_MEAN_LENGTH = 300;
 /** Limits the time for a chart with many nested states. */
-const MAX_ATTEMPTS = 12;
+const MAX_ATTEMPTS = 16;
+
+const sizeOf = (state: ChartState): number => statesIn(state).length;
 
 /** Opens nested states, the outer and larger ones first, as long as the names stay readable in the pane. */
 export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
@@ -37,8 +39,9 @@ export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
   const { chart, pane, folded } = options;
   const ratio = pane.width / pane.height;
   const scaleOf = ({ width, height }: Size) => Math.min(pane.width / width, pane.height / height);
-  const parentsIn = ({ states }: ChartState) => states.filter((each) => each.states.length > 0 && !folded.has(each.id));
-  const attempt = async (open: readonly ChartState[], hasLabels = true): Promise<LayoutBlock> => {
+  // A single child is only listed.
+  const parentsIn = ({ states }: ChartState) => states.filter((each) => sizeOf(each) > 2 && !folded.has(each.id));
+  const attempt = async (open: readonly ChartState[], hasLabels: boolean): Promise<LayoutBlock> => {
     const closed = statesIn(chart.root).flatMap((state) => (open.includes(state) ? [] : state.id));
     const { root } = foldStates(chart, new Set(closed)).chart;
     const found: LayoutBlock[] = [];
@@ -48,20 +51,24 @@ export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
     return found.reduce((best, block) => (costOf(block, ratio) < costOf(best, ratio) ? block : best));
   };
   const open: ChartState[] = [];
-  let best = await attempt(open);
-  const hasRoom = scaleOf(best) >= LEAST_SCALE.labelled;
-  if (!hasRoom) best = await attempt(open, false);
-  // States that cannot be opened together are tried one by one.
-  const groups = hasRoom ? [parentsIn(chart.root)] : [];
+  let hasLabels = scaleOf(await attempt(open, true)) >= LEAST_SCALE.needed;
+  let best = await attempt(open, hasLabels);
+  // States that cannot be opened together are tried by size, so that equal ones are drawn alike.
+  const groups = [parentsIn(chart.root)];
   for (const group of groups) {
-    if (group.length === 0 || groups.indexOf(group) >= MAX_ATTEMPTS) continue;
-    const block = await attempt([...open, ...group]);
-    if (scaleOf(block) >= LEAST_SCALE.open && meanLength(block) <= Math.max(MAX_MEAN_LENGTH, meanLength(best))) {
-      best = block;
+    if (group.length === 0 || groups.indexOf(group) >= MAX_ATTEMPTS || scaleOf(best) < LEAST_SCALE.open) continue;
+    let block = await attempt([...open, ...group], hasLabels);
+    const sizes = [...new Set(group.map(sizeOf))].sort((a, b) => b - a);
+    // A state that hides more than the drawing shows matters more than labels and short arrows.
+    const isNeeded = sizes.length === 1 && group.some((state) => sizeOf(state) > best.boxes.length);
+    const keepsLabels: boolean = hasLabels && (!isNeeded || scaleOf(block) >= LEAST_SCALE.open);
+    if (keepsLabels !== hasLabels) block = await attempt([...open, ...group], false);
+    const isClear = meanLength(block) <= Math.max(MAX_MEAN_LENGTH, meanLength(best));
+    if (isNeeded ? scaleOf(block) >= LEAST_SCALE.needed : isClear && scaleOf(block) >= LEAST_SCALE.open) {
+      [best, hasLabels] = [block, keepsLabels];
       open.push(...group);
       groups.push(group.flatMap(parentsIn));
-    } else if (group.length > 1)
-      groups.push(...group.toSorted((a, b) => statesIn(b).length - statesIn(a).length).map((state) => [state]));
+    } else if (sizes.length > 1) groups.push(...sizes.map((size) => group.filter((state) => sizeOf(state) === size)));
   }
   return { ...best, boxes: best.boxes.toSorted((a, b) => a.depth - b.depth), isOverview: true };
 }
@@ -111,7 +118,7 @@ async function layoutChildren(state: ChartState, ratio: number, work: Attempt): 
       to: edge.to,
       points: [],
       refs: edge.transitions.map(({ ref }) => ref),
-      ...(work.hasLabels && { label: overviewLabel(edge, work) }),
+      ...(work.hasLabels ? { label: overviewLabel(edge, work) } : { description: arrowLabel(edge.transitions) }),
       ...(arrows.some(isUsual) && { isUsual: isUsual(edge) }),
     }),
   );

@@ -155,9 +155,11 @@ function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
   // A line is too thin to point at.
   const hit = { d: roundedPath(points), fill: 'none', 'stroke-width': 8, 'pointer-events': 'stroke' };
   return part('g', refsPart(refs, `edge ${kind}${emphasisOf(edge)}`, marks), [
-    label && part('path', hit),
+    tooltip(edge),
+    refs.length > 0 ? part('path', hit) : undefined,
     part('path', { class: 'line', d: roundedPath(points) }),
     part('path', { class: 'arrow', d: arrowheadPath(points) }),
+    label ? undefined : points[0] && ringPart(refs, points[0]),
   ]);
 }
 

@@ -4,6 +4,7 @@ import { type SizingContext, stateBox } from './boxes.ts';
 import type { DrawnEdge, InitialDot, Point, Rect, StateBox } from './drawing.ts';
 import type { ElkEdge, ElkNode } from './elk.ts';
 import { INITIAL_DOT_SIZE, type LayoutDirection, type Subgraph, type SubgraphEdge } from './graph.ts';
+import { eventLabel } from './rows.ts';
 
 // Converts ELK's result into a block: the laid-out children inside their parent's box.
 
@@ -106,7 +107,7 @@ function drawn(
     to: wire.to,
     points: frame ? fromFrame(points, frame, direction) : points,
     refs: transitions.map(({ ref }) => ref),
-    ...(label && { label }),
+    ...(label ? { label } : transitions.length > 0 && { description: transitions.map(eventLabel).join('\n') }),
   };
 }
 

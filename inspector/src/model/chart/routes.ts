@@ -1,6 +1,6 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
-import type { DrawnEdge } from './drawing.ts';
+import type { ChartDetail, DrawnEdge } from './drawing.ts';
 import { pathToState } from './lookup.ts';
 import { idsInOrder } from './order.ts';
 import { statesIn } from './states.ts';
@@ -55,13 +55,18 @@ const keyOf = ({ kind, from, to }: Ends | DrawnEdge): string => JSON.stringify([
 const eventOf = ({ event }: ChartTransition): string => /^xstate\.(done|error)\./.exec(event)?.[0] ?? event;
 
 /** Splits a chart's transitions into edges and rows. The `long` groups of an earlier layout become rows. */
-export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly string[]): ChartRoutes {
+export function edgeRoutesOf(
+  chart: Chart,
+  fallbacks: Fallbacks,
+  long: readonly string[],
+  detail: ChartDetail,
+): ChartRoutes {
   const states = statesIn(chart.root);
   const all = states.flatMap(({ id, transitions }) =>
     transitions.map((transition) => ({
       source: id,
       transition,
-      ends: endsOf(chart, id, transition.targets, fallbacks),
+      ends: detail === 'names' ? undefined : endsOf(chart, id, transition.targets, fallbacks),
     })),
   );
   const events = new Map<string, readonly string[]>();
@@ -73,7 +78,8 @@ export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly 
     lines.set(key, { ...ends, group: JSON.stringify([ends.to, events.get(key)]), members: [] });
   }
   const asRows = new Set([...crowdedEdges(chart, [...lines.values()]).map(({ group }) => group), ...long]);
-  for (const [key, { group }] of lines) if (asRows.has(group)) lines.delete(key);
+  for (const [key, { group, from, to }] of lines)
+    if (detail === 'outline' ? from === to : asRows.has(group)) lines.delete(key);
   const rows: RoutedTransition[] = [];
   for (const { source, transition, ends } of all) {
     const { targets } = transition;
@@ -81,7 +87,7 @@ export function edgeRoutesOf(chart: Chart, fallbacks: Fallbacks, long: readonly 
     const isEvident = targets.every((id) => id === (line?.to ?? source));
     (line?.members ?? rows).push({ source, transition, named: isEvident ? [] : targets });
   }
-  for (const { id, otherwise = [] } of states) {
+  for (const { id, otherwise = [] } of detail === 'names' ? [] : states) {
     const ends = endsOf(chart, id, otherwise, fallbacks);
     if (ends?.kind === 'transition') lines.set(id, { ...ends, kind: 'otherwise', group: id, members: [] });
   }
