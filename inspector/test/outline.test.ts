@@ -8,9 +8,10 @@ import type { Drawing } from '../src/model/chart/drawing.ts';
 import { CHART_FONTS } from '../src/model/chart/text.ts';
 import { hostile, nested, parallel, raftLike, single } from './support/machines.ts';
 
-const overviewOf = (machine: AnyStateMachine) => drawChart(machine, { detail: 'overview', ratio: 1.6 });
+const overviewOf = (machine: AnyStateMachine, ratio = 1.6) => drawChart(machine, { detail: 'overview', ratio });
 
-const namesSize = ({ width, height }: Drawing) => CHART_FONTS.title.size * Math.min(1000 / width, 625 / height);
+const namesSize = ({ width, height }: Drawing, ratio = 1.6) =>
+  CHART_FONTS.title.size * Math.min(1000 / width, 1000 / ratio / height);
 
 const textOf = (rows: Drawing['boxes'][number]['rows'] = []) =>
   rows.flatMap(({ spans }) => spans.map(({ text }) => text)).join(' ');
@@ -44,9 +45,9 @@ it('wraps a long chain, and writes its shared target in each state', async () =>
 });
 
 it('opens nested states as far as their names stay readable, and lists the children of the others', async () => {
-  const states = { small: { ...flow(2), onDone: 'large' }, large: flow(70) };
-  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'small', states }));
-  expect(namesSize(drawing)).toBeGreaterThan(9.5);
+  const states = { small: { ...flow(2), onDone: 'large' }, large: flow(30) };
+  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'small', states }), 6);
+  expect(namesSize(drawing, 6)).toBeGreaterThan(9.5);
   expect(drawing.boxes.map(({ id }) => id)).toContain('m.small.step1');
   const folded = drawing.boxes.filter((box) => box.folded !== undefined);
   expect(folded.map(({ id, rows }) => `${id}: ${textOf(rows)}`)).toEqual([
