@@ -51,7 +51,10 @@ export interface SynodChartElement extends HTMLElement {
   timers: ChartTimers | undefined;
   /** The colour theme. Also an attribute. Default: `auto`. */
   theme: ElementTheme;
-  /** Also an attribute. `compact` omits actions. `overview` shows the outline, with a switch to the details. Default: `full`. */
+  /**
+   * Also an attribute. `compact` omits actions. `overview` shows the outline, with a switch to the details.
+   * Default: `full`.
+   */
   detail: 'full' | 'compact' | 'overview';
   /** Also an attribute. The label for screen readers. Default: `Statechart of ` and the machine's id. */
   label: string;
