@@ -245,7 +245,7 @@ describe('the overview chart with a chip per node', () => {
           .allTextContents()
           .then((lines) => lines.join('')),
       )
-      .toBe('TimeoutNow');
+      .toBe('TimeoutNow +1');
     expect(await page.getByRole('button', { name: 'n2: candidate' }).count()).toBe(1);
     expect(complaints).toEqual([]);
   });
