@@ -157,6 +157,20 @@ async function screenshotMachine(browser) {
   }
 }
 
+async function screenshotOutline(browser) {
+  const options = { stdio: ['ignore', 'pipe', 'ignore'] };
+  const command = spawn('node', [join(root, 'packages/cli/dist/main.js'), 'inspect', 'raft'], options);
+  try {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
+    await page.goto(await printedAddress(command, 'http://'));
+    await page.getByRole('button', { name: 'n1 follower' }).click();
+    await page.locator('.map-area .state.active').first().waitFor();
+    await save(page, 'outline');
+  } finally {
+    command.kill('SIGINT');
+  }
+}
+
 async function printedAddress(child, mark) {
   for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return line.split(' ').at(-1);
   throw new Error('The program ended before it printed its address.');
@@ -196,6 +210,7 @@ try {
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotMachine(browser);
+  await screenshotOutline(browser);
   await screenshotWhy(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);

@@ -3,7 +3,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   install: 'setup npm package requirements upgrade',
   'first-steps': 'getting started quick start tutorial introduction hello world',
   'starter-app': 'create new project template scaffold boilerplate example',
-  draw: 'visualize visualise diagram statechart graph picture image',
+  draw: 'outline overview visualize visualise diagram statechart graph picture image',
   watch: 'debug inspect inspector devtools live running actors transitions browser',
   replay: 'time travel reproduce flaky record regression',
   generate: 'generate unit tests automatically coverage vitest jest',
