@@ -62,6 +62,25 @@ it("writes a parent's transition once, in the parent", async () => {
   expect(textOf(drawing.boxes[0]?.rows)).toBe('RESET → a');
 });
 
+it("does not show a child's way out as its parent's, and shows a transition that enters a state again", async () => {
+  const paying = {
+    initial: 'charging',
+    on: { CANCEL: 'cancelled', AGAIN: { target: 'paying', reenter: true }, STAY: 'paying' },
+    states: {
+      charging: { on: { NO: 'declined', LOST: '#m.lost' } },
+      declined: { on: { BACK: '#m.cart', LOST: '#m.lost' } },
+    },
+  };
+  const states = { cart: { on: { PAY: 'paying' } }, paying, cancelled: {}, lost: {} };
+  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'cart', states }));
+  expect(arrowsOf(drawing).filter((arrow) => arrow.startsWith('paying '))).toEqual([
+    'paying CANCEL cancelled',
+    'paying LOST in 2 substates lost',
+    'paying BACK in declined cart',
+  ]);
+  expect(textOf(drawing.boxes.find(({ id }) => id === 'm.paying')?.rows)).toBe('AGAIN (reenter)');
+});
+
 describe('an arrow for several transitions', () => {
   const draw = (on: object) =>
     overviewOf(createMachine({ id: 'm', initial: 'a', states: { a: { on: { ...on, STOP: 'c' } }, b: {}, c: {} } }));

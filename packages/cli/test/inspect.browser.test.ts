@@ -165,10 +165,10 @@ it.for([
   expect(complaints).toEqual([]);
 });
 
-it('the page of a machine names a parallel state with its regions', async (context) => {
+it('the page of a machine names the active state of each region', async (context) => {
   const [url] = await startCommand(['inspect', `${BLAME}#editor`, '--port', '0']).saw(/http:\S+/);
   const { page } = await open(context, url);
   await expect
     .poll(() => page.locator('.machine-headline h2').textContent(), { timeout: 20_000 })
-    .toBe('editor is in doc.dirty and net.online.');
+    .toBe('editor is in dirty and online.');
 });

@@ -30,9 +30,21 @@ function textRow(lines: readonly string[], transitions: readonly ChartTransition
   return { kind: 'event', x: 0, y: 0, width, height: lines.length * LINE + 1, spans, refs, description };
 }
 
-export function overviewLabel({ transitions }: OutlineEdge, { measure }: OverviewContext): EdgeLabel {
+/** An arrow starts at its state's border, so its label must say if only substates have its transitions. */
+function innerSourceLines({ from, transitions }: OutlineEdge, chart: Chart): string[] {
+  const refs = new Set(transitions.map(({ ref }) => ref));
+  const substates = (pathToState(chart, from).at(-1)?.states ?? []).flatMap(statesIn);
+  const countIn = (state: ChartState) => state.transitions.filter(({ ref }) => refs.has(ref)).length;
+  const sources = substates.filter((each) => countIn(each) > 0);
+  if (sources.reduce((sum, each) => sum + countIn(each), 0) < refs.size) return [];
+  return [`in ${sources.length > 1 ? `${sources.length} substates` : truncateName(sources[0]?.key ?? '', 20)}`];
+}
+
+export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewContext): EdgeLabel {
+  const { transitions } = edge;
   const text = arrowLabel(transitions);
-  const plain = textRow(text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text], transitions, measure);
+  const lines = text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text];
+  const plain = textRow([...lines, ...innerSourceLines(edge, chart)], transitions, measure);
   const spans = plain.spans.map((span) => ({ ...span, x: ICON }));
   // The clock carries the countdown ring.
   const row: TextRow = transitions.every((each) => rowKind(each) === 'after')
@@ -59,7 +71,7 @@ function flow(rows: readonly TextRow[], width: number, top: number, measure: Mea
 
 /**
  * The box of a state around contents of this `width`. A folded state lists its children. A note names each target
- * that none of `arrows` joins with this very state.
+ * that none of `arrows` joins with this very state, and another the transitions that enter it again.
  */
 export function overviewBox(
   state: ChartState,
@@ -82,6 +94,8 @@ export function overviewBox(
       const note = `→ ${truncateName(shortStateName(chart, target), 28)}`;
       return textRow([isOpen ? `${arrowLabel(leading)} ${note}` : note], leading, measure);
     });
+  const again = (path.at(-1)?.transitions ?? []).filter((each) => each.reenter && each.targets.includes(id));
+  if (again.length > 0) notes.push(textRow([`${arrowLabel(again)} (reenter)`], again, measure));
   const names = inner.map(({ key }, at) => truncateName(key, 28) + (at < inner.length - 1 ? ',' : ''));
   const siblings = path.at(-2)?.states.map(({ key }) => key);
   const key = truncateName(state.key, 32, siblings);
