@@ -154,10 +154,10 @@ function joinConnection(options: SynodInspectorOptions): SynodInspector & Defaul
   return {
     next: (event) => {
       if (stopped) return;
-      if (Object(event?.actorRef).isPureActor)
-        return warnOnce(PURE_ACTOR, { code: 'INSPECTION_FAILED', text: PURE_ACTOR });
       connection.observer.next(asInspectionEvent(event), options);
       try {
+        if ('isPureActor' in event.actorRef)
+          return warnOnce(PURE_ACTOR, { code: 'INSPECTION_FAILED', text: PURE_ACTOR });
         if (!warned.has('MACHINE_V6') && isXState6(Object(event?.actorRef).logic)) {
           const { code, message } = xstate6Error('An inspected actor');
           warnOnce(code, { code, text: message });

@@ -109,6 +109,7 @@ export class AppObserver {
   /** Records an inspection event. A root actor and its descendants keep their first options. Never throws. */
   next(inspection: XStateInspectionEvent, options: RecordingOptions = {}): void {
     try {
+      if ('isPureActor' in inspection.actorRef) return;
       const system = reportingSystemOf(inspection);
       if (isXState6(inspection.actorRef.logic)) return this.#refuse(inspection.actorRef);
       if (this.#latest.get(system) === inspection) return;
