@@ -69,11 +69,22 @@ it('a migration that computes with an optional field is logged, also by migrateA
     expect.stringMatching(/^MIGRATION_INVALID: .*order\/17.* NaN for tip;/),
     expect.stringMatching(/^CONTEXT_DROPPED: .*"price"/),
     expect.stringMatching(/^MIGRATION_INVALID: .*cart.* NaN for tip;/),
+    expect.stringMatching(/^VALUE_NOT_A_NUMBER: .* in context\.tip\./),
+  ]);
+});
+
+it('a migration that moves a stored NaN is accepted, and only its steps are logged', async () => {
+  const { orders, spawn, logs } = await (await stored({ mean: Number.NaN, count: 0 }))(({ mean }) => ({
+    average: mean,
+  }));
+  await Promise.all([orders.get('17').send({ type: 'TOUCH' }), spawn()]);
+  expect(logs.filter((each) => !each.startsWith('CONTEXT_DROPPED'))).toEqual([
+    expect.stringMatching(/^VALUE_NOT_A_NUMBER: .* in context\.mean\./),
+    expect.stringMatching(/^VALUE_NOT_A_NUMBER: .* in context\.average\./),
   ]);
 });
 
 it.each<[string, object, ...Convert[]]>([
-  ['moves a stored NaN', { mean: Number.NaN, count: 0 }, ({ mean }) => ({ average: mean })],
   ['drops a field beside an optional one', { id: 1, legacy: 2 }, (old) => ({ id: old.id, coupon: old.code })],
   ['drops a field by name', { note: 'a' }, ({ note: _, ...rest }) => ({ ...rest, text: rest.notes })],
   ['drops a field that resembles a variable', { id: 1, content: '' }, (context) => ({ note: context.note })],

@@ -21,7 +21,7 @@ const bySystem = new WeakMap<object, WeakMap<AnyStateMachine, SavePolicy>>();
 
 /**
  * Chooses the options with which the actors of a machine are saved,
- * and warns once for each field that does not come back unchanged.
+ * and warns once for each field that does not come back unchanged, or that holds `NaN`.
  */
 export class SavePolicy {
   /** The options for `saveActor`. They are set only within `fit` and `audit`. */
@@ -51,11 +51,17 @@ export class SavePolicy {
     this.#saves++;
     for (let tries = 0; ; tries++) {
       const losses: [place: string, what: string, advice?: string | undefined][] = [];
-      this.options = { audits: this.hasAudited, onLoss: (...loss) => losses.push(loss) };
+      const notNumbers: string[] = [];
+      this.options = {
+        audits: this.hasAudited,
+        onLoss: (...loss) => losses.push(loss),
+        onNaN: (place) => notNumbers.push(place),
+      };
       if (tries > 0) Object.assign(this.options, SMALLER_FORMS[tries - 1]);
       try {
         const result = store();
         for (const loss of losses) this.#warn(host, ...loss);
+        for (const place of notNumbers) this.#warnOfNaN(host, place);
         return result;
       } catch (error) {
         if (tries === SMALLER_FORMS.length || !isSynodError(error, 'ENTITY_TOO_LARGE')) throw error;
@@ -77,15 +83,28 @@ export class SavePolicy {
   }
 
   #warn(host: CellHost, place: string, what: string, advice = 'Keep what the machine needs as plain data.'): void {
+    const code = 'VALUE_NOT_PRESERVED';
+    if (!this.#isFirstWarning(code, place)) return;
+    const text = `When an actor of the machine "${this.#machineId}" is stored, ${place.slice(0, 200)} loses ${what}. ${advice}`;
+    host.warn(code, text);
+  }
+
+  #warnOfNaN(host: CellHost, place: string): void {
+    const code = 'VALUE_NOT_A_NUMBER';
+    if (!this.#isFirstWarning(code, place)) return;
+    const text = `A step of the machine "${this.#machineId}" stores NaN or an invalid date in ${place.slice(0, 200)}. If it has computed with a field that stored actors lack, add that field in "context" of a migration.`;
+    host.warn(code, text);
+  }
+
+  #isFirstWarning(code: string, place: string): boolean {
     // Indexes, the ids of children and the keys in the middle of a path often differ for the same field.
     const names = place
       .replace(/\[.*?\]/g, '')
       .replace(/^(children\.).*?\.(?=context|input|output|error)/, '$1')
       .split('.');
-    const field = [names[0], names[1], names.at(-1)].join();
-    if (this.#warned.has(field) || this.#warned.size >= MAX_WARNINGS) return;
+    const field = [code, names[0], names[1], names.at(-1)].join();
+    if (this.#warned.has(field) || this.#warned.size >= MAX_WARNINGS) return false;
     this.#warned.add(field);
-    const text = `When an actor of the machine "${this.#machineId}" is stored, ${place.slice(0, 200)} loses ${what}. ${advice}`;
-    host.warn('VALUE_NOT_PRESERVED', text);
+    return true;
   }
 }

@@ -21,6 +21,8 @@ import { findTraits, type ValueTraits } from './traits.ts';
 export interface EncoderOptions {
   /** Receives each value that will not come back unchanged, such as `context.total` and `its getter`. */
   readonly onLoss?: (place: string, what: string, advice?: string) => void;
+  /** Receives the place of each `NaN` and each invalid date. */
+  readonly onNaN?: (place: string) => void;
   /** Whether to look for getters, hidden fields and subclasses. That takes longer than the copy itself. */
   readonly audits?: boolean;
   /** The approximate size to which each error is cut. */
@@ -91,6 +93,7 @@ export class StorageEncoder {
     if (typeof value === 'string') return escapeText(value);
     if (typeof value === 'function' || typeof value === 'symbol') this.#refuse(depth, `a ${typeof value}`);
     else if (Object.is(value, -0)) this.#noteTrait(depth, 'its sign');
+    else if (Number.isNaN(value)) this.#options?.onNaN?.(this.#place(depth, false));
     return value;
   }
 
@@ -126,7 +129,11 @@ export class StorageEncoder {
   }
 
   #instance(value: object, depth: number): unknown {
-    if (isDate(value)) return this.#audited(value, new Date(value), depth);
+    if (isDate(value)) {
+      const copy = new Date(value);
+      if (Number.isNaN(copy.getTime())) this.#options?.onNaN?.(this.#place(depth, false));
+      return this.#audited(value, copy, depth);
+    }
     if (value instanceof Set) return this.#audited(value, new Set(this.#items([...value], depth)), depth);
     if (value instanceof Map) {
       const copy = new Map();
