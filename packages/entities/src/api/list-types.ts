@@ -62,6 +62,7 @@ export interface EntityList<TFields = EntityFields> extends AsyncGenerator<Liste
   /**
    * Set if the list may lack entities, or have wrong ones, until `migrateAll` has run. Read it after the loop.
    * It may stay set for a minute or more after another instance has migrated the entities.
+   * A list by state or field also has it on an old instance, if a later version may have migrated them.
    */
   readonly incomplete?: true | undefined;
 }
@@ -76,6 +77,6 @@ export interface EntityCounts {
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
   /** The entities left out because they lack a field or time that a condition needs. Missing if there are none. */
   readonly unknown?: number;
-  /** Set if the numbers may be wrong until `migrateAll` has run. The log has the reason. */
+  /** Set if the numbers may be wrong until `migrateAll` has run, or on an old instance. The log has the reason. */
   readonly incomplete?: true;
 }

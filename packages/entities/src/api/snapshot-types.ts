@@ -37,6 +37,11 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
    * release has stored its last step.
    */
   readonly updatedAt: number | undefined;
+  /**
+   * True if `value` and `context` come from a later version of the machine, which has migrated them or is in a state
+   * that this one lacks. They may not have their declared types, and `can` and `hasTag` throw `ENTITY_TOO_NEW`.
+   */
+  readonly isTooNew?: boolean;
   /** Missing in the answers of a host of an early release. */
   readonly waiting: EntityWaiting;
 };

@@ -178,7 +178,7 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly progress$: Observable<EntityProgress>;
   /**
    * Resolves with the first snapshot that satisfies `predicate`. It has no timeout by default.
-   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`; the reason of `signal`.
+   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_DONE`, `ENTITY_PARKED`, `ENTITY_TOO_NEW`; the reason of `signal`.
    */
   waitFor(
     predicate: (snapshot: EntitySnapshot<TMachine>) => boolean,

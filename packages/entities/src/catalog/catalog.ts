@@ -14,6 +14,7 @@ import type { BatchedTable } from '../table/batched-table.ts';
 import { CONDITIONS, filterOfQuery, hasStatePath, orderOfQuery, refuseCondition } from './conditions.ts';
 import { QueryGaps } from './gaps.ts';
 import type { KindRows } from './kind-rows.ts';
+import { LaterVersions } from './later-versions.ts';
 import { ListPlanner } from './list-planner.ts';
 import { migrateEntities } from './migrate.ts';
 import { countsOfGroups } from './results.ts';
@@ -42,6 +43,7 @@ export function catalogOf(
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
   const gaps = new QueryGaps(settings, kindRows);
+  const later = new LaterVersions(settings, ownership, table, kindRows);
 
   async function findRollback(needsParked: boolean): Promise<Rollback | undefined> {
     // A client writes to the ownership table in order to read it, which its other queries avoid.
@@ -68,6 +70,7 @@ export function catalogOf(
     // A caller may leave the list early.
     if ((await gaps.hasUnmigrated(plan.dependsOn, false)) || gaps.hadUnknown(filter) || plan.hasMisplaced)
       markIncomplete();
+    if (await later.mayHide(plan.dependsOn, FOR_PAGE in query)) markIncomplete();
     let hasFound = false;
     for await (const page of rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter)) {
       hasFound ||= page.length > 0;
@@ -91,13 +94,14 @@ export function catalogOf(
       const filter = filterOfQuery(query);
       const rollback = await findRollback(true);
       const hasUnmigrated = await gaps.hasUnmigrated(filter, true);
+      const mayMiss = await later.mayHide(filter, false);
       const groups = await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(rows, filter));
       await checkState(settings, rows, filter);
       const unknown = await gaps.countUnknown(filter, true);
       return {
         ...countsOfGroups(groups),
         ...(unknown > 0 && { unknown }),
-        ...((unknown > 0 || hasUnmigrated) && { incomplete: true }),
+        ...((unknown > 0 || hasUnmigrated || mayMiss) && { incomplete: true }),
       };
     },
     async migrateAll(options) {

@@ -15,13 +15,14 @@ import {
   entityNotFoundError,
   entityParkedError,
   entityTimeoutError,
+  entityTooNewError,
 } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkKey } from '../values/ids.ts';
 import { packArgument, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
-import { SnapshotCopy } from './snapshot-copy.ts';
+import { IS_MIGRATED, SnapshotCopy } from './snapshot-copy.ts';
 
 /** The key of the options of a write that only `serveEntities` passes. */
 export const SERVED = Symbol.for('synod.servedWrite');
@@ -86,14 +87,14 @@ export class EntityHandle {
   }
 
   get snapshots$(): Observable<SnapshotCopy> {
-    const { machine, timeoutMs } = this.#settings;
+    const { timeoutMs } = this.#settings;
     return new Observable((subscriber) => {
       const follow = async () => {
         let snapshots = await this.#watch({ type: 'watch' }, timeoutMs, subscriber);
         if (!snapshots[0]) throw entityNotFoundError(this.#label);
         for (let after = 0; ; ) {
           for (const snapshot of snapshots) {
-            if (snapshot) subscriber.next(new SnapshotCopy(machine, snapshot));
+            if (snapshot) subscriber.next(new SnapshotCopy(this.#settings, snapshot));
             if (!snapshot || snapshot.status === 'done') return subscriber.complete();
             after = snapshot.revision;
           }
@@ -135,6 +136,8 @@ export class EntityHandle {
       return signal && fromEvent(AbortSignal.any([signal]), 'abort').subscribe(() => subscriber.error(signal.reason));
     });
     const isAwaited = (snapshot: SnapshotCopy) => {
+      // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
+      if (snapshot[IS_MIGRATED]) throw entityTooNewError(this.#settings.name, this.#settings.version);
       if (predicate(snapshot)) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'
@@ -187,7 +190,7 @@ export class EntityHandle {
   }
 
   #copyOf(type: EntityOperation['type'], snapshots: StoredSnapshots): SnapshotCopy | undefined {
-    if (snapshots[0]) return new SnapshotCopy(this.#settings.machine, snapshots[0]);
+    if (snapshots[0]) return new SnapshotCopy(this.#settings, snapshots[0]);
     if (type === 'read' || type === 'delete') return undefined;
     // A write has no snapshot if it was a duplicate, and the entity has been deleted since.
     throw entityNotFoundError(this.#label, type === 'resume');

@@ -1,7 +1,9 @@
 import type { EventOutcome } from '@synod/statechart/internal/host';
-import { type AnyMachineSnapshot, type AnyStateMachine, type EventObject, matchesState, type StateValue } from 'xstate';
+import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
 
 /** The key of a snapshot's unfinished promises, which only `serveEntities` reads. */
@@ -9,10 +11,10 @@ export const RUNS = Symbol.for('synod.snapshotRuns');
 
 const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];
 
-/**
- * During a deployment, a snapshot may come from a newer machine than this instance has.
- * Only `hasTag` and `can` depend on the machine.
- */
+/** The key of whether a later version has migrated a snapshot, so that its names may have other meanings. */
+export const IS_MIGRATED = Symbol('migrated by a later version');
+
+/** During a deployment, a snapshot may be too new for this instance's machine. It then offers only its data. */
 export class SnapshotCopy {
   readonly value: StateValue;
   readonly context: unknown;
@@ -20,13 +22,13 @@ export class SnapshotCopy {
   readonly output: unknown;
   readonly error: string | undefined;
   readonly revision: number;
-  readonly #machine: AnyStateMachine;
+  readonly #settings: EntitySettings;
   readonly #stored: StoredSnapshot;
   #waiting: EntityWaiting | undefined;
   #state: AnyMachineSnapshot | undefined;
 
-  constructor(machine: AnyStateMachine, stored: StoredSnapshot) {
-    this.#machine = machine;
+  constructor(settings: EntitySettings, stored: StoredSnapshot) {
+    this.#settings = settings;
     this.#stored = stored;
     this.value = decodeStored(stored.value) as StateValue;
     const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
@@ -35,6 +37,9 @@ export class SnapshotCopy {
     this.output = copy.output;
     this.error = stored.error;
     this.revision = stored.revision;
+    if (!this.isTooNew) return;
+    const { code, message } = entityTooNewError(settings.name, settings.version);
+    settings.warn(code, message);
   }
 
   // The following fields are getters, so that two snapshots of one revision are equal and have the same JSON.
@@ -61,6 +66,15 @@ export class SnapshotCopy {
     return this.#waiting;
   }
 
+  get isTooNew(): boolean {
+    const isNewer = (this.#stored.readable?.[0] ?? 0) > this.#settings.version;
+    return isNewer && (this[IS_MIGRATED] || !this.#resolved());
+  }
+
+  get [IS_MIGRATED](): boolean {
+    return (this.#stored.readable?.[1] ?? 0) > this.#settings.version;
+  }
+
   get [RUNS](): { readonly id: string; readonly name: string }[] {
     const { runs = [], promises = [] } = this.#stored;
     const names = new Map(promises.map(({ id, src }) => [id, src]));
@@ -72,17 +86,24 @@ export class SnapshotCopy {
   }
 
   hasTag(tag: string): boolean {
+    this.#checkReadable();
     return this.#resolved()?.hasTag(tag) ?? false;
   }
 
   can(event: EventObject): boolean {
-    return this.status === 'active' && (this.#resolved()?.can(event) ?? false);
+    if (this.status !== 'active') return false;
+    this.#checkReadable();
+    return this.#resolved()?.can(event) ?? false;
+  }
+
+  #checkReadable(): void {
+    if (this.isTooNew) throw entityTooNewError(this.#settings.name, this.#settings.version);
   }
 
   /** Undefined in a state that the machine does not have. */
   #resolved(): AnyMachineSnapshot | undefined {
     try {
-      this.#state ??= this.#machine.resolveState({ value: this.value, context: this.context });
+      this.#state ??= this.#settings.machine.resolveState({ value: this.value, context: this.context });
       return this.#state;
     } catch {
       return undefined;

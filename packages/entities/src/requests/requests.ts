@@ -108,6 +108,8 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   /** For each unfinished promise, the ids of its run and of its actor. */
   readonly runs?: readonly (readonly [run: string, actor: string])[] | undefined;
   readonly outcome?: StoredOutcome | undefined;
+  /** The version of the machine that has made the snapshot, and the oldest one that can read it. */
+  readonly readable?: readonly [version: number, readableFrom: number];
   /** Whether an earlier call has used the request's key. */
   readonly isRepeated?: boolean | undefined;
 }

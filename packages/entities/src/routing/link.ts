@@ -120,7 +120,7 @@ export class OwnerLink {
       answer = (usesBundles(this.owner) ? first : [[0, first]]) as BundleAnswer;
       for (;;) {
         for (const [index, results] of answer) {
-          open[index]?.settle(unpackResults(results));
+          open[index]?.settle(this.#resultsOf(results));
           open[index] = undefined;
         }
         if (!open.some(Boolean)) break;
@@ -134,6 +134,18 @@ export class OwnerLink {
       if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
     }
     this.#open.delete(bundle.number);
+  }
+
+  /** An owner of 0.6.0 does not say who can read its snapshots, so only its own version and later ones may. */
+  #resultsOf(packed: Uint8Array): EntityResult[] {
+    const [results, { version }] = [unpackResults(packed), this.owner];
+    if (version <= this.#settings.version) return results;
+    const readable = [version, version] as const;
+    return results.map((result) =>
+      'snapshots' in result
+        ? { ...result, snapshots: result.snapshots.map((each) => each && { readable, ...each }) }
+        : result,
+    );
   }
 
   #begin(tries: BatchTry[]): EntityBundle {

@@ -50,7 +50,7 @@ export function answersAfter(
 }
 
 /** A patch names fields by their position, so all releases must apply it to a snapshot with the same fields. */
-const patchedFieldsOf = ({ runs: _, ...snapshot }: StoredSnapshot): StoredSnapshot => snapshot;
+const patchedFieldsOf = ({ runs: _, readable: __, ...snapshot }: StoredSnapshot): StoredSnapshot => snapshot;
 
 export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, freeBytes: number): StoredAnswers {
   const patches: Uint8Array[] = [];

@@ -6,6 +6,7 @@ import { stillHolds } from '../releases/rows.ts';
 import type { StoredOutcome, StoredSnapshot } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
+import type { ReadableRange } from './readable.ts';
 import { firstTimerOf, type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
@@ -171,6 +172,8 @@ export interface EntityState {
   readonly reservation?: { readonly deletedAt: number; readonly until: number } | undefined;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
+  /** It holds only for the version that it names, because an owner of 0.6.0 does not renew it. */
+  readonly readable?: ReadableRange;
   readonly failures?: PromiseFailures | undefined;
   readonly attempts?: AttemptsRecord | undefined;
   /** When the entity was created, and the `deletedAt` of that moment. Read it with `creationTimeOf`. */
@@ -268,7 +271,28 @@ export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): S
   const timers = timersOf(state.actor);
   const promises = promisesOf(state.actor.snapshot, state.failures);
   const runs = state.runs?.map(({ id, path }) => [id, path.join('/')] as const);
-  return { value, context, output, traits, status, error, revision, updatedAt, timers, promises, runs, outcome };
+  const readable = readableOf(state);
+  return {
+    value,
+    context,
+    output,
+    traits,
+    status,
+    error,
+    revision,
+    updatedAt,
+    timers,
+    promises,
+    runs,
+    outcome,
+    readable,
+  };
+}
+
+/** Without a stored range, only the entity's own version and later ones can read it. */
+export function readableOf({ actor, readable }: EntityState): ReadableRange {
+  const version = versionOf(actor);
+  return readable?.[0] === version ? readable : [version, version];
 }
 
 /** When a row with `unsent` messages has work, in the form of the column `wakeAt`. */

@@ -13,6 +13,7 @@ import type { StoredSnapshot } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
 import { droppedOf } from './dropped.ts';
+import { readableRangeOf } from './readable.ts';
 import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
@@ -101,7 +102,8 @@ export function viewOf(
 export function viewedSnapshotOf(settings: EntitySettings, id: string, state: EntityState): StoredSnapshot | null {
   if (!state.actor) return null;
   const { actor, mismatch } = viewOf(settings, id, state.actor, state.dropped);
-  const snapshot = storedSnapshotOf(actor === state.actor ? state : { ...state, actor }) as StoredSnapshot;
+  const viewed = actor === state.actor ? state : { ...state, actor, readable: readableRangeOf(settings) };
+  const snapshot = storedSnapshotOf(viewed) as StoredSnapshot;
   if (mismatch === undefined) return snapshot;
   return { ...snapshot, status: snapshot.status === 'done' ? 'done' : 'parked', error: describeError(mismatch) };
 }

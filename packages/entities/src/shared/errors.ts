@@ -25,6 +25,12 @@ export const entityStrandedError = (label: string, stored: number, running: numb
     `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs.`,
   );
 
+export const entityTooNewError = (name: string, running: number) =>
+  new SynodError(
+    'ENTITY_TOO_NEW',
+    `This instance has version ${running} of the machine, and cannot read entities "${name}" that a later version has changed; use an instance with the latest machine and its option "version".`,
+  );
+
 export const entityTooLargeError = (what: string, bytes: number, maxBytes: number) =>
   new SynodError(
     'ENTITY_TOO_LARGE',

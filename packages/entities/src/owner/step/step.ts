@@ -6,6 +6,7 @@ import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requ
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
 import { stampTimes } from '../../row/details.ts';
 import { leastBytesOf, withDropped } from '../../row/dropped.ts';
+import { readableRangeOf } from '../../row/readable.ts';
 import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
 import { sameRevisionsAt } from '../../row/same-revisions.ts';
 import { type EntityDraft, type EntityState, type OutboxMessage, versionOf } from '../../row/state.ts';
@@ -98,6 +99,9 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
   if (draft.runs) draft.runsRevision = draft.revision;
+  const { version } = row.host.context;
+  if (version > 1 && draft.readable?.[0] !== version && versionOf(draft.actor) === version)
+    draft.readable = readableRangeOf(row.host.context);
   if (draft.creation && !draft.actor) draft.creation = undefined;
   if (draft.history && !(draft.actor && row.state.actor)) draft.history = withoutRecords(draft.history);
   if (reason && draft.actor && row.isRecording)

@@ -4,7 +4,7 @@ import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts
 import { isFromApp } from '../../row/app-messages.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
-import { type EntityState, entityStatusOf, type OutboxMessage, storedSnapshotOf } from '../../row/state.ts';
+import { type EntityState, entityStatusOf, type OutboxMessage, readableOf, storedSnapshotOf } from '../../row/state.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values/values.ts';
@@ -101,7 +101,8 @@ async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }
   }
   // Large answers are fetched in several tries, which need not each check that the store still has their step.
   if (row.host.context.clock.now() > driver.confirmedAt + CONFIRMED_MS) await driver.confirm();
-  return withUnsent(kept ?? storedSnapshotOf(state, record.outcome), row.outbox);
+  const answer = kept ? { readable: readableOf(state), ...kept } : storedSnapshotOf(state, record.outcome);
+  return withUnsent(answer, row.outbox);
 }
 
 async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {

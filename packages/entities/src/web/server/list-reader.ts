@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
+import { entityTooNewError } from '../../shared/errors.ts';
 import { fingerprint } from '../../values/ids.ts';
 import { type EntityProblem, type ListFacts, MAX_PAGE_ITEMS, type TaggedItem } from '../wire.ts';
 import type { Listing, ListQuery, ListStore, StoredEntity } from './list-store.ts';
@@ -41,6 +42,8 @@ interface Verdict {
   readonly snapshot?: EntitySnapshot;
   readonly item?: TaggedItem;
   readonly error?: EntityProblem;
+  /** Set if only a later version can tell whether the caller may see the entity. */
+  readonly isTooNew?: true;
 }
 
 /**
@@ -102,8 +105,12 @@ export class ListReader {
     const { verdicts, isCutOff } = await this.#scan(read);
     const visible = verdicts.filter(({ isVisible }) => isVisible);
     let error = verdicts.find((verdict) => verdict.error)?.error;
+    const hasTooNew = verdicts.some(({ isTooNew }) => isTooNew);
     if (isCutOff) {
-      const failure = appError(query.label, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
+      const { name, version } = this.#service.instance;
+      const failure = hasTooNew
+        ? entityTooNewError(name, version)
+        : appError(query.label, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
       if (visible.length <= limit) throw failure;
       error = this.#service.report(failure);
     }
@@ -113,7 +120,7 @@ export class ListReader {
       hasMore: visible.length > limit,
       ...(this.#options.count && !isCutOff && count),
       ...(error && { error }),
-      ...(this.#listing?.incomplete && { incomplete: true }),
+      ...((hasTooNew || this.#listing?.incomplete) && { incomplete: true }),
     };
   }
 
@@ -187,6 +194,7 @@ export class ListReader {
       if (this.#service.report(cause).status !== 500) throw cause;
       return { isVisible: false };
     }
+    if (stored?.snapshot.isTooNew) return { isVisible: false, isTooNew: true };
     if (!stored || !query.mayMatch(stored.row)) return undefined;
     if (isShown) return this.#show(id, stored.snapshot);
     try {

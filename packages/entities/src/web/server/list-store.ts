@@ -82,6 +82,6 @@ export class ListStore {
     const { instance } = this.#service;
     const { row, snapshot } = await readStoredEntity(instance, instance.table, id);
     if (!row || !snapshot) return undefined;
-    return { row, snapshot: new SnapshotCopy(instance.machine, snapshot) as EntitySnapshot };
+    return { row, snapshot: new SnapshotCopy(instance, snapshot) as EntitySnapshot };
   }
 }

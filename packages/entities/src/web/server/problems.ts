@@ -18,6 +18,7 @@ const ANSWERS: Readonly<Record<string, readonly [status: number, detail: string]
   ENTITY_ANSWER_LOST: [503, 'The answer was lost.'],
   ENTITY_BUSY: [503, 'The server is busy; try again.'],
   ENTITY_STORE_UNAVAILABLE: [503, 'The store is unavailable; try again.'],
+  ENTITY_TOO_NEW: [503, 'This server is older than the entity; try again.'],
   SYSTEM_STOPPED: [503, 'The server is stopping; try again.'],
   ENTITY_TIMEOUT: [504, 'The entity did not answer in time.'],
 };

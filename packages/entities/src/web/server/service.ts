@@ -8,7 +8,7 @@ import type { Entities } from '../../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../../client/parts.ts';
 import type { OwnerContext } from '../../owner/context.ts';
 import { promiseNamesOf } from '../../settings/promise-policies.ts';
-import { entityInvalidError } from '../../shared/errors.ts';
+import { entityInvalidError, entityTooNewError } from '../../shared/errors.ts';
 import type { EntityProblem, ViewedEntity } from '../wire.ts';
 import { HttpRefusal, NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import { EVENT_CODES, REQUEST_CODES, refusingGuardsOf, withFixedReason } from './reasons.ts';
@@ -190,8 +190,12 @@ export class EntityService {
     return this.show(id, await this.entities.get(id).getSnapshot(), caller);
   }
 
-  /** Returns undefined for a hidden entity. `rowView` replaces the main view, but only where that allows the entity. */
+  /**
+   * Returns undefined for a hidden entity. `rowView` replaces the main view, but only where that allows the entity.
+   * @throws SynodError `ENTITY_TOO_NEW`. The app's other functions get a snapshot only after its view.
+   */
   viewOf(id: string, snapshot: EntitySnapshot, caller: unknown, rowView?: ServeOptions['view']): unknown {
+    if (snapshot.isTooNew) throw entityTooNewError(this.entities.name, this.instance.version);
     const view = callView('The option "view"', () => this.options.view(snapshot, caller, id));
     return view && rowView ? callView('The view of a list', () => rowView(snapshot, caller, id)) : view;
   }
@@ -233,7 +237,7 @@ export class EntityService {
     return value;
   };
 
-  /** A guard may throw, and a newer host may be in a state that this machine lacks. Neither hides the view. */
+  /** A guard that throws does not hide the view. */
   #can(snapshot: EntitySnapshot, type: string, caller: unknown): boolean {
     try {
       return snapshot.can(withCaller({ type }, caller));

@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
+import { newestStayingVersion } from '../../hosts/members.ts';
 import { fingerprint } from '../../values/ids.ts';
 import { HEARTBEAT_MS, PING_MS, type StreamMessage } from '../wire.ts';
 import { DeltaEncoder } from './delta-encoder.ts';
@@ -119,7 +120,7 @@ export class ViewStream {
   }
 
   #tick(ageMs: number): void {
-    if (ageMs >= LIFETIME_MS) return this.end();
+    if (ageMs >= LIFETIME_MS || (ageMs > 0 && this.#needsNewerInstance(ageMs))) return this.end();
     this.#timer = this.#service.instance.clock.setTimer(() => this.#tick(ageMs + PING_MS), PING_MS);
     this.#isPingDue = ageMs > 0;
     if (ageMs % HEARTBEAT_MS === 0) {
@@ -128,6 +129,17 @@ export class ViewStream {
       for (const id of this.#sent.keys()) this.#onChange(id);
     }
     this.#wake();
+  }
+
+  /**
+   * Whether the stream should end, so that the page's next request may reach a newer instance.
+   * A page replaces a stream that has outlived a heartbeat without a gap in its other views.
+   */
+  #needsNewerInstance(ageMs: number): boolean {
+    const { ownership, version } = this.#service.instance;
+    const [hasNewerHost, isOld] = [newestStayingVersion(ownership()) > version, ageMs > HEARTBEAT_MS];
+    if ([...this.#watches.values()].some(({ snapshot }) => snapshot?.isTooNew)) return hasNewerHost || isOld;
+    return hasNewerHost && isOld && [...this.#lists.values()].some(({ isIncomplete }) => isIncomplete);
   }
 
   /** Reads each entity once, and again if it is not followed. */

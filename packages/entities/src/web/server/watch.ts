@@ -96,7 +96,7 @@ export class SharedWatch {
     const operation = { type: 'poll', after, isServed: true, ...cursor } as const;
     const answer = await calls.request(this.#id, operation, OVERDUE_MS, following);
     const stored = answer.at(-1);
-    const last = stored && (new SnapshotCopy(owner.machine, stored) as EntitySnapshot);
+    const last = stored && (new SnapshotCopy(owner, stored) as EntitySnapshot);
     return { last, progress: progressAfter(known, answer) };
   }
 

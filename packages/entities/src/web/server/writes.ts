@@ -73,7 +73,7 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
   } catch (error) {
     throw await withReason(service, write, event, error);
   }
-  if (snapshot.outcome?.taken !== false) return showWritten(service, id, by, snapshot);
+  if (snapshot.outcome?.taken !== false) return showWritten(service, write, snapshot);
   const text = refusalText(service, id, { code: 'EVENT_NOT_TAKEN', snapshot, caller: by, event });
   const refusal = new HttpRefusal(409, 'EVENT_NOT_TAKEN', text ?? NOT_TAKEN);
   refusal.isRepeated = snapshot.outcome.repeated === true;
@@ -96,7 +96,7 @@ function refusalText(service: EntityService, id: string, refused: RefusedEvent):
   const { reasons } = service.options;
   try {
     // The caller may have lost its view just before the event.
-    if (!reasons || !service.show(id, refused.snapshot, refused.caller)) return undefined;
+    if (!reasons || refused.snapshot.isTooNew || !service.show(id, refused.snapshot, refused.caller)) return undefined;
     return reasonFor(service.instance.machine, reasons, refused);
   } catch (error) {
     service.report(appError('The option "reasons"', error));
@@ -128,7 +128,7 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   if (before) throw new SynodError('ENTITY_EXISTS', 'The entity exists.');
   const options = { by, key, [SERVED]: { alias } };
   try {
-    return showWritten(service, id, by, await service.entities.get(id).create(input, options));
+    return showWritten(service, write, await service.entities.get(id).create(input, options));
   } catch (error) {
     const exists = isSynodError(error) && error.definite && ['ENTITY_EXISTS', 'ENTITY_PARKED'].includes(error.code);
     if (!exists) throw error;
@@ -139,7 +139,9 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   }
 }
 
-function showWritten(service: EntityService, id: string, by: unknown, snapshot: EntitySnapshot): Written {
+function showWritten(service: EntityService, { id, by, key }: HttpWrite, snapshot: EntitySnapshot): Written {
+  // With a key, the caller repeats the write and gets its view from a newer instance. Without one, it must not.
+  if (snapshot.isTooNew && key === undefined) return { shown: undefined, isRepeated: false };
   try {
     const shown = withRunning(service, service.show(id, snapshot, by), snapshot, by, id);
     return { shown, isRepeated: snapshot.outcome?.repeated === true };

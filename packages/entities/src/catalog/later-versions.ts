@@ -1,0 +1,84 @@
+import { OwnerDirectory } from '../client/directory.ts';
+import type { RowFilter } from '../contract/store.ts';
+import type { Ownership } from '../hosts/ownership.ts';
+import { readableOf, stateIfReadable } from '../row/state.ts';
+import type { EntitySettings } from '../settings/settings.ts';
+import { pauseAfter } from '../shared/pace.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
+import type { KindRows } from './kind-rows.ts';
+import { searchRows } from './rows.ts';
+import { runningVersionOf } from './stranded.ts';
+
+/** How often a client that serves lists reads the ownership table, in milliseconds. */
+const REFRESH_MS = 1_000;
+
+/** How long a count holds that has found rows of a later version, in milliseconds. */
+const RECOUNT_MS = 60_000;
+
+/** The pause after a search that has found no row of a version. It may have read all rows. */
+const PACE = { factor: 100, minMs: 1_000 };
+
+/** Finds out whether a later version may have stored rows under states or fields that a query does not know. */
+export class LaterVersions {
+  readonly #settings: EntitySettings;
+  readonly #ownership: Ownership;
+  readonly #table: BatchedTable;
+  readonly #rows: KindRows;
+  /** For each later version of which a row was found, the oldest version that can read its rows. */
+  readonly #readableFrom = new Map<number, number>();
+  #refreshAt = -Infinity;
+  #searchAt = -Infinity;
+  /** The last count after a rollback. `tokens` changes whenever a shard moves. */
+  #counted: { readonly tokens: number; readonly at: number; readonly newest: number } | undefined;
+
+  constructor(settings: EntitySettings, ownership: Ownership, table: BatchedTable, rows: KindRows) {
+    this.#settings = settings;
+    this.#ownership = ownership;
+    this.#table = table;
+    this.#rows = rows;
+  }
+
+  /** Whether a query may miss such rows. That is also logged. */
+  async mayHide({ state, where = {} }: RowFilter, isForPage: boolean): Promise<boolean> {
+    if (state === undefined && Object.keys(where).length === 0) return false;
+    const { clock, name, version, warn } = this.#settings;
+    if (isForPage && this.#ownership instanceof OwnerDirectory && clock.now() >= this.#refreshAt) {
+      await this.#ownership.refresh();
+      this.#refreshAt = clock.now() + REFRESH_MS;
+    }
+    const running = runningVersionOf(this.#ownership.table$.value, version);
+    const newest = running > version ? running : await this.#newestStored();
+    if (newest <= version || (await this.#oldestReaderOf(newest)) <= version) return false;
+    warn(
+      'ENTITY_QUERY_INCOMPLETE',
+      `A query of version ${version} may misjudge the entities "${name}", because version ${newest} may have changed their states or fields; query on that version.`,
+    );
+    return true;
+  }
+
+  /** The highest version that has left rows behind after a rollback, or else this instance's own. */
+  async #newestStored(): Promise<number> {
+    const [{ clock, version }, { shards }] = [this.#settings, this.#ownership.table$.value];
+    if (!shards.some((shard) => shard.version > version)) return version;
+    const [tokens, last] = [shards.reduce((sum, { token }) => sum + token, 0), this.#counted];
+    if (last?.tokens === tokens && (last.newest === version || clock.now() < last.at + RECOUNT_MS)) return last.newest;
+    const groups = await this.#rows.census.take();
+    const newest = groups.reduce((highest, { details }) => Math.max(highest, details?.version ?? 0), version);
+    this.#counted = { tokens, at: clock.now(), newest };
+    return newest;
+  }
+
+  /** Any row of a version tells who can read it. Until one is found, only that version can. */
+  async #oldestReaderOf(version: number): Promise<number> {
+    const { clock } = this.#settings;
+    const began = clock.now();
+    if (!this.#readableFrom.has(version) && began >= this.#searchAt) {
+      // The query itself reports a failure of the store.
+      const [row] = await searchRows(this.#rows.stored, { version, limit: 1 }).catch(() => []);
+      const state = row && stateIfReadable(await this.#table.load(row.id));
+      if (state) this.#readableFrom.set(...readableOf(state));
+      else this.#searchAt = clock.now() + pauseAfter(clock.now() - began, PACE);
+    }
+    return this.#readableFrom.get(version) ?? version;
+  }
+}

@@ -1,0 +1,132 @@
+import { describe, expect, it, vi } from 'vitest';
+import { type AnyStateMachine, createMachine } from 'xstate';
+import type { Entities, EntitiesOptions } from '../../src/index.ts';
+import { createEntityClient } from '../../src/web/client/index.ts';
+import { serveEntities } from '../../src/web/server/index.ts';
+import { TestInstances } from '../instances.ts';
+import { messagesOf, requestOf } from './served-claims.ts';
+
+const machineWith = (state: string, others = {}): AnyStateMachine =>
+  createMachine({
+    id: 'claim',
+    context: ({ input }) => input as object,
+    initial: state,
+    states: { [state]: { tags: 'open', on: { APPROVE: 'approved' } }, approved: {} },
+    ...others,
+  });
+
+const RENAMING: Partial<EntitiesOptions> = {
+  version: 2,
+  migrate: {
+    1: {
+      states: { review: 'waiting' },
+      context: ({ isPrivate }) => ({ isHidden: isPrivate }),
+      drops: ['isPrivate'],
+    },
+  },
+};
+const [APPROVE, TOO_NEW] = [{ type: 'APPROVE' }, { code: 'ENTITY_TOO_NEW' }];
+
+const apiOf = (claims: Entities, hiddenBy: string) =>
+  serveEntities(claims, {
+    caller: () => 'ann',
+    view: ({ value, context }) => !context[hiddenBy] && { value },
+    events: { APPROVE: true },
+    create: { input: () => ({}) },
+    lists: { all: () => ({}), toReview: () => ({ state: 'review' }) },
+  });
+
+/** The new host starts first, and so owns all shards. */
+async function deployment(host: boolean, machine = machineWith('waiting'), options = RENAMING) {
+  const world = new TestInstances();
+  const current = await world.open('new', machine, options);
+  const old = await world.open('old', machineWith('review'), { host });
+  await world.settle(current.get('1').create({}));
+  const api = apiOf(old, 'isPrivate');
+  const call = async (line: string, body?: unknown, headers = {}) => {
+    const response = await world.settle(api(requestOf('ann', line, body, headers)));
+    return { ...JSON.parse((await response.text()) || '{}'), status: response.status };
+  };
+  return { world, current, old, api, call };
+}
+
+describe.each([true, false])('an old instance with host: %s', (host) => {
+  it('shows no migrated entity, and takes no event for it', async () => {
+    const { world, current, call } = await deployment(host);
+    await world.settle(current.get('secret').create({ isHidden: true }));
+    expect(await call('GET secret')).toMatchObject({ ...TOO_NEW, status: 503 });
+    expect(await call('POST secret', APPROVE)).toMatchObject({ ...TOO_NEW, definite: true });
+    expect(await world.settle(current.get('secret').getSnapshot())).toMatchObject({ value: 'waiting' });
+    expect(world.logs).toContainEqual(expect.objectContaining({ ...TOO_NEW, node: 'old' }));
+  });
+
+  it('marks its lists and counts as incomplete', async () => {
+    const { world, old, call } = await deployment(host);
+    for (const list of ['toReview', 'all'])
+      expect(await call(`GET -?list=${list}`)).toEqual({ status: 200, items: [], incomplete: true });
+    expect(await world.settle(old.count({ state: 'review' }))).toMatchObject({ incomplete: true });
+  });
+
+  it('returns the data of a migrated entity, but applies no code to it', async () => {
+    const { world, old } = await deployment(host);
+    const snapshot = await world.settle(old.get('1').send(APPROVE));
+    expect(snapshot).toMatchObject({ value: 'approved', isTooNew: true });
+    expect(() => snapshot.can(APPROVE)).toThrow(expect.objectContaining(TOO_NEW));
+    expect(() => snapshot.hasTag('open')).toThrow(expect.objectContaining(TOO_NEW));
+    await expect(world.settle(old.get('1').waitFor(() => true))).rejects.toMatchObject(TOO_NEW);
+  });
+
+  it('reads a later version that has kept the form, except in a new state', async () => {
+    const states = { review: { on: { HIDE: 'hidden' } }, hidden: { after: { 1000: 'approved' } }, approved: {} };
+    const options = { version: 2, migrate: { 1: {} } };
+    const { world, current, old, call } = await deployment(host, machineWith('review', { states }), options);
+    expect(await call('GET 1')).toMatchObject({ status: 200, can: { APPROVE: true } });
+    for (const list of ['toReview', 'all'])
+      expect(await call(`GET -?list=${list}`)).toEqual({ status: 200, items: [expect.objectContaining({ id: '1' })] });
+    await world.settle(current.get('1').send({ type: 'HIDE' }));
+    expect(await call('GET 1')).toMatchObject(TOO_NEW);
+    const approved = old.get('1').waitFor((snapshot) => snapshot.matches('approved'));
+    expect(await world.settle(approved)).toMatchObject({ isTooNew: false });
+  });
+
+  it('ends a stream that it cannot serve', async () => {
+    const { world, api } = await deployment(host);
+    const next = messagesOf(await api(requestOf('ann', 'POST -', { ids: ['1'] })));
+    expect(await world.settle(next())).toMatchObject({ id: '1', error: TOO_NEW });
+    expect(await world.settle(Promise.race([next(), world.sleep(21_000).then(() => 'open')]))).toBeUndefined();
+  });
+});
+
+it('a write that was applied is never reported as without effect', async () => {
+  const { call } = await deployment(true);
+  expect(await call('PUT 2')).toEqual({ status: 204 });
+  expect(await call('PUT 3', undefined, { 'idempotency-key': 'k' })).toMatchObject({ ...TOO_NEW, definite: false });
+});
+
+it('a page finishes its write and becomes live once it reaches a new instance', async () => {
+  const { world, current, api } = await deployment(true);
+  const [statuses, newApi] = [[] as number[], apiOf(current, 'isHidden')];
+  const fetch = async (url: unknown, init?: RequestInit) => {
+    const response = await (statuses.includes(503) ? newApi : api)(new Request(String(url), init));
+    statuses.push(response.status);
+    return response;
+  };
+  const page = createEntityClient('http://localhost/claims', { fetch }).get('2');
+  const unsubscribe = page.subscribe(() => {});
+  const created = page.create();
+  const check = async () => {
+    await world.settle(world.sleep(500));
+    expect(page.getState()).toMatchObject({ connection: 'live', pending: 0, error: undefined });
+  };
+  await vi.waitFor(check, { timeout: 20_000, interval: 20 });
+  expect(await created).toEqual({ value: 'waiting' });
+  expect(statuses).toContain(503);
+  unsubscribe();
+}, 30_000);
+
+it('a query stays incomplete after a rollback', async () => {
+  const { world, old, call } = await deployment(true);
+  await world.shutdown('new');
+  await world.settle(old.get('2').create({}));
+  expect(await call('GET -?list=toReview')).toMatchObject({ items: [{ id: '2' }], incomplete: true });
+});
