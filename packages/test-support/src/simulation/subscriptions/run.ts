@@ -5,6 +5,7 @@ import { type RunResult, SimulatedWorld, STOPS, type WorldOptions } from '../wor
 import { BillingFleet } from './fleet.ts';
 import { CARD } from './machines.ts';
 import type { Incident, SubscriptionPlan } from './plan.ts';
+import { readOnOldInstances } from './readers.ts';
 import { type Mistake, PERIOD_MS, waitsOf } from './releases.ts';
 import { Webhooks } from './webhooks.ts';
 
@@ -15,6 +16,7 @@ export const REQUIRED = [
     'webhook after the last period',
     'log: CONTEXT_DROPPED',
     'log: ENTITY_STRANDED',
+    'an old instance refuses a read',
   ],
   ...[
     'a deadline stays in place',
@@ -193,6 +195,10 @@ async function cause(incident: Incident, stage: Stage): Promise<void> {
       return deploy(stage, releases.add(releases.shapeOf(version)));
     case 'rollback':
       return rollBack(stage);
+    case 'canary':
+      await deploy(stage, develop(stage), fleet.nodes.slice(0, 1));
+      await readOnOldInstances(fleet, 2 * PERIOD_MS);
+      return deploy(stage, fleet.version, fleet.nodes.slice(1));
     case 'congestion':
     case 'joining host':
       return slowDown(stage, incident === 'joining host');
