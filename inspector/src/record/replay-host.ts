@@ -1,3 +1,4 @@
+import { senderOf, withSender } from '@synod/protocol';
 import {
   type ActorHost,
   type ActorRecord,
@@ -50,7 +51,7 @@ export function startEntityReplay(machine: AnyStateMachine, start: EntityStart) 
       const [timer] = hosted.timers
         .filter(({ target, event, id }) => target === receiver && (event.type === type || id === type))
         .sort((a, b) => a.dueAt - b.dueAt);
-      if (timer) settle(hosted.fire(timer, () => timer.event));
+      if (timer) settle(hosted.fire(timer, () => withSender(timer.event, senderOf(timer.event))));
       return timer !== undefined;
     },
   };

@@ -5,6 +5,7 @@ export {
   type Chart,
   chartOf,
   deadline,
+  dueAt,
   type Effects,
   isSynodError,
   type Message,

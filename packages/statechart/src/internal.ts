@@ -57,6 +57,7 @@ export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
 export { DATE_PROTOTYPE, isDate, isPlainDate } from './dates.ts';
 export { type DelayArguments, deadline, delayUntil } from './deadline.ts';
+export { dueAt, markPunctual, setDueTime } from './due-time.ts';
 export { machineClassOf } from './dialect.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
 export { describeError, isSynodError, SynodError, unlessThrown } from './errors.ts';

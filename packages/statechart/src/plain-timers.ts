@@ -1,10 +1,12 @@
 // Under `createActor`, XState passes a delay to `setTimeout`. That fires at once for more than 24.8 days, and can be a
 // millisecond early, so that a schedule would get the same time again.
 
+import { markPunctual } from './due-time.ts';
+
 const LONGEST_MS = 2 ** 31 - 1;
 const EARLY_MS = 2;
 
-type Schedule = (source: unknown, target: unknown, event: unknown, delay: number, id?: string) => void;
+type Schedule = (source: unknown, target: unknown, event: object, delay: number, id?: string) => void;
 
 const corrected = new WeakSet<object>();
 
@@ -14,6 +16,7 @@ export function correctTimers(scheduler: { schedule: Schedule } | undefined): vo
   corrected.add(scheduler);
   const { schedule } = scheduler;
   scheduler.schedule = (...args) => {
+    markPunctual(args[2]);
     const own = globalThis.setTimeout;
     globalThis.setTimeout = ((callback: () => void, ms: number) => setExactTimer(own, callback, ms)) as never;
     try {

@@ -2,10 +2,10 @@ import { type Address, type Message, type Protocol, senderOf, withSender } from 
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
-import { inputForTrace } from '@synod/statechart/internal';
+import { inputForTrace, setDueTime } from '@synod/statechart/internal';
 import { type EventReads, eventReadsOf, withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
-import { wallClockOf } from '../clock.ts';
+import { wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { MailboxEntry } from '../mailbox.ts';
 import { candidateInputs, validateEvent } from './host-fields.ts';
@@ -96,7 +96,10 @@ export class MachineCell extends ProtocolCell {
   protected override eventOf(entry: MailboxEntry, at: number): EventObject {
     const { watched } = this.host.tracer;
     const time = this.#reads.at || watched ? at : undefined;
-    if (entry.kind === 'timer') return withSender(entry.event, senderOf(entry.event), time, this.#hostFields);
+    if (entry.kind === 'timer') {
+      const event = withSender(entry.event, senderOf(entry.event), time, this.#hostFields);
+      return this.#reads.at ? setDueTime(event, wallTime(this.host.clock)) : event;
+    }
     return withSender(entry.message, this.#reads.from || watched ? entry.from : undefined, time, this.#hostFields);
   }
 }

@@ -1,6 +1,7 @@
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
+import { setDueTime } from '../due-time.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
@@ -101,14 +102,14 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   /**
-   * Takes the step of a timer that is due, with the event that `eventOf` returns.
+   * Takes the step of a timer that is due, with the copy of its event that `eventOf` returns.
    * The step is empty if the timer was cancelled.
    */
   fire(timer: HostedTimer, eventOf: () => EventObject): StepTransaction {
     const { source, target } = timer;
     return this.transact((step) => {
       if (!this.scheduler.take(timer)) return;
-      this.onRelay({ source, target, event: eventOf() });
+      this.onRelay({ source, target, event: setDueTime(eventOf(), timer.time ?? timer.dueAt) });
       if (!step.failure) this.scheduler.checkSchedule(timer);
     });
   }

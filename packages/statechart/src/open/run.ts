@@ -2,6 +2,7 @@ import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } from '../actor.ts';
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
+import { markPunctual } from '../due-time.ts';
 import type { SynodError } from '../errors.ts';
 import type { CalledAction } from '../with-executor.ts';
 import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
@@ -70,7 +71,7 @@ export class StepExecution implements ActionHost {
     if (stimulus.kind === 'wait') return this.#wait(stimulus.ms, stimulus.lateMs);
     if (stimulus.kind === 'fire') {
       const { target, event } = this.draft.fire(stimulus.index);
-      return this.relay(target, event);
+      return this.relay(target, markPunctual(event));
     }
     const { ref, snapshot } = this.draft.running(stimulus.path, stimulus.nth);
     switch (stimulus.kind) {
@@ -200,7 +201,10 @@ export class StepExecution implements ActionHost {
       if (!timer) return;
       if (passedMs > 0) this.#events = 0;
       left -= passedMs;
-      this.relay(timer.target, this.#shared.hosted ? withTimerTimestamp(timer.event, lateMs) : timer.event);
+      this.relay(
+        timer.target,
+        this.#shared.hosted ? withTimerTimestamp(timer.event, lateMs) : markPunctual(timer.event),
+      );
     }
   }
 

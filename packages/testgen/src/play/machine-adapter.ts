@@ -8,6 +8,7 @@ import {
   checkSupported,
   isMachine,
   logicKindOf,
+  markPunctual,
   nameUnnamed,
   PARENT,
   ParentStandIn,
@@ -252,7 +253,10 @@ export class MachineRun implements Implementation {
       ? withRecordedActions(startingAt(this.#from, prepared), {
           runs: wholeApp?.runsAction ?? (() => runActions),
           isSilent: wholeApp !== undefined,
-          prepare: (event) => (this.#options.hosted ? withTimerTimestamp(event, this.#lateMs) : event),
+          prepare: (event) => {
+            if (this.#options.hosted) return withTimerTimestamp(event, this.#lateMs);
+            return event.type.startsWith('xstate.after.') ? markPunctual(event) : event;
+          },
           action: (type, params) => {
             if (isChild) this.#children.add(actor, 'actions', params === undefined ? type : { type, params });
             else this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });
