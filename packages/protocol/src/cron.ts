@@ -17,10 +17,18 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
   options: {
     /** The name of an IANA time zone, such as `America/New_York` or `UTC`. */
     readonly timeZone: Text<TContext, TEvent>;
+    /**
+     * Makes up for missed times, each once and in order: the timer starts with the first time that has not fired, even
+     * if that has passed. This includes the times that pass in other states, such as a pause; skip those with a guard
+     * on `dueAt(event)`. It needs an entity or a spawned actor, and a name in `delays` that one timer uses at a time.
+     * Default false: missed times are skipped, and logged as `SCHEDULE_SKIPPED`.
+     */
+    readonly catchUp?: boolean;
   },
 ): (args: DelayArguments<TContext, TEvent>) => number {
-  checkOptions('cron', options ?? {}, 'timeZone');
-  const timeZone = options?.timeZone;
+  checkOptions('cron', options ?? {}, 'timeZone catchUp');
+  const { timeZone, catchUp = false } = options ?? {};
+  if (typeof catchUp !== 'boolean') throw invalid('needs true or false as catchUp');
   // Checks the parts that do not depend on the context at once.
   nextTime(
     typeof expression === 'function' ? '@daily' : expression,
@@ -33,7 +41,7 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
       typeof timeZone === 'function' ? timeZone(args) : timeZone,
       now,
     );
-  return delayUntil(Object.assign(dueAt, { isSchedule: true as const }));
+  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, catchUp }));
 }
 
 const invalid = (why: string, cause?: unknown) =>

@@ -13,6 +13,7 @@ interface DueAt<TArguments> {
   /** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
   (args: TArguments, now: number): number;
   readonly isSchedule?: true;
+  readonly catchUp?: boolean;
 }
 
 // The keys of a deadline's parts. All copies of Synod share them.

@@ -16,6 +16,8 @@ export interface RecordedActor {
   // biome-ignore lint/suspicious/noExplicitAny: as XState types the context of a machine that is not known
   readonly context: any;
   readonly timers: readonly RecordedTimer[];
+  /** How far its cron schedules have come. */
+  readonly schedules?: ActorRecord['schedules'];
   readonly unnamed: number;
   /** Which values are shared. Remove this field if you edit the context. */
   readonly traits?: ActorRecord['traits'];
@@ -33,9 +35,9 @@ export function recordActor({ snapshot, timers, ...rest }: ActorRecord, now: num
 
 /** The inverse of `recordActor`. */
 export function toStoredActor(
-  { version, machineVersion, unnamed, timers, traits, ...snapshot }: RecordedActor,
+  { version, machineVersion, unnamed, timers, traits, schedules, ...snapshot }: RecordedActor,
   now: number,
 ): ActorRecord {
   const due = timers.map(({ leftMs, ...timer }) => ({ dueAt: now + leftMs, ...timer }));
-  return { version, machineVersion, unnamed, snapshot, timers: due, traits } as unknown as ActorRecord;
+  return { version, machineVersion, unnamed, snapshot, timers: due, traits, schedules } as unknown as ActorRecord;
 }

@@ -15,6 +15,8 @@ export interface Timing {
   readonly isDeadline?: true | undefined;
   /** The time that a `deadline` has returned, which may lie before `dueAt`. A schedule has none. */
   readonly time?: number | undefined;
+  /** The name of the delay, if it is a schedule. */
+  readonly schedule?: string | undefined;
 }
 
 /** The part of a host's scheduler that the actions use. */
@@ -49,7 +51,13 @@ export function timingOf(
   if (until) {
     const time = until(args[0], Math.max(now, firedAt));
     const dueAt = Math.max(now, time);
-    return { delayMs: dueAt - now, dueAt, isDeadline: true, time: until.isSchedule ? undefined : time };
+    if (!until.isSchedule) return { delayMs: dueAt - now, dueAt, isDeadline: true, time };
+    if (until.catchUp && typeof delay !== 'string')
+      throw new SynodError(
+        'DELAY_INVALID',
+        `${delayLabelOf(machine, delay)} has catchUp, which needs a name; add it to setup({ delays }).`,
+      );
+    return { delayMs: dueAt - now, dueAt, isDeadline: true, schedule: typeof delay === 'string' ? delay : undefined };
   }
   const length: unknown = typeof given === 'function' ? given(...args) : given;
   if (typeof length === 'number' && !Number.isNaN(length))

@@ -71,6 +71,10 @@ export class HostedActor implements Interceptor, ActorTree {
     return this.scheduler.fired;
   }
 
+  get positions(): ActorTree['positions'] {
+    return this.scheduler.positions;
+  }
+
   snapshotOf(actor: InternalActor): Snapshot<unknown> {
     return actor._snapshot;
   }

@@ -21,6 +21,8 @@ export interface ActorRecord {
   readonly timers: readonly TimerRecord[];
   /** Releases up to 0.5.0 ignore this field. */
   readonly fired?: FiredTimes;
+  /** Releases up to 0.6.0 drop this field with their first step, so it is never outdated. */
+  readonly schedules?: readonly ScheduleRecord[];
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
@@ -33,6 +35,13 @@ export interface FiredTimes {
   readonly schedule?: number;
   /** The event types and times of the latest deadlines. A new version does not fire them again. */
   readonly deadlines?: readonly (readonly [type: string, time: number])[];
+}
+
+/** The time up to which the times of an actor's schedule are dealt with. */
+export interface ScheduleRecord {
+  readonly source: ActorIdPath;
+  readonly name: string;
+  readonly position: number;
 }
 
 /** The snapshot of a machine. Other actors have no `children`. */
@@ -93,6 +102,8 @@ export interface TimerRecord {
   readonly isDeadline?: true;
   /** The time that a `deadline` has returned. A schedule has none. */
   readonly time?: number;
+  /** The name of the delay, if it is a schedule. Releases up to 0.6.0 drop this field. */
+  readonly schedule?: string;
 }
 
 export type MachineStateNode = AnyStateMachine['root'];

@@ -1,12 +1,20 @@
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { dueAtOf } from '../deadline.ts';
 import { unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
-import { ABSENT_DELAY, type Timing } from './delays.ts';
+import { ABSENT_DELAY, implementationOf, type Timing } from './delays.ts';
 import { stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, mayHaveFired } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
 import type { InternalActor } from './internals.ts';
-import { type ActorIdPath, type ActorRecord, AFTER_TIMER_PREFIX, type TimerRecord } from './record.ts';
+import { type Migration, migrationEntry } from './migration.ts';
+import {
+  type ActorIdPath,
+  type ActorRecord,
+  AFTER_TIMER_PREFIX,
+  type ScheduleRecord,
+  type TimerRecord,
+} from './record.ts';
 import type { HostedTimer, UndoableScheduler } from './scheduler.ts';
 import { traitsByKey } from './traits.ts';
 
@@ -18,6 +26,28 @@ export interface DecodedTimer extends TimerRecord {
   copyOfEvent(): EventObject;
 }
 
+/** The restored actors and their migrations, by their stored paths. */
+interface RestoredActors {
+  actorAt(path: ActorIdPath): InternalActor | undefined;
+  migrationsAt(path: ActorIdPath): readonly Migration[];
+}
+
+/** The name of a stored schedule after the migrations. Undefined if the actor's machine no longer has it. */
+function migratedSchedule(
+  source: InternalActor,
+  stored: string | undefined,
+  migrations: readonly Migration[] = [],
+): string | undefined {
+  let name = stored;
+  for (const { delays } of migrations) {
+    const next = name && migrationEntry(delays, name);
+    if (next === null) return undefined;
+    if (next !== undefined) name = String(next);
+  }
+  const machine = source.logic as AnyStateMachine;
+  return machine.implementations && dueAtOf(implementationOf(machine, name))?.isSchedule ? name : undefined;
+}
+
 /** The timers of an actor that is being restored. */
 export class RestoredTimers {
   /** Describes the timers whose time may not be what the user expects. */
@@ -26,6 +56,7 @@ export class RestoredTimers {
   /** The `order` of a stored timer is its position in the record. */
   readonly all: (HostedTimer & { order: number })[] = [];
   readonly #fired: ActorRecord['fired'];
+  readonly #schedules: readonly ScheduleRecord[];
   readonly #now: number;
   readonly #isMigrated: boolean;
 
@@ -34,6 +65,7 @@ export class RestoredTimers {
     this.#now = now;
     this.#isMigrated = isMigrated;
     this.#fired = record.fired;
+    this.#schedules = (record.schedules ?? []).map((each) => decoder.value(each, [], undefined) as ScheduleRecord);
     record.timers.forEach((stored, order) => {
       const decode = (by: StorageDecoder) => by.value(stored, stored.source, traits?.get(order)) as TimerRecord;
       const timer = Object.assign(decode(decoder), {
@@ -65,7 +97,10 @@ export class RestoredTimers {
     } = migrated.timer as DecodedTimer;
     const stored: Timing = { delayMs, dueAt, isDeadline, time };
     const compute = () => delay && this.#changed(source, delay, stored);
-    this.all.push({ source, target, event, id, isReplaced, order, ...((isChanged && compute()) || stored) });
+    const timing = (isChanged && compute()) || stored;
+    const name = timing.isDeadline && timing.time === undefined ? (delay?.delay ?? migrated.timer.schedule) : undefined;
+    const schedule = typeof name === 'string' ? migratedSchedule(source, name) : undefined;
+    this.all.push({ source, target, event, id, isReplaced, order, ...timing, schedule });
     // A schedule is often changed without a new version.
     const mayDiffer = this.#isMigrated || (isDeadline && time === undefined);
     const fresh = mayDiffer && !isChanged && migrated.isDeadline ? unlessThrown(compute) : undefined;
@@ -104,8 +139,13 @@ export class RestoredTimers {
     );
   }
 
-  arm(scheduler: UndoableScheduler): void {
+  arm(scheduler: UndoableScheduler, restored: RestoredActors): void {
     scheduler.fired = this.#fired;
+    for (const { source: path, name, position } of this.#schedules) {
+      const source = restored.actorAt(path);
+      if (source)
+        scheduler.advance({ source, schedule: migratedSchedule(source, name, restored.migrationsAt(path)) }, position);
+    }
     for (const timer of this.all.sort((a, b) => a.dueAt - b.dueAt || a.order - b.order)) {
       const leftMs = Math.max(0, timer.dueAt - this.#now);
       // If the clock was set back, a delay lasts no longer than its length.
@@ -115,15 +155,19 @@ export class RestoredTimers {
 
   #changed(source: InternalActor, delay: DelayedTransition, stored: Timing): Timing {
     const { delayMs, dueAt, isDeadline, time } = stored;
-    const startedAt = Number.isFinite(dueAt) ? dueAt - delayMs : this.#now;
-    const firstAfter = (at: number) => timingAfter(source, delay, startedAt, Math.max(this.#fired?.schedule ?? at, at));
+    // The run of a schedule that catches up has no delay, and may be older than the last run of another schedule.
+    const wasSchedule = isDeadline && time === undefined;
+    const latest = wasSchedule ? dueAt - 1 : Infinity;
+    const startedAt = Math.min(latest, Number.isFinite(dueAt) ? dueAt - delayMs : this.#now);
+    const firedAt = Math.min(latest, this.#fired?.schedule ?? -Infinity);
+    const firstAfter = (at: number) => timingAfter(source, delay, startedAt, Math.max(firedAt, at));
     // A delay that becomes a schedule does not make up for its past times.
     const next = firstAfter(Math.min(this.#now, dueAt - 1));
     if (!next) {
       this.doubts.push(`its delay "${delay.delay}" ${ABSENT_DELAY}`);
       return { delayMs: 0, dueAt: startedAt };
     }
-    if (!isDeadline || !next.isDeadline || time !== undefined || next.time !== undefined) return next;
+    if (!wasSchedule || !next.isDeadline || next.time !== undefined) return next;
     // The waiting run of a schedule moves to a time near its old one, so that its period has one run.
     const later = firstAfter(dueAt - 1) as Timing;
     return later.dueAt === dueAt ? later : (firstAfter(2 * dueAt - later.dueAt - 1) as Timing);

@@ -167,7 +167,7 @@ class Restoration implements RestoreResult {
   start(): StepTransaction {
     return this.actor.transact((step) => {
       step.isDirty = this.#isMigrated || this.added.length > 0;
-      this.#timers.arm(this.actor.scheduler);
+      this.#timers.arm(this.actor.scheduler, this);
       this.actor.startRestored();
       // Sending `INIT` triggers only `always` transitions.
       for (const { actor } of this.#actors.values()) if (hasNewAlways(actor, this.#isMigrated)) actor.send(INIT);

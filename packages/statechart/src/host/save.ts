@@ -10,11 +10,13 @@ import {
   type ChildRecord,
   type FiredTimes,
   RECORD_VERSION,
+  type ScheduleRecord,
   type SnapshotRecord,
   type TimerRecord,
 } from './record.ts';
+import type { SchedulePositions } from './schedule-positions.ts';
 import type { HostedTimer } from './scheduler.ts';
-import { ActorLink, escapeId } from './storable.ts';
+import { ActorLink, escapeId, escapeText } from './storable.ts';
 
 /** A machine with its children and timers at one moment. */
 export interface ActorTree {
@@ -23,6 +25,7 @@ export interface ActorTree {
   readonly timers: readonly HostedTimer[];
   readonly unnamed: number;
   readonly fired?: FiredTimes | undefined;
+  readonly positions?: SchedulePositions | undefined;
   snapshotOf(actor: InternalActor): Snapshot<unknown>;
 }
 
@@ -84,14 +87,21 @@ class Saving {
   }
 
   record(machineVersion: number): ActorRecord {
-    const { root, unnamed, fired } = this.#tree;
+    const { root, unnamed, fired, positions } = this.#tree;
     const timers = this.#tree.timers
       .filter(({ target }) => this.#places.has(target))
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
     if (fired) Object.assign(record, { fired });
+    if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
     return traits ? Object.assign(record, { traits }) : record;
+  }
+
+  #schedules(positions: SchedulePositions): ScheduleRecord[] {
+    return [...this.#places].flatMap(([actor, { path }]) =>
+      [...(positions.of(actor) ?? [])].map(([name, position]) => ({ source: path, name: escapeText(name), position })),
+    );
   }
 
   #add(actor: InternalActor, path: ActorIdPath): void {
@@ -111,7 +121,7 @@ class Saving {
   }
 
   #timer(timer: HostedTimer, at: number): TimerRecord {
-    const { source, target, id, isReplaced, time } = timer;
+    const { source, target, id, isReplaced, time, schedule } = timer;
     const from = this.#places.get(source);
     from?.timerIds.push(id);
     if (timer.record && !isReplaced) return timer.record;
@@ -125,6 +135,7 @@ class Saving {
       dueAt: timer.dueAt,
     };
     if (timer.isDeadline) Object.assign(record, { isDeadline: true }, time !== undefined && { time });
+    if (schedule !== undefined) Object.assign(record, { schedule: escapeText(schedule) });
     if (isReplaced) return Object.assign(record, { replaced: true as const });
     if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
     return record;

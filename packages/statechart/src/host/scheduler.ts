@@ -3,6 +3,7 @@ import { dueAtOf } from '../deadline.ts';
 import { ABSENT_DELAY, delayLabelOf, implementationOf, type Timing, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
+import { SchedulePositions } from './schedule-positions.ts';
 import type { StepTransaction } from './transaction.ts';
 
 /** An event on its way to an actor of a machine. */
@@ -57,6 +58,8 @@ export class UndoableScheduler {
   /** The step that is being taken. */
   transaction: StepTransaction | undefined;
   fired: FiredTimes | undefined;
+  /** Created when the first timer of a schedule ends. */
+  positions: SchedulePositions | undefined;
   readonly #host: TimerHost;
   readonly #armed = new Map<string | HostedTimer, Armed>();
   #count = 0;
@@ -76,7 +79,7 @@ export class UndoableScheduler {
   getSnapshot(): object {
     const offset = Date.now() - this.#host.wallTime();
     const entries = this.timers.map(
-      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, record: _, ...timer }, at) => [
+      ({ delayMs: delay, dueAt, isReplaced, isDeadline, time, schedule, record: _, ...timer }, at) => [
         keyOf(timer.source, timer.id === undefined || isReplaced ? `#${at}` : timer.id),
         { ...timer, delay, startedAt: Number.isFinite(delay) ? dueAt - delay + offset : 0 },
       ],
@@ -92,7 +95,37 @@ export class UndoableScheduler {
     if (!this.#host.defersEffects && !dueAtOf(implementationOf(machine, delay))) return undefined;
     const timing = timingOf(machine, delay, args, this.#host.wallTime(), this.fired?.schedule);
     if (!timing) this.#host.warn?.('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${ABSENT_DELAY}.`, { once: true });
-    return timing;
+    return (timing?.schedule !== undefined && this.#missedRun(machine, timing.schedule, args[0])) || timing;
+  }
+
+  /** Returns the timer for the first time that a schedule with `catchUp` has missed. Logs it for other schedules. */
+  #missedRun(machine: AnyStateMachine, schedule: string, args: unknown): Timing | undefined {
+    const [{ self }, until] = [args as { self: InternalActor }, dueAtOf(implementationOf(machine, schedule))];
+    // XState cancels the timers of the states that it leaves after it has computed the new delays.
+    const running = this.#timersOf(self, schedule).map((timer) => this.#positionOf(timer));
+    const position = Math.max(this.positions?.of(self)?.get(schedule) ?? -Infinity, ...running);
+    if (!until || position === -Infinity) return undefined;
+    const [dueAt, now] = [until(args, position), this.#host.wallTime()];
+    if (until.catchUp) return { delayMs: Math.max(0, dueAt - now), dueAt, isDeadline: true, schedule };
+    const text = `${delayLabelOf(machine, schedule)} skips a time that has passed during downtime or in another state; to make up for such times, give its cron catchUp: true.`;
+    if (dueAt <= now) this.#host.warn?.('SCHEDULE_SKIPPED', text);
+    return undefined;
+  }
+
+  #timersOf(source: InternalActor, schedule: string): HostedTimer[] {
+    return this.timers.filter((timer) => timer.source === source && timer.schedule === schedule);
+  }
+
+  /** A timer that still waits has missed nothing before its own time. */
+  #positionOf({ dueAt }: HostedTimer): number {
+    return Math.min(dueAt - 1, Math.max(this.#host.wallTime(), this.fired?.schedule ?? -Infinity));
+  }
+
+  /** Records that the times of a schedule up to `time` are dealt with. */
+  advance({ source, schedule }: Pick<HostedTimer, 'source' | 'schedule'>, time: number): void {
+    if (schedule === undefined) return;
+    this.positions ??= new SchedulePositions();
+    this.positions.advance(source, schedule, time, this.transaction);
   }
 
   /** XState calls this for the delays that it has computed. */
@@ -103,13 +136,14 @@ export class UndoableScheduler {
   }
 
   set(source: InternalActor, target: InternalActor, event: EventObject, timing: Timing, id?: string): void {
-    const { delayMs, isDeadline, time } = timing;
+    const { delayMs, isDeadline, time, schedule } = timing;
     if (time !== undefined && delayMs === 0) this.#checkDeadline(event, time);
+    if (schedule !== undefined) this.#checkSingleUse(source, schedule);
     // A length counts from the end of the step, in which a delay may have read the clock.
     const dueAt = isDeadline ? timing.dueAt : this.#host.wallTime() + delayMs;
     this.#replace(source, id);
     this.arm(
-      { source, target, event, id, delayMs, dueAt, isDeadline, time, isReplaced: false, record: undefined },
+      { source, target, event, id, delayMs, dueAt, isDeadline, time, schedule, isReplaced: false, record: undefined },
       delayMs,
     );
     if (this.transaction) this.transaction.isDirty = true;
@@ -143,6 +177,7 @@ export class UndoableScheduler {
     this.#replace(timer.source, timer.id);
     if (!timer.isDeadline) return true;
     const [{ fired }, { time, dueAt }] = [this, timer];
+    this.advance(timer, dueAt);
     this.fired =
       time === undefined
         ? { ...fired, schedule: Math.max(fired?.schedule ?? dueAt, dueAt) }
@@ -173,6 +208,14 @@ export class UndoableScheduler {
     this.#host.warn?.('SCHEDULE_ENDED', text);
   }
 
+  /** Reports a schedule with `catchUp` that has two timers at once, because they share one position. */
+  #checkSingleUse(source: InternalActor, schedule: string): void {
+    const machine = source.logic as AnyStateMachine;
+    if (!dueAtOf(implementationOf(machine, schedule))?.catchUp || this.#timersOf(source, schedule).length === 0) return;
+    const text = `${delayLabelOf(machine, schedule)} has catchUp and runs twice at once, so one use may skip times; give each its own name.`;
+    this.#host.warn?.('DELAY_INVALID', text);
+  }
+
   /** Reports an overdue deadline that lies decades back, or that keeps starting with the same time. */
   #checkDeadline({ type }: EventObject, time: number): void {
     if (time < this.#host.wallTime() - LONG_AGO_MS)
@@ -198,6 +241,7 @@ export class UndoableScheduler {
   #remove(armed: Armed): void {
     const { transaction } = this;
     this.#delete(armed.timer);
+    if (armed.timer.schedule !== undefined) this.advance(armed.timer, this.#positionOf(armed.timer));
     if (!transaction) return armed.handle.cancel();
     transaction.isDirty = true;
     transaction.onKeep(() => armed.handle.cancel());
