@@ -87,14 +87,25 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Called before the first step of a restored actor. */
   protected restored?(result: RestoreResult, dropped: readonly DroppedFields[] | undefined): void;
 
+  /** Called before the step of a timer. */
+  protected fired?(timer: HostedTimer): void;
+
   setTimer(timer: HostedTimer, ms: number): Timer {
     const [{ clock }, fire] = [this.host, () => this.postTimer(timer)];
     return inRealTime(() => (timer.isDeadline ? setTimerAt(clock, timer.dueAt, fire) : clock.setTimer(fire, ms)));
   }
 
   /** A promise whose deadline has passed does not start. */
-  runPromise({ args, create }: PromiseStart): PromiseLike<unknown> {
-    return this.dueTimers()?.then(() => args.signal.aborted || create(args)) ?? create(args);
+  runPromise({ actor, args, create, hasMachineEnded }: PromiseStart): PromiseLike<unknown> {
+    const [timers, { signal }] = [this.dueTimers(), args];
+    if (!timers) return create(args);
+    const text = `The machine "${this.protocol.machine.id}" has left the state of its promise "${actor.id}" before the promise could start or restart, as happens if a timer is overdue after downtime.`;
+    const report = () => hasMachineEnded() || this.warn('PROMISE_ABANDONED', text);
+    signal.addEventListener('abort', report);
+    return timers.then(() => {
+      signal.removeEventListener('abort', report);
+      return signal.aborted || create(args);
+    });
   }
 
   /**
@@ -247,6 +258,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   protected postTimer(timer: HostedTimer): void {
     const eventOf = () => {
+      this.fired?.(timer);
       this.trace?.observer.fired(timer.source as never, timer.event);
       return withSender(timer.event, senderOf(timer.event), this.host.clock.now(), this.#hostFields);
     };

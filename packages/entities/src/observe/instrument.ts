@@ -40,6 +40,7 @@ export function instrumentEntities(
     replace(owner.table, 'call', observedStoreCall(observed)),
     replace(server, 'handle', spans ? (batch, settle) => handle(batch, spans.follow(batch, settle)) : handle),
     replace(owner, 'onCallTimeout', () => void counts.timeouts++),
+    replace(owner, 'onTimer', (lateMs) => histograms.timers.observe(lateMs, owner.name)),
     replace(owner, 'warn', (code, text, error) => {
       if (code === 'ENTITY_PARKED') counts.parked++;
       if (code === 'ENTITY_UNDELIVERED') counts.undelivered++;

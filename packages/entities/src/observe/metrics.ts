@@ -146,7 +146,9 @@ const SCRAPED = [
   ),
 ];
 
-export type EntityHistograms = Readonly<Record<'requests' | 'storeCalls' | 'rows' | 'bytes', BucketHistogram>>;
+export type EntityHistograms = Readonly<
+  Record<'requests' | 'storeCalls' | 'rows' | 'bytes' | 'timers', BucketHistogram>
+>;
 
 const series = (first: number, factor: number, length: number) =>
   Array.from({ length }, (_, at) => first * factor ** at);
@@ -158,6 +160,13 @@ export function createEntityMetrics() {
     storeCalls: durations('store_call_duration_seconds', 'Time until a call to the store ends.'),
     rows: new BucketHistogram(`${PREFIX}commit_rows`, 'Rows in a commit.', ['name'], series(1, 2, 10)),
     bytes: new BucketHistogram(`${PREFIX}commit_bytes`, 'Bytes of data in a commit.', ['name'], series(512, 4, 7)),
+    timers: new BucketHistogram(
+      `${PREFIX}timer_lateness_seconds`,
+      'Time from when a timer was due until it fired.',
+      ['name'],
+      [10, 100, 1_000, 10_000, 60_000, 600_000, 3_600_000, 86_400_000],
+      1_000,
+    ),
   };
   return { histograms, registry: new MetricsRegistry(SCRAPED, Object.values(histograms)) };
 }

@@ -41,6 +41,8 @@ export interface OwnerContext extends EntitySettings {
   emit(id: string, event: EventObject): void;
   /** Set while the metrics count the calls that reach their `timeoutMs`. */
   onCallTimeout?: (() => void) | undefined;
+  /** Set while the metrics measure how late timers fire. */
+  onTimer?: ((lateMs: number) => void) | undefined;
 }
 
 export type RowLocation = Pick<EntityWrite, 'id' | 'shard' | 'token'>;

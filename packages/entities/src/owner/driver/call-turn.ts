@@ -155,7 +155,7 @@ export class CallTurn {
 
   readonly #aborted = (): void => {
     if (this.isQueued || this.hasWaitedBefore || this.#waitedMs > 0)
-      reportAbandoned(this.#row, this.#start, this.#calledAt !== undefined);
+      reportAbandoned(this.#row, this.#start, this.#calledAt === undefined ? 'waiting' : 'running');
     if (this.#calledAt === undefined) this.#release();
     else this.#expire();
   };

@@ -1,22 +1,25 @@
 import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
-import type { StepTransaction } from '@synod/statechart/internal/host';
-import type { AsyncContext } from '../../shared/async-context.ts';
+import type { HostedTimer, StepTransaction } from '@synod/statechart/internal/host';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
-import type { RowView } from '../context.ts';
+import type { OwnerContext, RowView } from '../context.ts';
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
-  readonly #asyncContext: AsyncContext;
+  readonly #context: OwnerContext;
 
   constructor({ host, id }: RowView, input: unknown, driver: CellDriver) {
-    const { system, internals, name, machine, version, migrate, asyncContext } = host.context;
+    const { system, internals, name, machine, version, migrate } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
     super(internals, at, machine, { input, version, migrate, driver });
-    this.#asyncContext = asyncContext;
+    this.#context = host.context;
+  }
+
+  protected override fired({ dueAt }: HostedTimer): void {
+    this.#context.onTimer?.(Math.max(0, this.wallTime() - dueAt));
   }
 
   protected override run(take: () => StepTransaction, cause: ActorStep['cause']): void {
-    this.#asyncContext.run(() => super.run(take, cause));
+    this.#context.asyncContext.run(() => super.run(take, cause));
   }
 }

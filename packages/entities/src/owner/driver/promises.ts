@@ -97,9 +97,11 @@ export class EntityPromises {
     if (!obstacle && !this.memory.successOf(id))
       return policy ? this.#attempt(id, start, policy, dueTimers, false) : this.#call(id, start).result;
     const stored = this.#recordOf(id);
-    // The deadline of a call that waited at the last owner may have passed since.
-    const isDue = !!stored?.isWaiting && restOfPause(policy ?? {}, stored, this.#row.now) <= 0;
-    const report = () => reportAbandoned(this.#row, start, false);
+    // An overdue timer may leave the state before the call begins.
+    const isDue = stored?.isWaiting
+      ? restOfPause(policy ?? {}, stored, this.#row.now) <= 0
+      : !earlier && !this.memory.successOf(id);
+    const report = () => reportAbandoned(this.#row, start, stored?.isWaiting ? 'waiting' : 'starting');
     if (isDue) start.args.signal.addEventListener('abort', report);
     return Promise.allSettled([obstacle]).then(() => {
       start.args.signal.removeEventListener('abort', report);

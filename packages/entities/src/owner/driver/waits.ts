@@ -22,18 +22,23 @@ export function isLeftToNextOwner({ host, location, state }: RowView): boolean {
 /** The actors that an event from outside their entity has stopped. */
 export const cancelledActors = new WeakSet<object>();
 
+const RAISE_LIMITS = 'If a deadline did that, limit the call with timeoutMs alone, or raise the limits';
+const ABANDONED = {
+  starting:
+    'before the promise could start or restart, as happens if a timer is overdue after downtime. If the call must be made, let that timer wait for it',
+  waiting: `while it waited for its turn or for an owner, so it was not called. ${RAISE_LIMITS}`,
+  running: `during a call that had waited for its turn, and that may have taken effect. ${RAISE_LIMITS}`,
+};
+
 /**
  * Call it when a wait may have cost a promise its call or its result.
  * The texts name no entity, so that they count together.
  */
-export function reportAbandoned({ host }: RowView, start: PromiseStart, hasBegun: boolean): void {
+export function reportAbandoned({ host }: RowView, start: PromiseStart, phase: keyof typeof ABANDONED): void {
   if (start.hasMachineEnded() || cancelledActors.has(start.actor)) return;
-  const when = hasBegun
-    ? 'during a call that had waited for its turn, and that may have taken effect'
-    : 'while it waited for its turn or for an owner, so it was not called';
   host.context.warn(
     'ENTITY_PROMISE_ABANDONED',
-    `An entity "${host.context.name}" has left the state of its promise "${nameOfPromise(start)}" ${when}. If a deadline did that, limit the call with timeoutMs alone, or raise the limits.`,
+    `An entity "${host.context.name}" has left the state of its promise "${nameOfPromise(start)}" ${ABANDONED[phase]}.`,
   );
 }
 
