@@ -1,6 +1,13 @@
 // This module has its own entry, so that only apps with a schedule load the library.
 
-import { checkOptions, type DelayArguments, delayUntil, describeError, SynodError } from '@synod/statechart/internal';
+import {
+  checkOptions,
+  type DelayArguments,
+  delayUntil,
+  describeError,
+  SynodError,
+  withWallClock,
+} from '@synod/statechart/internal';
 import { Cron } from 'croner';
 import type { EventObject, MachineContext } from 'xstate';
 
@@ -56,8 +63,12 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
   let next: Date | null;
   try {
     // With this rule, a list of hours does not run twice when the clocks go back.
-    const schedule = new Cron(expression, { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' });
-    next = schedule.nextRun(new Date(now));
+    const options = { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' } as const;
+    // The library reads the clock without need, and `checkUpgrade` cannot compare a step that does.
+    next = withWallClock(
+      () => now,
+      () => new Cron(expression, options).nextRun(new Date(now)),
+    );
   } catch (cause) {
     throw invalid(`"${expression}" in "${timezone}" is invalid: ${describeError(cause).replace(/\.$/, '')}`, cause);
   }
