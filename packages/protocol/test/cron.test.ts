@@ -1,12 +1,18 @@
 /** @module-tag slow */
 
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createActor, createMachine, SimulatedClock, setup } from 'xstate';
 import { cron } from '../src/cron.ts';
-import { deadline } from '../src/index.ts';
+import { deadline, dueAt } from '../src/index.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 afterEach(() => void vi.useRealTimers());
+
+function spyOnWarnings() {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  return warn;
+}
 
 function nextAfter(delay: (args: never) => number, now: number, context = {}): number {
   vi.setSystemTime(now);
@@ -49,6 +55,13 @@ describe('cron', () => {
     expect(nextAfter(delay, Date.parse('2027-10-31T00:30Z'))).toBe(Date.parse('2027-10-31T13:30Z'));
   });
 
+  it('says once how it reads a question mark outside the day and the weekday', () => {
+    const warn = spyOnWarnings();
+    for (const expression of ['0 3 * * ? *', '0 3 * * ? *', '0 0 3 * * ?', '0 3 ? * MON', '@daily'])
+      cron(expression, { timeZone: 'UTC' });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('second 0, minute 3, hour *, day *, month ?, weekday *')]]);
+  });
+
   it('takes its expression and zone from the context', () => {
     const delay = cron(({ context }) => context.when, { timeZone: ({ context }) => context.zone });
     expect(nextAfter(delay, 0, { when: '0 18 * * *', zone: 'Asia/Tokyo' })).toBe(9 * HOUR);
@@ -61,6 +74,7 @@ describe('cron', () => {
     ['0 3 * * *', { timeZone: 'Europe/Bonn' }, 'is invalid'],
     ['0 3 30 2 *', { timeZone: 'UTC' }, 'no day that exists'],
     ['2027-01-01T03:00:00', { timeZone: 'UTC' }, 'needs an expression'],
+    ['0 3 * * *', { timeZone: 'UTC', catchUp: 'yes' }, 'true or false'],
     ['0 3 * * *', undefined, 'needs a timeZone'],
   ])('refuses %j with %j', (expression, options, text) => {
     const error = expect.objectContaining({ code: 'DELAY_INVALID', message: expect.stringContaining(text) });
@@ -95,13 +109,32 @@ describe('under createActor', () => {
       { delays: { due: due as never } },
     );
 
+  it('a schedule has a due time, and other events have none', () => {
+    vi.useFakeTimers({ now: 0 });
+    const times: unknown[] = [];
+    const machine = createMachine(
+      { initial: 'a', states: { a: { after: { due: 'b' } }, b: { entry: ({ event }) => times.push(dueAt(event)) } } },
+      { delays: { due: cron('0 3 * * *', { timeZone: 'UTC' }) } },
+    );
+    createActor(machine).start();
+    vi.advanceTimersByTime(DAY);
+    expect([times, dueAt({ type: 'PAY' })]).toEqual([[3 * HOUR], undefined]);
+  });
+
+  it('SimulatedClock gets a warning that names what works', () => {
+    const warn = spyOnWarnings();
+    createActor(waiting(deadline(() => DAY)), { clock: new SimulatedClock() }).start();
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/CLOCK_UNSUPPORTED.*createVirtualClock/)]]);
+  });
+
   it.each([
     [deadline(() => 365 * DAY), 365 * DAY],
     [cron('0 0 1 * *', { timeZone: 'UTC' }), 31 * DAY],
   ])('a time beyond the 24.8 days of setTimeout is kept (%#)', (due, ms) => {
     vi.useFakeTimers({ now: 0 });
     const [own, clock] = [setTimeout, new SimulatedClock()];
-    const actors = [{}, { clock }].map((options) => createActor(waiting(due), options).start());
+    const other = { setTimeout: clock.setTimeout.bind(clock), clearTimeout: clock.clearTimeout.bind(clock) };
+    const actors = [{}, { clock: other }].map((options) => createActor(waiting(due), options).start());
     const valuesAfter = (step: number) => {
       vi.advanceTimersByTime(step);
       clock.increment(step);

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { deadline } from '@synod/protocol';
+import { deadline, dueAt } from '@synod/protocol';
 import { cron } from '@synod/protocol/cron';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
@@ -31,6 +31,22 @@ it.each([
 ])('a check orders a schedule and a deadline at %s UTC', async (time, unreached) => {
   const result = await searchMachine(machine, { cases: { inputs: [new Date(`2026-01-08T${time}Z`)] }, waits: [] });
   expect(result).toMatchObject({ verdict: 'holds', unreached: [`(machine).${unreached}`] });
+});
+
+it('the step of a schedule reads its due time in a check', async () => {
+  const guard = ({ event }: { event: { type: string } }) => dueAt(event) === Date.parse('2026-01-08T02:00Z');
+  const job = createMachine(
+    {
+      initial: 'waiting',
+      states: {
+        waiting: { after: { nightly: [{ guard, target: 'right' }, { target: 'wrong' }] } },
+        right: { type: 'final' },
+        wrong: { type: 'final' },
+      },
+    },
+    { delays: { nightly: cron('0 3 * * *', { timeZone: 'Europe/Berlin' }) } },
+  );
+  expect(await searchMachine(job, { waits: [] })).toMatchObject({ unreached: ['(machine).wrong'] });
 });
 
 it('a deadline that is no time is a violation', async () => {
