@@ -6,6 +6,7 @@ import {
   delayUntil,
   describeError,
   SynodError,
+  warnOnce,
   withWallClock,
 } from '@synod/statechart/internal';
 import { Cron } from 'croner';
@@ -73,5 +74,20 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
     throw invalid(`"${expression}" in "${timezone}" is invalid: ${describeError(cause).replace(/\.$/, '')}`, cause);
   }
   if (!next) throw invalid(`"${expression}" names no day that exists`);
+  warnOfDialect(expression);
   return next.getTime();
+}
+
+const FIELDS = ['second', 'minute', 'hour', 'day', 'month', 'weekday'];
+
+/** Other dialects allow `?` only for the day and the weekday. Elsewhere, it shows that the fields are shifted. */
+function warnOfDialect(expression: string): void {
+  const values = expression.trim().split(/\s+/);
+  const names = FIELDS.slice(-values.length);
+  if (!names.some((name, at) => values[at] === '?' && !name.endsWith('day'))) return;
+  const reading = names.map((name, at) => `${name} ${values[at]}`).join(', ');
+  warnOnce(
+    'SCHEDULE_AMBIGUOUS',
+    `The cron schedule "${expression}" is read as ${reading}, where ? means any. If it comes from AWS, remove its last field, the year, and write weekdays as names. Otherwise, write * for ?.`,
+  );
 }

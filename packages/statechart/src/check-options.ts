@@ -57,6 +57,14 @@ const consoleLog: OptionLog = {
 const warned = new WeakMap<OptionLog, Set<string>>();
 const lists = new Map<string, readonly string[]>();
 
+/** Writes a warning to the console, unless it was written before. */
+export function warnOnce(code: string, text: string): void {
+  const texts = warned.get(consoleLog) ?? new Set();
+  if (texts.has(text) || texts.size >= MAX_WARNINGS) return;
+  warned.set(consoleLog, texts.add(text));
+  consoleLog.warn(code, text);
+}
+
 function namesIn(list: string): readonly string[] {
   return lists.get(list) ?? (lists.set(list, list.split(/\s+/)).get(list) as string[]);
 }

@@ -1,4 +1,5 @@
 import type { EventObject, MachineContext } from 'xstate';
+import { warnOnce } from './check-options.ts';
 import { isDate } from './dates.ts';
 import { SynodError } from './errors.ts';
 import { correctTimers } from './plain-timers.ts';
@@ -20,6 +21,9 @@ interface DueAt<TArguments> {
 const DUE_AT = Symbol.for('synod.dueAt');
 const TIME_LEFT = Symbol.for('synod.timeLeft');
 
+const SIMULATED_CLOCK =
+  "cron and deadline read Date.now(), which XState's SimulatedClock does not move, so they fire at wrong times. Use the fake timers of your test runner without that clock, or a system with createVirtualClock.";
+
 /** Creates a delay that ends at a point in time. A host stores that time, and XState gets the time that is left. */
 export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArguments) => number {
   const timeLeft = (args: TArguments) => {
@@ -27,6 +31,8 @@ export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArgume
     return Math.max(0, dueAt(args, now) - now);
   };
   const delay = (args: TArguments) => {
+    // Of XState's clocks, only `SimulatedClock` has this method.
+    if (Object(args).self?.clock?.increment) warnOnce('CLOCK_UNSUPPORTED', SIMULATED_CLOCK);
     correctTimers(Object(args).system?.scheduler);
     return timeLeft(args);
   };

@@ -52,6 +52,7 @@ export {
   type OptionLog,
   type Places,
   type UnknownOption,
+  warnOnce,
 } from './check-options.ts';
 export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';

@@ -39,6 +39,9 @@ export interface PostgresStoreOptions {
 
 const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
 
+const VIRTUAL_CLOCK =
+  'A virtual clock does not wait for PostgreSQL, so advancing it is slow and makes calls time out. Use the real clock, and shorten the delays with machine.provide({ delays }); or omit the store, and replace each fromSql with machine.provide({ actors }).';
+
 /** Stores with the same pool and options act as one. */
 const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresEntityStores', () => new Map());
 
@@ -77,7 +80,8 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
     dump: (system) => dumpPostgres(database, system) as AsyncIterable<StorePart>,
     restore: (system, dumped) => restorePostgres(database, system, dumped),
     async open({ system, name, shards, onReset }) {
-      const { warn } = internalsOf(system).host;
+      const { warn, clock } = internalsOf(system).host;
+      if ('advance' in clock) warn('CLOCK_UNSUPPORTED', VIRTUAL_CLOCK);
       await warnOfHiddenEntities(system, name);
       const release = connections.retain();
       try {
