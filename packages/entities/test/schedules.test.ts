@@ -132,7 +132,10 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
   });
 
   it('in a child of a persisted actor', async () => {
-    const [app, parent] = [startApp(), chart({ invoke: { id: 'job', src: 'job' } }, { actors: { job: jobOf(catchUp) } })];
+    const [app, parent] = [
+      startApp(),
+      chart({ invoke: { id: 'job', src: 'job' } }, { actors: { job: jobOf(catchUp) } }),
+    ];
     await (await app.restart()).spawn('parent', parent, { persist: true });
     await app.clock.advance(3 * HOUR + 500);
     const actor = await (await app.restart(2 * DAY + HOUR)).spawn('parent', parent, { persist: true });
@@ -184,7 +187,11 @@ describe('catchUp', () => {
 describe('a promise whose state an overdue timer leaves', () => {
   function contractOf(charges: unknown[]) {
     const charging = { invoke: { src: 'charge', onDone: 'waiting' } };
-    const running = { after: { end: 'ended' }, initial: 'waiting', states: { waiting: { after: { nightly: 'charging' } }, charging } };
+    const running = {
+      after: { end: 'ended' },
+      initial: 'waiting',
+      states: { waiting: { after: { nightly: 'charging' } }, charging },
+    };
     return chart(
       { initial: 'running', states: { running, ended: { type: 'final' } } },
       {
@@ -212,6 +219,12 @@ describe('a promise whose state an overdue timer leaves', () => {
     await app.clock.advance(DAY);
     expect([charges, app.codes()]).toEqual([[], ['PROMISE_ABANDONED']]);
   });
+});
+
+it('an expression from the context with ? as its month is logged', async () => {
+  const [app, delays] = [startApp(), { nightly: cron(() => '0 3 * * ? *', { timeZone: 'UTC' }) }];
+  await (await app.deploy(jobOf(false, { delays }))).get('1').create();
+  expect(app.codes()).toEqual(['SCHEDULE_AMBIGUOUS']);
 });
 
 it('a metric shows how late timers are', async () => {

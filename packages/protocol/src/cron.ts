@@ -7,7 +7,6 @@ import {
   describeError,
   SynodError,
   warnOnce,
-  withWallClock,
 } from '@synod/statechart/internal';
 import { Cron } from 'croner';
 import type { EventObject, MachineContext } from 'xstate';
@@ -43,13 +42,17 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
     typeof timeZone === 'function' ? 'UTC' : timeZone,
     0,
   );
+  const doubt = typeof expression === 'string' && doubtAbout(expression);
+  if (doubt) warnOnce('SCHEDULE_AMBIGUOUS', doubt);
+  const doubtOf = (args: DelayArguments<TContext, TEvent>) =>
+    typeof expression === 'function' ? doubtAbout(expression(args)) : undefined;
   const dueAt = (args: DelayArguments<TContext, TEvent>, now: number) =>
     nextTime(
       typeof expression === 'function' ? expression(args) : expression,
       typeof timeZone === 'function' ? timeZone(args) : timeZone,
       now,
     );
-  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, catchUp }));
+  return delayUntil(Object.assign(dueAt, { isSchedule: true as const, catchUp, doubtOf }));
 }
 
 const invalid = (why: string, cause?: unknown) =>
@@ -64,30 +67,22 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
   let next: Date | null;
   try {
     // With this rule, a list of hours does not run twice when the clocks go back.
-    const options = { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' } as const;
-    // The library reads the clock without need, and `checkUpgrade` cannot compare a step that does.
-    next = withWallClock(
-      () => now,
-      () => new Cron(expression, options).nextRun(new Date(now)),
-    );
+    const schedule = new Cron(expression, { timezone, mode: '5-or-6-parts', fixedTimeRule: 'no-wildcard' });
+    next = schedule.nextRun(new Date(now));
   } catch (cause) {
     throw invalid(`"${expression}" in "${timezone}" is invalid: ${describeError(cause).replace(/\.$/, '')}`, cause);
   }
   if (!next) throw invalid(`"${expression}" names no day that exists`);
-  warnOfDialect(expression);
   return next.getTime();
 }
 
 const FIELDS = ['second', 'minute', 'hour', 'day', 'month', 'weekday'];
 
 /** Other dialects allow `?` only for the day and the weekday. Elsewhere, it shows that the fields are shifted. */
-function warnOfDialect(expression: string): void {
+function doubtAbout(expression: string): string | undefined {
   const values = expression.trim().split(/\s+/);
   const names = FIELDS.slice(-values.length);
-  if (!names.some((name, at) => values[at] === '?' && !name.endsWith('day'))) return;
+  if (!names.some((name, at) => values[at] === '?' && !name.endsWith('day'))) return undefined;
   const reading = names.map((name, at) => `${name} ${values[at]}`).join(', ');
-  warnOnce(
-    'SCHEDULE_AMBIGUOUS',
-    `The cron schedule "${expression}" is read as ${reading}, where ? means any. If it comes from AWS, remove its last field, the year, and write weekdays as names. Otherwise, write * for ?.`,
-  );
+  return `The cron schedule "${expression}" is read as ${reading}, where ? means any. If it comes from AWS, remove its last field, the year, and write weekdays as names. Otherwise, write * for ?.`;
 }

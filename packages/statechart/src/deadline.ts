@@ -10,11 +10,13 @@ export interface DelayArguments<TContext, TEvent> {
   readonly event: TEvent;
 }
 
-interface DueAt<TArguments> {
+export interface DueAt<TArguments> {
   /** Returns a time in milliseconds since 1970. A schedule returns its first time after `now`. */
   (args: TArguments, now: number): number;
   readonly isSchedule?: true;
   readonly catchUp?: boolean;
+  /** Describes a likely mistake in an expression that comes from the context. */
+  doubtOf?(args: TArguments): string | undefined;
 }
 
 // The keys of a deadline's parts. All copies of Synod share them.

@@ -1,10 +1,11 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
-import { dueAtOf } from '../deadline.ts';
+import { type DueAt, dueAtOf } from '../deadline.ts';
 import { ABSENT_DELAY, delayLabelOf, implementationOf, type Timing, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
 import type { StepTransaction } from './transaction.ts';
+import { withWallClock } from './wall-clock.ts';
 
 /** An event on its way to an actor of a machine. */
 export interface ActorDelivery {
@@ -92,24 +93,35 @@ export class UndoableScheduler {
    * Returns undefined to leave the delay to XState: an absent one, and in other hosts all but deadlines.
    */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
-    if (!this.#host.defersEffects && !dueAtOf(implementationOf(machine, delay))) return undefined;
-    const timing = timingOf(machine, delay, args, this.#host.wallTime(), this.fired?.schedule);
+    const until = dueAtOf(implementationOf(machine, delay));
+    if (!this.#host.defersEffects && !until) return undefined;
+    const now = this.#host.wallTime();
+    const compute = () => timingOf(machine, delay, args, now, this.fired?.schedule);
+    // The cron library reads the clock without need, and `checkUpgrade` cannot compare a step that does.
+    if (until?.isSchedule)
+      return withWallClock(
+        () => now,
+        () => this.#nextRun(machine, until, args[0], compute() as Timing),
+      );
+    const timing = compute();
     if (!timing) this.#host.warn?.('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${ABSENT_DELAY}.`, { once: true });
-    return (timing?.schedule !== undefined && this.#missedRun(machine, timing.schedule, args[0])) || timing;
+    return timing;
   }
 
-  /** Returns the timer for the first time that a schedule with `catchUp` has missed. Logs it for other schedules. */
-  #missedRun(machine: AnyStateMachine, schedule: string, args: unknown): Timing | undefined {
-    const [{ self }, until] = [args as { self: InternalActor }, dueAtOf(implementationOf(machine, schedule))];
+  /** With `catchUp`, returns the first run after the schedule's position. Otherwise logs if `next` skips that run. */
+  #nextRun(machine: AnyStateMachine, until: DueAt<unknown>, args: unknown, next: Timing): Timing {
+    const [{ self }, { schedule }, doubt] = [args as { self: InternalActor }, next, until.doubtOf?.(args)];
+    if (doubt) this.#host.warn?.('SCHEDULE_AMBIGUOUS', doubt, { once: true });
+    if (schedule === undefined) return next;
     // XState cancels the timers of the states that it leaves after it has computed the new delays.
     const running = this.#timersOf(self, schedule).map((timer) => this.#positionOf(timer));
     const position = Math.max(this.positions?.of(self)?.get(schedule) ?? -Infinity, ...running);
-    if (!until || position === -Infinity) return undefined;
-    const [dueAt, now] = [until(args, position), this.#host.wallTime()];
-    if (until.catchUp) return { delayMs: Math.max(0, dueAt - now), dueAt, isDeadline: true, schedule };
+    if (position === -Infinity) return next;
+    const [dueAt, now] = [until(args, position), next.dueAt - next.delayMs];
+    if (until.catchUp) return { ...next, delayMs: Math.max(0, dueAt - now), dueAt };
     const text = `${delayLabelOf(machine, schedule)} skips a time that has passed during downtime or in another state; to make up for such times, give its cron catchUp: true.`;
     if (dueAt <= now) this.#host.warn?.('SCHEDULE_SKIPPED', text);
-    return undefined;
+    return next;
   }
 
   #timersOf(source: InternalActor, schedule: string): HostedTimer[] {
