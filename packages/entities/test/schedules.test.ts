@@ -109,7 +109,7 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
 
   it.each([
     ['left', 'reminding'],
-    ['entered again', { target: 'waiting', reenter: true }],
+    ['reentered', { target: 'waiting', reenter: true }],
   ])('after another timer has %s its state before its first time', async (_, remind) => {
     const delays = { remind: () => (Date.now() === START ? HOUR : 100 * DAY) };
     const [app, job] = [startApp(), jobOf(catchUp, { after: { remind }, delays })];
@@ -148,7 +148,7 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
     const app = startApp();
     let hour = 3;
     const delays = { nightly: cron(() => `0 ${hour} * * *`, { timeZone: 'UTC', catchUp }) };
-    const jobs = await app.deploy(jobOf(catchUp, { delays }));
+    const jobs = await app.deploy(jobOf(catchUp, { delays }), 0, { idleMs: DAY });
     await jobs.get('1').create();
     await app.clock.advance(12 * HOUR);
     hour = 4;
