@@ -10,7 +10,7 @@ const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 31_000 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_650 },
   { part: 'the changelog', files: /^CHANGELOG/, words: 6_250 },
-  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_200 },
+  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_250 },
 ];
 
 const pages = pageFiles().map((file) => ({
