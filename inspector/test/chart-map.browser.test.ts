@@ -140,7 +140,13 @@ it('scrolling pans, and a pinch zooms the chart but never the page', async (cont
   const { page } = await play(context, wizard, []);
   const touches = await page.context().newCDPSession(page);
   const place = () => rectOf(page, '[data-state="m.step0"] > .frame');
-  const reachesPage = (init: WheelEventInit) =>
+  const reachesPage = (init: {
+    deltaX?: number;
+    deltaY: number;
+    deltaMode?: number;
+    shiftKey?: boolean;
+    ctrlKey?: boolean;
+  }) =>
     page
       .locator('.map-area > .chart')
       .evaluate((pane, init) => pane.dispatchEvent(new WheelEvent('wheel', { ...init, cancelable: true })), init);

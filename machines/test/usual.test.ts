@@ -133,6 +133,6 @@ describe('the usual transitions', () => {
   });
 
   it.each(Object.entries(papers))('of %s are those of its paper', (name, arrows) => {
-    expect(usualArrows(charts.get(name) as Chart)).toEqual([...arrows].sort());
+    expect(usualArrows(charts.get(name as `${string}/${string}`) as Chart)).toEqual([...arrows].sort());
   });
 });

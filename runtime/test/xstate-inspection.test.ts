@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { type AnyActorRef, createActor, createMachine, type InspectionEvent, setup } from 'xstate';
 import { createSystem } from '../src/index.ts';
 
-const { act } = rulesFor<{
+const { types, act } = rulesFor<{
   context: { pin: string };
   event: { type: 'Unlock'; pin: string } | { type: 'break' };
   input: object;
@@ -15,6 +15,7 @@ const { act } = rulesFor<{
 const door = defineProtocol({
   name: 'door',
   machine: setup({
+    types,
     actions: {
       keep: act('Unlock', (_, { pin }) => ({ change: { pin } })),
       fail: act(() => {

@@ -69,7 +69,8 @@ function specify(a: Protocol, b?: Protocol, to: Address = 'b@n2', more: Partial<
 
 const STRICT = 'Messages arrive as sent, and steps are pure';
 const ping = (fields: v.ObjectEntries) => ({ Ping: v.object({ type: v.literal('Ping'), ...fields }) });
-const sends = (fields: object, to: Address = 'b@n2') => send(() => ({ to, message: { type: 'Ping', ...fields } }));
+const sends = (fields: object, to: Address = 'b@n2') =>
+  send(() => ({ to, message: { type: 'Ping', ...fields } }) as never);
 const sender = (fields: object, to?: Address) => role('a', { on: { go: { actions: sends(fields, to) } } });
 const receiver = (messages: object) =>
   role('b', { initial: 'waiting', states: { waiting: { on: { Ping: 'got' } }, got: {} } }, { messages });
