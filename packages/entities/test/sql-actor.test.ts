@@ -24,6 +24,13 @@ type Work = (args: { client: pg.PoolClient; signal: AbortSignal }) => Promise<un
 const ADD = 'INSERT INTO ledger DEFAULT VALUES';
 const add: Work = ({ client }) => client.query(ADD).then(() => new Date(7));
 
+const DISCONNECT = 'SELECT pg_terminate_backend(pg_backend_pid()), pg_sleep(600)';
+const disconnectWhileIdle: Work = async ({ client }) => {
+  const lost = new Promise((resolve) => client.once('error', resolve));
+  await client.query('SET LOCAL idle_in_transaction_session_timeout = 20');
+  await lost;
+};
+
 let server: PostgresServer;
 let admin: pg.Pool;
 let kinds = 0;
@@ -111,6 +118,7 @@ async function storedRow() {
 }
 
 const PAID = { value: 'paid', output: new Date(7) };
+const LOST = { value: 'failed', error: 'POSTGRES_CONNECTION_LOST' };
 
 describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
   beforeAll(async () => {
@@ -188,6 +196,26 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
       expect([await count(), work.mock.calls.length]).toEqual([1, lost === 'answer' ? 1 : 2]);
     });
 
+    describe.for<[string, Work]>([
+      ['in a statement', ({ client }) => client.query(DISCONNECT)],
+      ['with further statements queued', ({ client }) => Promise.all([client.query(DISCONNECT), client.query(ADD)])],
+      ['behind another error', ({ client }) => client.query(DISCONNECT).catch(() => Promise.reject(new Error('no')))],
+      ['between statements', disconnectWhileIdle],
+    ])('a connection that is lost %s', ([, lose]) => {
+      const addAndLose: Work = (args) => add(args).then(() => lose(args));
+
+      test('repeats the function', async () => {
+        expect(await run(vi.fn(add).mockImplementationOnce(addAndLose), await connect())).toEqual(PAID);
+        expect(await count()).toBe(1);
+      });
+
+      test('fails an attempt the fifth time', async () => {
+        const [work, actors] = [vi.fn(addAndLose), { charge: { attempts: 2, backoffMs: 0 } }];
+        expect(await run(work, await connect(), { actors })).toEqual(LOST);
+        expect([await count(), work.mock.calls.length]).toEqual([0, 10]);
+      });
+    });
+
     test.for(['real', 'wrapped', 'tiny'])('leaves the store a connection of a %s pool', async (kind) => {
       const go = gate();
       const work = vi.fn<Work>((args) => go.opened.then(() => add(args)));
@@ -215,11 +243,38 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     ['commits', 'POSTGRES_WORK_INVALID', ({ client }) => client.query('SELECT 1; COMMIT').catch(() => {})],
     ['leaves a query running', 'POSTGRES_WORK_INVALID', async ({ client }) => void client.query(ADD)],
     ['breaks a deferred constraint', '23505', ({ client }) => client.query('INSERT INTO ledger VALUES (1), (1)')],
+    ['omits a parameter', '08P01', ({ client }) => client.query('SELECT $1::text, $2::text', ['a'])],
     ['returns a function', 'NOT_SERIALISABLE', async () => ({ call() {} })],
     ['returns too much', 'ENTITY_TOO_LARGE', async () => 'x'.repeat(1_000_000)],
   ])('rolls back if the function %s', async ([, error, work]) => {
     expect(await run((args) => add(args).then(() => work(args)))).toEqual({ value: 'failed', error });
     expect(await count()).toBe(0);
+  });
+
+  test.for(['answer', 'request'])('resolves a commit whose %s is the fifth loss', async (lost) => {
+    const work = vi.fn<Work>((args) => (work.mock.calls.length < 5 ? args.client.query(DISCONNECT) : add(args)));
+    const pool = interceptingPool(server.url, async (send) => {
+      if (lost === 'answer') await send();
+      throw new Error('connection lost');
+    });
+    const { job } = await host(jobOf(work), pool);
+    await job.create(undefined);
+    expect(await outcomeOf(job)).toEqual(lost === 'answer' ? PAID : LOST);
+    expect([await count(), work.mock.calls.length]).toEqual([lost === 'answer' ? 1 : 0, 5]);
+  });
+
+  test('counts no loss after which the database does not answer', async () => {
+    const work = vi.fn<Work>((args) => (work.mock.calls.length <= 6 ? args.client.query(DISCONNECT) : add(args)));
+    const pool = postgresPool(server.url).on('connect', (client) => {
+      const query = client.query.bind(client);
+      client.query = ((config: pg.QueryConfig, values: []) =>
+        config.text?.includes('SELECT to_json("synod".entity_is(')
+          ? Promise.reject(new Error('connection refused'))
+          : query(config, values)) as never;
+    });
+    const { job } = await host(jobOf(work), pool);
+    await job.create(undefined);
+    expect([await outcomeOf(job), await count()]).toEqual([PAID, 1]);
   });
 
   test('a timeout rolls back, and goes to the retry policy', async () => {

@@ -18,6 +18,8 @@ interface SqlArguments<TInput> {
 /**
  * Like `fromPromise`, for SQL that must take effect once. The function's statements and its result commit together,
  * and the machine takes that result before any other event. It runs only in entities with `postgresStore`.
+ * After a lost connection, the function is called again. The fifth loss while the database answers fails the attempt
+ * with `POSTGRES_CONNECTION_LOST`.
  * @throws SynodError `ENTITY_INVALID`
  */
 export function fromSql<TOutput, TInput = NonReducibleUnknown>(

@@ -3,6 +3,12 @@ import type { EntityTable, EntityWrite } from './store.ts';
 // The transactions of `fromSql`. Each commits with a write of its entity's row, which holds the result.
 // So the row's revision decides between that commit and every other write, and a load tells the outcome.
 
+export interface ConnectionLoss {
+  readonly cause: unknown;
+  /** Whether the database did not answer right after the loss, or has restarted. */
+  readonly isOutage: boolean;
+}
+
 export interface SqlTransaction {
   /** Calls the app's function once, with a client in the transaction. */
   run(work: (client: unknown) => unknown): Promise<unknown>;
@@ -14,9 +20,11 @@ export interface SqlTransaction {
   commit(write: EntityWrite): Promise<void>;
   /**
    * Whether an error of `run` or `commit` calls for a new transaction instead of a failure:
-   * a deadlock, a serialization failure, a refused write, or a commit without an answer.
+   * a deadlock, a serialization failure, a refused write, or a lock that was not granted in time.
    */
   isTransient(error: unknown): boolean;
+  /** Resolves with the loss of the connection, if that may have caused the error. Call it after `end`. */
+  lossOf?(error: unknown): Promise<ConnectionLoss | undefined>;
   /** Rolls back what is not committed. It is called once, maybe during `run` but not `commit`, and never rejects. */
   end(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import type { CellHold, DrivenPromise } from '@synod/runtime/internal/hosting';
 import { describeError, parentOf, sqlFunctionOf } from '@synod/statechart/internal';
@@ -24,6 +24,12 @@ const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [10, 2_000];
 
 /** Further repetitions in a row are logged. */
 const QUIET_REPETITIONS = 10;
+
+/** The call fails when it has lost this many connections while the database was answering. */
+const MAX_LOSSES = 5;
+
+/** The errors of a function that has taken too long or broken a rule. They stand, even if the connection is lost. */
+const FUNCTION_ERRORS = ['ENTITY_PROMISE_TIMEOUT', 'POSTGRES_WORK_INVALID'];
 
 /** After this many commits that the entity's own steps may have spoilt, the entity waits during the transaction. */
 const MAX_OVERTAKEN = 2;
@@ -76,6 +82,7 @@ export class SqlCall {
   #open: SqlTransaction | undefined;
   /** The number of transactions during which the row has changed, and the duration of the last one. */
   #overtaken = { count: 0, ms: 0 };
+  #losses = 0;
 
   constructor(entity: SqlEntity, id: string, start: DrivenPromise, context: AsyncContext, limitMs = DEFAULT_LIMIT_MS) {
     this.#entity = entity;
@@ -110,6 +117,7 @@ export class SqlCall {
   async #try(runs: SqlRuns): Promise<{ readonly error: unknown } | undefined> {
     const { signal } = this.#start.args;
     let transaction: SqlTransaction | undefined;
+    let failure: { readonly error: unknown };
     try {
       this.#open = transaction = await runs.begin(this.#limitMs, signal);
       const committing = this.#commit(transaction, await this.#work(transaction));
@@ -117,13 +125,27 @@ export class SqlCall {
       await committing;
       return undefined;
     } catch (error) {
-      if (transaction && !transaction.isTransient(error)) throw error;
-      return { error };
+      failure = { error };
     } finally {
       this.#release();
       await this.#open?.end();
       this.#open = undefined;
     }
+    if (transaction && !transaction.isTransient(failure.error)) await this.#countLoss(transaction, failure.error);
+    return failure;
+  }
+
+  /**
+   * Throws unless the transaction has lost its connection and may be repeated.
+   * It has surely not committed, because `#commit` resolves an unanswered commit before it throws.
+   */
+  async #countLoss(transaction: SqlTransaction, error: unknown): Promise<void> {
+    const isFinal = this.#start.args.signal.aborted || (isSynodError(error) && FUNCTION_ERRORS.includes(error.code));
+    const loss = isFinal ? undefined : await transaction.lossOf?.(error);
+    if (!loss) throw error;
+    if (loss.isOutage || ++this.#losses < MAX_LOSSES) return;
+    const text = `The SQL "${nameOfPromise(this.#start)}" of ${this.#entity.row.label} has lost its connection ${MAX_LOSSES} times while the database was answering (${describeError(loss.cause)}). It has committed nothing; check the time limits for transactions in PostgreSQL and its pooler.`;
+    throw new SynodError('POSTGRES_CONNECTION_LOST', text, { cause: loss.cause, definite: true });
   }
 
   /** Calls the app's function, and then holds the machine. Returns the encoded result. */

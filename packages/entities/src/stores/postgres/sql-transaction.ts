@@ -1,23 +1,24 @@
 import {
   DURABLE,
   isBehindPooler,
+  isLockTimeout,
   type PostgresClient,
   queryWithin,
   sqlStateOf,
   sqlText,
 } from '@synod/runtime/internal/postgres';
-import type { SqlTransaction } from '../../contract/sql-runs.ts';
+import type { ConnectionLoss, SqlTransaction } from '../../contract/sql-runs.ts';
 import type { EntityWrite } from '../../contract/store.ts';
 import { encodeRow, JoinedBytes } from './columns.ts';
-import type { PostgresSet } from './set.ts';
+import type { PostgresSet, StoredSet } from './set.ts';
 import { IN_FAILED_TRANSACTION, invalidSqlError, LentClient } from './sql-client.ts';
 import { noticingPools } from './sql-outside.ts';
 
 /** The SQLSTATEs of a serialization failure and a deadlock. */
 const CONFLICTS: unknown[] = ['40001', '40P01'];
 
-/** The SQLSTATEs of a failed connection, a lock, a shutdown, or a transaction that has idled. */
-const PASSING = /^(08|55P03|57P|25P03)/;
+/** The SQLSTATEs with which the server ends a session: a shutdown, a termination, or a transaction's time limit. */
+const SESSION_ENDED = /^(57P|25P0[34])/;
 
 /** The server waits this many milliseconds longer than the host, whose error names the limit. */
 const GRACE_MS = 1_000;
@@ -50,18 +51,30 @@ const TERMINATE = `SELECT to_json(pg_terminate_backend(pid))
 
 type Session = readonly [pid: string, begunAt: string, role: string];
 
-function isConflict(error: unknown): boolean {
+function withCauses(error: unknown): unknown[] {
   const chain = new Set([error]);
   for (const each of chain) chain.add(Object(each).cause);
-  return [...chain].some((each) => CONFLICTS.includes(Object(each).code));
+  return [...chain];
 }
+
+const isConflict = (error: unknown): boolean => withCauses(error).some((each) => CONFLICTS.includes(Object(each).code));
+
+/** The server may translate the severity, and a pooler has no SQLSTATE of its own. */
+const endsSession = (error: unknown): boolean =>
+  Object(error).severity === 'FATAL' || SESSION_ENDED.test(Object(error).code);
 
 export class PostgresSqlTransaction implements SqlTransaction {
   readonly #set: PostgresSet;
   readonly #client: PostgresClient;
   readonly #lent: LentClient;
   readonly #onEnded: () => void;
+  /** The set when the transaction began. */
+  readonly #stored: StoredSet;
   #session: Session | undefined;
+  /** The first error that has shown the connection to be lost. */
+  #lostBy: unknown;
+  /** Whether a statement may have been running at the end. */
+  #wasBusy = false;
   /** `broken`: a statement of Synod has failed for a reason that lies outside the app's SQL. */
   #state: 'open' | 'committed' | 'broken' = 'open';
 
@@ -70,7 +83,13 @@ export class PostgresSqlTransaction implements SqlTransaction {
     this.#client = client;
     this.#lent = new LentClient(client, (error) => set.options.warn(error.code, error.message, error));
     this.#onEnded = onEnded;
+    this.#stored = set.stored;
+    client.on('error', this.#onLost);
   }
+
+  readonly #onLost = (error?: unknown): void => {
+    this.#lostBy ??= endsSession(this.#lent.failure) ? this.#lent.failure : error;
+  };
 
   get hasPooler(): boolean {
     return isBehindPooler(this.#client, Number(this.#session?.[0])) !== false;
@@ -107,12 +126,24 @@ export class PostgresSqlTransaction implements SqlTransaction {
   }
 
   isTransient(error: unknown): boolean {
-    return this.#state === 'broken' || isConflict(error) || isConflict(this.#lent.failure);
+    return (this.#state === 'broken' && !this.#lostBy) || isConflict(error) || isConflict(this.#lent.failure);
+  }
+
+  async lossOf(error: unknown): Promise<ConnectionLoss | undefined> {
+    // A busy client gets no rollback, whose failure would have shown the loss.
+    const reported = this.#wasBusy ? [this.#lent.failure, ...withCauses(error)].find(endsSession) : undefined;
+    const cause = this.#lostBy ?? reported;
+    if (!cause) return undefined;
+    const isSameServer = `SELECT to_json(${this.#set.conditionOf(this.#stored)})`;
+    const [hasAnswered] = await this.#set.database.query<boolean>(isSameServer).catch(() => []);
+    return { cause, isOutage: !hasAnswered };
   }
 
   async end(): Promise<void> {
     this.#lent.revoke();
+    this.#wasBusy = this.#lent.isBusy;
     const isReusable = this.#state === 'committed' || (await this.#rollBack());
+    this.#client.off('error', this.#onLost);
     this.#client.release(!isReusable);
     // A session outlives its connection while a statement runs, and keeps its locks. It can never commit by itself.
     if (!isReusable && this.#session)
@@ -121,7 +152,7 @@ export class PostgresSqlTransaction implements SqlTransaction {
   }
 
   async #rollBack(): Promise<boolean> {
-    if (this.#state === 'broken' || this.#lent.isBusy) return false;
+    if (this.#state === 'broken' || this.#wasBusy) return false;
     return queryWithin(this.#client, this.#set.database.timeoutMs, 'ROLLBACK', []).then(
       () => true,
       () => false,
@@ -138,7 +169,9 @@ export class PostgresSqlTransaction implements SqlTransaction {
           cause: this.#lent.failure,
         });
       const { cause } = error as Error;
-      if (Object(cause).severity && !PASSING.test(sqlStateOf(error))) throw cause;
+      const isLost = !Object(cause).severity || endsSession(cause) || sqlStateOf(error).startsWith('08');
+      if (isLost) this.#onLost(cause);
+      else if (!isLockTimeout(error)) throw cause;
       this.#state = 'broken';
       throw error;
     }
