@@ -20,10 +20,21 @@ import type pg from 'pg';
 import * as v from 'valibot';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, setup } from 'xstate';
-import { callerOf, type EntitiesOptions, entities, exportEntities, importEntities, sqlSender } from '../src/index.ts';
+import { partsOfEntities } from '../src/client/parts.ts';
+import {
+  callerOf,
+  type EntitiesOptions,
+  entities,
+  exportEntities,
+  importEntities,
+  type SqlSender,
+  sendToEntity,
+  sqlSender,
+} from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { openKind, reportEntity } from '../src/operator/index.ts';
 import { postgresStore } from '../src/stores/postgres/index.ts';
+import type { BatchedInbox } from '../src/table/batched-inbox.ts';
 
 const machine = setup({
   types: {
@@ -139,6 +150,67 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       expect(logs).toEqual([]);
     },
   );
+
+  describe.for(['create', 'send'])('whose %s has committed', (way) => {
+    const commit = (sender: SqlSender<typeof machine>, id: string) =>
+      way === 'create' ? sender.create(admin, id, [1]) : sender.send(admin, id, add(1), { input: [] });
+
+    it('is not overtaken by any request for its new entity', async () => {
+      const { sender, lists, itemsOf, kept } = await start();
+      const client = await start({ host: false });
+      const after = (id: string) => commit(sender, id).then(() => lists.get(id));
+      expect((await (await after('read')).getSnapshot())?.context.items).toEqual([1]);
+      expect((await (await after('found')).getOrCreate([2])).context.items).toEqual([1]);
+      await expect((await after('twice')).create([2])).rejects.toMatchObject({ code: 'ENTITY_EXISTS' });
+      await (await after('watched')).waitFor(({ context }) => context.items.length === 1);
+      const busy = await after('busy');
+      await Promise.all(range(100).map((item) => busy.send(add(item))));
+      expect(await itemsOf('busy')).toEqual([1, ...range(100)]);
+      await after('stored');
+      expect(await client.itemsOf('stored')).toBeDefined();
+      await (await after('deleted')).delete();
+      await delivered();
+      expect([await itemsOf('deleted'), await client.itemsOf('deleted'), await kept()]).toEqual([
+        undefined,
+        undefined,
+        [],
+      ]);
+    });
+
+    it('is not overtaken by the messages of other entities', async () => {
+      const { sender, system, store, itemsOf, kept } = await start();
+      const adding = setup({}).createMachine({ entry: sendToEntity('list', '1', add(2)) });
+      const adders = await entities({ system, name: 'adder', machine: adding, store });
+      await commit(sender, '1');
+      await Promise.all(range(70).map((id) => adders.get(`${id}`).create()));
+      await expect.poll(() => itemsOf('1'), SLOWLY).toHaveLength(71);
+      expect(await kept()).toEqual([]);
+    });
+
+    it('gives its entity the time of the statement', async () => {
+      await commit((await start({ host: false })).sender, '1');
+      await admin.query(`UPDATE synod.entity_inbox SET sent_at = to_timestamp(1000)`);
+      await start();
+      await delivered();
+      const { rows } = await admin.query('SELECT created_at FROM synod.entities_view');
+      expect(rows).toEqual([{ created_at: new Date(1_000_000) }]);
+    });
+  });
+
+  it('holds up a request only while it may create the entity', async () => {
+    const { lists, itemsOf } = await start();
+    await admin.query(`SELECT synod.entity_create('list', 'later', version => 2)`);
+    await expect(lists.get('later').getSnapshot({ timeoutMs: 2_000 })).rejects.toThrow('creation from SQL');
+    await send(`'list', 'other', '{"type": "END"}', version => 2`);
+    expect(await itemsOf('other')).toBeUndefined();
+    await lists.get('other').create([1]);
+    const load = vi.spyOn(partsOfEntities.get(lists)?.owner.inbox as BatchedInbox, 'load');
+    await lists.get('free').create([1]);
+    load.mockClear();
+    await lists.get('free').send(add(2), { key: 'a' });
+    expect(await itemsOf('free')).toEqual([1, 2]);
+    expect(load).not.toHaveBeenCalledWith({ id: 'free' });
+  });
 
   it('comes from Drizzle, Kysely and a trigger, with its values, key and caller', async () => {
     const { sender, lists } = await start({ historyMs: 60_000 });

@@ -44,7 +44,10 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly states: readonly string[];
   /** The result of the option `fields`, as last stored. A field that was added since is missing. */
   readonly fields: { readonly [Name in keyof TFields]?: StoredField<TFields[Name]> };
-  /** When it was created, in milliseconds since 1970. Undefined if an early release has created it. */
+  /**
+   * When it was created, in milliseconds since 1970. For a creation from SQL, that is the time of the statement.
+   * Undefined if an early release has created it.
+   */
   readonly createdAt?: number | undefined;
   /** When it last changed, in milliseconds since 1970. */
   readonly updatedAt: number | undefined;

@@ -2,6 +2,7 @@ import type { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import type { Subscription } from 'rxjs';
 import type { EntityOperation, EntityResult, RetryResult, StoredSnapshots } from '../requests/requests.ts';
+import { isFromInbox } from '../row/app-messages.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import {
   entitiesClosedError,
@@ -142,7 +143,8 @@ export class EntityCalls implements Caller {
   #enqueue(call: PendingCall, kind: CallKind): void {
     // A poll waits for a change, and a message may wait for a newer version. Neither may hold up other calls.
     const isAlone = kind === 'watches' || kind === 'served' || (call.operation.version ?? 0) > this.settings.version;
-    const queues = isAlone ? undefined : this.#queues[kind];
+    // Other messages may wait for a creation from the inbox, so that must not queue behind them.
+    const queues = isAlone || isFromInbox(call.operation) ? undefined : this.#queues[kind];
     const queue = queues?.get(call.id);
     if (queue) queue.add(call);
     else new CallQueue(this, call, queues).start();

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { RequestDelivery } from '@synod/runtime/internal/wire';
+import { waitingCreationOf } from '../owner/inbox/waiting-creation.ts';
 import { keptProgress } from '../progress/cursor.ts';
 import type { EntityBatch, EntityOperation, EntityResult } from '../requests/requests.ts';
 import { needsRetry, notHandled } from '../requests/results.ts';
@@ -9,6 +10,7 @@ import { viewedSnapshotOf } from '../row/view.ts';
 import { loadOutbox, withUnsent } from '../row/waiting.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel, storeUnavailableError } from '../shared/errors.ts';
+import type { BatchedInbox } from '../table/batched-inbox.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
 import type { SendBatch } from './call-queue.ts';
@@ -44,9 +46,18 @@ const noProgressError = (name: string) =>
  * Sends the batches of a client. It answers reads from the store, so that they need no host.
  * Without `toHosts`, no host can be reached.
  */
-export function clientSender(settings: EntitySettings, table: BatchedTable, toHosts: SendBatch | undefined): SendBatch {
+export function clientSender(
+  settings: EntitySettings,
+  table: BatchedTable,
+  inbox: BatchedInbox | undefined,
+  toHosts: SendBatch | undefined,
+): SendBatch {
   async function read(id: string): Promise<EntityResult> {
     try {
+      const { snapshot } = await readStoredEntity(settings, table, id);
+      if (snapshot || !inbox) return { snapshots: [snapshot] };
+      const retry = await waitingCreationOf({ name: settings.name, inbox }, id);
+      if (retry) return { retry, definite: true };
       return { snapshots: [(await readStoredEntity(settings, table, id)).snapshot] };
     } catch (error) {
       return { error: isSynodError(error) ? error : storeUnavailableError(error) };

@@ -84,5 +84,9 @@ export const startClientRole: StartRole = async (settings, table, server) => {
   const ownership = new OwnerDirectory(settings, updaterOf(table));
   const reachesHosts = isShared(settings) && settings.internals.transport;
   const router = reachesHosts ? new EntityRouter(settings, server, ownership) : undefined;
-  return { ownership, send: clientSender(settings, table, router?.send), listen: async () => () => {} };
+  return {
+    ownership,
+    send: clientSender(settings, table, server.context.inbox, router?.send),
+    listen: async () => () => {},
+  };
 };

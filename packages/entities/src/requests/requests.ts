@@ -39,6 +39,8 @@ const operation = v.object({
   sender: v.exactOptional(v.tuple([textSchema, textSchema])),
   /** The version of the receiver's machine on the instance that stored the message. */
   version: v.exactOptional(countSchema),
+  /** When the app's SQL sent the message, by the database's clock. An owner of 0.6.0 ignores it. */
+  sentAt: v.exactOptional(v.number()),
   /** The weight of the sender's unsent messages. */
   backlog: v.exactOptional(countSchema),
   /** Whether the sender may have tried the message before. */

@@ -11,6 +11,9 @@ export const APP = '';
 /** The sender is `[APP, id of the receiver]` in the inbox, and `[name, APP]` once a kept message is resent. */
 export const isFromApp = ({ sender }: EntityOperation): boolean => !!sender?.includes(APP);
 
+/** Whether a request delivers a row of the inbox. */
+export const isFromInbox = ({ sender }: EntityOperation): boolean => sender?.[0] === APP;
+
 interface MessageValues {
   readonly event?: unknown;
   readonly input?: unknown;
@@ -51,6 +54,16 @@ export function messageOfInboxRow(name: string, row: InboxRow): OutboxMessage {
     ...(key !== undefined && { alias: `k${key}` }),
     ...(optional && { isOptional: true }),
   };
+}
+
+/** Whether a message creates its receiver if that is missing. An unreadable one does not. */
+export function createsReceiver(name: string, row: InboxRow): boolean {
+  try {
+    const { type, input } = messageOfInboxRow(name, row);
+    return type === 'create' || input !== undefined;
+  } catch {
+    return false;
+  }
 }
 
 /** The form in which an unreadable message is kept. */

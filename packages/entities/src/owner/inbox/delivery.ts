@@ -62,7 +62,8 @@ export class InboxDelivery {
     if (!peer) throw entitiesClosedError();
     this.#checkHosts(message);
     try {
-      await peer.request(id, { ...operationOfMessage(message, epoch), sender: [APP, id], backlog: 0, isRepeat });
+      const operation = operationOfMessage(message, epoch);
+      await peer.request(id, { ...operation, sender: [APP, id], sentAt: row.at, backlog: 0, isRepeat });
     } catch (error) {
       if (!isFinalRejection(error)) throw error;
       if (!NOT_TAKEN.includes(error.code)) this.#warn(id, 'was rejected', error);

@@ -154,6 +154,8 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   if (cause?.request)
     recordRequest(state, cause.request, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
   if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
+  const sentAt = before.actor ? undefined : (cause?.request?.operation ?? cause?.operation)?.sentAt;
+  if (sentAt !== undefined) state.creation = [Math.floor(sentAt), state.deletedAt ?? 0];
   const undelivered =
     isFirst && cause?.undelivered && cause.outcome === true
       ? messageRemovedByReport(state, effects, cause.undelivered)

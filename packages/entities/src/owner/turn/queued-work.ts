@@ -1,4 +1,5 @@
 import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests/requests.ts';
+import { isFromInbox } from '../../row/app-messages.ts';
 import type { KeyReceipt } from '../../row/state.ts';
 
 /** A request until its answer, or a task that must not overlap with requests. */
@@ -48,11 +49,14 @@ export function nextTurn(queue: QueuedWork[], isRunning: boolean): QueuedWork[] 
   return turn;
 }
 
+/** The requests of a caller keep their order. They do not hold up its deliveries from the inbox, which they await. */
+const areOrdered = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
+  !!a && !!b && a.caller === b.caller && isFromInbox(a.operation) === isFromInbox(b.operation);
+
 /** Tells the callers of a turn to try again. Their queued requests must not overtake, so they get the same answer. */
 export function postponeTurn(turn: readonly QueuedWork[], queue: QueuedWork[], retry: string): void {
   for (const work of [...turn, ...queue.splice(0)]) {
-    if (work.request && turn.some(({ request }) => request?.caller === work.request?.caller))
-      work.settle({ retry, definite: true });
+    if (turn.some((each) => areOrdered(each, work))) work.settle({ retry, definite: true });
     else queue.push(work);
   }
 }

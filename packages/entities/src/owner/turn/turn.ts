@@ -1,7 +1,10 @@
 import { isSynodError } from '@synod/protocol';
 import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
+import { isFromInbox } from '../../row/app-messages.ts';
 import type { KeyReceipt } from '../../row/state.ts';
+import { idOfRow } from '../../values/ids.ts';
 import { findReceipt } from '../commit/side-rows.ts';
+import { waitingCreationOf } from '../inbox/waiting-creation.ts';
 import type { Watchers } from '../outputs/watchers.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { prepareRead, resumeIfRepaired } from '../start/versions.ts';
@@ -20,8 +23,19 @@ export const hasKey = ({ request }: QueuedWork): boolean => request?.operation.k
 const isRepeatedMessage = ({ request, receipt }: QueuedWork): boolean =>
   !receipt && !!request?.operation.sender && (request.operation.isRepeat === true || request.isFirst === false);
 
+/** Whether a request finds no entity, although the inbox may have its creation. */
+const mayOvertakeCreation = ({ row }: LoadedEntity, { request }: QueuedWork): boolean =>
+  !!row.host.context.inbox && !row.state.actor && !row.damage && !!request && !isFromInbox(request.operation);
+
 /** Looks up the keys of a turn, and starts the machine if it is needed. Returns why the turn must wait, if it must. */
 export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWork[]): Promise<string | undefined> {
+  const [first] = turn;
+  if (first && mayOvertakeCreation(entity, first)) {
+    const obstacle = await waitingCreationOf(entity.row.host.context, idOfRow(entity.row.id));
+    if (obstacle) return obstacle;
+    // A new owner may have delivered the creation since the load.
+    first.isFresh = false;
+  }
   const lookUp = async (work: QueuedWork) => {
     const operation = work.request?.operation;
     work.receipt = operation && (await findReceipt(entity.row, operation));
