@@ -52,6 +52,7 @@ export function createHost(parts: HostParts): CellHost {
     // While the system stops, its own requests fail with SYSTEM_STOPPED.
     failRequest: (from, error) => !(isStopping() && nodeOf(from) === node) && post.failRequest(from, error),
     warn: (code, text, error) => reporter.warn(code, text, error),
+    logError: (code, text) => reporter.error(code, text),
     crashed: (actor, error, directive) => reporter.crashed(actor, error, directive),
     escalate: (error) => {
       parts.tracer.record({ type: 'crash', reason: `escalated: ${describeError(error)}` });

@@ -35,6 +35,8 @@ export interface CellHost {
   failRequest(from: Address, error: SynodError): boolean;
   /** Writes a warning to the log. */
   warn(code: string, text: string, error?: unknown): void;
+  /** Writes an error to the log, for a fault that stops nothing but needs an operator. */
+  logError(code: string, text: string): void;
   /** Reports that an actor has started or restarted. */
   started(actor: string): void;
   /** Reports a failure of an actor's machine or storage, with the supervisor's decision. */

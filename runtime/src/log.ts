@@ -8,7 +8,7 @@ import { printable } from './transport/text.ts';
 
 /** A failure that is not reported to any caller. */
 export interface LogEntry {
-  /** `error`: an actor or the system failed. `warning`: a message was lost, or a peer was refused. */
+  /** `error`: an actor or the system failed, or is unsafe. `warning`: a message was lost, or a peer was refused. */
   readonly level: 'error' | 'warning';
   readonly node: string;
   /** As in `SynodError`, for example `ACTOR_UNKNOWN`. `ACTOR_CRASHED`: a machine threw an error of its own. */
@@ -76,6 +76,11 @@ export class Reporter {
     const reason = isSynodError(error) ? error.message : describeError(error);
     const text = `${what} failed: ${reason.replace(/\.?$/, '.')} ${AFTER[directive]}`;
     this.#report({ level: 'error', code, text, error });
+  }
+
+  /** Logs a fault that stops nothing but needs an operator. */
+  error(code: string, text: string): void {
+    this.#report({ level: 'error', code, text });
   }
 
   /** Logs a message that did not reach its receiver. */

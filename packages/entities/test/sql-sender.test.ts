@@ -371,6 +371,18 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     expect((await lists.get('17').getSnapshot())?.value).toBe('paid');
   });
 
+  it.for(['entity_send', 'entity_create'])('is logged with a repair if every role may call %s', async (name) => {
+    await start({ host: false });
+    await admin.query(`CREATE ROLE ${name}; GRANT USAGE ON SCHEMA synod TO ${name};
+      GRANT EXECUTE ON FUNCTION synod.${name} TO PUBLIC`);
+    const { logs, sender } = await start();
+    await expect.poll(() => logs, SLOWLY).toMatchObject([{ level: 'error', code: 'POSTGRES_PUBLIC_SEND' }]);
+    await admin.query(String(/REVOKE .*/.exec(String(logs[0]?.text))));
+    const pool = postgresPool(server.url, { options: `-c role=${name}` }).on('error', () => {});
+    await expect(sender.create(pool, '1')).rejects.toThrow('permission denied');
+    await expect(sender.send(pool, '1', add(0))).rejects.toThrow('permission denied');
+  });
+
   it('needs a grant, which allows nothing else', async () => {
     await admin.query('CREATE ROLE sender; ALTER DEFAULT PRIVILEGES GRANT EXECUTE ON FUNCTIONS TO sender');
     const { sender, itemsOf } = await start();

@@ -14,6 +14,7 @@ import { postgresInbox } from './inbox.ts';
 import { InboxFeed } from './inbox-feed.ts';
 import { postgresOrdered } from './ordered.ts';
 import { joinHeartbeats, postgresOwnership } from './ownership.ts';
+import { publicSendersCheck } from './public-senders.ts';
 import { postgresReport } from './reports.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
@@ -80,7 +81,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
     dump: (system) => dumpPostgres(database, system) as AsyncIterable<StorePart>,
     restore: (system, dumped) => restorePostgres(database, system, dumped),
     async open({ system, name, shards, onReset }) {
-      const { warn, clock } = internalsOf(system).host;
+      const { warn, logError, clock } = internalsOf(system).host;
       if ('advance' in clock) warn('CLOCK_UNSUPPORTED', VIRTUAL_CLOCK);
       await warnOfHiddenEntities(system, name);
       const release = connections.retain();
@@ -92,6 +93,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
         const update = postgresOwnership(set, sendHeartbeat);
         const closed = new AbortController();
         const buildIndex = postgresIndexBuilder(set, closed.signal);
+        const checkSenders = publicSendersCheck(set, logError);
         let migrating: Promise<void> | undefined;
         return {
           shards: set.stored.shards,
@@ -115,6 +117,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
               migrating = Promise.all([migrating, advanceSchema2(set)]).then(() => {});
             // The first steps after an upgrade get their history and fields too.
             if (isFirst && migrating) await migrating;
+            if (isHostMember(change.member)) void checkSenders();
             return update(change);
           },
           close() {
