@@ -7,6 +7,7 @@ import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
 import { AsyncContext } from '../shared/async-context.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
+import { warnOfUnfitStates } from './machine-warnings.ts';
 import { readPromisePolicies } from './promise-policies.ts';
 import { ArgumentSchemas } from './schemas.ts';
 import { StartUp } from './start-up.ts';
@@ -103,6 +104,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   for (const key of Object.keys(NUMBERS) as NumericOption[])
     numbers[key] = checkNumericOption(key, options[key] ?? NUMBERS[key][0]);
   warnOfUnknownNames(machine, options, host);
+  warnOfUnfitStates(name, machine, host);
   if (isHost) compileHostedSteps(machine);
   const { clock } = host;
   const policy = SecretPolicy.of(redact);
