@@ -2,7 +2,7 @@ export { callerOf, withCaller } from '@synod/statechart/internal';
 export { fromSql } from './api/from-sql.ts';
 export type { HistoryRecord } from './api/history-types.ts';
 export type { EntityListQuery, ListedEntity } from './api/list-types.ts';
-export { type EntityProgress, progressOf } from './api/progress.ts';
+export { type EntityProgress, progressOf, reportedProgress } from './api/progress.ts';
 export { type EntityNotTaken, type EntityUndelivered, sendToEntity } from './api/send-to-entity.ts';
 export type { EntitySnapshot } from './api/snapshot-types.ts';
 export type {

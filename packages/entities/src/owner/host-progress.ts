@@ -2,6 +2,7 @@ import { describeError } from '@synod/statechart/internal';
 import { type ProgressReporter, REPORTER, signalGivers } from '../api/progress.ts';
 import { ProgressBuffer } from '../progress/buffer.ts';
 import { progressIdOf } from '../progress/cursor.ts';
+import { attemptOf, progressByName } from '../progress/logs.ts';
 import type { EntityState } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { attached } from '../shared/attached.ts';
@@ -60,6 +61,12 @@ export class HostProgress {
 
   buffersOf(rowId: string): ProgressBuffer[] {
     return [...(this.#rows.get(rowId)?.buffers.values() ?? [])];
+  }
+
+  /** A copy of the progress of the promises that a state runs. That state need not be stored yet. */
+  reportedIn(rowId: string, { runs = [] }: EntityState) {
+    const logs = runs.flatMap(({ id }) => this.#rows.get(rowId)?.buffers.get(id)?.log ?? []);
+    return progressByName(logs, (log) => structuredClone(attemptOf(log)));
   }
 
   /** Makes `progressOf(signal)` report for an attempt. */

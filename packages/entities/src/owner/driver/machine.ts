@@ -27,6 +27,7 @@ import { EntityCell } from './entity-cell.ts';
 import { withoutSecrets } from './logged-error.ts';
 import { parkingOf } from './parking.ts';
 import { EntityPromises } from './promises.ts';
+import { offerProgress } from './report.ts';
 import { noteNewRuns, RunMemory } from './runs.ts';
 import type { SqlWrites } from './sql-call.ts';
 import { Waiters } from './waiters.ts';
@@ -110,6 +111,7 @@ export class EntityMachine implements CellDriver {
   }
 
   runPromise(start: DrivenPromise, dueTimers: DrivenCell['dueTimers'], isRestored: boolean): Promise<unknown> {
+    offerProgress(this.#row, start);
     return this.#promises.run(start, dueTimers, isRestored);
   }
 

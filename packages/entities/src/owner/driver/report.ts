@@ -1,5 +1,6 @@
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import { idPathOf } from '@synod/statechart/internal/host';
+import { PROGRESS_READER } from '../../api/progress.ts';
 import type { RowView } from '../context.ts';
 import { nameOfPromise } from './waits.ts';
 
@@ -14,4 +15,10 @@ export function beginProgress({ host, location }: RowView, run: string, start: D
     const describe = () => ({ name: nameOfPromise(start), id: idPathOf(start.actor).join('/') });
     host.progress.attach(signal, { rowId, shard, run, describe, hasEnded });
   };
+}
+
+/** Lets the actions of a promise's entity call `reportedProgress`. */
+export function offerProgress(row: RowView, { args }: DrivenPromise): void {
+  const value = () => row.host.progress.reportedIn(row.id, row.state);
+  Object.defineProperty(args.system, PROGRESS_READER, { value, configurable: true });
 }
