@@ -69,7 +69,7 @@ test('fields have the types of their stored values', async () => {
 
 test('wrong conditions are refused, but a query of 0.3.0 may have further keys', async () => {
   const { world, claims } = await threeClaims({ fields });
-  const wheres = [null, 'UK', new Map(), ...[undefined, NaN, ['UK'], new Date(NaN)].map((country) => ({ country }))];
+  const wheres = [null, 'UK', new Map(), ...[undefined, NaN, [NaN], new Date(NaN)].map((country) => ({ country }))];
   const others = [{ version: '1' }, { updatedBefore: 'today' }, { enteredBefore: null }, { version: 1, stat: 'paid' }];
   for (const query of [...wheres.map((where) => ({ where })), ...others] as never[]) {
     await expect(claims.list(query).next()).rejects.toMatchObject({ code: 'ENTITY_INVALID' });

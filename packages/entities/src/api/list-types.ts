@@ -10,20 +10,28 @@ type StatePaths<TValue> = string extends TValue
 
 type StoredField<TValue> = TValue extends Date ? string : TValue extends undefined ? null : TValue;
 
-/** Selects the entities that `list` returns. All conditions must hold. A time is a Date, or milliseconds since 1970. */
+type AnyOf<TValue> = TValue | readonly TValue[];
+
+/**
+ * Selects the entities that `list` returns. All conditions must hold. A time is a Date, or milliseconds since 1970.
+ * An array in `state` or `where` selects any of its values, so an empty one selects nothing. The lengths of a query's
+ * arrays may multiply to at most 100.
+ */
 export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields> {
   /** The path of an active state in this instance's machine, such as `paying` or `paying.card`. */
-  readonly state?: (SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string) | undefined;
+  readonly state?:
+    | AnyOf<SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string>
+    | undefined;
   readonly status?: EntityStatus | undefined;
   /** The values that fields must equal. Null selects a field without a value. */
   readonly where?:
-    | { readonly [Name in keyof TFields]?: NonNullable<TFields[Name]> | StoredField<TFields[Name]> }
+    | { readonly [Name in keyof TFields]?: AnyOf<NonNullable<TFields[Name]> | StoredField<TFields[Name]>> }
     | undefined;
   /** The version of the machine that has stored the entity. */
   readonly version?: number | undefined;
   readonly updatedBefore?: number | Date | undefined;
   readonly updatedAfter?: number | Date | undefined;
-  /** Concerns the entry into `state`, or else the latest entry into any state. */
+  /** Concerns the entry into a state in `state`, or else the latest entry into any state. */
   readonly enteredBefore?: number | Date | undefined;
   /** Orders by a time or a field, and then by id. An entity without the value is the lowest. Default: by id alone. */
   readonly orderBy?: 'createdAt' | 'updatedAt' | { readonly field: keyof TFields & string } | undefined;
@@ -51,7 +59,7 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly createdAt?: number | undefined;
   /** When it last changed, in milliseconds since 1970. */
   readonly updatedAt: number | undefined;
-  /** When it entered the query's `state`, or else its latest entry into any state. */
+  /** When it entered the first of the query's states that it is in, or else its latest entry into any state. */
   readonly enteredAt: number | undefined;
   readonly version: number | undefined;
   /** Why it is parked. */

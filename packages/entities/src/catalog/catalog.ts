@@ -1,17 +1,18 @@
 import { checkOptions } from '@synod/statechart/internal';
-import type { EntityList, EntityListQuery } from '../api/list-types.ts';
+import type { EntityCounts, EntityList, EntityListQuery } from '../api/list-types.ts';
 import type { Entities } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import type { EntitiesParts } from '../client/parts.ts';
 import { needsDetails } from '../contract/filter.ts';
-import type { EntityTable, RowFilter } from '../contract/store.ts';
+import type { EntitySummary, EntityTable, RowFilter } from '../contract/store.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import { refusalInList } from '../releases/queries.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
-import { CONDITIONS, filterOfQuery, hasStatePath, orderOfQuery, refuseCondition } from './conditions.ts';
+import { groupsOfAny, onePerState, pagesOfAny } from './any-of.ts';
+import { CONDITIONS, filtersOfQuery, hasStatePath, orderOfQuery, refuseCondition } from './conditions.ts';
 import { QueryGaps } from './gaps.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
@@ -19,7 +20,16 @@ import { ListPlanner } from './list-planner.ts';
 import { migrateEntities } from './migrate.ts';
 import { countsOfGroups } from './results.ts';
 import { correctedPages, type Rollback } from './rollback.ts';
-import { FOR_PAGE, groupPages, groupRows, isMissingField, type QueriedTable } from './rows.ts';
+import {
+  FOR_PAGE,
+  groupPages,
+  groupRows,
+  isMissingField,
+  pagesOfRows,
+  type QueriedTable,
+  totalOf,
+  unknownRowsOf,
+} from './rows.ts';
 import { servedFields } from './served-fields.ts';
 import { runningVersionOf } from './stranded.ts';
 
@@ -29,8 +39,46 @@ async function checkState({ machine, name, warn }: EntitySettings, rows: Queried
   if ((await rows.list({ state, limit: 1 })).length > 0) return;
   warn(
     'ENTITY_INVALID',
-    `A query has found nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
+    `A condition of a query selects nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
   );
+}
+
+interface Counted {
+  readonly settings: EntitySettings;
+  readonly kindRows: KindRows;
+  readonly gaps: QueryGaps;
+  readonly later: LaterVersions;
+}
+
+function groupAll({ rows, map }: KindRows, filters: readonly RowFilter[], rollback?: Rollback) {
+  const pagesOf = (filter: RowFilter) => (rollback ? correctedPages(rollback, filter) : pagesOfRows(rows, filter));
+  const groupsOf = (filter: RowFilter) => (rollback ? groupPages(pagesOf(filter)) : groupRows(rows, filter));
+  const isForeign = (state: string) => map.isForeign(state);
+  const { isInByteOrder = false } = rows;
+  return groupsOfAny({ isInByteOrder, pagesOf, groupsOf, isForeign }, filters);
+}
+
+async function countRows(
+  { settings, kindRows, gaps, later }: Counted,
+  filters: readonly RowFilter[],
+  rollback: Rollback | undefined,
+): Promise<EntityCounts> {
+  const byState = onePerState(filters);
+  let [hasUnmigrated, unknown] = [false, 0];
+  for (const filter of byState) hasUnmigrated ||= await gaps.hasUnmigrated(filter, true);
+  const mayMiss = !!filters[0] && (await later.mayHide(filters[0], false));
+  const groups = await groupAll(kindRows, filters, rollback);
+  for (const filter of byState) {
+    await checkState(settings, kindRows.rows, filter);
+    unknown += await gaps.countUnknown(filter, true);
+  }
+  // The sum has counted an entity once for each of its states.
+  if (unknown > 0 && byState.length > 1) unknown = totalOf(await groupAll(kindRows, byState.map(unknownRowsOf)));
+  return {
+    ...countsOfGroups(groups),
+    ...(unknown > 0 && { unknown }),
+    ...((unknown > 0 || hasUnmigrated || mayMiss) && { incomplete: true }),
+  };
 }
 
 /** The operations on all entities of a name. */
@@ -42,6 +90,7 @@ export function catalogOf(
   const { name } = settings;
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
+  const { isInByteOrder = false } = rows;
   const gaps = new QueryGaps(settings, kindRows);
   const later = new LaterVersions(settings, ownership, table, kindRows);
 
@@ -57,28 +106,36 @@ export function catalogOf(
   const planner = new ListPlanner(settings, rows, table, served.index);
 
   async function* listRows({ after, ...query }: EntityListQuery = {}, markIncomplete: () => void) {
-    const [filter, order] = [filterOfQuery(query), orderOfQuery(query)];
-    const refusal = refusalInList(needsDetails(filter) || !!order, refuseCondition);
+    const [filters, order] = [filtersOfQuery(query), orderOfQuery(query)];
+    const refusal = refusalInList(filters.length !== 1 || filters.some(needsDetails) || !!order, refuseCondition);
     checkOptions('list', query, CONDITIONS, { ...refusal, log: settings });
+    if (!filters[0]) return;
     const tolerate = (error: unknown) => {
       if (!(FOR_PAGE in query && isMissingField(error))) throw error;
       settings.warn('ENTITY_QUERY_INCOMPLETE', `A list of the entities "${name}" is incomplete. ${error.message}`);
       markIncomplete();
     };
-    const plan = order ? await planner.inOrder(filter, order, after, tolerate) : planner.byId(filter, after);
-    const rollback = await findRollback(filter.status === 'parked');
+    const plan = order ? await planner.inOrder(filters, order, after, tolerate) : planner.byId(after);
+    const rollback = await findRollback(query.status === 'parked');
+    const byState = onePerState(filters);
     // A caller may leave the list early.
-    if ((await gaps.hasUnmigrated(plan.dependsOn, false)) || gaps.hadUnknown(filter) || plan.hasMisplaced)
-      markIncomplete();
-    if (await later.mayHide(plan.dependsOn, FOR_PAGE in query)) markIncomplete();
+    for (const filter of byState)
+      if ((await gaps.hasUnmigrated(plan.dependsOn(filter), false)) || gaps.hadUnknown(filter) || plan.hasMisplaced)
+        markIncomplete();
+    if (await later.mayHide(plan.dependsOn(filters[0]), FOR_PAGE in query)) markIncomplete();
+    const pagesOf = (filter: RowFilter) =>
+      rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter);
+    const stateOf = ({ states }: EntitySummary) => byState.find(({ state }) => states.includes(state as string))?.state;
     let hasFound = false;
-    for await (const page of rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter)) {
+    for await (const page of pagesOfAny({ isInByteOrder, pagesOf }, filters, order)) {
       hasFound ||= page.length > 0;
-      for (const row of page) yield plan.itemOf(row);
+      for (const row of page) yield plan.itemOf(row, stateOf(row));
     }
-    await checkState(settings, rows, filter);
-    await served.reportUnknown(filter, hasFound).catch(tolerate);
-    if (gaps.hadUnknown(filter)) markIncomplete();
+    for (const filter of byState) {
+      await checkState(settings, rows, filter);
+      await served.reportUnknown(filter, hasFound).catch(tolerate);
+      if (gaps.hadUnknown(filter)) markIncomplete();
+    }
   }
 
   return {
@@ -91,18 +148,7 @@ export function catalogOf(
       if (typeof query !== 'object' || !query)
         throw entityInvalidError('query', "use an object such as { state: 'paid' }");
       checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
-      const filter = filterOfQuery(query);
-      const rollback = await findRollback(true);
-      const hasUnmigrated = await gaps.hasUnmigrated(filter, true);
-      const mayMiss = await later.mayHide(filter, false);
-      const groups = await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(rows, filter));
-      await checkState(settings, rows, filter);
-      const unknown = await gaps.countUnknown(filter, true);
-      return {
-        ...countsOfGroups(groups),
-        ...(unknown > 0 && { unknown }),
-        ...((unknown > 0 || hasUnmigrated || mayMiss) && { incomplete: true }),
-      };
+      return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
     },
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal', { log: settings });

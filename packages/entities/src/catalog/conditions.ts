@@ -8,6 +8,9 @@ import { storableText } from '../values/values.ts';
 
 export const CONDITIONS = 'state status where version updatedBefore updatedAfter enteredBefore orderBy descending';
 
+/** The store is asked once for each combination of a query's values. */
+const MAX_COMBINATIONS = 100;
+
 /** Stored times are whole numbers, so `round` can keep the meaning of a strict comparison. */
 function timeOf(name: string, value: unknown, round: (time: number) => number): number | undefined {
   if (value === undefined) return undefined;
@@ -29,11 +32,10 @@ function fieldOf([name, value]: [string, unknown]): [string, unknown] {
   );
 }
 
-function whereOf(where: unknown): EntityFields | undefined {
-  if (where === undefined) return undefined;
+function conditionsIn(where: unknown): [string, unknown][] {
   if (Object.prototype.toString.call(where) !== '[object Object]')
     throw entityInvalidError('condition where', "use an object such as { country: 'UK' }");
-  return Object.fromEntries(Object.entries(where as object).map(fieldOf)) as EntityFields;
+  return Object.entries(where as object);
 }
 
 export function refuseCondition({ key, advice }: UnknownOption): never {
@@ -52,24 +54,54 @@ export const hasStatePath = ({ states = {} }: Chart, path: string): boolean =>
       (path.startsWith(`${key}.`) && hasStatePath(child, path.slice(key.length + 1))),
   );
 
-/** Checks the values of a user's conditions. @throws SynodError `ENTITY_INVALID`. */
+function statePathOf(state: unknown): string {
+  if (typeof state === 'string' && !state.includes('\0')) return state;
+  throw entityInvalidError('state', 'use a path such as "paying.card"');
+}
+
+/** Checks a user's conditions, of which each has one value. @throws SynodError `ENTITY_INVALID`. */
 export function filterOfQuery(query: EntityListQuery): RowFilter {
-  const { state, status, version } = query;
-  if (state !== undefined && (typeof state !== 'string' || state.includes('\0')))
-    throw entityInvalidError('state', 'use a path such as "paying.card"');
+  const { state, status, version, where } = query;
   if (![undefined, 'active', 'done', 'parked'].includes(status))
     throw entityInvalidError('status', 'use "active", "done" or "parked"');
   if (version !== undefined && !(Number.isSafeInteger(version) && version >= 1))
     throw entityInvalidError('condition version', 'use a whole number from 1');
   return {
-    state,
+    state: state === undefined ? state : statePathOf(state),
     status,
     version,
-    where: whereOf(query.where),
+    where: where === undefined ? where : (Object.fromEntries(conditionsIn(where).map(fieldOf)) as EntityFields),
     updatedBefore: timeOf('updatedBefore', query.updatedBefore, Math.ceil),
     updatedAfter: timeOf('updatedAfter', query.updatedAfter, Math.floor),
     enteredBefore: timeOf('enteredBefore', query.enteredBefore, Math.ceil),
   };
+}
+
+/** The distinct values of a condition, which has one value or an array. */
+const valuesOf = <T>(condition: unknown, check: (value: unknown) => T): T[] => [
+  ...new Set(Array.from(Array.isArray(condition) ? condition : [condition], check)),
+];
+
+/** One filter for each combination of the values in `state` and `where`. @throws SynodError `ENTITY_INVALID`. */
+export function filtersOfQuery(query: EntityListQuery): RowFilter[] {
+  const common = filterOfQuery({ ...query, state: undefined, where: undefined });
+  const states = query.state === undefined ? [undefined] : valuesOf(query.state, statePathOf);
+  const fields = (query.where === undefined ? [] : conditionsIn(query.where)).map(
+    ([name, condition]) => [storableText(name), valuesOf(condition, (value) => fieldOf([name, value])[1])] as const,
+  );
+  const combinations = fields.reduce((product, [, values]) => product * values.length, states.length);
+  if (combinations > MAX_COMBINATIONS)
+    throw entityInvalidError(
+      `query with ${combinations} combinations of the values in state and where`,
+      `use at most ${MAX_COMBINATIONS}, or store a field that the wanted entities share`,
+    );
+  if (combinations === 0) return [];
+  let filters: RowFilter[] = states.map((state) => ({ ...common, state }));
+  for (const [name, values] of fields)
+    filters = filters.flatMap((filter) =>
+      values.map((value) => ({ ...filter, where: { ...filter.where, [name]: value } as EntityFields })),
+    );
+  return filters;
 }
 
 /** Returns undefined for a list in the order of the ids. @throws SynodError `ENTITY_INVALID`. */

@@ -15,11 +15,11 @@ const MAX_SHAPES = 16;
 const hasField = ({ details }: EntitySummary, name: string): boolean => Object.hasOwn(details?.fields ?? {}, name);
 
 interface ListPlan {
-  /** The list's filter, with a condition on each further field that decides its result. */
-  readonly dependsOn: RowFilter;
   readonly hasMisplaced?: boolean;
+  /** A filter of the list, with a condition on each further field that decides its result. */
+  dependsOn(filter: RowFilter): RowFilter;
   pagesOf(filter: RowFilter): AsyncGenerator<readonly EntitySummary[], void>;
-  itemOf(row: EntitySummary): ListedEntity;
+  itemOf(row: EntitySummary, state: string | undefined): ListedEntity;
 }
 
 /** Decides how a list is read, and which lists get an index. */
@@ -52,35 +52,39 @@ export class ListPlanner {
     this.#indexFields(Object.keys(where ?? {}));
   }
 
-  byId(filter: RowFilter, after: string | undefined): ListPlan {
+  byId(after: string | undefined): ListPlan {
     if (after !== undefined) checkEntityId(after);
     return {
-      dependsOn: filter,
+      dependsOn: (filter) => filter,
       pagesOf: (stored) => pagesOfRows(this.#rows, stored, after && rowIdOf(after)),
-      itemOf: (row) => listedEntityOf(row, filter.state),
+      itemOf: listedEntityOf,
     };
   }
 
   /** `tolerate` gets the error of a missing field. If it returns, the list is read without an index. */
   async inOrder(
-    filter: RowFilter,
+    filters: readonly RowFilter[],
     order: RowOrder,
     cursor: string | undefined,
     tolerate: (error: unknown) => void,
   ): Promise<ListPlan> {
     const { name, isHost } = this.#settings;
     const { by } = order;
+    // All filters of a list have the same shape.
+    const [filter = {}] = filters;
     const after = cursor === undefined ? undefined : placeOfCursor(name, order, cursor);
     // Neither a misspelt field nor a script may leave an index that slows all writes.
     const areFieldsKnown = await this.#proveFields(filter, order).catch(tolerate);
     const mayIndex = areFieldsKnown === true && (isHost || this.#isServing) && this.#admit(filter, order);
     // The look for entities that lack these fields needs their own indexes, and so does a count.
     if (mayIndex) this.#indexFields(Object.keys(filter.where ?? {}));
+    let hasMisplaced = false;
+    for (const each of filters) hasMisplaced ||= await this.#hasMisplaced({ filter: each, order, mayIndex });
     return {
-      dependsOn: typeof by === 'string' ? filter : { ...filter, where: { [by.field]: null, ...filter.where } },
-      hasMisplaced: await this.#hasMisplaced({ filter, order, mayIndex }),
+      hasMisplaced,
+      dependsOn: (each) => (typeof by === 'string' ? each : { ...each, where: { [by.field]: null, ...each.where } }),
       pagesOf: (stored) => orderedPages(this.#rows, this.#table, { filter: stored, order, after, mayIndex }),
-      itemOf: (row) => ({ ...listedEntityOf(row, filter.state), cursor: cursorOf(name, order, placeOf(row, by)) }),
+      itemOf: (row, state) => ({ ...listedEntityOf(row, state), cursor: cursorOf(name, order, placeOf(row, by)) }),
     };
   }
 

@@ -108,6 +108,7 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
   }
 
   const table: QueriedTable = {
+    isInByteOrder: stored.isInByteOrder ?? false,
     limitation: () => stored.limitation?.(),
     async list(query) {
       if (map.isForeign(query.state)) return stored.list(query);

@@ -86,15 +86,22 @@ export async function groupRows(table: QueriedTable, filter: RowFilter): Promise
 
 export const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
 
+/** Selects the rows in the filter's state and status that lack a column for its other conditions. */
+export const unknownRowsOf = ({ state, status, where = {} }: RowFilter) => ({
+  state,
+  status,
+  lacks: Object.keys(where),
+});
+
 /**
- * Counts the rows in the filter's state and status that lack a column for its other conditions.
+ * Counts the rows that a filter cannot judge.
  * @throws SynodError `ENTITY_UNSUPPORTED` or `ENTITY_INVALID` if no row of the table has that column.
  */
 export async function countUnknownRows(table: QueriedTable, filter: RowFilter): Promise<number> {
   if (!needsDetails(filter)) return 0;
-  const names = Object.keys(filter.where ?? {});
-  const unknown = totalOf(await groupRows(table, { state: filter.state, status: filter.status, lacks: names }));
-  if (unknown > 0) await checkFieldsExist(table, names, 'condition');
+  const lacking = unknownRowsOf(filter);
+  const unknown = totalOf(await groupRows(table, lacking));
+  if (unknown > 0) await checkFieldsExist(table, lacking.lacks, 'condition');
   return unknown;
 }
 

@@ -52,7 +52,7 @@ export async function countStored(kind: StoredKind, query: EntityListQuery) {
 export async function* listStored(kind: StoredKind, query: EntityListQuery): AsyncGenerator<ListedEntity[]> {
   const [filter, rollback] = [filterOfQuery(query), await rollbackOf(kind)];
   for await (const page of rollback ? correctedPages(rollback, filter) : pagesOfRows(kind.opened, filter))
-    if (page.length > 0) yield page.map((row) => listedEntityOf(row, query.state));
+    if (page.length > 0) yield page.map((row) => listedEntityOf(row, filter.state));
 }
 
 /** Says where the rows that a query selects may mislead. @throws SynodError `ENTITY_INVALID` for an unknown field. */

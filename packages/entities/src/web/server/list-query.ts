@@ -1,6 +1,6 @@
 import type { EntityListQuery } from '../../api/list-types.ts';
-import { CONDITIONS, filterOfQuery, orderOfQuery } from '../../catalog/conditions.ts';
-import { predicateOf } from '../../contract/filter.ts';
+import { predicateOfAny } from '../../catalog/any-of.ts';
+import { CONDITIONS, filtersOfQuery, orderOfQuery } from '../../catalog/conditions.ts';
 import type { ListQuery } from './list-store.ts';
 import { HttpRefusal, invalidField } from './problems.ts';
 import { checkPayload } from './request.ts';
@@ -14,7 +14,13 @@ export interface ChosenList {
   readonly label: string;
   readonly options: ListOptions;
   readonly params: unknown;
+  /** The parameters before their check. */
+  readonly sent: unknown;
 }
+
+/** Whether a JSON value is `part`, or contains it. */
+const has = (value: unknown, part: object): boolean =>
+  value === part || (typeof value === 'object' && !!value && Object.values(value).some((each) => has(each, part)));
 
 export async function chooseList(service: EntityService, name: string, params: unknown): Promise<ChosenList> {
   const lists: Record<string, unknown> = service.options.lists ?? {};
@@ -25,7 +31,7 @@ export async function chooseList(service: EntityService, name: string, params: u
   const check = (value: unknown) => checkPayload(options.params ?? true, value);
   // A page may omit the parameters if all of them are optional.
   const checked = params === undefined ? check(undefined).catch(() => check({})) : check(params);
-  return { label: `The list "${name}"`, options, params: await checked };
+  return { label: `The list "${name}"`, options, params: await checked, sent: params };
 }
 
 /** Asks the app for the query of a caller. */
@@ -40,15 +46,18 @@ export async function queryOf(service: EntityService, list: ChosenList, caller: 
     Object.entries(query).find(([key, value]) => !KEYS.includes(key) || (key === 'where' && value === undefined)) ?? [];
   if (wrong !== undefined)
     throw appError(label, `its condition "${wrong}" is unknown or undefined; use ${KEYS.join(', ')}.`);
-  const filter = await callApp(label, () => filterOfQuery(query));
+  const filters = await callApp(label, () => filtersOfQuery(query));
+  // A page must not get to choose several values where the app expects one.
+  if ([query.state, ...Object.values(query.where ?? {})].some((value) => Array.isArray(value) && has(list.sent, value)))
+    throw appError(label, 'a condition is an array just as the page has sent it; check its values, and pass a copy.');
   const order = await callApp(label, () => orderOfQuery(query));
-  const passes = predicateOf(filter);
+  const passes = predicateOfAny(filters);
   const { version } = service.instance;
   return {
     label,
     query,
     order,
-    key: JSON.stringify([filter, order]),
+    key: JSON.stringify([filters, order]),
     // A query sees a row of another version with other states, or with another status.
     mayMatch: (row) => !!row?.status && (row.details?.version !== version || passes(row)),
   };
