@@ -29,6 +29,16 @@ function parseMoment(text: string): number {
   return time;
 }
 
+/** Parses the type of an event, or a whole event in JSON. */
+function parseEvent(text: string): unknown {
+  if (!/^\s*[[{"']|^$/.test(text)) return { type: text };
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new InvalidArgumentError('Expected a type such as PAY, or JSON such as {"type":"PAY","amount":40}.');
+  }
+}
+
 const addCommand = (parent: Command, name: string, about: string, examples: readonly string[]): Command =>
   parent
     .command(name)
@@ -105,8 +115,27 @@ export function addEntitiesCommand(program: Command): void {
     .argument('<module>', 'FILE#EXPORT with the options of entities(): { name, machine, version, migrate, ... }')
     .option(...BY)
     .action(async (module, flags) => (await import('../entities/repair.ts')).runMigrate(module, flags));
+  addSendCommand(entities);
   addKeptCommands(entities);
   addTransferCommands(entities);
+}
+
+function addSendCommand(entities: Command): void {
+  addCommand(entities, 'send', 'queue an event for an entity; the app delivers it, and keeps it if it is not taken', [
+    'order 17 CANCEL',
+    `order 17 '{"type":"REFUND","amount":40}' --key refund-17`,
+  ])
+    .argument('<kind>', KIND)
+    .argument('<id>', 'the id of the entity')
+    .argument('<event>', 'the type of the event, or the whole event in JSON', parseEvent)
+    .option('--key <key>', 'an idempotency key, with which the command can be repeated safely')
+    .option(
+      '--machine-version <number>',
+      'the version that the event is written for; needed if migrations convert it',
+      count,
+    )
+    .option(...BY)
+    .action(async (kind, id, event, flags) => (await import('../entities/send.ts')).runSend(kind, id, event, flags));
 }
 
 function addKeptCommands(entities: Command): void {

@@ -19,6 +19,9 @@ import { entitiesText, printWarning } from './text.ts';
 
 type RepairFlags = FilterFlags & { readonly by?: string; readonly all?: boolean };
 
+export const callerOf = ({ by }: { readonly by?: string }): string =>
+  by ?? (process.env.USER || process.env.USERNAME || 'operator');
+
 /** The words of each report, by the function that an app would call. */
 const WORDS = {
   resume: { verb: 'resumed', asIs: 'not parked' },
@@ -45,7 +48,7 @@ function runRepair(
   const status = createStatusLine(output);
   return interruptible(async (signal) => {
     const options: RepairOptions = {
-      by: flags.by ?? (process.env.USER || process.env.USERNAME || 'operator'),
+      by: callerOf(flags),
       signal,
       onProgress: (result) => status.update(`${summaryOf(call, result)} so far`),
       onFailure(id, reason) {

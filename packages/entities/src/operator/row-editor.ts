@@ -4,7 +4,7 @@ import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { type EntityRow, type EntityWrite, MAX_ROW_BYTES } from '../contract/store.ts';
 import { CLIENT_VERSION, EDITOR_NODE, guestMember, isHostMember } from '../hosts/members.ts';
 import { entityBusyError, entityTooLargeError, storeUnavailableError } from '../shared/errors.ts';
-import { instanceIdOf } from '../values/ids.ts';
+import { instanceIdOf, shardOfRow } from '../values/ids.ts';
 import type { Deployment, StoreAccess, StoredKind } from './store-access.ts';
 
 const MAX_TRIES = 10;
@@ -22,6 +22,16 @@ type Owners = Pick<Deployment, 'hosts' | 'tokens'>;
 
 const longestLeaseOf = ({ hosts }: Owners): number => Math.max(0, ...hosts.map(({ leaseMs }) => leaseMs));
 
+const emptyRow = (id: string, shards: number): EntityRow => ({
+  id,
+  shard: shardOfRow(id, shards),
+  revision: 0,
+  status: null,
+  states: [],
+  wakeAt: null,
+  data: new Uint8Array(),
+});
+
 export type RowEdit = Omit<EntityWrite, 'id' | 'shard' | 'token' | 'revision'>;
 
 /**
@@ -30,19 +40,24 @@ export type RowEdit = Omit<EntityWrite, 'id' | 'shard' | 'token' | 'revision'>;
  * the row again. An owner runs effects only after its commit. A write also names the epoch in which the row was read.
  * `version` is that of the machine whose records the edits store, if they store any.
  */
-export function rowEditor({ access, name, table }: EditedKind, version = CLIENT_VERSION) {
+export function rowEditor({ access, name, opened, table }: EditedKind, version = CLIENT_VERSION) {
   const { clock } = internalsOf(access.system).host;
   const now = () => wallTime(clock);
   let owners: Promise<Owners> | undefined;
   let listing: { readonly until: number; readonly done?: Promise<void> } | undefined;
 
   /** Stores the result of `plan`, or returns it if it is text. `plan` runs again if the row has changed meanwhile. */
-  async function change<Skip extends string>(id: string, plan: (row: EntityRow, now: number) => RowEdit | Skip) {
+  async function change<Skip extends string>(
+    id: string,
+    plan: (row: EntityRow, now: number) => RowEdit | Skip,
+    { mayCreate = false } = {},
+  ) {
     let tried: typeof owners;
     for (let tries = 0; tries < MAX_TRIES; tries++) {
       let epoch: string | undefined;
       // All shards have the same epoch.
-      const row = await table.load(id, { shard: 0, found: (_, standing) => (epoch = standing.epoch) });
+      const stored = await table.load(id, { shard: 0, found: (_, standing) => (epoch = standing.epoch) });
+      const row = stored ?? (mayCreate && emptyRow(id, opened.shards));
       if (!row) return 'unchanged';
       const edit = plan(row, now());
       if (typeof edit === 'string') return edit;

@@ -9,6 +9,7 @@ import { localStore } from '../stores/local/index.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';
 import { localVersion, storedKinds } from '../stores/sorted/node-data.ts';
 import { BatchedTable } from '../table/batched-table.ts';
+import { packBytes, storableText, unpackArgument } from '../values/values.ts';
 
 /** The time limit of each call to a store, in milliseconds. */
 const CALL_MS = 60_000;
@@ -21,7 +22,16 @@ export interface Deployment {
   readonly versions: readonly number[];
 }
 
-/** A store for a process that is no instance. Its methods write nothing. */
+/** An operator's event for the entity `id`, with its packed values. */
+export interface QueuedEvent {
+  readonly id: string;
+  readonly event: Uint8Array;
+  readonly by: Uint8Array;
+  readonly key?: string | undefined;
+  readonly version?: number | undefined;
+}
+
+/** A store for a process that is no instance. Only `addToInbox` writes. */
 export interface StoreAccess {
   readonly system: System;
   readonly store: EntityStore;
@@ -30,6 +40,8 @@ export interface StoreAccess {
   newestVersion?(name: string): Promise<number>;
   /** Missing for the local store, which no host can have open. */
   deployment?(name: string): Promise<Deployment>;
+  /** Missing for a store without an inbox. */
+  addToInbox?(name: string, event: QueuedEvent): Promise<void>;
 }
 
 /** An existing kind of entities, without its machine. */
@@ -76,6 +88,27 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
         name,
       );
       return { hosts: members.filter(isHostMember), tokens, versions };
+    },
+    async addToInbox(name, { id, key = null, version = null, ...values }) {
+      const [hasInbox] = await query<boolean>(
+        'SELECT to_json(to_regclass($1) IS NOT NULL)',
+        `"${schema}".entity_inbox`,
+      );
+      if (!hasInbox)
+        throw new SynodError(
+          'ENTITY_UNSUPPORTED',
+          `The schema "${schema}" has no inbox for events yet; upgrade all hosts, or call send() in the app.`,
+        );
+      const json = JSON.stringify({ type: storableText((unpackArgument(values.event) as { type: string }).type) });
+      await query(
+        `SELECT to_json("${schema}".entity_send($1, $2, $3, key => $4, version => $5, packed => decode($6, 'base64')))`,
+        name,
+        id,
+        json,
+        key,
+        version,
+        Buffer.from(packBytes(values)).toString('base64'),
+      );
     },
   };
 }

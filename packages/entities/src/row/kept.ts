@@ -22,7 +22,11 @@ export const keptRowOf = (kept: KeptRecord): { id: string; content: RowContent }
 export const droppedContent = (now: number): RowContent => ({ ...ABSENT_ENTITY, expiresAt: now + KEEP_MS });
 
 /** The message needs a new key, because its receiver remembers the rejection. */
-export const resentContent = (rowId: string, { from, message }: KeptRecord, now: number): RowContent => ({
+export const resentContent = (
+  rowId: string,
+  { from, message }: Pick<KeptRecord, 'from' | 'message'>,
+  now: number,
+): RowContent => ({
   ...droppedContent(now),
   format: KEPT_FORMAT,
   outbox: [{ ...message, key: resentKeyOf(rowId), revision: 0, from }],
