@@ -1,5 +1,6 @@
 import type { ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { Counterexample } from './counterexample.ts';
+import type { FixedValue } from './space/dependence.ts';
 import type { GrowingField } from './space/growth.ts';
 
 /** Why a search ended before it was complete. */
@@ -19,15 +20,6 @@ export interface PropertyResult {
   readonly cause?: string;
   /** A run that violates the property or, for `sometimes`, a run that reaches it. */
   readonly trace?: Counterexample;
-}
-
-/** A value that the search has fixed, and the first step whose outcome depends on it. */
-export interface FixedValue {
-  /** `random`: `input.seed` or `event.entropy`. `time`: `event.at` or `event.wall`. */
-  readonly value: 'random' | 'time';
-  readonly actor: string;
-  /** The type of the step's event. Absent for the actor's start. */
-  readonly event?: string;
 }
 
 /** The result of `check`: the size of the search, and the verdict on each property. */

@@ -16,12 +16,19 @@ import {
   type PendingWrite,
   type StepOutcome,
 } from './actor-state.ts';
-import type { ActorAudit } from './audit.ts';
 import { type ExactKeys, fieldsOf } from './exact-keys.ts';
 import { type Disk, saveSlowly } from './slow-disk.ts';
 import { ActorStateKeys } from './state-keys.ts';
 import { modelInput, seedOfDraw, withModelHostValues } from './supplies.ts';
 import { VariantInterner, type VariantScope } from './variants.ts';
+
+/** Looks at an actor's steps for warnings, and for a dependence on random numbers or the time. */
+export interface StepAudit {
+  execute(event: string | undefined, execute: () => HostStep): HostStep;
+  probeStart(step: HostStep, seed: number, start: (seed: number) => HostStep): void;
+  probeStep(step: HostStep, before: AnyMachineSnapshot, event: EventObject, stepper: Stepper): void;
+  judge(step: HostStep): StepProperty[];
+}
 
 /** The key under which `steps` caches a restart. */
 const RESTART = -1;
@@ -39,7 +46,7 @@ export class ModelActor {
   readonly member: Member;
   readonly draw: number;
   readonly #seed: number;
-  readonly #audit: ActorAudit | undefined;
+  readonly #audit: StepAudit | undefined;
   readonly #stepper: Stepper;
   readonly #keys: ActorStateKeys;
   readonly #exact: ExactKeys;
@@ -65,7 +72,7 @@ export class ModelActor {
     configuration: CheckConfiguration,
     memoLimit: number,
     scope: VariantScope,
-    auditOf?: (actor: ModelActor) => ActorAudit,
+    auditOf?: (actor: ModelActor) => StepAudit,
   ) {
     this.member = member;
     this.address = member.address;

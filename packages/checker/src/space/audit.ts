@@ -1,3 +1,4 @@
+import type { Address, CheckConfiguration } from '@synod/protocol';
 import type { StepProperty } from '@synod/protocol/internal/define';
 import type { HostStep, Stepper } from '@synod/protocol/internal/host';
 import {
@@ -8,11 +9,10 @@ import {
   type ProtocolWarning,
 } from '@synod/protocol/internal/verify';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { FixedValue } from '../result.ts';
-import type { ModelActor } from './actor.ts';
-import { DependenceProbe } from './dependence.ts';
+import type { ModelActor, StepAudit } from './actor.ts';
+import { DependenceProbe, type FixedValue } from './dependence.ts';
 import { fieldsOf } from './exact-keys.ts';
-import type { StateSpace } from './state-space.ts';
+import type { VariantScope } from './variants.ts';
 
 /** What a check has found besides its verdicts. All its searches add to the same lists. */
 export interface AuditFindings {
@@ -20,11 +20,19 @@ export interface AuditFindings {
   readonly fixed: FixedValue[];
 }
 
+/** The parts of a state space that an audit reads. */
+interface AuditedSpace {
+  readonly configuration: CheckConfiguration;
+  readonly actors: readonly ModelActor[];
+  readonly scope: VariantScope;
+  index(address: Address): number | undefined;
+}
+
 const auditedOf = ({ address, member, protocol }: ModelActor) => ({ address, role: member.role, protocol });
 
 /** Finds the warnings about an actor's steps and messages, and the fixed values on which its steps depend. */
-export class ActorAudit {
-  readonly #space: StateSpace;
+export class ActorAudit implements StepAudit {
+  readonly #space: AuditedSpace;
   readonly #actor: ReturnType<typeof auditedOf>;
   readonly #warnings: ProtocolWarning[];
   readonly #probe: DependenceProbe;
@@ -33,7 +41,7 @@ export class ActorAudit {
   /** The steps that have read the system's clock or random numbers. Repeating them would show nothing. */
   readonly #impure = new WeakSet<HostStep>();
 
-  constructor(space: StateSpace, actor: ModelActor, { warnings, fixed }: AuditFindings) {
+  constructor(space: AuditedSpace, actor: ModelActor, { warnings, fixed }: AuditFindings) {
     this.#space = space;
     this.#actor = auditedOf(actor);
     this.#warnings = warnings;
@@ -61,7 +69,7 @@ export class ActorAudit {
 
   /** Judges the messages of a step. Returns `NO_WARNINGS` if the model has this property, and the step violates it. */
   judge(step: HostStep): StepProperty[] {
-    const { actors, scope, properties } = this.#space;
+    const { actors, scope, configuration } = this.#space;
     let hasWarning = this.#impure.has(step);
     for (const output of step.outputs) {
       if (output.kind !== 'send') continue;
@@ -77,6 +85,6 @@ export class ActorAudit {
       if (warning) addWarning(this.#warnings, warning);
       hasWarning ||= warning !== undefined;
     }
-    return hasWarning && properties.includes(NO_WARNINGS) ? [NO_WARNINGS] : [];
+    return hasWarning && configuration.properties.includes(NO_WARNINGS) ? [NO_WARNINGS] : [];
   }
 }

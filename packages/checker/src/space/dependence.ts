@@ -1,12 +1,20 @@
 import type { HostStep, Stepper } from '@synod/protocol/internal/host';
 import { BY_VALUE, firstDifference } from '@synod/protocol/internal/values';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { FixedValue } from '../result.ts';
 import type { ModelActor } from './actor.ts';
 import { entropyOfDraw, seedOfDraw, timeOfDraw } from './supplies.ts';
 
 /** The number of other draws for the first step with an event type in a state. Later ones get the two extreme draws. */
 const DRAWS = 64;
+
+/** A value that the search has fixed, and the first step whose outcome depends on it. */
+export interface FixedValue {
+  /** `random`: `input.seed` or `event.entropy`. `time`: `event.at` or `event.wall`. */
+  readonly value: 'random' | 'time';
+  readonly actor: string;
+  /** The type of the step's event. Absent for the actor's start. */
+  readonly event?: string;
+}
 
 type Fields = Record<string, unknown>;
 
