@@ -9,7 +9,7 @@ import { messagesOf, requestOf } from './served-claims.ts';
 const machineWith = (state: string, others = {}): AnyStateMachine =>
   createMachine({
     id: 'claim',
-    context: ({ input }) => input as object,
+    context: ({ input }: { input: unknown }) => input as object,
     initial: state,
     states: { [state]: { tags: 'open', on: { APPROVE: 'approved' } }, approved: {} },
     ...others,
