@@ -16,7 +16,8 @@ import { startStoreSystem } from './stores/support.ts';
 type Job = { team: string; rank: number };
 
 const machine = createMachine({
-  context: ({ input }) => input as Job,
+  types: {} as { context: Job; input: Job },
+  context: ({ input }) => input,
   initial: 'new',
   states: {
     new: { always: [{ guard: ({ context }) => context.rank % 2 === 0, target: 'open' }, { target: 'paid' }] },
