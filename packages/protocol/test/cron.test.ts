@@ -59,7 +59,9 @@ describe('cron', () => {
     const warn = spyOnWarnings();
     for (const expression of ['0 3 * * ? *', '0 3 * * ? *', '0 0 3 * * ?', '0 3 ? * MON', '@daily'])
       cron(expression, { timeZone: 'UTC' });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('second 0, minute 3, hour *, day *, month ?, weekday *')]]);
+    expect(warn.mock.calls).toEqual([
+      [expect.stringContaining('second 0, minute 3, hour *, day *, month ?, weekday *')],
+    ]);
   });
 
   it('takes its expression and zone from the context', () => {
