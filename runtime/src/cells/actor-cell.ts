@@ -1,5 +1,5 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
-import type { DurableChange, MessageValidation } from '@synod/protocol/internal/host';
+import type { MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError, withCaller } from '@synod/statechart/internal';
 import {
@@ -29,28 +29,9 @@ import type { JournalReceipt } from './journal.ts';
 import { bareProtocol } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
 import { SavePolicy } from './save-policy.ts';
-import type { CellOptions } from './types.ts';
-
-/** The durable field that holds a persisted machine. */
-export const ACTOR_FIELD = 'actor';
+import type { CellOptions, StepCause } from './types.ts';
 
 const MANY_FINISHED = 200;
-
-export const actorFieldChanges = (value: unknown): readonly DurableChange[] => [
-  { field: ACTOR_FIELD, kind: 'value', value },
-];
-
-/** The cause of a step, and the caller that waits for it. */
-export interface StepCause {
-  /** The event type. Unset for timers and promise results: refusing those would leave the machine waiting for ever. */
-  readonly type?: string | undefined;
-  readonly entry?: ArrivedMessage | undefined;
-  readonly isTimer?: boolean;
-  /** Set for the first step after a start: the stored record that was restored, if any. */
-  readonly start?: { readonly record: unknown };
-  /** Settles the promise of `spawn`. */
-  readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
-}
 
 /** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {

@@ -4,9 +4,9 @@ import { type ActorRecord, type HostedActor, hasEffects, type StepTransaction } 
 import type { AnyActorLogic } from 'xstate';
 import type { SpanOfStep } from '../instruments.ts';
 import type { DurabilityWaiter } from '../mailbox.ts';
-import type { StepCause } from './actor-cell.ts';
 import { causeOf, type JournalCause, type JournalFailure, type JournalStep } from './journal.ts';
 import { outputsOf } from './step-outputs.ts';
+import type { StepCause } from './types.ts';
 
 export const isPromise = ({ logic }: { readonly logic: AnyActorLogic }): boolean => logicKindOf(logic) === 'promise';
 

@@ -18,13 +18,14 @@ import type { ArrivedMessage } from '../mailbox.ts';
 import type { Directive } from '../supervision.ts';
 import { actorEndedError, nameTakenError, notStoredError } from '../system-errors.ts';
 import { SYSTEM_ACTOR } from '../watches.ts';
-import { ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
+import { ActorCell } from './actor-cell.ts';
+import { actorFieldChanges } from './actor-field.ts';
 import { ActorStep, isPromise } from './actor-step.ts';
 import type { CellDriver, RestoredPromises } from './cell-driver.ts';
 import { CellHold } from './cell-hold.ts';
 import type { JournalReceipt } from './journal.ts';
 import { SentEvents } from './sent-events.ts';
-import type { CellOptions } from './types.ts';
+import type { CellOptions, StepCause } from './types.ts';
 
 /** Gives a machine an address, a trace and a supervisor, and hands its steps to a driver. System snapshots omit it. */
 export class DrivenCell extends ActorCell {

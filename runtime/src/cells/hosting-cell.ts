@@ -9,9 +9,11 @@ import type {
   StepTransaction,
 } from '@synod/statechart/internal/host';
 import { actorCrashedError } from '../system-errors.ts';
-import { ACTOR_FIELD, ActorCell, actorFieldChanges, type StepCause } from './actor-cell.ts';
+import { ActorCell } from './actor-cell.ts';
+import { ACTOR_FIELD, actorFieldChanges } from './actor-field.ts';
 import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 import { outputsOf } from './step-outputs.ts';
+import type { StepCause } from './types.ts';
 
 /** The durable field that holds what migrations have dropped. Earlier releases leave it alone, and erase it. */
 export const DROPPED_FIELD = 'synod.dropped';

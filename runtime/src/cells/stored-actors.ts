@@ -7,7 +7,7 @@ import type { Cell } from '../cell.ts';
 import { type Timer, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { Storage } from '../storage/storage.ts';
-import { ACTOR_FIELD, actorFieldChanges } from './actor-cell.ts';
+import { ACTOR_FIELD, actorFieldChanges } from './actor-field.ts';
 import { DROPPED_FIELD, droppedFieldChange, HostingCell } from './hosting-cell.ts';
 
 /** A machine that was stored with `persist`. */

@@ -48,3 +48,15 @@ export interface CellRecord {
   /** The messages that wait for the disk. */
   readonly unsent: readonly Extract<ActorOutput, { readonly kind: 'send' }>[];
 }
+
+/** The cause of a step, and the caller that waits for it. */
+export interface StepCause {
+  /** The event type. Unset for timers and promise results: refusing those would leave the machine waiting for ever. */
+  readonly type?: string | undefined;
+  readonly entry?: ArrivedMessage | undefined;
+  readonly isTimer?: boolean;
+  /** Set for the first step after a start: the stored record that was restored, if any. */
+  readonly start?: { readonly record: unknown };
+  /** Settles the promise of `spawn`. */
+  readonly spawn?: { resolve(): void; reject(error: unknown): void } | undefined;
+}

@@ -1,7 +1,8 @@
 import { OwnerDirectory } from '../client/directory.ts';
 import type { RowFilter } from '../contract/store.ts';
 import type { Ownership } from '../hosts/ownership.ts';
-import { readableOf, stateIfReadable } from '../row/state.ts';
+import { stateIfReadable } from '../row/state.ts';
+import { readableOf } from '../row/stored-snapshot.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { pauseAfter } from '../shared/pace.ts';
 import type { BatchedTable } from '../table/batched-table.ts';

@@ -2,7 +2,8 @@ import { stillHolds } from '../releases/rows.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
 import { applyPatch, createPatch, type Patch } from '../values/patch.ts';
 import { packBytes, unpackBytes } from '../values/values.ts';
-import { type EntityState, type StoredAnswers, storedSnapshotOf } from './state.ts';
+import type { EntityState, StoredAnswers } from './state.ts';
+import { storedSnapshotOf } from './stored-snapshot.ts';
 
 // A request that is repeated after a lost answer or a failover must get the snapshot after its own event. So a row
 // keeps each replaced snapshot whose caller may still wait for it, as a patch of the next one.

@@ -1,13 +1,13 @@
-import { type ActorRecord, leafPathsOf, traitsByKey } from '@synod/statechart/internal/host';
+import { type ActorRecord, leafPathsOf } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
-import type { StoredOutcome, StoredSnapshot } from '../requests/requests.ts';
+import type { StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ReadableRange } from './readable.ts';
-import { firstTimerOf, type PromiseFailures, promisesOf, timersOf } from './unfinished.ts';
+import { firstTimerOf, type PromiseFailures } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
 
@@ -260,40 +260,6 @@ export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | nu
 
 /** Whether the entity was parked because it did not fit its machine. */
 export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
-
-export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): StoredSnapshot | null {
-  if (!state.actor) return null;
-  const { value, context, output } = state.actor.snapshot as ActorRecord['snapshot'] & { output: unknown };
-  const status = entityStatusOf(state) as EntityStatus;
-  const traits = traitsByKey(state.actor.traits)?.get('snapshot');
-  const { revision, updatedAt } = state;
-  const error = state.error ?? undefined;
-  const timers = timersOf(state.actor);
-  const promises = promisesOf(state.actor.snapshot, state.failures);
-  const runs = state.runs?.map(({ id, path }) => [id, path.join('/')] as const);
-  const readable = readableOf(state);
-  return {
-    value,
-    context,
-    output,
-    traits,
-    status,
-    error,
-    revision,
-    updatedAt,
-    timers,
-    promises,
-    runs,
-    outcome,
-    readable,
-  };
-}
-
-/** Without a stored range, only the entity's own version and later ones can read it. */
-export function readableOf({ actor, readable }: EntityState): ReadableRange {
-  const version = versionOf(actor);
-  return readable?.[0] === version ? readable : [version, version];
-}
 
 /** When a row with `unsent` messages has work, in the form of the column `wakeAt`. */
 export function wakeTimeOf(state: EntityState, unsent: number): number | null {

@@ -14,7 +14,8 @@ import type { EntitySettings } from '../settings/settings.ts';
 import { entityActorName } from '../values/ids.ts';
 import { droppedOf } from './dropped.ts';
 import { readableRangeOf } from './readable.ts';
-import { type EntityState, storedSnapshotOf, versionOf } from './state.ts';
+import { type EntityState, versionOf } from './state.ts';
+import { storedSnapshotOf } from './stored-snapshot.ts';
 
 // Shows a stored entity as this instance's machine would restore it. It stores nothing, and runs no effect.
 

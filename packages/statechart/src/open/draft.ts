@@ -2,6 +2,7 @@ import type { AnyStateMachine, Snapshot } from 'xstate';
 import { pathOf } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { dialectOf } from '../dialect.ts';
+import { markPunctual } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
 import type { TimerRequest } from './actions.ts';
 import { delayInvalidError, systemIdTakenError } from './failures.ts';
@@ -199,6 +200,7 @@ export class ActorTreeDraft {
     const timer = this.#timers[index];
     assert(timer, `timer ${index} is set`);
     this.#timers = withFirstTimerFired([timer, ...this.#timers.toSpliced(index, 1)]);
+    markPunctual(timer.event);
     return timer;
   }
 

@@ -2,13 +2,12 @@ import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { ActorStandIn, nameUnnamed, PARENT, ParentStandIn, parentOf, pathOf } from '../actor.ts';
 import { VirtualEnvironment } from '../ambient/environment.ts';
 import { assert } from '../assert.ts';
-import { markPunctual } from '../due-time.ts';
 import type { SynodError } from '../errors.ts';
 import type { CalledAction } from '../with-executor.ts';
 import { type ActionHost, performAction, type TimerRequest } from './actions.ts';
 import { ActorTreeDraft } from './draft.ts';
 import { eventLoopError, handlesErrorOf, isUserCodeError, MAX_EVENTS_PER_INSTANT, wildcardError } from './failures.ts';
-import { withTimerTimestamp } from './hosted.ts';
+import { dueEventOf } from './hosted.ts';
 import type { ActorTreeState, PureActorRef, PureActorState, PureStepInput, PureStepResult } from './open-world.ts';
 import type { InternedOutcomes } from './outcomes.ts';
 import { machineLabelOf, PureStepRecorder } from './record.ts';
@@ -71,7 +70,7 @@ export class StepExecution implements ActionHost {
     if (stimulus.kind === 'wait') return this.#wait(stimulus.ms, stimulus.lateMs);
     if (stimulus.kind === 'fire') {
       const { target, event } = this.draft.fire(stimulus.index);
-      return this.relay(target, markPunctual(event));
+      return this.relay(target, event);
     }
     const { ref, snapshot } = this.draft.running(stimulus.path, stimulus.nth);
     switch (stimulus.kind) {
@@ -201,10 +200,7 @@ export class StepExecution implements ActionHost {
       if (!timer) return;
       if (passedMs > 0) this.#events = 0;
       left -= passedMs;
-      this.relay(
-        timer.target,
-        this.#shared.hosted ? withTimerTimestamp(timer.event, lateMs) : markPunctual(timer.event),
-      );
+      this.relay(timer.target, dueEventOf(timer.event, this.#shared.hosted, lateMs));
     }
   }
 

@@ -24,21 +24,14 @@ import { requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
 import { EntityCell } from './entity-cell.ts';
+import type { MachineListener } from './listener.ts';
 import { withoutSecrets } from './logged-error.ts';
 import { parkingOf } from './parking.ts';
 import { EntityPromises } from './promises.ts';
 import { offerProgress } from './report.ts';
 import { noteNewRuns, RunMemory } from './runs.ts';
-import type { SqlWrites } from './sql-call.ts';
 import { Waiters } from './waiters.ts';
 import { type CallWait, cancelledActors, isLeftToNextOwner } from './waits.ts';
-
-export interface MachineListener extends SqlWrites {
-  /** Asks for a commit. */
-  flush(): void;
-  /** Receives each step that is stored and can no longer be undone, and each stored undo. */
-  publish(step: Pick<RowStep, 'kind' | 'state' | 'messages'>): void;
-}
 
 /** Takes the steps of one entity, and carries them out once the driver has stored them. It never waits. */
 export class EntityMachine implements CellDriver {

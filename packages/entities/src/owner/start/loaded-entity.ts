@@ -9,7 +9,8 @@ import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { WriteCarrier } from '../commit/row-writer.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';
-import { EntityMachine, type MachineListener } from '../driver/machine.ts';
+import type { MachineListener } from '../driver/listener.ts';
+import { EntityMachine } from '../driver/machine.ts';
 import type { RowStep, StepCause } from '../step/step.ts';
 import { Attempt } from './attempt.ts';
 

@@ -4,7 +4,8 @@ import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts
 import { isFromApp } from '../../row/app-messages.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
-import { type EntityState, entityStatusOf, type OutboxMessage, readableOf, storedSnapshotOf } from '../../row/state.ts';
+import { type EntityState, entityStatusOf, type OutboxMessage } from '../../row/state.ts';
+import { readableOf, storedSnapshotOf } from '../../row/stored-snapshot.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values/values.ts';
