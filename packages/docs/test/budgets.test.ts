@@ -4,11 +4,11 @@ import { pageFiles } from '../src/paths.ts';
 
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
-  { part: 'the book', files: /^packages\/docs\/book\//, words: 44_230 },
-  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_000 },
+  { part: 'the book', files: /^packages\/docs\/book\//, words: 44_240 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 995 },
   { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_120 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 30_770 },
-  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_820 },
+  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 13_815 },
   { part: 'the changelog', files: /^CHANGELOG/, words: 6_340 },
   { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_220 },
 ];

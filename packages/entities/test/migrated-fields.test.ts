@@ -8,11 +8,12 @@ const FORMATS = ['../src/row/state.ts', '../../statechart/src/host/record.ts'];
 
 /** A migration converts or renames these fields, or their parts. */
 const MIGRATED = {
-  ActorRecord: 'machineVersion snapshot timers traits',
+  ActorRecord: 'machineVersion snapshot timers schedules traits',
+  ScheduleRecord: 'source name',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
-  TimerRecord: 'source target id event delayMs dueAt isDeadline time',
-  EntityState: 'actor outbox page enteredAt kept runs dropped droppedFields',
+  TimerRecord: 'source target id event delayMs dueAt isDeadline time schedule',
+  EntityState: 'actor outbox page enteredAt kept runs dropped droppedFields readable',
   KeptRecord: 'message',
   DroppedRecord: 'fields',
   DroppedFields: 'fields',
@@ -24,6 +25,7 @@ const MIGRATED = {
 /** These fields describe the past. A kept answer goes only to the instance that has asked the earlier version. */
 const HISTORICAL = {
   FiredTimes: 'deadlines schedule',
+  ScheduleRecord: 'position',
   SnapshotRecord: 'error',
   EntityState: 'error failures history',
   RowContent: 'answers',

@@ -252,7 +252,9 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
   });
 
   test.for(['answer', 'request'])('resolves a commit whose %s is the fifth loss', async (lost) => {
-    const work = vi.fn<Work>((args) => (work.mock.calls.length < 5 ? args.client.query(DISCONNECT) : add(args)));
+    const work = vi.fn<Work>(
+      (args): ReturnType<Work> => (work.mock.calls.length < 5 ? args.client.query(DISCONNECT) : add(args)),
+    );
     const pool = interceptingPool(server.url, async (send) => {
       if (lost === 'answer') await send();
       throw new Error('connection lost');
@@ -264,7 +266,9 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
   });
 
   test('counts no loss after which the database does not answer', async () => {
-    const work = vi.fn<Work>((args) => (work.mock.calls.length <= 6 ? args.client.query(DISCONNECT) : add(args)));
+    const work = vi.fn<Work>(
+      (args): ReturnType<Work> => (work.mock.calls.length <= 6 ? args.client.query(DISCONNECT) : add(args)),
+    );
     const pool = postgresPool(server.url).on('connect', (client) => {
       const query = client.query.bind(client);
       client.query = ((config: pg.QueryConfig, values: []) =>
