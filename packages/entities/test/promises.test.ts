@@ -204,13 +204,20 @@ describe('a stored promise', () => {
 
   it('does not start after its deadline under `persist`', async () => {
     const [charge, clock] = [vi.fn(never), createVirtualClock()];
-    const system = await createSystem({ node: 'a', clock, storage: createMemoryStorage() });
+    const codes: string[] = [];
+    const system = await createSystem({
+      node: 'a',
+      clock,
+      storage: createMemoryStorage(),
+      log: ({ code }) => codes.push(code),
+    });
     const spawn = () => system.spawn('order', orderWith(charge, 30_000), { persist: true });
     await (await spawn()).stop();
     await clock.advance(60_000);
     const order = await spawn();
     await clock.advance(1_000);
     expect([order.getSnapshot().value, charge.mock.calls.length]).toEqual(['expired', 1]);
+    expect(codes).toEqual(['PROMISE_ABANDONED']);
     await system.shutdown();
   });
 
