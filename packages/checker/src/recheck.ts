@@ -31,7 +31,7 @@ export interface RecheckOptions extends Pick<CheckOptions, 'order' | 'seed' | 'm
 export interface RecheckResult {
   /** The violation and the steps that lead to it. Undefined if the search found none. */
   readonly violation: string | undefined;
-  /** What the search covered, in one sentence. */
+  /** The extent of the search, in one sentence. */
   readonly covered: string;
 }
 

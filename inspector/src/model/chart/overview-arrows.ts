@@ -49,7 +49,7 @@ export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly strin
     edges.every((other) => other.from !== edge.from || sharing(other) >= sharing(edge));
   const kept = edges.filter((edge) => isUsual(edge) || isLeastShared(edge));
   if (kept.length <= EDGES.many) return kept;
-  // Of too many, those go that lead back or skip states.
+  // If too many arrows remain, the edges that lead back or skip states become notes.
   const onward = edges.filter((edge) => !isBackward(edge));
   const skips = (edge: OutlineEdge) =>
     reachedFrom(

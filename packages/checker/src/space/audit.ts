@@ -14,7 +14,7 @@ import { DependenceProbe, type FixedValue } from './dependence.ts';
 import { fieldsOf } from './exact-keys.ts';
 import type { VariantScope } from './variants.ts';
 
-/** What a check has found besides its verdicts. All its searches add to the same lists. */
+/** The warnings and fixed values of a check. All its searches add to the same lists. */
 export interface AuditFindings {
   readonly warnings: ProtocolWarning[];
   readonly fixed: FixedValue[];

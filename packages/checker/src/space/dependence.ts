@@ -107,7 +107,7 @@ export class DependenceProbe {
     }
   }
 
-  /** What a search reads from a step besides its context. It ignores delays, and overwrites `at` of each event. */
+  /** The state, timers and outputs of a step. Delays and `at` are left out, because a search ignores them. */
   #effectsOf(step: HostStep): readonly unknown[] {
     return [
       step.snapshot.value,

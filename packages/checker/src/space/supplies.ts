@@ -9,7 +9,7 @@ import type { EventObject } from 'xstate';
 /** The seeds whose first random numbers are 0 and almost 1. */
 const EXTREME_SEEDS = [2_463_401_483, 52_078_625] as const;
 
-/** What `nextRandom` adds to its state. A seed that is smaller by this gives the same numbers, one call later. */
+/** The increment of `nextRandom`'s state. A seed that is smaller by it gives the same numbers, one call later. */
 const SEED_STEP = 0x6d2b79f5;
 
 /** The seed of the member with this index. From draw 3 on, the members have different seeds. */

@@ -165,7 +165,7 @@ function commandOf({ name }: Specification, model: Model, nodes: number, options
   ].join(' ');
 }
 
-/** What a test needs to repeat this search. Only a breadth-first search can be bounded by the length of a run. */
+/** The options with which a test repeats this search. A run's length bounds only a breadth-first search. */
 function savedSearchOf(options: CheckCommandOptions, { states }: CheckResult): Pick<CounterexampleOrigin, 'search'> {
   const { search: order, seed, maxDepth, symmetry, reduction } = options;
   const search = {
