@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import { defineProtocol, forgetting } from '../src/index.ts';
 
@@ -10,9 +10,12 @@ it('forgetting makes fields no longer durable', () => {
   expect(forgetting('view', 'log')(voter).durable).toEqual([]);
 });
 
-it('forgetting refuses to return the correct protocol as a mutant', () => {
-  expect(() => forgetting('veiw')(voter)).toThrow(
-    'forgetting("veiw") changes nothing; its durable fields are [view,log]',
-  );
-  expect(() => forgetting(['view'] as never)(voter)).toThrow('forgetting(["view"]) changes nothing');
+it('forgetting warns of each name that is not a durable field', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  expect(forgetting('veiw', 'log')(voter).durable).toEqual(['view']);
+  expect(forgetting(['view'] as never)(voter).durable).toEqual(['view', 'log']);
+  expect(warn.mock.calls.flat()).toEqual([
+    expect.stringContaining('forgetting("veiw") changes nothing in voter; its durable fields are [view,log].'),
+    expect.stringContaining('forgetting(["view"]) changes nothing'),
+  ]);
 });

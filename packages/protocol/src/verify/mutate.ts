@@ -1,4 +1,4 @@
-import { assert } from '@synod/statechart/internal';
+import { assert, warnOnce } from '@synod/statechart/internal';
 import type { Protocol } from '../define/protocol.ts';
 
 /** A mutation that replaces guards, actions or delays of a protocol's machine, by name. */
@@ -17,16 +17,15 @@ export const replacing =
     return { ...protocol, machine: machine.provide(given) };
   };
 
-/** A mutation that makes these fields no longer durable, so a crash loses them. It fails if none of them is durable. */
+/** A mutation that makes these fields no longer durable, so a crash loses them. Any other name gets a warning. */
 export const forgetting =
   (...fields: readonly string[]) =>
   (protocol: Protocol): Protocol => {
     const { name, durable } = protocol;
-    const kept = durable.filter((field) => !fields.includes(field));
-    const given = fields.map((field) => JSON.stringify(field)).join(', ');
-    assert(
-      kept.length < durable.length,
-      `${name}: forgetting(${given}) changes nothing; its durable fields are [${durable}]`,
-    );
-    return { ...protocol, durable: kept };
+    for (const field of fields.filter((each) => !durable.includes(each)))
+      warnOnce(
+        'OPTION_UNKNOWN',
+        `forgetting(${JSON.stringify(field)}) changes nothing in ${name}; its durable fields are [${durable}].`,
+      );
+    return { ...protocol, durable: durable.filter((field) => !fields.includes(field)) };
   };
