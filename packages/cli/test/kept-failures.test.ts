@@ -136,9 +136,11 @@ it('the explanation names the changed values in its headline, also with --json',
   ]);
 });
 
-it('--as-test asks for the module of a protocol that is not built in', async () => {
+it('--as-test writes the test of a protocol that it cannot find, and asks for its module', async () => {
   const project = await newProject();
   const file = join(project, 'found.json');
   await synod('check', await plant(project, 'increment', 'overwrites'), '--save', file);
-  expect(await synod('replay', file, '--as-test')).toMatchObject({ code: 2, err: expect.stringContaining('--module') });
+  const written = { code: 0, out: expect.stringContaining('specification'), err: expect.stringContaining('--module') };
+  expect(await synod('replay', file, '--as-test')).toMatchObject(written);
+  expect(await synod('replay', file, '--as-test', '--module', 'later.ts')).toMatchObject(written);
 });

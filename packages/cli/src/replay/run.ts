@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { writeText } from '@synod/files/internal';
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
@@ -157,11 +158,15 @@ function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined
       '--as-test requires a replay file or a counterexample, and this is a trace, which cannot be run again.',
     );
   const { protocol } = run.file;
-  if (module === undefined && !isSpecification(protocol))
-    throw usageError(`${protocol} is not a built-in protocol; give its module or folder with --module.`);
-  if (module === undefined && isSpecificationName(protocol))
+  const named = module ?? protocol;
+  if (!isSpecification(named))
+    output.remark(
+      `The protocol ${named} was not found; give its module or folder with --module, or correct the import.`,
+    );
+  else if (module === undefined && isSpecificationName(protocol))
     output.remark(`The test imports the built-in protocol ${protocol}. To test your own, add --module.`);
-  const located = locateSpecification(module ?? protocol).module;
+  const missing = module === undefined ? `@synod/machines/${protocol}` : resolve(module);
+  const located = isSpecification(named) ? locateSpecification(named).module : missing;
   const { module: path } = relativeImportOf({ module: located, name: 'specification' }, out);
   const specifier = syntaxOfFile(out).specifierOf(path);
   return run.kind === 'replay' ? asTest(run.file, { module: specifier }) : testOfCounterexample(run.file, specifier);
