@@ -137,7 +137,8 @@ export class EntityHandle {
     });
     const isAwaited = (snapshot: SnapshotCopy) => {
       // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
-      if (snapshot[IS_MIGRATED]) throw entityTooNewError(this.#settings.name, this.#settings.version);
+      const { name, version, knowsVersion } = this.#settings;
+      if (snapshot[IS_MIGRATED] && knowsVersion) throw entityTooNewError(name, version);
       if (predicate(snapshot)) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'

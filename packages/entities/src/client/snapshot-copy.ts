@@ -97,7 +97,8 @@ export class SnapshotCopy {
   }
 
   #checkReadable(): void {
-    if (this.isTooNew) throw entityTooNewError(this.#settings.name, this.#settings.version);
+    const { name, version, knowsVersion } = this.#settings;
+    if (this.isTooNew && knowsVersion) throw entityTooNewError(name, version);
   }
 
   /** Undefined in a state that the machine does not have. */

@@ -39,6 +39,8 @@ export interface EntitySettings
   extends Pick<EntitiesOptions, 'system' | 'name' | 'machine' | 'migrate' | 'fields'>,
     Readonly<Record<NumericOption, number>> {
   readonly version: number;
+  /** False for a client without the option `version`, whose machine may well be the latest. */
+  readonly knowsVersion: boolean;
   readonly redact: readonly string[];
   /** Undefined without the option `validate`. */
   readonly schemas: ArgumentSchemas | undefined;
@@ -125,7 +127,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     warn,
     wallTime: () => wallTime(clock),
   };
-  return { ...numbers, ...services, name, machine, version, migrate, fields, redact, schemas, isHost, url, instance };
+  const versions = { version, migrate, knowsVersion: isHost || options.version !== undefined };
+  return { ...numbers, ...services, ...versions, name, machine, fields, redact, schemas, isHost, url, instance };
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate

@@ -40,7 +40,7 @@ const apiOf = (claims: Entities, hiddenBy: string) =>
 async function deployment(host: boolean, machine = machineWith('waiting'), options = RENAMING) {
   const world = new TestInstances();
   const current = await world.open('new', machine, options);
-  const old = await world.open('old', machineWith('review'), { host });
+  const old = await world.open('old', machineWith('review'), { host, ...(!host && { version: 1 }) });
   await world.settle(current.get('1').create({}));
   const api = apiOf(old, 'isPrivate');
   const call = async (line: string, body?: unknown, headers = {}) => {
@@ -95,6 +95,15 @@ describe.each([true, false])('an old instance with host: %s', (host) => {
     expect(await world.settle(next())).toMatchObject({ id: '1', error: TOO_NEW });
     expect(await world.settle(Promise.race([next(), world.sleep(21_000).then(() => 'open')]))).toBeUndefined();
   });
+});
+
+it('a client without a version is only warned in its own code, and still shows no migrated entity', async () => {
+  const { world } = await deployment(true);
+  const script = await world.open('script', machineWith('waiting'), { host: false });
+  const snapshot = await world.settle(script.get('1').waitFor((each) => each.hasTag('open')));
+  expect([snapshot.can(APPROVE), snapshot.isTooNew]).toEqual([true, true]);
+  expect(world.logs).toContainEqual(expect.objectContaining({ ...TOO_NEW, node: 'script' }));
+  expect((await world.settle(apiOf(script, 'isPrivate')(requestOf('ann', 'GET 1')))).status).toBe(503);
 });
 
 it('a write that was applied is never reported as without effect', async () => {
