@@ -43,6 +43,7 @@ export interface OwnerContext extends OwnershipTable, OwnerHealth {
   readonly evict: OwnershipUpdate['evict'];
   readonly sentAt: number;
   readonly answeredAt: number;
+  readonly leaseEndsAt: number;
   /** Whether the embedder has asked for a read since the last update was sent. */
   readonly wantsRefresh: boolean;
   readonly wantsToLeave: boolean;
@@ -83,6 +84,8 @@ export type OwnerEvent =
         }
       | ({ readonly type: 'owner.health' } & OwnerHealth)
       | { readonly type: 'owner.demand'; readonly demands: readonly VersionDemand[] }
+      /** The process has not run for `ms` milliseconds. */
+      | { readonly type: 'owner.blocked'; readonly ms: number }
       | { readonly type: 'update.failed'; readonly heartbeat: number }
       | { readonly type: 'member.silent'; readonly id: string; readonly heartbeat: number }
     ));
@@ -109,7 +112,7 @@ export function initialContext(input: OwnerInput): OwnerContext {
     ...{ store, server, heartbeatMs, joinAfterMs, incarnation },
     member: { id, node, url, version, leaseMs, heartbeat: 0, isLeaving: input.needsContact ?? false },
     ...{ members: [], shards: [], wanted: [], held: [], silentMs: {}, evict: [] },
-    ...{ sentAt: 0, answeredAt: 0, wantsRefresh: false, wantsToLeave: false, isReturning: false },
+    ...{ sentAt: 0, answeredAt: 0, leaseEndsAt: 0, wantsRefresh: false, wantsToLeave: false, isReturning: false },
     ...{ demands: [], spent: {}, isFit: true, contacts: {} },
   };
 }

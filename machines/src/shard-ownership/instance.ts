@@ -33,7 +33,10 @@ const machine = setup({
           states: {
             joining: { on: { 'lease.renewed': { target: 'held', actions: 'evictPredecessors' } } },
             held: {
-              on: { 'lease.ended': { target: 'lapsed', actions: 'loseAll' } },
+              on: {
+                'lease.ended': { target: 'lapsed', actions: 'loseAll' },
+                'owner.blocked': { actions: 'extendLease' },
+              },
               initial: 'serving',
               states: {
                 serving: { always: { guard: 'wantsToLeave', target: 'leaving' } },

@@ -74,8 +74,15 @@ export const leaseActions = {
   }),
   stopWaiting: act(() => ({ cancel: 'update.late' })),
   renewLease: act(({ member, sentAt }, { at }) => ({
+    change: { leaseEndsAt: sentAt + member.leaseMs },
     ...timer('lease.ended', sentAt - at + member.leaseMs),
     raise: { type: 'lease.renewed', at },
+  })),
+  // A blocked instance could not ask the store. The next answer shows which shards it still has, and until then the
+  // tokens fence its commits.
+  extendLease: act('owner.blocked', ({ leaseEndsAt }, { ms, at }) => ({
+    change: { leaseEndsAt: leaseEndsAt + ms },
+    ...timer('lease.ended', leaseEndsAt + ms - at),
   })),
   watchMembers: act('Table', (owner, { members, at }) => {
     // Cap the elapsed time, so that a store outage or a pause of this instance does not make other members look

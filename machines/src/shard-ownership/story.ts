@@ -12,6 +12,7 @@ export const instanceStory: StoryView = {
     '> open.standing.aside': 'stands aside, because it cannot serve the others',
     '> closed': 'removes itself from the table',
     evictSilent: 'evicts {event.id}, whose heartbeat has stopped',
+    extendLease: 'was blocked for {event.ms} ms, which do not count toward its lease',
     takePart: 'asks for its share of the shards',
     noteHealth: 'learns which members can reach it',
     noteDemands: 'learns that shard {event.demands.0.shard} needs version {event.demands.0.version}',

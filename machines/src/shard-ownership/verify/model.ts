@@ -35,6 +35,7 @@ export function instanceMembers(node: string, input: Partial<OwnerInput>, stepMs
 interface Scenario {
   readonly favouriteLeaves?: boolean;
   readonly favouriteIsOlder?: boolean;
+  readonly favouriteIsBlocked?: boolean;
   readonly needsContact?: boolean;
   /** Events that replace the steps of the servers. */
   readonly events?: (names: readonly string[], favourite: string) => ExternalRequest[];
@@ -76,6 +77,7 @@ const scenario =
     const leave: ExternalRequest[] = favouriteLeaves
       ? [{ to: address('owner', favourite), event: { type: 'owner.leave' } }]
       : [];
+    const blocked = { to: address('owner', favourite), event: { type: 'owner.blocked', ms: 7_000 } };
     // No time passes in the checker. With heartbeats longer than the lease, each answer sets the timers for evictions.
     const inputOf = (node: string) => ({
       heartbeatMs: 10_000,
@@ -89,6 +91,7 @@ const scenario =
       requests: events?.(names, favourite) ?? [
         ...names.map((node) => ({ to: address('server', node), event: { type: 'server.step' } })),
         ...leave,
+        ...(rest.favouriteIsBlocked ? [blocked] : []),
       ],
       requestMayCome,
       network: { order: 'fifo' },
@@ -170,6 +173,13 @@ export const models: readonly Model[] = [
     nodes,
     configure: scenario({ early: { timers: /^silent/, updates: 2 } }),
     expected: [{ nodes: 2, distinct: 23_339, depth: 48 }],
+  },
+  {
+    name: 'blocked',
+    about: 'The owner on the ring may extend its lease after a block, also while the other instance evicts it.',
+    nodes,
+    configure: scenario({ favouriteIsBlocked: true, early: { timers: /^silent/, updates: 2 } }),
+    expected: [{ nodes: 2, distinct: 69_923, depth: 49 }],
   },
   {
     name: 'demand',

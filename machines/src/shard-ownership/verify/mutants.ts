@@ -38,6 +38,15 @@ export const mutants: readonly Mutant[] = [
     simulate: inSwarm('partition'),
   },
   {
+    name: 'trusts-extended-lease',
+    mistake: 'A blocked instance takes its extended lease for a renewal, and does not ask the store.',
+    source: 'the others may have evicted it meanwhile',
+    role: 'instance',
+    mutate: replacing({ extendLease: act(() => ({ cancel: 'update.due' })) }),
+    violates: ['Convergence'],
+    check: { model: 'blocked' },
+  },
+  {
     name: 'ignores-versions',
     mistake: 'The ring includes members that are too old to read the entities of a shard.',
     source: 'a machine refuses records of a later version',

@@ -8,17 +8,21 @@ import {
   type VersionDemand,
 } from '@synod/machines/internal/shard-ownership';
 import { instance } from '@synod/machines/shard-ownership';
-import type { Actor } from '@synod/runtime';
+import type { Actor, Timer } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, filter, firstValueFrom, takeUntil } from 'rxjs';
 import type { EmittedFrom } from 'xstate';
 import type { EntitySettings } from '../settings/settings.ts';
+import { watchEventLoop } from './event-loop.ts';
 import type { HostHealth } from './health.ts';
 import { newestStayingVersion } from './members.ts';
 
 /** A lone instance needs this many updates to join, take part, and claim its shards. */
 const START_UPDATES = 3;
+
+/** The event loop is checked this often per lease. */
+const LOOP_CHECKS = 10;
 
 /** Shards that the protocol wants drained. It allows a drain to take any time. */
 export interface MovePlan {
@@ -83,6 +87,7 @@ class OwnerDriver implements Ownership {
   readonly #updates = new Set<Promise<void>>();
   /** The demands of this turn of the event loop, by shard. */
   readonly #demands = new Map<number, VersionDemand>();
+  readonly #loopWatch: Timer | undefined;
   #error: unknown;
   #hasLoggedLapse = false;
   #isRefreshing = false;
@@ -98,6 +103,13 @@ class OwnerDriver implements Ownership {
     options.health?.current$.subscribe((health) => void this.#dispatch({ type: 'owner.health', ...health }));
     // The streams of a killed system do not complete.
     void options.system.closed.then(() => this.#stopped());
+    const { clock } = internalsOf(options.system).host;
+    if (!this.#isEndless)
+      this.#loopWatch = watchEventLoop(clock, options.leaseMs / LOOP_CHECKS, (ms) => this.#blocked(ms));
+  }
+
+  get #isEndless(): boolean {
+    return this.#options.leaseMs >= Number.MAX_SAFE_INTEGER;
   }
 
   get failure(): unknown {
@@ -133,14 +145,13 @@ class OwnerDriver implements Ownership {
   async handOver(): Promise<void> {
     await this.#dispatch({ type: 'owner.leave' });
     this.#options.server.moves?.check();
-    // An endless lease would wait for a broken store forever.
-    const isEndless = this.#options.leaseMs >= Number.MAX_SAFE_INTEGER;
     const ended$ = this.#actor.snapshots$.pipe(
       takeUntil(this.#options.system.closed),
       filter(
         (snapshot) =>
           !snapshot.matches({ open: { lease: { held: 'leaving' } } }) ||
-          (isEndless && snapshot.matches({ open: { update: 'failed' } })),
+          // An endless lease would wait for a broken store forever.
+          (this.#isEndless && snapshot.matches({ open: { update: 'failed' } })),
       ),
     );
     await firstValueFrom(ended$, { defaultValue: undefined });
@@ -176,6 +187,17 @@ class OwnerDriver implements Ownership {
       internalsOf(system).host.warn('ENTITY_STORE_REWOUND', text);
       server.revalidate?.();
     }
+  }
+
+  #blocked(ms: number): void {
+    const { system, name, leaseMs } = this.#options;
+    const { host } = internalsOf(system);
+    const snapshot = this.#actor.getSnapshot();
+    void this.#dispatch({ type: 'owner.blocked', ms });
+    if (!snapshot.matches({ open: { lease: 'held' } }) || host.clock.now() < snapshot.context.answeredAt + leaseMs)
+      return;
+    const text = `The event loop was blocked, or the process paused, for at least ${ms} ms. So this host has not renewed its lease for the entities "${name}" within their leaseMs of ${leaseMs}, and another host may repeat its promises.`;
+    host.warn('ENTITY_HOST_BLOCKED', text);
   }
 
   #move(all: readonly { readonly shard: number; readonly token: number }[]): void {
@@ -237,6 +259,7 @@ class OwnerDriver implements Ownership {
   #stopped(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
+    this.#loopWatch?.cancel();
     const running = this.#actor.getSnapshot().context.held.filter(({ phase }) => phase !== 'stopped');
     if (running.length > 0) this.#options.server.lose(running.map(({ shard }) => shard));
   }
