@@ -6,6 +6,7 @@ export { activeStates } from './model/chart/active.ts';
 export { activeLeaves, pathToState, shortStateName, stateLabel, transitionsByRef } from './model/chart/lookup.ts';
 export { labelledChartOf } from './model/code/labels.ts';
 export type { NarratedStory, StoryLine } from './model/narrator/text.ts';
+export { shortEventName } from './model/store/record-text.ts';
 export { skewSchema } from './model/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/controls.ts';
 export type { LabChoicePoint, LabGraph } from './model/system/lab.ts';
@@ -23,6 +24,7 @@ export {
   type MutatedStep,
   mainViolation,
   type RecordRange,
+  type Stall,
   type Verdicts,
 } from './model/system/verdicts.ts';
 export { formatDelay } from './model/time-text.ts';

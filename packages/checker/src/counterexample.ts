@@ -52,11 +52,13 @@ class CounterexampleBuilder {
   readonly #records: TraceRecord[] = [];
   readonly #recorder = new Recorder(
     (record) => this.#records.push(record),
-    (change) => this.changes.push(change),
+    (change) => this.changes.push({ ...change, timers: change.up ? this.#timers.map(({ id }) => id) : [] }),
   );
   /** Envelopes in flight, by receiver and event. */
   readonly #inFlight = new Map<string, Envelope[]>();
   #at = 0;
+  /** The timers of the actor whose start or step is being recorded. */
+  #timers: ActorState['timers'] = [];
   #partition: TraceFault = { kind: 'partition' };
 
   constructor(space: StateSpace, path: ModelPath) {
@@ -67,6 +69,7 @@ class CounterexampleBuilder {
   build(cycleFrom: number | undefined): Counterexample {
     for (const [index, actor] of this.#space.actors.entries()) {
       const state = actor.state(this.#path.rows[0]?.[index] as number);
+      this.#timers = state.timers;
       this.#recorder.spawn(0, actor.address, actor.protocol, state.snapshot as AnyMachineSnapshot, false);
     }
     for (const [index, actor] of this.#space.actors.entries()) this.#send(index, actor.start(), ALL_MESSAGES);
@@ -137,6 +140,7 @@ class CounterexampleBuilder {
     if (!message && state.timers.some((timer) => timer.event === number))
       this.#recorder.record(this.#at, actor.node, { type: 'timer.fired', actor: actor.address, id: event.type });
     if (!outcome) return;
+    this.#timers = actor.state(outcome.next).timers;
     if (outcome.failure !== undefined) {
       this.#recorder.record(this.#at, actor.node, { type: 'receive', actor: actor.address, event });
       this.#recorder.record(this.#at, actor.node, { type: 'crash', actor: actor.address, reason: outcome.failure });
@@ -219,6 +223,7 @@ class CounterexampleBuilder {
       const state = actor.state(after[index] as number);
       this.#recorder.record(this.#at, node, { type: 'restart', actor: actor.address, attempt: 1 });
       const recovered = Object.keys(actor.state(before[index] as number).durable).length > 0;
+      this.#timers = state.timers;
       if (state.snapshot) this.#recorder.spawn(this.#at, actor.address, actor.protocol, state.snapshot, recovered);
       this.#send(index, actor.start(state.durable), ALL_MESSAGES);
     }

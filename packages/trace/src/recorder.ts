@@ -27,6 +27,8 @@ export interface ActorChange {
   readonly snapshot: TracedSnapshot;
   /** The event of a step. */
   readonly event?: EventObject;
+  /** The ids of the running timers. Only in a model's run, whose records do not show them. */
+  readonly timers?: readonly string[];
 }
 
 /**

@@ -114,7 +114,7 @@ describe('the deciding step', () => {
 
   it('of a stuck run is the timeout whose message would change its receiver', { tags: ['exhaustive'] }, async () => {
     expect((await explain('heartbeat-detector', 'says-it-once')).why).toMatch(
-      /q2 stays in suspected.*It goes wrong after step \d+: q1 .*correct protocol: Suspicion to q2/s,
+      /It goes wrong after step \d+: q1 .*correct protocol: Suspicion to q2.*at the end:.*q2: suspected, timer/s,
     );
   });
 

@@ -5,7 +5,7 @@ import { Wrapped } from '../../ui/name.tsx';
 /** Shows the values that violate a property, and who waits for whom. */
 export function EvidencePanel() {
   if (!shownExplanation.value) return null;
-  const { facts, waits, notes, scenario } = shownExplanation.value;
+  const { facts, waits, notes, scenario, actors } = shownExplanation.value;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the panel scrolls, and may contain no button
     <section class="nodes why evidence" aria-label="What is wrong" tabIndex={0}>
@@ -26,6 +26,14 @@ export function EvidencePanel() {
             <button type="button" onClick={() => goToStoryLine(note)}>
               {note.text}
             </button>
+          </li>
+        ))}
+      </ul>
+      {actors.length > 0 && <h3>Each actor at the end</h3>}
+      <ul>
+        {actors.map(({ who, text }) => (
+          <li key={who} class="why-wait">
+            <strong>{who}</strong>: {text}
           </li>
         ))}
       </ul>

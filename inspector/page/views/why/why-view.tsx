@@ -16,12 +16,12 @@ const NOT_REPEATED =
 export function WhyView() {
   if (!shownExplanation.value) return null;
   if (showsApp.value) return <WhyOfApp report={shownExplanation.value} />;
-  const { deciding, steps } = shownExplanation.value;
+  const { deciding, steps, stepsHeading } = shownExplanation.value;
   return (
     <section class="why" aria-label="Why">
       {!verdicts.value?.diagnosis && <p>{NOT_REPEATED}</p>}
       {deciding && <Decision deciding={deciding} />}
-      {steps.length > 0 && <h3>The steps that matter</h3>}
+      {steps.length > 0 && <h3>{stepsHeading}</h3>}
       <ol>
         {steps.map((step) => (
           <li key={step.index} class={step.index === deciding?.index ? 'culprit' : undefined}>

@@ -11,6 +11,8 @@ export function reportLines({
   notes,
   deciding,
   steps,
+  stepsHeading,
+  actors,
 }: ViolationReport): string[] {
   const section = (title: string, lines: readonly string[]) =>
     lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
@@ -39,8 +41,12 @@ export function reportLines({
         ])
       : []),
     ...section(
-      'The steps that matter:',
+      `${stepsHeading}:`,
       steps.map(({ when, text }) => `${when}  ${text}`),
+    ),
+    ...section(
+      'Each actor at the end:',
+      actors.map(({ who, text }) => `${who}: ${text}`),
     ),
   ];
 }

@@ -7,6 +7,7 @@ import { interruptionsOf } from './interruption.ts';
 import { type NarratedLine, narratedSentenceOf } from './lines.ts';
 import type { Narrator } from './narrator.ts';
 import { withFullStop } from './phrases.ts';
+import { withStall } from './stall.ts';
 import {
   describeCircumstance,
   describeFailedStep,
@@ -49,10 +50,13 @@ export interface ViolationReport extends ViolationExplanation {
   readonly facts: readonly (DescribedFact & { readonly who: string; readonly when: string | undefined })[];
   readonly waits: readonly { readonly who: string; readonly on: string; readonly reason: string }[];
   /** The reasons that `steps` does not cover, such as a cycle or a message that never arrived. */
-  readonly notes: readonly Omit<ReportedStep, 'when'>[];
+  readonly notes: readonly (Omit<ReportedStep, 'when'> & { readonly kind?: string })[];
   readonly deciding: ReportedDecision | undefined;
   /** The steps that matter, in order. */
   readonly steps: readonly ReportedStep[];
+  readonly stepsHeading: string;
+  /** If the run makes no progress: the state, timers and context of its actors at the end. */
+  readonly actors: readonly { readonly who: string; readonly text: string }[];
 }
 
 const HEADINGS = {
@@ -92,7 +96,7 @@ class Reporter {
   }
 
   report(explanation: ViolationExplanation): ViolationReport {
-    const { summary = '', scenario, facts = [], waits = [] } = this.#diagnosis ?? {};
+    const { summary = '', scenario, facts = [], waits = [], stall } = this.#diagnosis ?? {};
     const { reasons, end } = explanation;
     const { name, kind, about, against } = explanation.property;
     const isSafety = kind === 'always' || kind === 'step';
@@ -124,7 +128,7 @@ class Reporter {
       ...(cycleFrom < end && this.#narrator.unit === 'step' ? unhandledMessages(this.#narrator, end) : []),
       ...cycle.map(({ index }) => index).filter((index) => isRelevant(this.#narrator, index)),
     ];
-    return {
+    const report = {
       ...explanation,
       scenario,
       summary: this.#short(summary, MAX_SUMMARY),
@@ -141,13 +145,16 @@ class Reporter {
         on: this.#short(on),
         reason: this.#short(reason),
       })),
-      notes: notes.map(({ index, text }) => ({
-        index,
+      notes: notes.map(({ text, ...note }) => ({
+        ...note,
         text: withFullStop(text.replace(/^(the|no) /, (word) => word.charAt(0).toUpperCase() + word.slice(1))),
       })),
       deciding,
       steps: this.#fitting(this.#withCauses(culprits.filter(this.#isKept), writers.filter(this.#isKept)), deciding),
+      stepsHeading: 'The steps that matter',
+      actors: [],
     };
+    return stall ? withStall(report, stall, this.#narrator, (index) => this.#step(index)) : report;
   }
 
   /** The last messages that a model's run lost. In a short run, each loss may matter. */

@@ -36,6 +36,8 @@ export interface NarratedStory {
   readonly why?: string;
   /** The whole explanation as lines: headline, meaning, evidence, the deciding step, and the steps that matter. */
   readonly explanation?: readonly string[];
+  /** If the run makes no progress: the times of the steps and faults that the explanation lists. */
+  readonly moments?: readonly number[];
 }
 
 /** The amount of recent record text kept. Records are processed in batches of `BATCH`. */
@@ -68,7 +70,8 @@ export class Storyteller {
     const report = reportViolation(this.#narrator, verdicts);
     if (!report) return { lines, isThinned };
     const why = printable([report.verdict, report.summary, report.text].filter(Boolean).join(' '));
-    return { lines, isThinned, why, explanation: reportLines(report).map(printable) };
+    const moments = verdicts?.diagnosis?.stall && report.steps.map(({ index }) => this.#narrator.trace.at(index));
+    return { lines, isThinned, why, explanation: reportLines(report).map(printable), ...(moments && { moments }) };
   }
 
   /** The story of plain XState apps, run by run, with the outcome of each event. */

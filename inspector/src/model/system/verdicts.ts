@@ -125,6 +125,14 @@ export interface MutatedStep {
   };
 }
 
+/** What is missing from a protocol's run that makes no progress. The texts name actors by their addresses. */
+export interface Stall {
+  /** What the faults destroyed: timers, state and messages. */
+  readonly losses: readonly { readonly record: number; readonly text: string }[];
+  /** Each actor's state, timers and context at the end. */
+  readonly actors: readonly { readonly actor: string; readonly text: string }[];
+}
+
 /** The evidence for the violation of one property, and its cause. */
 export interface Diagnosis {
   readonly property: string;
@@ -137,6 +145,7 @@ export interface Diagnosis {
   readonly waits: readonly EvidenceWait[];
   readonly deciding?: DecidingStep | undefined;
   readonly mutatedSteps: readonly MutatedStep[];
+  readonly stall?: Stall | undefined;
   /** In an app: whether the run violates its property by making no progress. */
   readonly isStuck?: boolean;
   /** In an app: the line of the property. */

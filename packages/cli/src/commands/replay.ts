@@ -35,7 +35,7 @@ export function addReplayCommand(program: Command): void {
     )
     .option(
       '--last <rows>',
-      'show only this many final rows of the diagram and of the story',
+      'show only this many final rows of the diagram and of the story; the diagram of a stuck simulation includes its faults',
       wholeNumber(1, 1_000_000),
       100,
     )

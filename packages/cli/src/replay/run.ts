@@ -62,8 +62,8 @@ async function showRun(run: RunFile, options: ReplayOptions, output: Output): Pr
 const told = (story: NarratedStory, { all, last }: ReplayOptions): string =>
   describeStory(story, all ? undefined : last);
 
-const rows = ({ trace }: Pick<RunFile, 'trace'>, { all, last }: ReplayOptions): string =>
-  renderDiagram(trace, all ? {} : { last });
+const rows = ({ trace }: Pick<RunFile, 'trace'>, { all, last }: ReplayOptions, moments?: readonly number[]): string =>
+  renderDiagram(trace, all ? {} : { last }, moments);
 
 const runAgain = async (file: ReplayFile, module: string | undefined) =>
   replay(await loadSpecification(moduleOf(file, module)), file);
@@ -79,7 +79,7 @@ async function showReplay(
   const text = [
     paint('bold', describeReplay(file), process.stdout),
     '',
-    rows(file, options),
+    rows(file, options, story.moments),
     '',
     told(story, options),
     '',

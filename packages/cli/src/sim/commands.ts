@@ -47,7 +47,7 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
     const begun = performance.now();
     const outcome = await simulateAndShrink(plan, seed, output, signal);
     const { result } = outcome;
-    const [story, explanation] = [plan.story ? outcome.story : undefined, outcome.story?.explanation];
+    const [story, explanation] = [plan.story ? outcome.story : undefined, explanationOf(outcome)];
     const about = { protocol: plan.specification.name, ...options, seed };
     if (!result) {
       const wallSeconds = (performance.now() - begun) / 1_000;
@@ -91,7 +91,7 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     const violations = result.failing.flatMap(({ seed, violations }) => violations.map((each) => ({ seed, ...each })));
     const about = { protocol: plan.specification.name, ...options, seed: seeds.from, seeds };
     const verdict = verdictOf(result.failing.length > 0, result.coverage, result.complete);
-    const explanation = outcome?.story?.explanation?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
+    const explanation = explanationOf(outcome)?.map((line, at) => (at === 0 ? `Seed ${first}: ${line}` : line));
     const last = verdictLine(verdict.verdict, [
       ...boundsOf(plan, result.runs, `seeds ${range}`),
       countWarnings(result),
@@ -106,6 +106,12 @@ export async function runSwarm(plan: SimPlan, output: Output): Promise<number> {
     });
     return VERDICT_EXIT[verdict.verdict];
   });
+}
+
+/** The explanation of the run that is saved: the shrunk one, if there is one. */
+function explanationOf({ story, replay }: SimOutcome = {}): readonly string[] | undefined {
+  if (!replay?.explanation || !replay.after) return story?.explanation;
+  return replay.explanation.toSpliced(1, 0, `This describes the shrunk run: ${describeRunSize(replay.after)}.`);
 }
 
 const boundsOf = ({ options }: SimPlan, runs: number, seeds: string): readonly string[] => [

@@ -3,13 +3,13 @@ import type { NarratedStory } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import type { SimulationResult } from '@synod/simulator';
 import type { ShrinkSize } from '@synod/simulator/internal';
-import type { SimTask, SimThreadMessage } from './task.ts';
+import type { SimReplay, SimTask, SimThreadMessage } from './task.ts';
 
 /** The outcome of a run. Incomplete if the run was aborted. */
 export interface SimOutcome {
   readonly result?: SimulationResult;
   readonly story?: NarratedStory;
-  readonly replay?: { readonly text: string; readonly before?: ShrinkSize; readonly after?: ShrinkSize };
+  readonly replay?: SimReplay;
 }
 
 interface RunOptions {

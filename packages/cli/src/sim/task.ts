@@ -28,11 +28,19 @@ export interface SimTask {
   readonly about: Readonly<Record<string, unknown>>;
 }
 
+/** The text of a replay file. If the run was shrunk, also its sizes and the explanation of the smaller run. */
+export interface SimReplay {
+  readonly text: string;
+  readonly before?: ShrinkSize;
+  readonly after?: ShrinkSize;
+  readonly explanation?: readonly string[] | undefined;
+}
+
 /** Messages from the thread, in this order. */
 export type SimThreadMessage =
   | { readonly type: 'result'; readonly result: SimulationResult; readonly story?: NarratedStory }
   | { readonly type: 'shrinking'; readonly size: ShrinkSize }
-  | { readonly type: 'replay'; readonly text: string; readonly before?: ShrinkSize; readonly after?: ShrinkSize }
+  | ({ readonly type: 'replay' } & SimReplay)
   | { readonly type: 'refused'; readonly code: string; readonly message: string };
 
 /** The guarantees that the simulated network still gives under faults. The validator checks the trace against them. */
@@ -60,10 +68,11 @@ export async function runSimTask(task: SimTask, tell: (news: SimThreadMessage) =
   });
   file?.close();
   const failed = result.violations.length > 0;
-  const isExplained = failed && (task.story || result.events <= MAX_EXPLAINED_EVENTS);
-  const story = isExplained
-    ? (await import('@synod/workbench/labs/explain')).narrateSimulation(specification, options)
-    : teller?.tell();
+  const explain = async (run: SimulateOptions, { events }: SimulationResult) =>
+    task.story || events <= MAX_EXPLAINED_EVENTS
+      ? (await import('@synod/workbench/labs/explain')).narrateSimulation(specification, run)
+      : undefined;
+  const story = failed ? await explain(options, result) : teller?.tell();
   tell({ type: 'result', result, ...(story && { story }) });
   if (task.replay === 'never' || (task.replay === 'violation' && !failed)) return;
   // Save the exact fault schedule instead of the fault kinds that it was generated from.
@@ -74,5 +83,6 @@ export async function runSimTask(task: SimTask, tell: (news: SimThreadMessage) =
       ? shrink(specification, exact, { onProgress: (size) => tell({ type: 'shrinking', size }) })
       : undefined;
   const text = encodeReplay(recordReplay(specification, smaller?.options ?? exact));
-  tell({ type: 'replay', text, ...(smaller && { before: smaller.before, after: smaller.after }) });
+  const explanation = smaller && (await explain(smaller.options, smaller.result))?.explanation;
+  tell({ type: 'replay', text, ...(smaller && { before: smaller.before, after: smaller.after, explanation }) });
 }

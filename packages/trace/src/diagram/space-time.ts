@@ -28,13 +28,22 @@ export interface SpaceTimeOptions extends RowOptions, VisibleRowsOptions {
  */
 export function spaceTime(trace: readonly (TraceRecord | TraceHeader)[], options: SpaceTimeOptions = {}): string {
   checkOptions('spaceTime', options, 'by paint width changes details ignored marks around last');
+  return spaceTimeAround(trace, [], options);
+}
+
+/** Like `spaceTime`, but a diagram that is cut to `last` rows also shows the rows around the times in `moments`. */
+export function spaceTimeAround(
+  trace: readonly (TraceRecord | TraceHeader)[],
+  moments: readonly number[],
+  options: SpaceTimeOptions,
+): string {
   const { width = 100, by = 'actor', paint } = options;
   if (!(width >= 40))
     throw new SynodError('DIAGRAM_WIDTH', `A diagram cannot be ${width} characters wide; give it 40 or more.`);
   const records = trace.filter((record): record is TraceRecord => record.type !== 'header');
   const all = withoutRedundantSendRows(diagramRows(records, options));
-  const shown = visibleRows(all, options);
-  const rows = withMessageNumbers(shown.rows);
+  const shown = visibleRows(all, options, moments);
+  const rows = withMessageNumbers(shown.map((index) => all[index] as DiagramRow));
   if (rows.length === 0) return '(nothing happened)';
   const times = rows.map(({ at }) => timeOf(at));
   const margin = Math.max(2, ...times.map((time) => time.length)) + 2;
@@ -42,18 +51,23 @@ export function spaceTime(trace: readonly (TraceRecord | TraceHeader)[], options
   const columns = columnsOf(actors, { width, margin, by });
 
   const drawing = new RowRenderer(columns, width);
-  for (const row of all.slice(0, shown.before)) drawing.pass(row);
   const lines = [...legendOf(columns, margin, width), header(columns, width)];
-  if (shown.before > 0) lines.push(ellipsis(margin, width, shown.before, 'before'));
   for (let index = 0; index < rows.length; index++) {
     const row = rows[index] as DiagramRow;
+    const hidden = all.slice((shown[index - 1] ?? -1) + 1, shown[index]);
+    for (const each of hidden) drawing.pass(each);
+    if (hidden.length > 0) lines.push(ellipsis(margin, width, hidden.length, index === 0 ? 'before' : 'between'));
     const isSame = index > 0 && times[index - 1] === times[index];
-    const [line, taken] = drawing.draw(row, rows[index + 1]);
+    const [line, taken] = drawing.draw(
+      row,
+      shown[index + 1] === (shown[index] as number) + 1 ? rows[index + 1] : undefined,
+    );
     if (!isSame) line.put(0, (times[index] as string).padStart(margin - 2), 'time');
     lines.push(line);
     index += taken;
   }
-  if (shown.after > 0) lines.push(ellipsis(margin, width, shown.after, 'after'));
+  const after = all.length - 1 - (shown.at(-1) as number);
+  if (after > 0) lines.push(ellipsis(margin, width, after, 'after'));
   return lines.map((line) => line.text(paint)).join('\n');
 }
 

@@ -7,24 +7,23 @@ export interface VisibleRowsOptions {
   readonly around?: number;
 }
 
-/** The visible rows, and the number of hidden rows before and after them. */
-export interface VisibleRows {
-  readonly rows: readonly DiagramRow[];
-  readonly before: number;
-  readonly after: number;
-}
-
 const AROUND = 40;
 
-/** Selects the visible part of a long diagram. */
-export function visibleRows(rows: readonly DiagramRow[], { last, around }: VisibleRowsOptions): VisibleRows {
+/** The ascending indexes of a long diagram's visible rows. The times in `moments` get equal shares of them. */
+export function visibleRows(
+  rows: readonly DiagramRow[],
+  { last, around }: VisibleRowsOptions,
+  moments: readonly number[],
+): readonly number[] {
   const size = last ?? (around === undefined ? rows.length : AROUND);
-  const middle = around === undefined ? rows.length : rows.findIndex(({ at }) => at >= around);
-  const centre = middle < 0 ? rows.length : middle;
-  const wanted = around === undefined ? rows.length - size : centre - Math.floor(size / 2);
-  const from = Math.max(0, Math.min(wanted, rows.length - size));
-  const shown = rows.slice(from, from + size);
-  return { rows: shown, before: from, after: rows.length - from - shown.length };
+  const times = [...new Set(size < rows.length ? moments : []), around ?? Number.POSITIVE_INFINITY].slice(-size);
+  const share = Math.min(rows.length, Math.floor(size / times.length));
+  const indexes = times.flatMap((time) => {
+    const centre = rows.findIndex(({ at }) => at >= time);
+    const from = Math.min(centre < 0 ? rows.length : Math.max(0, centre - Math.floor(share / 2)), rows.length - share);
+    return Array.from({ length: share }, (_, offset) => from + offset);
+  });
+  return [...new Set(indexes)].sort((a, b) => a - b);
 }
 
 /** Removes the send row of a message that arrives in the next row, since the arrow shows both. */

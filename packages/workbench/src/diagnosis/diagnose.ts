@@ -16,6 +16,7 @@ import { evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
 import { evidenceWithNetwork } from './network.ts';
 import { RunStates } from './run-states.ts';
+import { stallOf } from './stall.ts';
 
 /** A run of the checker or the simulator. */
 interface JudgedRun {
@@ -97,6 +98,9 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
       waits: waits ?? [],
       deciding: compared?.deciding,
       mutatedSteps: compared?.mutatedSteps ?? [],
+      ...((isStuck || kind === 'progress') && {
+        stall: stallOf(states, run.records.slice(0, end), verdicts.circleFrom),
+      }),
     },
   };
 }
