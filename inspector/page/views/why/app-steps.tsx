@@ -2,7 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { type AppLogEntry, isAppEvent } from '../../../src/model/app/log.ts';
 import { hadEffect } from '../../../src/model/app/outcome.ts';
 import { narrateAppEntry } from '../../../src/model/app/story.ts';
-import type { ViolationReport } from '../../../src/model/narrator/report.ts';
+import type { ViolationReport } from '../../../src/model/narrator/report-types.ts';
 import { formatTime } from '../../../src/model/time-text.ts';
 import { currentEvent, selectAppEntry } from '../../state/app-events.ts';
 import { appRuns } from '../../state/app-runs.ts';

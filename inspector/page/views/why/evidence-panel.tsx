@@ -1,4 +1,4 @@
-import type { ViolationReport } from '../../../src/model/narrator/report.ts';
+import type { ViolationReport } from '../../../src/model/narrator/report-types.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';
 import { Wrapped } from '../../ui/name.tsx';
 

@@ -1,4 +1,4 @@
-import type { ReportedDecision, ViolationReport } from '../../../src/model/narrator/report.ts';
+import type { ReportedDecision, ViolationReport } from '../../../src/model/narrator/report-types.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { lab, sendLabRequest, shownBranchId } from '../../state/lab.ts';
 import { goToStoryLine, shownExplanation } from '../../state/narration.ts';

@@ -1,4 +1,4 @@
-import type { ViolationReport } from './report.ts';
+import type { ViolationReport } from './report-types.ts';
 
 /** A report as lines of text. The first is the headline. */
 export function reportLines({

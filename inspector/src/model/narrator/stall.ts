@@ -1,7 +1,7 @@
 import type { Stall } from '../system/verdicts.ts';
 import type { Narrator } from './narrator.ts';
 import { joinWithAnd } from './phrases.ts';
-import type { ReportedStep, ViolationReport } from './report.ts';
+import type { ReportedStep, ViolationReport } from './report-types.ts';
 
 const MAX_FAULTS = 8;
 const MAX_GROUPS = 8;

@@ -1,6 +1,6 @@
 // Judges an explanation by the records of its run. It uses no code of the narrator or the diagnosis.
 import { isDeepStrictEqual } from 'node:util';
-import type { ViolationReport } from '../../../../inspector/src/model/narrator/report.ts';
+import type { ViolationReport } from '../../../../inspector/src/model/narrator/report-types.ts';
 import { isCalled, isIn, type TracedRun } from './traced-run.ts';
 
 /** A claim, and whether it is true. Undefined if the records cannot tell, as for a protocol's own words. */

@@ -1,7 +1,8 @@
 import { assert, encodeTrace, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { Narrator } from '../../../../inspector/src/model/narrator/narrator.ts';
-import { reportViolation, type ViolationReport } from '../../../../inspector/src/model/narrator/report.ts';
+import { reportViolation } from '../../../../inspector/src/model/narrator/report.ts';
+import type { ViolationReport } from '../../../../inspector/src/model/narrator/report-types.ts';
 import { TraceStore } from '../../../../inspector/src/model/store/trace-store.ts';
 import type { Verdicts } from '../../../../inspector/src/model/system/verdicts.ts';
 import { judgeReport } from './oracle.ts';
