@@ -9,7 +9,7 @@ import { startCommand, synod, synodJson, WITHIN } from '@synod/test-support/comm
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { expect, it, onTestFinished } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine, fromPromise } from 'xstate';
 import { bank, first, second } from './fixtures/operated-orders.ts';
 
 const MODULE = fileURLToPath(new URL('fixtures/operated-orders.ts', import.meta.url));
@@ -58,6 +58,52 @@ async function stoppedShop(): Promise<string> {
   bank.isUp = true;
   return directory;
 }
+
+it('shows, exports, uses and discards the kept results of a stopped app', async () => {
+  const [directory, copy, file, clock] = [newPath(), newPath(), newPath(), createVirtualClock(Date.now())];
+  const calls: string[] = [];
+  const src = fromPromise(async ({ input }: { input: string }) => {
+    calls.push(input);
+    if (input === 'declined') throw new Error('declined');
+  });
+  const kindOf = (book: () => object) => {
+    const [onDone, onError] = ['paid', 'failed'].map((target) => ({ target, actions: assign(book) }));
+    const paying = {
+      invoke: { src, input: ({ context }: { context: { id: string } }) => context.id, onDone, onError },
+    };
+    const states = { paying, paid: {}, failed: {} };
+    const machine = createMachine({
+      context: ({ input }: { input: string }) => ({ id: input }),
+      initial: 'paying',
+      states,
+    } as never);
+    return { machine, fields: undefined, timeoutMs: 36e5, leaseMs: 36e5 };
+  };
+  const ticks = setInterval(() => clock.advance(500), 1);
+  onTestFinished(() => clearInterval(ticks));
+  const broken = await startApp(
+    { ...onDisk(directory), clock },
+    kindOf(() => JSON.parse('')),
+  );
+  for (const id of ['kept', 'discarded', 'declined']) await broken.orders.get(id).create(id);
+  await expect.poll(async () => (await broken.orders.count()).statuses.parked, WITHIN).toBe(3);
+  await broken.system.shutdown();
+  calls.length = 0;
+
+  expect(await commandsFor('--data', directory).run('export', file)).toMatchObject({ code: 0 });
+  await (await createSystem({ node: 'main', ...onDisk(copy) })).shutdown();
+  const { run } = commandsFor('--data', copy);
+  expect(await run('import', file)).toMatchObject({ code: 0 });
+  expect((await run('show order kept')).out).toContain('whose result is kept');
+  expect((await run('resume order discarded --discard-results')).out).toBe('resumed 1 entity\n');
+  expect((await run('resume order --all')).out).toBe('resumed 2 entities\n');
+  const { orders } = await startApp(
+    onDisk(copy),
+    kindOf(() => ({})),
+  );
+  await expect.poll(async () => (await orders.count()).states, WITHIN).toEqual({ paid: 2, failed: 1 });
+  expect(calls).toEqual(['discarded']);
+});
 
 it('lists, shows and resumes the entities of a stopped app', async () => {
   const directory = await stoppedShop();

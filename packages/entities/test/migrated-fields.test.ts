@@ -46,7 +46,7 @@ const BOOKKEEPING = {
     updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation droppedAfter
     creation sameRevisions`,
   KeptRecord: 'from code at redact',
-  RunRecord: 'id failures retryAt pauseMs isWaiting',
+  RunRecord: 'id failures retryAt pauseMs isWaiting arrived',
   OutboxMessage: 'key name id revision isOptional from alias by type',
   PageReference: 'id sent',
   StoredAnswers: 'revision',

@@ -53,7 +53,8 @@ test.for(['action', 'assignment'])('an entity that an %s of onDone has parked ke
   for (let seconds = 0; seconds < 120; seconds += 10) await instances.settle(instances.sleep(10_000));
   expect(await instances.settle(entity.getSnapshot())).toMatchObject({ status: 'parked', value: 'charging' });
   fail.mockReturnValue({});
-  await instances.settle(entity.resume());
+  // Committed SQL is never repeated.
+  await instances.settle(entity.resume({ discardResults: kind === 'action' }));
   expect((await instances.settle(entity.getSnapshot()))?.value).toBe('paid');
   expect(work).toHaveBeenCalledOnce();
 });

@@ -104,6 +104,7 @@ export function addEntitiesCommand(program: Command): void {
     .argument('<kind>', KIND)
     .argument('[id]', 'the id of one entity')
     .option('--all', 'resume all parked entities that pass the filters')
+    .option('--discard-results', 'call promises again instead of using their kept results')
     .option(...BY);
   withFilters(resume).action(async (kind, id, flags) =>
     (await import('../entities/repair.ts')).runResume(kind, id, flags),

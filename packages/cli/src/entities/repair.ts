@@ -17,7 +17,7 @@ import { type FilterFlags, printQueryWarnings, queryOf } from './list.ts';
 import { withStore } from './store.ts';
 import { entitiesText, printWarning } from './text.ts';
 
-type RepairFlags = FilterFlags & { readonly by?: string; readonly all?: boolean };
+type RepairFlags = FilterFlags & { readonly by?: string; readonly all?: boolean; readonly discardResults?: boolean };
 
 export const callerOf = ({ by }: { readonly by?: string }): string =>
   by ?? (process.env.USER || process.env.USERNAME || 'operator');
@@ -75,7 +75,7 @@ export function runResume(name: string, id: string | undefined, flags: RepairFla
     throw usageError('Give either the id of one entity, or --all with any filters.');
   return runRepair('resume', name, flags, async (kind, options) => {
     await printQueryWarnings(kind, { ...flags, status: 'parked' });
-    return resumeStored(kind, id ?? query, options);
+    return resumeStored(kind, id ?? query, { ...options, discardResults: flags.discardResults });
   });
 }
 

@@ -26,8 +26,8 @@ function waitingLines({ timers, promises, messages, unsent }: EntityReport['wait
   return [
     ...timers.map(({ event, dueAt }) => `timer ${event}, due ${timeText(dueAt)}`),
     ...promises.map(
-      ({ src, error, failures = 1 }) =>
-        `promise ${src}${error ? `, after ${countWithNoun(failures, 'failure')}: ${error}` : ''}`,
+      ({ src, error, failures = 1, hasResult }) =>
+        `promise ${src}${hasResult ? ', whose result is kept' : ''}${error ? `, after ${countWithNoun(failures, 'failure')}: ${error}` : ''}`,
     ),
     ...messages.map(({ name, id, type }) => `message ${type} to ${name} ${JSON.stringify(id)}`),
     ...(unsent > messages.length ? [countWithNoun(unsent - messages.length, 'more message')] : []),

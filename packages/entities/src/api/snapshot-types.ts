@@ -15,6 +15,8 @@ export interface EntityWaiting {
     readonly src: string;
     readonly error?: string;
     readonly failures?: number;
+    /** Set if its result is stored with the entity. The machine then takes that, without another call. */
+    readonly hasResult?: true;
   }[];
   /** The receivers and event types of the oldest ten unsent messages. */
   readonly messages: readonly { readonly name: string; readonly id: string; readonly type: string }[];

@@ -189,8 +189,13 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
    * @throws SynodError `ENTITY_UNSUPPORTED`.
    */
   history(range?: HistoryRange): AsyncGenerator<HistoryRecord<TMachine>, void>;
-  /** Restarts a parked entity from its stored state. */
-  resume(options?: Omit<EntityWriteOptions, 'key'>): Promise<EntitySnapshot<TMachine>>;
+  /**
+   * Restarts a parked entity from its stored state. The machine first takes the results that were kept for it.
+   * With `discardResults`, their promises are called again instead. Committed SQL is never repeated.
+   */
+  resume(
+    options?: Omit<EntityWriteOptions, 'key'> & { readonly discardResults?: boolean | undefined },
+  ): Promise<EntitySnapshot<TMachine>>;
   /** Stops the entity and deletes its state and history, if it exists. Messages that it sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;
 }

@@ -19,7 +19,7 @@ import {
 } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkKey } from '../values/ids.ts';
-import { packArgument, packCaller } from '../values/values.ts';
+import { packArgument, packBytes, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
 import { IS_MIGRATED, SnapshotCopy } from './snapshot-copy.ts';
@@ -33,6 +33,8 @@ export interface ServedWrite {
   /** Another spelling of the key. */
   readonly alias?: string | undefined;
 }
+
+type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined };
 
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
@@ -78,7 +80,7 @@ export class EntityHandle {
     for await (const { actor: _, target: __, ...record } of steps) yield record;
   }
 
-  resume(options?: EntityRequestOptions): Promise<SnapshotCopy> {
+  resume(options?: WriteOptions): Promise<SnapshotCopy> {
     return this.#request('resume', options) as Promise<SnapshotCopy>;
   }
 
@@ -197,9 +199,12 @@ export class EntityHandle {
     throw entityNotFoundError(this.#label, type === 'resume');
   }
 
-  #addOptions(operation: EntityOperation, options: EntityWriteOptions): void {
+  #addOptions(operation: EntityOperation, options: WriteOptions): void {
     const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
-    checkOptions(method, options, 'key by timeoutMs', { log: this.#settings });
+    const log = { log: this.#settings };
+    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults', log);
+    else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs', log);
+    if (method === 'resume' && options.discardResults === true) operation.input = packBytes(true);
     if (typeof options === 'string')
       this.#settings.warn('OPTION_UNKNOWN', `${method} ignores a text in place of its options; pass { key }.`);
     const { key, by, timeoutMs } = options;

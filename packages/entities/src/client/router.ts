@@ -3,8 +3,8 @@ import { isSynodError } from '@synod/protocol';
 import { isHostMember, newestStayingVersion } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import { checksVersions, refusalOfBy, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
-import type { EntityBatch, EntityResult, SettleBatch } from '../requests/requests.ts';
+import { checksVersions, refusalOfBy, refusalOfDiscard, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
+import { discardsResults, type EntityBatch, type EntityResult, type SettleBatch } from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -73,6 +73,7 @@ export class EntityRouter {
       if (checksVersions(link.owner) || link.owner.version >= version) {
         const refusal =
           (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||
+          (batch.requests.some(({ operation }) => discardsResults(operation)) && refusalOfDiscard(link.owner)) ||
           (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner));
         return refusal ? notHandled(batch, refusal) : void link.send(attempt);
       }

@@ -6,11 +6,14 @@ import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../row/details.ts';
 import { droppedRowsOf, dropsFields, withDropped } from '../row/dropped.ts';
 import { hasGap, newSecretNames, recordChange } from '../row/recording.ts';
+import { resultFormatOf, withoutResults } from '../row/results.ts';
 import { wakeColumnOf } from '../row/retention.ts';
 import {
+  ABSENT_ENTITY,
   type EntityState,
   entityStatusOf,
   MAX_REQUEST_AGE_MS,
+  PAGED_FORMAT,
   type RowContent,
   stateOfRow,
   statePathsOf,
@@ -94,10 +97,13 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
 }
 
 /** `running` is the newest version among the hosts. */
-export function planResume(context: PlanContext, running: number): RowEdit | 'unchanged' {
+export function planResume(context: PlanContext, running: number, discardsResults = false): RowEdit | 'unchanged' {
   const state = stateOfRow(context.row, labelOf(context));
   if (versionOf(state.actor) > running) throw entityStrandedError(labelOf(context), versionOf(state.actor), running);
-  return entityStatusOf(state) === 'parked' ? editOf(context, state, 'resumed', UNPARKED) : 'unchanged';
+  if (entityStatusOf(state) !== 'parked') return 'unchanged';
+  const { runs } = discardsResults ? withoutResults(state) : state;
+  const format = resultFormatOf({ runs }) ?? (state.pages ? PAGED_FORMAT : ABSENT_ENTITY.format);
+  return editOf(context, state, 'resumed', { ...UNPARKED, ...(discardsResults && { runs, format }) });
 }
 
 /** `deferred`: only a host can make the change, because the entity has running work, or would start some. */

@@ -9,6 +9,7 @@ import { inboxOf } from '../contract/inbox.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
+import { isCommitted } from '../row/results.ts';
 import { stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { storedSnapshotOf } from '../row/stored-snapshot.ts';
 import { loadWaiting } from '../row/waiting.ts';
@@ -116,7 +117,7 @@ export async function reportEntity(
     for await (const { actor: _, target: __, ...record } of readHistory(table, name, id, { last }, names))
       history.push(record);
   const [page] = (await inboxOf(opened)?.load([id])) ?? [];
-  const committed = state.runs?.flatMap(({ path, result }) => (result ? path.join('/') : []));
+  const committed = state.runs?.filter(isCommitted).map(({ path }) => path.join('/'));
   return {
     ...listed,
     ...(page?.rows.length && { inbox: { count: page.rows.length, hasMore: page.hasMore } }),

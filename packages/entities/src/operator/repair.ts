@@ -54,10 +54,14 @@ async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: Repai
 }
 
 /** Makes one parked entity active, or all that match a query. Their owners then start them. */
-export async function resumeStored(kind: StoredKind, which: string | EntityListQuery, options: RepairOptions) {
+export async function resumeStored(
+  kind: StoredKind,
+  which: string | EntityListQuery,
+  options: RepairOptions & { readonly discardResults?: boolean | undefined },
+) {
   const { hosts = [] } = (await kind.access.deployment?.(kind.name)) ?? {};
   const running = hosts.length > 0 ? Math.max(...hosts.map(({ version }) => version)) : Infinity;
-  const plan = (context: PlanContext) => planResume(context, running);
+  const plan = (context: PlanContext) => planResume(context, running, options.discardResults);
   if (typeof which !== 'string') {
     const filter = filterOfQuery({ ...which, status: 'parked' });
     return repair(kind, pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan, options);

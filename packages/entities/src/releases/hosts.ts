@@ -1,14 +1,14 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 
-// The rules for instances of 0.3.0 to 0.5.0, which run beside later ones during a deployment.
+// The rules for instances of 0.3.0 to 0.6.0, which run beside later ones during a deployment.
 
 type Instance = Pick<OwnershipMember, 'id'>;
 
 /**
- * Ends the id of each instance. 0.4.0 has `.2`, and 0.5.0 has `.3`.
+ * Ends the id of each instance. 0.4.0 has `.2`, 0.5.0 has `.3`, and 0.6.0 has `.4`.
  * The id carries it, because a custom store may drop unknown fields of a member.
  */
-export const RELEASE_MARK = '.4';
+export const RELEASE_MARK = '.5';
 
 const markOf = ({ id }: Instance): number => Number(id.split('.')[1]);
 
@@ -43,6 +43,12 @@ export const refusalOfRevision = (owner: OwnershipMember): string | undefined =>
   markOf(owner) >= 3
     ? undefined
     : `its owner ${owner.node} runs Synod 0.4.0 or earlier, which would ignore If-Match; upgrade that host.`;
+
+/** Says why a request that discards results must not go to an owner. */
+export const refusalOfDiscard = (owner: OwnershipMember): string | undefined =>
+  markOf(owner) >= 5
+    ? undefined
+    : `its owner ${owner.node} runs Synod 0.6.0 or earlier, which would ignore discardResults; upgrade that host.`;
 
 /** An owner of 0.5.0 takes a message of the app for that of an entity. It runs no schema, and migrates no creation. */
 export const knowsAppMessages = (owner: Instance): boolean => markOf(owner) >= 4;

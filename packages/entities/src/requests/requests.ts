@@ -28,7 +28,7 @@ const operation = v.object({
   /** `watch` is a `read` after which the owner keeps the snapshots for `poll`. */
   type: v.picklist(['create', 'getOrCreate', 'send', 'read', 'watch', 'poll', 'resume', 'delete']),
   event: v.exactOptional(bytes),
-  /** For a `poll`, its `ProgressCursor`. */
+  /** For a `poll`, its `ProgressCursor`. A `resume` with any input discards the kept results. */
   input: v.exactOptional(bytes),
   /** The caller, packed like an input. */
   by: v.exactOptional(bytes),
@@ -62,6 +62,9 @@ const operation = v.object({
   traceparent: v.exactOptional(textSchema),
 });
 export type EntityOperation = v.InferOutput<typeof operation>;
+
+/** The option has no field of its own, because a relay of 0.6.0 would drop that. */
+export const discardsResults = ({ type, input }: EntityOperation): boolean => type === 'resume' && !!input;
 
 export const keysOf = ({ key, alias }: EntityOperation): string[] => [key, alias].filter((each) => each !== undefined);
 

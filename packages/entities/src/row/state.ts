@@ -20,8 +20,11 @@ export const PAGED_FORMAT = 2;
 /** The format of a row with a kept or resent message. Earlier releases leave it alone. */
 export const KEPT_FORMAT = 3;
 
-/** The format of a row while it has a result of `fromSql`. Earlier releases would drop that, so they must refuse it. */
+/** The format of a row while it has the output of a promise. 0.5.0 would drop that, so it must refuse the row. */
 export const RESULT_FORMAT = 4;
+
+/** The format of a row while it has the error of a promise. 0.6.0 would take that for an output. */
+export const ERROR_FORMAT = 5;
 
 /** The `wakeAt` of a kept message is this plus its time. So every store can list such rows, and none is ever due. */
 export const KEPT_FROM = 2 ** 52;
@@ -75,8 +78,10 @@ export interface RunRecord {
   readonly pauseMs?: number;
   /** Whether the promise's next call has not begun. Release 0.5.0 calls without clearing it. */
   readonly isWaiting?: boolean;
-  /** The encoded result of `fromSql`, which has committed with its SQL. */
+  /** The encoded result, which the machine has yet to take. */
   readonly result?: Uint8Array;
+  /** Also set for an output that could not be stored. Missing for a result that has committed with its SQL. */
+  readonly arrived?: 'output' | 'error' | undefined;
 }
 
 export interface PageReference {
@@ -231,8 +236,8 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
   try {
     const state = row ? (unpackBytes(row.data) as RowContent) : ABSENT_ENTITY;
     const { format, actor, outbox, receipts, callers } = state;
-    if (format !== FORMAT && format !== PAGED_FORMAT && format !== KEPT_FORMAT && format !== RESULT_FORMAT)
-      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${RESULT_FORMAT}`);
+    if (!(Number.isInteger(format) && format >= FORMAT && format <= ERROR_FORMAT))
+      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${ERROR_FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
     if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;

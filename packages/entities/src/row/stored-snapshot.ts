@@ -14,7 +14,7 @@ export function storedSnapshotOf(state: EntityState, outcome?: StoredOutcome): S
   const { revision, updatedAt } = state;
   const error = state.error ?? undefined;
   const timers = timersOf(state.actor);
-  const promises = promisesOf(state.actor.snapshot, state.failures);
+  const promises = promisesOf(state.actor.snapshot, state);
   const runs = state.runs?.map(({ id, path }) => [id, path.join('/')] as const);
   const readable = readableOf(state);
   return {

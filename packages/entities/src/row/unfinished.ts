@@ -24,17 +24,23 @@ export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }):
   return first;
 }
 
+interface PromiseRecords {
+  readonly failures?: PromiseFailures | undefined;
+  readonly runs?: readonly { readonly path: readonly string[]; readonly result?: Uint8Array }[] | undefined;
+}
+
 export function promisesOf(
   { status, children = {} }: ActorRecord['snapshot'],
-  failures: PromiseFailures = NONE,
+  records: PromiseRecords,
   parents: readonly string[] = NONE,
 ): EntityWaiting['promises'] {
   if (status !== 'active' || Object.keys(children).length === 0) return NONE;
   return Object.entries(children).flatMap(([key, { id: own = key, src, snapshot }]) => {
-    if (snapshot?.historyValue) return promisesOf(snapshot, failures, [...parents, own]);
+    if (snapshot?.historyValue) return promisesOf(snapshot, records, [...parents, own]);
     // An actor with effects stores its input, so that it can start again.
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
-    return [{ id, src, ...failures.find((each) => each.id === id) }];
+    const hasResult = records.runs?.some(({ path, result }) => result && path.join('/') === id);
+    return [{ id, src, ...records.failures?.find((each) => each.id === id), ...(hasResult && { hasResult }) }];
   });
 }

@@ -43,11 +43,11 @@ export async function loadOutbox(
 }
 
 export async function loadWaiting(table: Pick<EntityTable, 'load'>, content: RowContent): Promise<EntityWaiting> {
-  const { actor, failures } = content;
+  const { actor } = content;
   const outbox = await loadOutbox(content, async (id) => (await table.load([id]))[0]);
   return {
     timers: actor ? timersOf(actor) : [],
-    promises: actor ? promisesOf(actor.snapshot, failures) : [],
+    promises: actor ? promisesOf(actor.snapshot, content) : [],
     messages: describeMessages(outbox),
     unsent: outbox.size,
   };

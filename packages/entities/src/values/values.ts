@@ -1,6 +1,6 @@
 import type { Message } from '@synod/protocol';
 import { packValue, unpackValue } from '@synod/runtime/internal';
-import { StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
+import { type EncoderOptions, StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
 import { TRAITS_TYPE } from '../releases/hosts.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 
@@ -64,10 +64,18 @@ export function packCaller(name: string, by: unknown): Uint8Array {
   return bytes;
 }
 
-/** Encodes the result of `fromSql` for `unpackArgument`. @throws SynodError `NOT_SERIALISABLE`. */
+/** Encodes the output of a promise for `unpackArgument`. @throws SynodError `NOT_SERIALISABLE`. */
 export const packResult = (name: string, result: unknown): Uint8Array => packEncoded(name, 'output', result);
 
-function packEncoded(name: string, what: string, value: unknown, options?: { errorBytes: number }): Uint8Array {
+/** Encodes the error of a promise. It throws for one that would change, because `onError` may test its class. */
+export function packError(name: string, error: unknown): Uint8Array {
+  const onLoss = (place: string, what: string) => {
+    throw new Error(`${place} would lose ${what}.`);
+  };
+  return packEncoded(name, 'error', error, { onLoss });
+}
+
+function packEncoded(name: string, what: string, value: unknown, options?: EncoderOptions): Uint8Array {
   const encoder = new StorageEncoder(name, () => undefined, options);
   const encoded = encoder.value(value, what);
   const traits = encoder.traitsOf(encoded);

@@ -14,7 +14,7 @@ export { dropFinishedChildren } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { DELIVER, hasEffects, idPathOf, resolvePromise, settleChild } from './internals.ts';
+export { DELIVER, hasEffects, idPathOf, rejectPromise, resolvePromise, settleChild } from './internals.ts';
 export {
   changesValues,
   checkVersions,

@@ -73,3 +73,6 @@ export function settleChild(child: InternalActor, status: string, { output, erro
 /** Gives a promise its output, as its logic does. */
 export const resolvePromise = (actor: InternalActor, data: unknown): void =>
   actor.system._relay(actor, actor, { type: 'xstate.promise.resolve', data } as EventObject);
+
+export const rejectPromise = (actor: InternalActor, data: unknown): void =>
+  actor.system._relay(actor, actor, { type: 'xstate.promise.reject', data } as EventObject);

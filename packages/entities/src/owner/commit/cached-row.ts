@@ -8,8 +8,8 @@ import { detailsOf, fieldsOf } from '../../row/details.ts';
 import { droppedRowsOf, dropsFields, loadDropped, spillDropped } from '../../row/dropped.ts';
 import { Outbox } from '../../row/outbox.ts';
 import type { RecordedChange } from '../../row/recording.ts';
+import { resultFormatOf, withSqlResult } from '../../row/results.ts';
 import { wakeColumnOf } from '../../row/retention.ts';
-import { hasSqlResult, withSqlResult } from '../../row/sql-results.ts';
 import {
   ABSENT_ENTITY,
   type EntityState,
@@ -228,7 +228,8 @@ export class CachedRow implements RowView {
     const { state, outbox, answers } = this;
     const { context } = this.host;
     let pages: RowValues['pages'] = spilled?.rows;
-    if (this.unsent > 0 || answers.length > 0 || hasSqlResult(state)) {
+    const format = resultFormatOf(state);
+    if (this.unsent > 0 || answers.length > 0 || format) {
       const free = () =>
         MAX_ROW_BYTES - NAMES_BYTES - data.length - (outbox ? outbox.inlineBytes + outbox.referenceBytes : 0);
       outbox?.compact(free());
@@ -238,7 +239,7 @@ export class CachedRow implements RowView {
         ...state,
         ...(outbox && { outbox: [...outbox.inline] }),
         ...(outbox?.referenceBytes && { format: PAGED_FORMAT, pages: outbox.pages }),
-        ...(hasSqlResult(state) && { format: RESULT_FORMAT }),
+        ...(format && { format }),
         ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
       } satisfies RowContent);
     }
@@ -269,7 +270,7 @@ export class CachedRow implements RowView {
   }
 
   async #decode({ pages, answers, ...content }: RowContent): Promise<void> {
-    const { format } = pages || content.format === RESULT_FORMAT ? ABSENT_ENTITY : content;
+    const { format } = pages || content.format >= RESULT_FORMAT ? ABSENT_ENTITY : content;
     const state = { ...content, format, outbox: ABSENT_ENTITY.outbox };
     if (pages) {
       const rows = await Promise.all(pages.map(({ id }) => this.host.context.table.load(id)));

@@ -19,7 +19,6 @@ import { idOfRow } from '../../values/ids.ts';
 import { createPatch } from '../../values/patch.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { outboxMessagesOf } from '../outputs/delivery.ts';
-import { deletionOf } from '../step/deletion.ts';
 import { requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
@@ -30,6 +29,7 @@ import { parkingOf } from './parking.ts';
 import { EntityPromises } from './promises.ts';
 import { offerProgress } from './report.ts';
 import { noteNewRuns, RunMemory } from './runs.ts';
+import type { ArrivedResult } from './stored-results.ts';
 import { Waiters } from './waiters.ts';
 import { type CallWait, cancelledActors, isLeftToNextOwner } from './waits.ts';
 
@@ -67,6 +67,10 @@ export class EntityMachine implements CellDriver {
 
   get isRunning(): boolean {
     return this.#cell?.hasEnded === false;
+  }
+
+  get isDown(): boolean {
+    return this.isRunning && !this.#cell?.system;
   }
 
   /** The actors of its running promises. */
@@ -161,7 +165,7 @@ export class EntityMachine implements CellDriver {
   take(effects: ActorStep | undefined, previous?: RowStep): void {
     const cell = this.#cell;
     if (!cell || !effects) return;
-    if (effects.isStart && this.#row.state.actor) this.#runner?.started(effects.transaction);
+    if (effects.isStart && this.#row.state.actor) this.#runner?.results.started(effects.transaction);
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
     if (step && cell.unstarted) for (const { actor } of cell.unstarted) this.#promises.held(actor);
     if (step && effects.receipt) for (const actor of effects.transaction.stopped) cancelledActors.add(actor);
@@ -190,15 +194,10 @@ export class EntityMachine implements CellDriver {
     return withoutSecrets(error, this.#row, this.#failedEvent);
   }
 
-  park(cause: unknown): void {
+  park(cause: unknown, errors?: readonly ArrivedResult[]): void {
+    this.#runner?.keepResults(true, errors);
     const change = parkingOf(this.#row, cause, this.loggedError(cause));
     this.change(change, { kind: 'parked', error: change.error });
-  }
-
-  delete(request?: NumberedRequest): void {
-    this.kill();
-    this.#row.discardDamage();
-    this.change(deletionOf(this.#row, this.#row.now), undefined, request);
   }
 
   kill(): void {
@@ -266,6 +265,7 @@ export class EntityMachine implements CellDriver {
 
   #fail(cell: DrivenCell, effects: ActorStep, previous: RowStep | undefined): void {
     const row = this.#row;
+    const errors = this.#runner?.errorsOf(effects);
     const undo = effects.undone && previous?.undo;
     if (undo) {
       this.#stage(undoStep(row, { ...undo, error: effects.failure?.error }, row.now));
@@ -276,10 +276,12 @@ export class EntityMachine implements CellDriver {
     const request = (effects.receipt as StepCause | undefined)?.request;
     const note = !cell.hasEnded && effects.failure && noteOfFailure(row, effects.failure, request, row.now);
     if (note) row.note(note.change, undo ? undefined : note.reason);
+    // The process may end before the restarts do. An error waits for the last, because a new call may succeed.
+    if (this.isDown && !cell.isParked) this.#runner?.keepResults(false);
     // Only an undo delays the refusal.
     this.#stage(new RowStep(row, undo ? effects : undefined));
     if (!undo) cell.finish(effects);
-    if (cell.isParked) this.park(cell.failure?.error);
+    if (cell.isParked) this.park(cell.failure?.error, errors);
     this.#failedEvent = undefined;
     this.take(restart);
   }

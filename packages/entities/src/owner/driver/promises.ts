@@ -1,10 +1,16 @@
-import type { DrivenCell, DrivenPromise, MigrationsAt, RestoredPromises } from '@synod/runtime/internal/hosting';
+import type {
+  ActorStep,
+  DrivenCell,
+  DrivenPromise,
+  MigrationsAt,
+  RestoredPromises,
+} from '@synod/runtime/internal/hosting';
 import { isSqlActor } from '@synod/statechart/internal';
-import { idPathOf, migratedValue, resolvePromise, type StepTransaction } from '@synod/statechart/internal/host';
+import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { PromisePolicy } from '../../api/types.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import { copyData } from '../../values/copy.ts';
-import { packResult, unpackArgument } from '../../values/values.ts';
+import { idOfRow } from '../../values/ids.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';
@@ -14,7 +20,7 @@ import { PromiseContexts } from './promise-contexts.ts';
 import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
 import { SqlCall, type SqlEntity } from './sql-call.ts';
-import { droppedResultError, resolveFirst } from './sql-restore.ts';
+import { type ArrivedResult, droppedResultError, StoredResults } from './stored-results.ts';
 import { type CallWait, isLeftToNextOwner, nameOfPromise, reportAbandoned } from './waits.ts';
 
 /** How often a waiting promise checks whether its shard stays after all, or a kind has opened, in milliseconds. */
@@ -26,6 +32,7 @@ type PromiseActor = DrivenPromise['actor'];
 /** Decides when the promises of one entity call their functions. */
 export class EntityPromises {
   readonly memory: RunMemory;
+  readonly results: StoredResults;
   readonly contexts = new PromiseContexts();
   readonly #entity: SqlEntity;
   /** The actors whose next call waits. A hand-over does not wait for them. */
@@ -38,35 +45,33 @@ export class EntityPromises {
   readonly #interrupted = new WeakSet<object>();
   /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
   readonly #lastErrors = new Map<string, unknown>();
-  /** The stored results of `fromSql` for the restored machine, after its migrations. */
-  readonly #sqlResults = new Map<PromiseActor, Uint8Array>();
 
   constructor(entity: SqlEntity) {
     this.#entity = entity;
     this.#row = entity.row;
-    this.memory = new RunMemory(entity.row);
+    this.memory = new RunMemory(entity.row, () => this.#callEnded());
+    this.results = new StoredResults(entity);
   }
 
   /** The field `runs` of a row with these unfinished promises. */
   recordsOf(actors: readonly PromiseActor[]): RunRecord[] {
     const stored = new Map(this.#row.state.runs?.map((run) => [run.id, run]));
     return actors.map((actor) => {
-      const [id, result] = [this.#idOf(actor), this.#sqlResults.get(actor)];
+      const [id, result] = [this.#idOf(actor), this.results.migrated.get(actor)];
       return { ...stored.get(id), id, path: idPathOf(actor), ...(result && { result }) };
     });
   }
 
   restored(promiseAt: RestoredPromises, migrationsAt: MigrationsAt): void {
-    this.#sqlResults.clear();
+    this.results.beginRestore();
     for (const run of this.#row.state.runs ?? []) {
       const [actor, success] = [promiseAt(run.path), this.memory.successOf(run.id)];
-      if (run.result && !actor) throw droppedResultError(run.path);
+      if (run.result && !actor) throw droppedResultError(run);
       if (!actor) continue;
-      this.memory.checkRepetition(run);
+      if (!run.result) this.memory.checkRepetition(run);
       this.#ids.set(actor, run.id);
       if (run.result) {
-        const output = migratedValue(unpackArgument(run.result), 'output', migrationsAt(run.path));
-        this.#sqlResults.set(actor, packResult(this.#row.host.context.name, output));
+        this.results.restore(actor, run, migrationsAt(run.path), success);
         this.#resolved.add(actor);
         continue;
       }
@@ -77,9 +82,26 @@ export class EntityPromises {
     }
   }
 
-  /** Call it with the first step of a machine, before that is prepared. */
-  started(step: StepTransaction): void {
-    for (const [actor, result] of this.#sqlResults) resolveFirst(step, actor, result);
+  /**
+   * The errors of promises that a failed step has tried to handle. Call it before the undo.
+   * An error without `onError` is itself the failure, and its promise is called again.
+   */
+  errorsOf(step: ActorStep): ArrivedResult[] {
+    return [...(step.undone ?? step).transaction.touched].flatMap((actor) => {
+      const [id, { status, error }] = [this.#ids.get(actor), actor.getSnapshot()];
+      return id && status === 'error' && error !== step.failure?.error ? { id, arrived: 'error', value: error } : [];
+    });
+  }
+
+  /** Adds `errors` and the outputs that have arrived to the row of a stopped machine. Returns whether any is new. */
+  keepResults(isParked: boolean, errors: readonly ArrivedResult[] = []): boolean {
+    const { host, id, state } = this.#row;
+    if (!isParked && !host.spaceRulesOf(id).makesOptionalWrites) return false;
+    const outputs = (state.runs ?? []).flatMap(({ id }): ArrivedResult | [] => {
+      const success = this.memory.successOf(id);
+      return success ? { id, arrived: 'output', value: success.output } : [];
+    });
+    return [...outputs, ...errors].filter((each) => this.results.keep(each, isParked)).length > 0;
   }
 
   run(start: DrivenPromise, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
@@ -121,6 +143,17 @@ export class EntityPromises {
     this.memory.follow(state);
     for (const id of this.#lastErrors.keys())
       if (state.error !== null || !state.runs?.some((run) => run.id === id)) this.#lastErrors.delete(id);
+  }
+
+  /** A call goes on while its entity restarts or is parked, even out of memory. */
+  #callEnded(): void {
+    const { row, machine, writes } = this.#entity;
+    const isParked = row.state.error !== null;
+    if (!(isParked || machine.isDown) || !this.keepResults(isParked)) return;
+    void writes.commit();
+    // Nothing else would load a parked entity again, if it has left memory or the write fails.
+    const kind = row.host.context.peers.get(row.host.context.name);
+    if (isParked) kind?.request(idOfRow(row.id), { type: 'read' }).catch(() => {});
   }
 
   /** Waits for as many kinds as the app had when it stored the entity. Returns undefined if they are open. */

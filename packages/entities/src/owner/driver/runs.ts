@@ -35,13 +35,17 @@ export class RunMemory {
   readonly #key: string;
   /** By the id of the `RunRecord`. */
   readonly #runs: Map<string, Run>;
+  readonly #onEnd: () => void;
 
-  constructor(row: RowView) {
+  /** `onEnd` is called after the end of each call, also of one that an earlier activation has begun. */
+  constructor(row: RowView, onEnd: () => void) {
     const { system, name } = row.host.context;
     this.#row = row;
     this.#key = `${name}/${row.id}`;
     this.#runs = unloadedOn(system).get(this.#key) ?? new Map();
     unloadedOn(system).delete(this.#key);
+    this.#onEnd = onEnd;
+    for (const { call } of this.#runs.values()) void call.ended.then(onEnd);
   }
 
   static hasRunsOf({ host: { context }, id }: RowView): boolean {
@@ -93,6 +97,7 @@ export class RunMemory {
     last?.call.abort();
     const call = new PromiseCall(this.#row, id, start, timeoutMs);
     this.#runs.set(id, { origin: this.#origin, instance, calledAt, interruptions, wasInterrupted: false, call });
+    void call.ended.then(this.#onEnd);
     return call;
   }
 

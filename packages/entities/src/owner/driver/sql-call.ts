@@ -6,7 +6,7 @@ import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { AnyActorRef } from 'xstate';
 import type { SqlRuns, SqlTransaction } from '../../contract/sql-runs.ts';
 import type { EntityWrite } from '../../contract/store.ts';
-import { packWithSqlResult } from '../../row/sql-results.ts';
+import { packWithSqlResult } from '../../row/results.ts';
 import type { AsyncContext } from '../../shared/async-context.ts';
 import { copyData } from '../../values/copy.ts';
 import { packResult, unpackArgument } from '../../values/values.ts';
@@ -48,6 +48,9 @@ export interface SqlEntity {
   readonly machine: {
     hold(): CellHold;
     storeRestored(): void;
+    loggedError(error: unknown): unknown;
+    /** Whether it has failed, and waits for its restart. */
+    readonly isDown: boolean;
     /** The latest commit. It resolves once the machine has taken the result, or the commit has failed. */
     sqlCommit: Promise<unknown> | undefined;
   };

@@ -124,8 +124,9 @@ export class Watchers {
 
   #snapshotOf(state: EntityState): StoredSnapshot | null {
     const { host, id, outbox, state: newest } = this.#row;
-    // The failure of a promise is stored without a new revision.
-    const shown = newest.revision === state.revision ? { ...state, failures: newest.failures } : state;
+    // The failure or the kept result of a promise is stored without a new revision.
+    const shown =
+      newest.revision === state.revision ? { ...state, failures: newest.failures, runs: newest.runs } : state;
     return withUnsent(viewedSnapshotOf(host.context, idOfRow(id), shown), outbox);
   }
 }

@@ -11,6 +11,7 @@ import type { WriteCarrier } from '../commit/row-writer.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';
 import type { MachineListener } from '../driver/listener.ts';
 import { EntityMachine } from '../driver/machine.ts';
+import { deletionOf } from '../step/deletion.ts';
 import type { RowStep, StepCause } from '../step/step.ts';
 import { Attempt } from './attempt.ts';
 
@@ -90,6 +91,13 @@ export class LoadedEntity implements MachineListener {
   /** Stops the machine after its last steps. */
   stop(): Promise<void> | undefined {
     return this.machine.stop()?.then(() => this.#attempt?.clear());
+  }
+
+  delete(request?: NumberedRequest): void {
+    const { row, machine } = this;
+    machine.kill();
+    row.discardDamage();
+    machine.change(deletionOf(row, row.now), undefined, request);
   }
 
   unloaded(): void {

@@ -1,8 +1,9 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
-import type { EntityOperation } from '../../requests/requests.ts';
+import { discardsResults, type EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
 import { withDropped } from '../../row/dropped.ts';
 import { newSecretNames } from '../../row/recording.ts';
+import { withoutResults } from '../../row/results.ts';
 import { isParkedAsUnfit } from '../../row/state.ts';
 import { type EntityView, restoreView, silentView, viewOf } from '../../row/view.ts';
 import { entityParkedError } from '../../shared/errors.ts';
@@ -15,8 +16,9 @@ import type { LoadedEntity } from './loaded-entity.ts';
 const currentView = ({ row }: LoadedEntity): EntityView | null =>
   row.state.actor && viewOf(row.host.context, idOfRow(row.id), row.state.actor, row.state.dropped);
 
-function unpark({ machine, driver }: LoadedEntity, operation?: EntityOperation): Promise<void> {
-  machine.change({ error: null, parkedBy: undefined }, requestEntry('resumed', operation));
+function unpark({ row, machine, driver }: LoadedEntity, operation?: EntityOperation): Promise<void> {
+  const discarded = operation && discardsResults(operation) && withoutResults(row.state);
+  machine.change({ error: null, parkedBy: undefined, ...discarded }, requestEntry('resumed', operation));
   return driver.commit();
 }
 

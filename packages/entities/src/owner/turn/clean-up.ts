@@ -51,7 +51,7 @@ async function deleteRemains(entity: LoadedEntity): Promise<boolean> {
 }
 
 async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
-  const { row, machine } = entity;
+  const { row } = entity;
   const { history } = row.state;
   const oldest = history ? await oldestRecord(entity) : Infinity;
   if (oldest === undefined) return false;
@@ -59,7 +59,7 @@ async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
   if (history && oldest < history.first) row.note({ history: { ...history, hasRemains: true } });
   const reservation = reservationOf(row.host.context, row.state);
   if (reservation) row.note({ reservation });
-  machine.delete();
+  entity.delete();
   return row.state.history?.hasRemains === true;
 }
 

@@ -75,9 +75,10 @@ function checkAbsent({ state, label }: CachedRow): void {
 }
 
 /** The result of SQL whose commit has been sent comes first, because its step may send messages. */
-async function deleteEntity({ machine, driver }: LoadedEntity, request: NumberedRequest): Promise<null> {
+async function deleteEntity(entity: LoadedEntity, request: NumberedRequest): Promise<null> {
+  const { machine, driver } = entity;
   if (machine.sqlCommit) await machine.sqlCommit.then(() => driver.commit());
-  machine.delete(request);
+  entity.delete(request);
   await driver.commit();
   return null;
 }

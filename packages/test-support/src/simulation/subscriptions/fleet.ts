@@ -76,6 +76,7 @@ export class BillingFleet extends Fleet {
         if (process.isDead) return new Promise(() => {});
         const { drill } = this;
         world.note(`${node} charges period ${input.paid + 1} of ${input.id} with ${input.invoice}`);
+        oracle.checkCall(input, version);
         if (plan.hasSchema) world.check('a context fits its schema', !input[customer] && JSON.stringify(input));
         if (!drill) await travel(world);
         const receipt = oracle.charge(input, this.now);

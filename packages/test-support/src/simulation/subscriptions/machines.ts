@@ -35,6 +35,7 @@ export interface Provider {
   charge(input: Subscription, signal: AbortSignal): Promise<Receipt>;
 }
 
+export const BUG = 'simulated bug in onDone';
 export const CARD = 'the number of a card';
 export const customerOf = (id: string): string => `the customer of ${id}`;
 
@@ -56,15 +57,24 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
     return (args: { context: Subscription }) => Math.max(0, dueAt(args) - Date.now());
   };
   const named = shape.form === 'fixed' ? [] : waits;
+  const charge = async (input: Subscription, signal: AbortSignal) => {
+    const { paid, isLast } = await provider.charge(input, signal);
+    return { [shape.receipt]: paid, isLast };
+  };
+  const failIn = (bug: Shape['bug']): undefined => {
+    if (shape.bug === bug) throw new Error(BUG);
+  };
+  const book = shape.bug === 'custom action' ? (['book', 'notify'] as const) : 'book';
   const renew = { target: 'charging', actions: 'newInvoice' };
   return setup({
     types: {} as { context: Subscription; input: Terms; events: AnyEventObject },
     ...(plan.hasSchema && { schemas: { context: schemaOf(shape) } }),
-    actors: { charge: fromPromise<Receipt, Subscription>(({ input, signal }) => provider.charge(input, signal)) },
+    actors: { charge: fromPromise<{ isLast: boolean }, Subscription>(({ input, signal }) => charge(input, signal)) },
     delays: Object.fromEntries(named.map(({ key, before }) => [key, delayOf(before)])),
     actions: {
       newInvoice: assign({ invoice: () => provider.newKey() }),
-      book: assign({ paid: ({ event }) => event.output.paid }),
+      book: assign({ paid: ({ event }) => failIn('assignment') ?? event.output[shape.receipt] }),
+      notify: () => failIn('custom action'),
       credit: assign({ credits: ({ context, event }) => [...context.credits, event.key] }),
     },
   }).createMachine({
@@ -88,8 +98,8 @@ export function subscriptionMachine(shape: Shape, plan: SubscriptionPlan, provid
           src: 'charge',
           input: ({ context }) => context,
           onDone: [
-            { guard: ({ event }) => event.output.isLast, target: 'ended', actions: 'book' },
-            { target: shape.state, actions: 'book' },
+            { guard: ({ event }) => event.output.isLast, target: 'ended', actions: book },
+            { target: shape.state, actions: book },
           ],
           onError: 'retrying',
         },

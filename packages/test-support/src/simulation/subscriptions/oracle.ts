@@ -17,6 +17,8 @@ interface Account extends Terms {
 export class BillingOracle {
   readonly accounts = new Map<string, Account>();
   readonly #versions = new Map<string, number>();
+  /** The version that was seen to fail on the receipt of an invoice. */
+  readonly #failedOn = new Map<string, number>();
   readonly #world: SimulatedWorld;
   readonly #skewMs: number;
 
@@ -34,6 +36,18 @@ export class BillingOracle {
     const invoice = `invoice ${this.#versions.size + 1}`;
     this.#versions.set(invoice, version);
     return invoice;
+  }
+
+  /** Call it when `version` is seen parked by the receipt of an invoice, before any later version runs. */
+  receiptArrived(invoice: string, version: number): void {
+    this.#world.count('parked with a receipt');
+    this.#failedOn.set(invoice, version);
+  }
+
+  /** Checks a call that `version` begins. A former owner of the failed version may still repeat its own. */
+  checkCall({ id, invoice }: Subscription, version: number): void {
+    const isRepeated = version > (this.#failedOn.get(invoice) ?? Infinity);
+    this.#world.check('a result that has arrived is not asked for again', isRepeated && `${id} repeats ${invoice}`);
   }
 
   /** Books a charge that arrives at the true time `now`. Throws if the request is incomplete. */

@@ -2,7 +2,14 @@ import { streamOf } from '@synod/protocol';
 import { drawPlan as drawEntityPlan, type EntityPlan } from '../entities/plan.ts';
 import { CHANGES, type Change, FORMS, type Form, MISTAKES } from './releases.ts';
 
-const DEPLOYMENTS = ['new versions', 'rollback to a higher version', 'rollback', 'canary', ...MISTAKES] as const;
+const DEPLOYMENTS = [
+  'new versions',
+  'rollback to a higher version',
+  'rollback',
+  'canary',
+  'bug in onDone',
+  ...MISTAKES,
+] as const;
 /** Their rules hold only without other faults. */
 const DRILLS = ['congestion', 'joining host'] as const;
 export type Incident = (typeof DEPLOYMENTS | typeof DRILLS)[number] | 'storm' | 'downtime';

@@ -35,6 +35,10 @@ export interface Shape {
   readonly lengths: readonly string[];
   /** Whether the context has the field `card`. Once it is erased, no version gets it back. */
   readonly hasCard: boolean;
+  /** The name of the receipt's field that holds the number of paid periods. */
+  readonly receipt: string;
+  /** The kind of action that throws in `onDone`. */
+  readonly bug?: 'assignment' | 'custom action' | undefined;
 }
 
 export interface Release {
@@ -76,7 +80,7 @@ export class Releases {
   constructor(random: RandomStream, forms: readonly Form[]) {
     this.#random = random;
     this.#forms = forms;
-    const names = { state: 'active', key: 1, customer: 'customer_id', lengths: ['length1'] };
+    const names = { state: 'active', key: 1, customer: 'customer_id', lengths: ['length1'], receipt: 'paid' };
     this.all = [{ shape: { ...names, isSplit: false, hasCard: true, form: forms[0] as Form }, migration: {} }];
   }
 
@@ -88,7 +92,11 @@ export class Releases {
   add(wanted: Shape): number {
     const old = this.shapeOf();
     const shape = { ...wanted, hasCard: wanted.hasCard && old.hasCard };
-    return this.all.push({ shape, migration: { ...this.#moveTimers(old, shape), ...this.#moveFields(old, shape) } });
+    const migration = { ...this.#moveTimers(old, shape), ...this.#moveFields(old, shape) };
+    if (old.receipt === shape.receipt) return this.all.push({ shape, migration });
+    const output = (receipt: Fields) => ({ isLast: receipt.isLast, [shape.receipt]: receipt[old.receipt] });
+    const actors = { charge: { ...migration.actors?.charge, output } };
+    return this.all.push({ shape, migration: { ...migration, actors } });
   }
 
   /** Returns the shape of the last version after `changes`. */

@@ -3,16 +3,17 @@ import type { RandomStream } from '@synod/protocol/internal/values';
 import { EntityNemesis } from '../entities/nemesis.ts';
 import { type RunResult, SimulatedWorld, STOPS, type WorldOptions } from '../world.ts';
 import { BillingFleet } from './fleet.ts';
-import { CARD } from './machines.ts';
+import { BUG, CARD } from './machines.ts';
 import type { Incident, SubscriptionPlan } from './plan.ts';
 import { readOnOldInstances } from './readers.ts';
-import { type Mistake, PERIOD_MS, waitsOf } from './releases.ts';
+import { type Mistake, PERIOD_MS, type Shape, waitsOf } from './releases.ts';
 import { Webhooks } from './webhooks.ts';
 
 export const REQUIRED = [
   ...[
     'repeated charge',
     'hanging charge',
+    'parked with a receipt',
     'webhook after the last period',
     'log: CONTEXT_DROPPED',
     'log: ENTITY_STRANDED',
@@ -169,10 +170,10 @@ async function deploy({ fleet, random }: Stage, version: number, nodes = fleet.n
 }
 
 /** Adds a correct version with some of the plan's changes. */
-function develop({ fleet: { world, plan, releases }, random }: Stage): number {
+function develop({ fleet: { world, plan, releases }, random }: Stage, fix?: Partial<Shape>): number {
   const changes = random.shuffle(plan.changes).slice(0, random.integer(1, 3));
   for (const change of changes) world.count(`change: ${change}`);
-  return releases.add(releases.changed(changes));
+  return releases.add({ ...releases.changed(changes), ...fix });
 }
 
 async function cause(incident: Incident, stage: Stage): Promise<void> {
@@ -199,6 +200,8 @@ async function cause(incident: Incident, stage: Stage): Promise<void> {
       await deploy(stage, develop(stage), fleet.nodes.slice(0, 1));
       await readOnOldInstances(fleet, 2 * PERIOD_MS);
       return deploy(stage, fleet.version, fleet.nodes.slice(1));
+    case 'bug in onDone':
+      return deployBug(stage);
     case 'congestion':
     case 'joining host':
       return slowDown(stage, incident === 'joining host');
@@ -240,6 +243,26 @@ async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
     await fleet.world.sleep(random.between(0, PERIOD_MS));
   }
   await deploy(stage, repaired);
+}
+
+/** Deploys a version that fails on each receipt, and then a fix whose receipts have another form. */
+async function deployBug(stage: Stage): Promise<void> {
+  const { fleet, random } = stage;
+  const { world, oracle, releases } = fleet;
+  const version = releases.add({ ...releases.shapeOf(), bug: random.pick(['assignment', 'custom action'] as const) });
+  fleet.hasMistake = true;
+  await deploy(stage, version);
+  await world.sleep(random.between(PERIOD_MS, 2 * PERIOD_MS));
+  for (const id of oracle.accounts.keys())
+    await fleet.attempt('subscription', async (kind) => {
+      const snapshot = await kind.get(id).getSnapshot();
+      if (!snapshot?.error?.includes(BUG)) return;
+      oracle.receiptArrived(snapshot.context.invoice, version);
+      // An impatient operator resumes it before the fix.
+      if (random.chance(0.3)) await kind.get(id).resume();
+    });
+  await world.sleep(random.between(0, PERIOD_MS));
+  await deploy(stage, develop(stage, { bug: undefined, receipt: `paid${version}` }));
 }
 
 /** Returns to the earlier version, which strands the subscriptions that the newer one has stored. */

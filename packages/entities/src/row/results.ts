@@ -1,0 +1,37 @@
+import { entityTooLargeError } from '../shared/errors.ts';
+import { MAX_VALUE_BYTES, packBytes, unpackBytes } from '../values/values.ts';
+import { type EntityState, ERROR_FORMAT, RESULT_FORMAT, type RowContent, type RunRecord } from './state.ts';
+
+// A result lies in the record of its run until the machine has taken it.
+// That of `fromSql` is stored by its commit, and that of another promise when the machine fails.
+
+export const isCommitted = ({ result, arrived }: RunRecord): boolean => !!result && !arrived;
+
+/** Undefined for a row without a result. */
+export function resultFormatOf({ runs }: Pick<EntityState, 'runs'>): number | undefined {
+  if (!runs?.some(({ result }) => result)) return undefined;
+  return runs.some(({ result, arrived }) => result && arrived === 'error') ? ERROR_FORMAT : RESULT_FORMAT;
+}
+
+/**
+ * The change that discards the results, except those whose SQL has committed.
+ * Their promises get new runs at the next start, so no host uses a result from its memory either.
+ */
+export const withoutResults = ({ runs }: EntityState) => ({ runs: runs?.filter(({ arrived }) => !arrived) });
+
+export const withSqlResult = <State extends EntityState>(state: State, id: string, result: Uint8Array): State => ({
+  ...state,
+  runs: state.runs?.map((run) => (run.id === id ? { ...run, result, arrived: undefined } : run)),
+});
+
+/** Adds a result to the data of a row. @throws SynodError `ENTITY_TOO_LARGE`. */
+export function packWithSqlResult(data: Uint8Array, id: string, result: Uint8Array, label: string): Uint8Array {
+  const state = withSqlResult(unpackBytes(data) as RowContent, id, result);
+  const content = { ...state, format: resultFormatOf(state) ?? RESULT_FORMAT };
+  let packed = packBytes(content);
+  // Answers are stored only as far as there is room.
+  if (packed.length > MAX_VALUE_BYTES) packed = packBytes({ ...content, answers: undefined });
+  if (packed.length > MAX_VALUE_BYTES)
+    throw entityTooLargeError(`The entity ${label} with the result of its SQL`, packed.length, MAX_VALUE_BYTES);
+  return packed;
+}
