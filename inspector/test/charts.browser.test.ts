@@ -241,11 +241,12 @@ describe('the overview chart with a chip per node', () => {
     await expect
       .poll(() =>
         page
-          .locator('.passage.taken text')
+          .locator('.board .label.taken text')
           .allTextContents()
           .then((lines) => lines.join('')),
       )
       .toBe('TimeoutNow +1');
+    expect(await page.locator('.board .edge.taken').count()).toBe(1);
     expect(await page.getByRole('button', { name: 'n2: candidate' }).count()).toBe(1);
     expect(complaints).toEqual([]);
   });

@@ -25,9 +25,7 @@ function planOf(outline: ChartOutline, width: number, height: number) {
   const tiles = layoutTiles(outline, bounds);
   const arrows = routeArrows(outline.edges, tiles, bounds);
   const texts = arrows.map(({ edge }) => arrowLabel(edge.transitions));
-  const labels = placeArrowLabels(arrows, texts, [...tiles.values()], bounds, (text) =>
-    estimateTextWidth(text, 'plain'),
-  );
+  const labels = placeArrowLabels(arrows, texts, [...tiles.values()], bounds, estimateTextWidth);
   return { bounds: { x: 0, y: 0, ...bounds }, tiles, arrows, texts, labels };
 }
 

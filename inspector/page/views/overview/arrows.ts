@@ -1,6 +1,8 @@
 import { rectsOverlap } from '../../../src/model/chart/defects.ts';
-import type { Point, Rect } from '../../../src/model/chart/drawing.ts';
+import type { EdgeLabel, Point, Rect } from '../../../src/model/chart/drawing.ts';
 import { lineBreaks, type OutlineEdge } from '../../../src/model/chart/outline.ts';
+import { labelOf, textRow } from '../../../src/model/chart/overview-parts.ts';
+import type { MeasureText } from '../../../src/model/chart/text.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
 
 // Routes the arrows between the overview's state tiles and places their labels. Each arrow and label takes the
@@ -132,12 +134,11 @@ export function routeArrows(
   return arrows;
 }
 
-/** An arrow's label: one or two lines, and their bounding box. */
-export interface ArrowLabel extends Rect {
-  readonly lines: readonly string[];
-}
-
-export const LABEL_LINE_HEIGHT = 14;
+/** The points to draw. The last part is longer than an arrowhead, so that the line ends inside the head. */
+export const courseOf = ({ points, curve: [, , , tip] }: TileArrow): readonly Point[] => [
+  ...points.filter((point, at) => at === 0 || apart(point, tip) > 12),
+  tip,
+];
 
 /** Label offsets: above, below, right, left and centred. */
 const SIDES = [
@@ -157,21 +158,22 @@ export function placeArrowLabels(
   texts: readonly string[],
   tiles: readonly Rect[],
   bounds: ElementSize,
-  widthOf: (text: string) => number,
-): readonly (ArrowLabel | undefined)[] {
+  measure: MeasureText,
+): readonly (EdgeLabel | undefined)[] {
   const taken = [...tiles];
   const isFree = (label: Rect): boolean =>
     Math.min(label.x, label.y, bounds.width - label.x - label.width, bounds.height - label.y - label.height) >= 0 &&
     !taken.some((other) => rectsOverlap(label, other));
-  return arrows.map(({ points }, index) => {
+  return arrows.map(({ edge, points }, index) => {
     const foreign = arrows.flatMap((other, at) => (at === index ? [] : other.points));
     const choices = lineBreaks(texts[index] ?? '').flatMap((rows) => {
-      const [width, height] = [Math.max(...rows.map(widthOf)) + 4, rows.length * LABEL_LINE_HEIGHT + 2];
+      const label = labelOf(textRow(rows, edge.transitions, measure));
+      const { width, height } = label;
       return [0, -3, 3, -6, 6, -8, 8].flatMap((off) =>
         SIDES.map(([dx, dy]) => {
           const { x, y } = points[SAMPLES / 2 + off] as Point;
-          const [left, top] = [x + dx * (width / 2 + 5) - width / 2, y + dy * (height / 2 + 3) - height / 2];
-          return { lines: rows, x: left, y: top, width, height, cost: Math.abs(off) + 4 * rows.length };
+          const [left, top] = [x + dx * (width / 2 + 4) - width / 2, y + dy * (height / 2 + 2) - height / 2];
+          return { ...label, x: left, y: top, cost: Math.abs(off) + 4 * rows.length };
         }),
       );
     });

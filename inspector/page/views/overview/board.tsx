@@ -1,28 +1,31 @@
 import type { ChartState } from '@synod/statechart/internal';
+import { type ComponentChild, h } from 'preact';
 import { memo } from 'preact/compat';
 import { useMemo, useRef } from 'preact/hooks';
 import { isHealthy, leafStateText, stateHue } from '../../../src/model/chart/active.ts';
-import type { Rect } from '../../../src/model/chart/drawing.ts';
-import { arrowLabel, type ChartOutline, isUsual, shortTriggerLabel } from '../../../src/model/chart/outline.ts';
-import { arrowheadPath } from '../../../src/model/chart/picture.ts';
-import { truncateToFit } from '../../../src/model/chart/text.ts';
+import type { DrawnEdge, Rect, StateBox } from '../../../src/model/chart/drawing.ts';
+import { arrowLabel, type ChartOutline } from '../../../src/model/chart/outline.ts';
+import { overviewEdge, triggerList } from '../../../src/model/chart/overview-parts.ts';
+import { boxPart, dotPart, edgePart, labelPart, type SvgNode } from '../../../src/model/chart/picture.ts';
+import { LINE_HEIGHT } from '../../../src/model/chart/rows.ts';
+import { CHART_FONTS, truncateToFit } from '../../../src/model/chart/text.ts';
 import { isRecordObject } from '../../../src/model/lists.ts';
 import { hasVisibleState } from '../../state/actor-status.ts';
 import { actorBadgeOf } from '../../state/facts.ts';
 import { faults } from '../../state/faults.ts';
 import { leaderWarningOf } from '../../state/leader-warnings.ts';
 import { type ElementSize, useElementSize } from '../../ui/element-size.ts';
-import { LABEL_LINE_HEIGHT, placeArrowLabels, routeArrows, type TileArrow } from './arrows.ts';
+import { courseOf, placeArrowLabels, routeArrows, type TileArrow } from './arrows.ts';
 import { ActorChip, type PlacedChip, svgButtonProps } from './chip.tsx';
 import { layoutChips } from './chip-layout.ts';
 import { latestStateChange } from './moves.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
-import { measureText, truncateToWidth, wrapText } from './text.ts';
+import { measureLabel, measureText, truncateToWidth, wrapText } from './text.ts';
 import { layoutTiles, minGridHeight } from './tiles.ts';
 
 /** Font sizes in pixels, before scaling. */
-const TEXT = { title: 16, about: 12, label: 12, caption: 11 } as const;
-const [SIDE, TITLE, ABOUT_LINE] = [12, 32, 15];
+const TEXT = { title: 16, about: CHART_FONTS.plain.size, caption: 11 } as const;
+const [SIDE, TITLE] = [12, 32];
 /** The height in pixels reserved below a state's description for one row of actor chips and their captions. */
 const CHIP_ROW = 54;
 /** Maximum number of animated chips. More would move constantly, which is unreadable and slow. */
@@ -86,22 +89,23 @@ function Picture({
       aria-label={`Statechart of ${name}`}
       class={placed.length > MAX_MOVING ? 'crowded' : undefined}
     >
-      {layout.tiles.map((tile, at) => (
-        <Tile
-          key={tile.state.id}
-          tile={tile}
-          role={role.key}
-          look={`hue-${stateHue(role.chart, outline.scope === role.chart.root ? tile.state.key : { [outline.scope.key]: tile.state.key })}${isHealthy(role.chart, tile.state.key) ? ' healthy' : ''}`}
-          count={placed.filter(({ state }) => state === tile.state.id).length}
-          isInitial={at === 0}
-          isLeft={highlighted?.edge.from === tile.state.id}
+      <g class="chart" data-overview>
+        {layout.tiles.map((tile) => (
+          <Tile
+            key={tile.state.id}
+            tile={tile}
+            role={role.key}
+            look={`hue-${stateHue(role.chart, outline.scope === role.chart.root ? tile.state.key : { [outline.scope.key]: tile.state.key })}${isHealthy(role.chart, tile.state.key) ? ' healthy' : ''}`}
+            count={placed.filter(({ state }) => state === tile.state.id).length}
+            isLeft={highlighted?.edge.from === tile.state.id}
+          />
+        ))}
+        <Arrows
+          layout={layout}
+          highlighted={highlighted}
+          words={highlighted && arrowLabel(highlighted.edge.transitions, move?.taken)}
         />
-      ))}
-      <Arrows
-        layout={layout}
-        highlighted={highlighted}
-        words={highlighted && arrowLabel(highlighted.edge.transitions, move?.taken)}
-      />
+      </g>
       {placed.map((each) => (
         <ActorChip key={each.member.actor.address} placed={each} edges={outline.edges} />
       ))}
@@ -128,9 +132,9 @@ function layoutOf(outline: ChartOutline, bounds: ElementSize) {
       state.description ?? '',
       rect.width - 2 * SIDE,
       TEXT.about,
-      Math.min(2, Math.floor((rect.height - TITLE - CHIP_ROW) / ABOUT_LINE)),
+      Math.min(2, Math.floor((rect.height - TITLE - CHIP_ROW) / LINE_HEIGHT)),
     );
-    const top = TITLE + about.length * ABOUT_LINE;
+    const top = TITLE + about.length * LINE_HEIGHT;
     return {
       state,
       keys,
@@ -187,46 +191,42 @@ interface TileProps {
   readonly role: number;
   readonly look: string;
   readonly count: number;
-  readonly isInitial: boolean;
   /** Whether the latest state change left this state. */
   readonly isLeft: boolean;
 }
 
-const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count, isInitial, isLeft }: TileProps) => {
-  const { x, y, width, height } = rect;
-  const isOpen = openedState.value?.role === role && openedState.value.state === state.id;
-  const counted = count > 9 ? String(count) : '';
-  const bounds = width - 2 * SIDE - measureText(counted, TEXT.title);
-  const size = measureText(state.key, TEXT.title, 'title') > bounds ? 13 : TEXT.title;
+/** Renders a part of a chart. */
+const render = (part: SvgNode | string): ComponentChild =>
+  typeof part === 'string' ? part : h(part.tag, part.attributes, part.children.map(render));
+
+const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count, isLeft }: TileProps) => {
+  const { id, key, kind, description, states } = state;
+  const { width, height } = rect;
+  const isOpen = openedState.value?.role === role && openedState.value.state === id;
+  const badges = count > 9 ? [{ text: String(count), width: measureLabel(String(count), 'plain') + 10 }] : [];
+  const bounds = width - 2 * SIDE - (badges[0]?.width ?? 0);
+  const isLong = measureText(key, TEXT.title, 'title') > bounds;
+  const box: StateBox = {
+    ...{ id, kind, badges, ...rect, header: TITLE, depth: 1, folds: false, region: false, rows: [], hidden: [] },
+    key: isLong ? truncateToFit(key, (part) => measureLabel(part, 'title') <= bounds, keys) : key,
+    description: [`State ${key}`, description].filter(Boolean).join('\n'),
+    folded: states.length,
+    descriptionLines: about,
+  };
+  const { attributes, children } = boxPart(box, { active: count > 0 ? [id] : [] });
   return (
     <g
-      class={`tile ${look}${count > 0 ? ' active' : ''}`}
-      data-state={state.id}
+      {...attributes}
+      class={`${attributes.class} tile ${look}${isLong ? '' : ' short-name'}`}
       {...svgButtonProps({ 'aria-expanded': isOpen }, () => {
-        openedState.value = isOpen ? undefined : { role, state: state.id };
+        openedState.value = isOpen ? undefined : { role, state: id };
       })}
     >
-      <title>{[`State ${state.key}`, state.description].filter(Boolean).join('\n')}</title>
       {/* A second card behind the tile indicates child states. */}
-      {state.states.length > 1 && <rect class="sheet-below" {...rect} x={x + 4} y={y + 4} rx={12} />}
-      <rect class="body" {...rect} rx={12} />
-      {state.kind === 'final' && (
-        <rect class="sheet-below" x={x + 4} y={y + 4} width={width - 8} height={height - 8} rx={9} />
-      )}
-      {isInitial && <path class="initial" d={`M${x + 30} ${y - 20}a3 3 0 1 0 .01 0v18m-3.5 -5l3.5 5l3.5 -5z`} />}
-      <text class="tile-title" x={x + SIDE} y={y + 23} font-size={size}>
-        {truncateToFit(state.key, (part) => measureText(part, size, 'title') <= bounds, keys)}
-      </text>
-      <text class="about-state" x={x + width - SIDE} y={y + 23} text-anchor="end">
-        {counted}
-      </text>
-      {about.map((line, at) => (
-        <text key={at} class="about-state" x={x + SIDE} y={y + TITLE + 9 + at * ABOUT_LINE}>
-          {line}
-        </text>
-      ))}
+      {states.length > 1 && <rect class="inner-frame" x={4} y={4} width={width} height={height} rx={7} />}
+      {children.map(render)}
       {isLeft && count === 0 && (
-        <circle class="ghost" cx={x + width / 2} cy={area.y + area.height / 2} r={Math.min(20, area.height / 2 - 5)} />
+        <circle class="ghost" cx={width / 2} cy={height - 2 - area.height / 2} r={Math.min(20, area.height / 2 - 5)} />
       )}
     </g>
   );
@@ -241,37 +241,29 @@ interface ArrowsProps {
 
 const Arrows = memo(({ layout: { arrows, tiles, bounds }, highlighted, words }: ArrowsProps) => {
   const texts = arrows.map((arrow) => (arrow === highlighted && words ? words : arrowLabel(arrow.edge.transitions)));
+  const { x = 0, y = 0 } = tiles[0]?.rect ?? {};
+  const dot = { x: x + 30, y: y - 17 };
+  const rects = [{ x: dot.x - 5, y: dot.y - 5, width: 10, height: 22 }, ...tiles.map(({ rect }) => rect)];
   const labels = useMemo(
-    () =>
-      placeArrowLabels(
-        arrows,
-        texts,
-        tiles.map(({ rect }) => rect),
-        bounds,
-        (text) => measureText(text, TEXT.label),
-      ),
+    () => placeArrowLabels(arrows, texts, rects, bounds, measureLabel),
     [arrows, texts.join('\n')],
   );
-  const hasUsual = arrows.some(({ edge }) => isUsual(edge));
-  return (
-    <g>
-      {arrows.map((arrow, at) => {
-        const [start, ...rest] = arrow.curve.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
-        const label = labels[at];
-        const emphasis = hasUsual ? (isUsual(arrow.edge) ? ' usual' : ' unusual') : '';
-        return (
-          <g key={at} class={arrow === highlighted ? 'passage taken' : `passage${emphasis}`}>
-            <title>{[...new Set(arrow.edge.transitions.map(shortTriggerLabel))].join('\n')}</title>
-            <path class="course" d={`M${start}C${rest.join(' ')}`} />
-            <path class="tip" d={arrowheadPath(arrow.points)} />
-            {label?.lines.map((line, row) => (
-              <text key={row} x={label.x + label.width / 2} y={label.y + 1 + (row + 0.5) * LABEL_LINE_HEIGHT}>
-                {line}
-              </text>
-            ))}
-          </g>
-        );
-      })}
-    </g>
-  );
+  const all = arrows.map(({ edge }) => edge);
+  const drawn = arrows.map((arrow, at) => {
+    const edge: DrawnEdge = {
+      ...overviewEdge(arrow.edge, all),
+      points: courseOf(arrow),
+      description: triggerList(arrow.edge.transitions),
+      ...(labels[at] && { label: labels[at] }),
+    };
+    // A transition of the parent is on several arrows, so each arrow has its own marks.
+    return { edge, marks: { taken: arrow === highlighted ? edge.refs : [] } };
+  });
+  const parts = [
+    edgePart({ kind: 'initial', from: '', to: '', refs: [], points: [dot, { ...dot, y }] }, {}),
+    dotPart(dot),
+    ...drawn.map(({ edge, marks }) => edgePart(edge, marks)),
+    ...drawn.flatMap(({ edge, marks }) => labelPart(edge, marks) ?? []),
+  ];
+  return <g>{parts.map(render)}</g>;
 });

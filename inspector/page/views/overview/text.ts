@@ -15,6 +15,8 @@ export function measureText(text: string, size: number, font: ChartFont = 'plain
   return width * size;
 }
 
+export const measureLabel: MeasureText = (text, font) => measureText(text, CHART_FONTS[font].size, font);
+
 /** Truncates text to a width, with an ellipsis. */
 export const truncateToWidth = (text: string, width: number, size: number): string =>
   truncateToFit(text, (part) => measureText(part, size) <= width);

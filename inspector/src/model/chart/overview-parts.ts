@@ -1,13 +1,13 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
-import type { EdgeLabel, StateBox, TextRow } from './drawing.ts';
+import type { DrawnEdge, EdgeLabel, StateBox, TextRow } from './drawing.ts';
 import { pathToState, shortStateName } from './lookup.ts';
-import { arrowLabel, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
+import { arrowLabel, isUsual, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
 import { rowKind } from './rows.ts';
 import { statesIn } from './states.ts';
 import { type MeasureText, truncateName } from './text.ts';
 
-// The boxes and labels of the detail `overview`.
+// The boxes, arrows and labels of the detail `overview`. The overview of a cluster's roles uses them too.
 
 export interface OverviewContext {
   /** The chart before folding. */
@@ -22,10 +22,18 @@ const SHORT_LABEL = 16;
 const NOTES_WIDTH = { least: 130, most: 260 };
 const MAX_NOTE_LINES = 4;
 
-function textRow(lines: readonly string[], transitions: readonly ChartTransition[], measure: MeasureText): TextRow {
+/** The tooltip of an arrow or a note. */
+export const triggerList = (transitions: readonly ChartTransition[]): string =>
+  [...new Set(transitions.map(shortTriggerLabel))].join('\n');
+
+export function textRow(
+  lines: readonly string[],
+  transitions: readonly ChartTransition[],
+  measure: MeasureText,
+): TextRow {
   const width = Math.max(...lines.map((text) => measure(text, 'plain')));
   const spans = lines.map((text, at) => ({ text, role: 'action' as const, x: 0, y: at * LINE + BASELINE }));
-  const description = [...new Set(transitions.map(shortTriggerLabel))].join('\n');
+  const description = triggerList(transitions);
   const refs = transitions.map(({ ref }) => ref);
   return { kind: 'event', x: 0, y: 0, width, height: lines.length * LINE + 1, spans, refs, description };
 }
@@ -40,6 +48,20 @@ function innerSourceLines({ from, transitions }: OutlineEdge, chart: Chart): str
   return [`in ${sources.length > 1 ? `${sources.length} substates` : truncateName(sources[0]?.key ?? '', 20)}`];
 }
 
+/** One of the arrows between siblings, still without its points and its label. */
+export const overviewEdge = (edge: OutlineEdge, arrows: readonly OutlineEdge[]): DrawnEdge => ({
+  kind: 'transition',
+  from: edge.from,
+  to: edge.to,
+  points: [],
+  refs: edge.transitions.map(({ ref }) => ref),
+  ...(arrows.some(isUsual) && { isUsual: isUsual(edge) }),
+});
+
+export function labelOf(row: TextRow): EdgeLabel {
+  return { x: 0, y: 0, width: row.width + 6, height: row.height + 2, rows: [{ ...row, x: 3, y: 1 }] };
+}
+
 export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewContext): EdgeLabel {
   const { transitions } = edge;
   const text = arrowLabel(transitions);
@@ -50,7 +72,7 @@ export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewCon
   const row: TextRow = transitions.every((each) => rowKind(each) === 'after')
     ? { ...plain, kind: 'after', icon: 'clock', width: plain.width + ICON, spans }
     : plain;
-  return { x: 0, y: 0, width: row.width + 6, height: row.height + 2, rows: [{ ...row, x: 3, y: 1 }] };
+  return labelOf(row);
 }
 
 /** Places rows from left to right in lines. The number of those that find no room ends the last line. */

@@ -3,10 +3,10 @@ import { encloseBlocks, type LayoutBlock, moveBlock } from './block.ts';
 import type { Drawing, DrawnEdge } from './drawing.ts';
 import type { Elk, ElkNode } from './elk.ts';
 import { foldStates } from './fold.ts';
-import { arrowLabel, isUsual, type OutlineEdge, outlineOf } from './outline.ts';
+import { arrowLabel, type OutlineEdge, outlineOf } from './outline.ts';
 import { arrowsAmong, flowOrder } from './overview-arrows.ts';
 import { costOf, layoutGraph, meanLength, type Size } from './overview-graph.ts';
-import { type OverviewContext, overviewBox, overviewLabel } from './overview-parts.ts';
+import { type OverviewContext, overviewBox, overviewEdge, overviewLabel } from './overview-parts.ts';
 import { statesIn } from './states.ts';
 
 // Lays out the detail `overview`, which the page calls the outline.
@@ -113,13 +113,8 @@ async function layoutChildren(state: ChartState, ratio: number, work: Attempt): 
     blocks.set(child.id, await layoutState(child, arrows, work.innerRatio, work));
   const edges = arrows.map(
     (edge): DrawnEdge => ({
-      kind: 'transition',
-      from: edge.from,
-      to: edge.to,
-      points: [],
-      refs: edge.transitions.map(({ ref }) => ref),
+      ...overviewEdge(edge, arrows),
       ...(work.hasLabels ? { label: overviewLabel(edge, work) } : { description: arrowLabel(edge.transitions) }),
-      ...(arrows.some(isUsual) && { isUsual: isUsual(edge) }),
     }),
   );
   if (state.kind !== 'parallel')

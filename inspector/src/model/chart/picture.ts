@@ -1,11 +1,12 @@
 // Statecharts are drawn here, because no library renders those of XState 5. ELK does only the layout.
 
 import { FOLD_BUTTON } from './boxes.ts';
-import type { Drawing, DrawnEdge, EdgeLabel, IconName, Point, Rect, StateBox, TextRow } from './drawing.ts';
+import type { Drawing, DrawnEdge, IconName, Point, Rect, StateBox, TextRow } from './drawing.ts';
 import { LINE_HEIGHT } from './rows.ts';
 
 // Converts a drawing to an SVG tree, which becomes DOM elements or text.
 // Boxes come first, then edges, then labels, so that nothing covers text.
+// The overview of a cluster's roles puts the same parts together itself, with the nodes on top.
 
 export interface SvgNode {
   readonly tag: string;
@@ -54,10 +55,13 @@ export function chartSvgTree(drawing: Drawing, label: string, marks: ChartHighli
     ...boxes.map((box) => boxPart(box, marks)),
     ...edges.map((edge) => edgePart(edge, marks)),
     ...boxes.map((box) => (isLeaf(box) ? undefined : headingPart(box, marks))),
-    ...dots.map(({ x, y }) => part('circle', { class: 'start', cx: round(x), cy: round(y), r: 4.5 })),
-    ...edges.map((edge) => edge.label && labelPart(edge.label, emphasisOf(edge), marks)),
+    ...dots.map(dotPart),
+    ...edges.map((edge) => labelPart(edge, marks)),
   ]);
 }
+
+export const dotPart = ({ x, y }: Point): SvgNode =>
+  part('circle', { class: 'start', cx: round(x), cy: round(y), r: 4.5 });
 
 function refsPart(refs: readonly string[], own: string, { taken = [], classes }: ChartHighlights) {
   const marked = [
@@ -72,7 +76,7 @@ function refsPart(refs: readonly string[], own: string, { taken = [], classes }:
 const isLeaf = ({ kind, folded }: StateBox): boolean =>
   folded !== undefined || (kind !== 'compound' && kind !== 'parallel');
 
-function boxPart(box: StateBox, marks: ChartHighlights): SvgNode {
+export function boxPart(box: StateBox, marks: ChartHighlights): SvgNode {
   const { id, kind, region, depth, x, y } = box;
   const words = [
     'state',
@@ -150,7 +154,7 @@ function badgeParts({ badges, width, folds }: StateBox): SvgNode[] {
 }
 
 /** Draws an edge. The arrowhead is a path, because SVG viewers render markers inconsistently. */
-function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
+export function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
   const { kind, points, refs, label } = edge;
   // A line is too thin to point at.
   const hit = { d: roundedPath(points), fill: 'none', 'stroke-width': 8, 'pointer-events': 'stroke' };
@@ -173,9 +177,11 @@ const emphasisOf = ({ isUsual }: DrawnEdge): string => (isUsual === undefined ? 
 
 const refsOf = ({ ref, refs = ref ? [ref] : [] }: TextRow): readonly string[] => refs;
 
-function labelPart(label: EdgeLabel, emphasis: string, marks: ChartHighlights): SvgNode {
+export function labelPart(edge: DrawnEdge, marks: ChartHighlights): SvgNode | undefined {
+  const { label } = edge;
+  if (!label) return undefined;
   const refs = label.rows.flatMap(refsOf);
-  return part('g', { ...refsPart(refs, `label${emphasis}`, marks), transform: at(label.x, label.y) }, [
+  return part('g', { ...refsPart(refs, `label${emphasisOf(edge)}`, marks), transform: at(label.x, label.y) }, [
     part('rect', { class: 'plate', width: label.width, height: label.height, rx: 5 }),
     ...label.rows.map((row) => rowPart(row, marks)),
   ]);
@@ -227,7 +233,7 @@ const RADIUS = 6;
 const HEAD = 7;
 
 /** The head of an arrow at the end of a line, as a path. */
-export function arrowheadPath(points: readonly Point[]): string {
+function arrowheadPath(points: readonly Point[]): string {
   const [before, tip] = points.slice(-2);
   if (!before || !tip) return '';
   const length = Math.hypot(tip.x - before.x, tip.y - before.y) || 1;
