@@ -1,9 +1,10 @@
 /** @module-tag exhaustive */
 
+import { readFile } from 'node:fs/promises';
 import { entities } from '@synod/entities';
 import { streamOf } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
-import { useBrowser } from '@synod/test-support/browser';
+import { savePicture, useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
@@ -213,6 +214,24 @@ it('a state folds in place, stays folded when it is entered, and opens for the s
   await page.locator('[aria-busy=false] .leaf.active[data-state="settings.billing"]').waitFor();
   await find(page, 'Billing.edit');
   await shows('[data-state="settings.billing.editing"]:focus').toBe(1);
+});
+
+it('the outline marks the active child of a folded state, and so does its saved picture', async (context) => {
+  const states = {
+    a: { initial: 'x', states: { x: {} }, on: { GO: 'b' } },
+    b: { initial: 'y', states: { y: {} } },
+  };
+  const { page, actor } = await play(context, createMachine({ id: 'm', initial: 'a', states }), []);
+  const marked = () => page.locator('.chart .row.active').allTextContents();
+  await press(page, 'Outline');
+  await expect.poll(marked).toEqual(['x']);
+  actor.send({ type: 'GO' });
+  await expect.poll(marked).toEqual(['y']);
+  const download = page.waitForEvent('download');
+  await savePicture(page, 'Chart', 'svg');
+  const svg = await readFile(await (await download).path(), 'utf8');
+  expect(svg).toMatch(/^<svg [^>]*data-overview/);
+  expect(svg.match(/(?<=active" data-child=")[^"]+/g)).toEqual(['m.b.y']);
 });
 
 it('the dashboard opens with all states of a shop, and Enter selects a state that was found', async (context) => {

@@ -55,6 +55,12 @@ it('opens nested states as far as their names stay readable, and lists the child
   ]);
 });
 
+it('marks the active child in the list of a folded state', async () => {
+  const drawing = await overviewOf(createMachine({ id: 'm', initial: 'large', states: { large: flow(60) } }), 6);
+  const svg = svgOf(drawing, { theme: 'light', css: '', active: ['m', 'm.large', 'm.large.step1'] });
+  expect(svg.match(/(?<=class="row event active" data-child=")[^"]+/g)).toEqual(['m.large.step1']);
+});
+
 it("writes a parent's transition once, in the parent", async () => {
   const states = { a: { on: { GO: 'b' } }, b: { on: { GO: 'c' } }, c: {} };
   const drawing = await overviewOf(createMachine({ id: 'm', initial: 'a', on: { RESET: '.a' }, states }));

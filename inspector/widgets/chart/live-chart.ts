@@ -20,13 +20,14 @@ export class LiveChart {
   #highlightTimer: ReturnType<typeof setTimeout> | undefined;
 
   constructor(host: Element) {
-    this.#states = [...host.querySelectorAll<SVGElement>('[data-state]')];
+    this.#states = [...host.querySelectorAll<SVGElement>('[data-state], [data-child]')];
     const parts = [...host.querySelectorAll<SVGElement>('[data-refs]')];
     this.#parts = parts.map((element) => [element, element.dataset.refs?.split('\n') ?? []]);
   }
 
   activate(ids: readonly string[]): void {
-    for (const { classList, dataset } of this.#states) classList.toggle('active', ids.includes(dataset.state ?? ''));
+    for (const { classList, dataset } of this.#states)
+      classList.toggle('active', ids.includes(dataset.state ?? dataset.child ?? ''));
   }
 
   /** Highlights these transitions until the next call. */

@@ -32,6 +32,8 @@ export interface TextRow extends Rect {
   readonly ref?: TransitionRef;
   /** The transitions of a row in an overview, which may stand for several. */
   readonly refs?: readonly TransitionRef[];
+  /** The id of the child that this row names, in a folded state of an overview. */
+  readonly child?: string;
   readonly description?: string;
   /** A reference to further documentation. */
   readonly source?: string;

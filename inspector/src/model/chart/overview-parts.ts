@@ -118,10 +118,12 @@ export function overviewBox(
     });
   const again = (path.at(-1)?.transitions ?? []).filter((each) => each.reenter && each.targets.includes(id));
   if (again.length > 0) notes.push(textRow([`${arrowLabel(again)} (reenter)`], again, measure));
-  const names = inner.map(({ key }, at) => truncateName(key, 28) + (at < inner.length - 1 ? ',' : ''));
   const siblings = path.at(-2)?.states.map(({ key }) => key);
   const key = truncateName(state.key, 32, siblings);
-  const children = names.map((name) => textRow([name], [], measure));
+  const children = inner.map((child, at) => ({
+    ...textRow([truncateName(child.key, 28) + (at < inner.length - 1 ? ',' : '')], [], measure),
+    child: child.id,
+  }));
   const listWidth = children.reduce((sum, row) => sum + row.width + GAP, 0) / (MAX_NOTE_LINES - 1);
   const room = Math.max(
     NOTES_WIDTH.least,

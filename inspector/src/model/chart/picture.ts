@@ -188,8 +188,9 @@ export function labelPart(edge: DrawnEdge, marks: ChartHighlights): SvgNode | un
 }
 
 function rowPart(row: TextRow, marks: ChartHighlights): SvgNode {
-  const attributes = refsPart(refsOf(row), `row ${row.kind}`, marks);
-  return part('g', { ...attributes, transform: at(row.x, row.y) }, [
+  const isActive = row.child !== undefined && marks.active?.includes(row.child);
+  const attributes = refsPart(refsOf(row), `row ${row.kind}${isActive ? ' active' : ''}`, marks);
+  return part('g', { ...attributes, 'data-child': row.child, transform: at(row.x, row.y) }, [
     tooltip(row),
     part('rect', { class: 'hit', width: round(row.width), height: row.height }),
     row.icon ? part('path', { class: 'icon', d: ICONS[row.icon] }) : undefined,
