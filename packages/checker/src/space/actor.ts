@@ -48,6 +48,8 @@ export class ModelActor {
   readonly #seed: number;
   readonly #audit: StepAudit | undefined;
   readonly #stepper: Stepper;
+  /** Takes the steps of probes. They belong to no run, so the caller's engine must not see them. */
+  readonly #prober: Stepper;
   readonly #keys: ActorStateKeys;
   readonly #exact: ExactKeys;
   readonly #stepProperties: readonly StepProperty[];
@@ -84,6 +86,7 @@ export class ModelActor {
     this.#audit = auditOf?.(this);
     // Only a slow disk needs the durable changes of each step.
     this.#stepper = new Stepper(configuration.faults?.slowDisks ? protocol : { ...protocol, durable: [] }, engine);
+    this.#prober = engine ? new Stepper(this.#stepper.protocol) : this.#stepper;
     this.#exact = scope.keys;
     this.#keys = new ActorStateKeys(configuration.ignored, scope.keys);
     this.states = new VariantInterner(scope);
@@ -154,11 +157,11 @@ export class ModelActor {
   #firstStep(recovered?: Readonly<Record<string, unknown>>): HostStep {
     const known = this.#starts.get(recovered);
     if (known) return known;
-    const start = (seed = this.#seed) => this.#stepper.start(modelInput(this, recovered, seed));
+    const start = () => this.#stepper.start(modelInput(this, recovered, this.#seed));
     const step = this.#audit?.execute(undefined, start) ?? start();
     this.#keys.findConstants(step, start);
     this.#starts.set(recovered, step);
-    this.#audit?.probeStart(step, this.#seed, start);
+    this.#audit?.probeStart(step, this.#seed, (seed) => this.#prober.start(modelInput(this, recovered, seed)));
     return step;
   }
 
@@ -248,7 +251,7 @@ export class ModelActor {
         !evaluateProperty(property.name, () => property.holds(from.view, viewOf(this.member, step.snapshot, true))),
     );
     if (this.#audit) broken.push(...this.#audit.judge(step));
-    if (isNew) this.#audit?.probeStep(step, before, received, this.#stepper);
+    if (isNew) this.#audit?.probeStep(step, before, received, this.#prober);
     return outcomeOf(next, saved?.outputs ?? outputs, broken);
   }
 

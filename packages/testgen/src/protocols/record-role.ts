@@ -55,7 +55,10 @@ export function recordRoleInputsAndEvents(specification: Specification, role: st
       });
     }
   }
-  for (const simulation of specification.simulations.filter(({ swarm }) => !swarm)) {
+  const simulations = specification.simulations.filter(({ swarm }) => !swarm);
+  // Little happens in the first seconds of a simulation that is made for watching.
+  const quick = simulations.filter(({ live }) => !live);
+  for (const simulation of quick.length > 0 ? quick : simulations) {
     const { nodes, clients } = simulation;
     const { members } = simulation.configure({ nodes: nodes.default, clients: clients.default });
     const own = new Map(members.filter((member) => member.role === role).map((member) => [member.address, member]));
