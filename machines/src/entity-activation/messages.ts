@@ -8,8 +8,10 @@ const names = v.pipe(v.array(v.string()), v.readonly());
 /** An abstract entity, whose state is the list of its steps. `revision` counts steps and undos. */
 const entity = v.strictObject({ revision: count, steps: names, receipts: names });
 
-/** The `revision` of a row counts its writes, and is 0 without a row. */
-const row = v.strictObject({ revision: count, entity, isMislabelled: v.boolean() });
+const flag = v.optional(v.boolean());
+
+/** The `revision` of a row counts its writes, and is 0 without a row. `hasResult`: it holds the result of `fromSql`. */
+const row = v.strictObject({ revision: count, entity, isMislabelled: v.boolean(), hasResult: flag });
 
 /** Request: clients → owner (requests). `id` is the name of an operation, which a model calls only once. */
 export const request = v.strictObject({ type: v.literal('Request'), id: v.string(), isExpired: v.boolean() });
@@ -25,8 +27,8 @@ export const answer = v.strictObject({
 /** Load: owner → store (rows). */
 export const load = v.strictObject({ type: v.literal('Load'), call: count, token: count });
 
-/** Commit: owner → store (rows). */
-export const commit = v.strictObject({ type: v.literal('Commit'), call: count, token: count, row });
+/** Commit: owner → store (rows). With `hasSql`, the app's SQL commits in the same transaction. */
+export const commit = v.strictObject({ type: v.literal('Commit'), call: count, token: count, row, hasSql: flag });
 
 /** Result: store → owner (rows). Only a load has a `row`. Under an outdated token, it is also `refused`. */
 export const result = v.strictObject({

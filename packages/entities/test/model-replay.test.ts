@@ -68,6 +68,8 @@ it("the real owner sends the same loads, commits and answers as the models' owne
     deposed-read        631   1182     59     46     87      0
     deposed-undo      14593  29724    137    355   1908      0
     deposed-refusal    3240   6259     52    155    382      0
+    sql               11267  24383    175    597   1874      0
+    sql-new-owner      8714  17523    238    468   1076      0
     "
   `);
 });

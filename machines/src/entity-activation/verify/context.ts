@@ -37,6 +37,11 @@ export const UNLOADED = {
   awaits: null as 'row' | 'commit' | 'steps' | null,
   refusesWork: false,
   mustStop: false,
+  /**
+   * The call of `fromSql`. `ended`: the outcome of its function is in the mailbox. `holding`: it waits for the row's
+   * next write. `committing`: its transaction carries that write. `resolving`: the same write competes, without it.
+   */
+  sql: null as 'running' | 'ended' | 'holding' | 'committing' | 'resolving' | null,
 };
 
 export const NEW_OWNER = {
@@ -50,6 +55,8 @@ export const NEW_OWNER = {
   /** Grows when the owner abandons its calls to the store. A result with a lower number is late. */
   call: 0,
   isDiskFull: false,
+  /** Whether it scans the store for unfinished promises. */
+  scans: false,
   faults: 0,
 };
 

@@ -4,10 +4,10 @@ import type { ActivationCommand, ActivationEvent } from '../rules.ts';
 import { awaitsStore, type ModelOwnerContext, type ModelStep, UNLOADED, unshared } from './context.ts';
 
 /** After one of these steps, the machine waits until the step is carried out. */
-const WITH_EFFECTS = ['throw', 'chain', 'further step'];
+const WITH_EFFECTS = ['throw', 'chain', 'further step', 'sql', 'abort'];
 
 /** The place in the queue of the task that loads an entity without a request. */
-const WAKE = 'wake';
+export const WAKE = 'wake';
 
 const takesEvents = ({ entity }: ModelRow): boolean => !['park', 'delete'].includes(entity.steps.at(-1) ?? '');
 
@@ -100,15 +100,20 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
 
   /** Gives events to the machine, which takes their steps even while the owner waits for the store. */
   dispatch(events: readonly ModelStep[]): void {
-    const { mailbox, ready, committing, copy, awaits } = this.owner;
+    const { mailbox, awaits } = this.owner;
     mailbox.push(...events);
-    while (mailbox.length > 0 && ![...committing, ...ready].some(({ name }) => WITH_EFFECTS.includes(name))) {
-      const { name, id } = mailbox.shift() as ModelStep;
-      const isRefused = name === 'refusal' || (name !== 'delete' && !takesEvents(copy));
-      if (isRefused) ready.push({ name: 'refusal', id });
-      else this.#stage(name, id);
-    }
+    while (mailbox.length > 0 && !this.isMachineWaiting()) this.take(mailbox.shift() as ModelStep);
     if (awaits === 'steps') this.takeSteps();
+  }
+
+  protected isMachineWaiting(): boolean {
+    return [...this.owner.committing, ...this.owner.ready].some(({ name }) => WITH_EFFECTS.includes(name));
+  }
+
+  protected take({ name, id }: ModelStep): void {
+    const isRefused = name === 'refusal' || (name !== 'delete' && !takesEvents(this.owner.copy));
+    if (isRefused) this.owner.ready.push({ name: 'refusal', id });
+    else this.#stage(name, id);
   }
 
   loadRow(): void {
@@ -155,7 +160,7 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
     const stored = owner.committing.splice(0);
     const waiters = owner.current.splice(0);
     owner.published ??= steps;
-    for (const step of stored) this.#runEffects(step);
+    for (const step of stored) this.runEffects(step);
     this.dispatch([]);
     if (stored.some(({ name }) => name === 'throw')) this.tell({ type: 'ActionThrew', revision });
     else this.tell({ type: 'Acted', isParked: owner.published.at(-1) === 'park' });
@@ -193,7 +198,7 @@ export class ChartDriver implements Record<ActivationCommand, () => void> {
     this.owner.current.push(...this.owner.next.splice(0));
   }
 
-  #runEffects({ name, id, steps }: ModelStep): void {
+  protected runEffects({ name, id, steps }: ModelStep): void {
     const { owner } = this;
     if (name === 'throw') {
       const { revision, steps: all, receipts } = owner.copy.entity;

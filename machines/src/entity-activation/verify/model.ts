@@ -3,7 +3,17 @@ import type { NetworkView } from '@synod/protocol/internal/define';
 import type { ExternalRequest, Model } from '@synod/protocol/internal/verify';
 import { ENTITY_CLIENTS } from './clients.ts';
 import { awaitsStore, type ModelOwnerContext } from './context.ts';
-import { activationSafety, allAnswered, answeredCount, completeUndo, observedCalls } from './properties.ts';
+import {
+  activationSafety,
+  allAnswered,
+  answeredCount,
+  completeUndo,
+  observedCalls,
+  resultMoves,
+  sqlProperties,
+  storeOf,
+} from './properties.ts';
+import { awaitsSql } from './sql-driver.ts';
 import { NO_ROW, ROW_STORE } from './store.ts';
 
 interface Scenario {
@@ -15,6 +25,8 @@ interface Scenario {
   readonly clients?: number;
   /** Whether faults and further calls begin only once the first call has started the machine. */
   readonly isWarm?: boolean;
+  /** Whether they begin only once the first call is answered. */
+  readonly isAnswered?: boolean;
   /** The faults that may occur. Default: those that keep the token. */
   readonly kinds?: readonly string[];
   /** The number of faults of all kinds in a run. */
@@ -40,6 +52,7 @@ function canStrike({ to, event }: ExternalRequest, nodes: readonly NodeView[], n
   const { role, context } = nodes.find(({ actor }) => actor === to) as NodeView<ModelOwnerContext>;
   if (role !== 'owner') return network.inFlight.some((each) => each.to === to);
   if ('name' in event) return context.published !== null;
+  if (event.type === 'sql.throw') return context.sql === 'running';
   if ('node' in event) return context.token > 0;
   return event.type === 'owner.timeout' ? awaitsStore(context) : context.awaits !== null;
 }
@@ -49,6 +62,12 @@ const faultsSoFar = (nodes: readonly NodeView[]) =>
 
 const isStarting = (nodes: readonly NodeView[]) =>
   faultsSoFar(nodes) === 0 && !inRole<ModelOwnerContext>(nodes, 'owner').some(({ context }) => context.isRunning);
+
+/** A scan finds only an unfinished promise, and only in the shards of its owner. */
+function isFoundByScan(owner: Address, nodes: readonly NodeView[]): boolean {
+  const { context } = nodes.find(({ actor }) => actor === owner) as NodeView<ModelOwnerContext>;
+  return context.token === storeOf(nodes).token && awaitsSql(storeOf(nodes).row);
+}
 
 const scenario =
   ({
@@ -64,7 +83,8 @@ const scenario =
     const owners = upTo(count).map((number) => address('owner', `n${number}`));
     const row = rest.isMislabelled ? { ...NO_ROW, revision: 1, isMislabelled: true } : NO_ROW;
     const events = calls.map((id, at) => ({ type: 'clients.call', id, owner: owners[at % count] }));
-    const inputOf = (at: number) => ({ token: at === 0 ? 1 : 0, isDiskFull });
+    const hasSql = calls.includes('sql');
+    const inputOf = (at: number) => ({ token: at === 0 ? 1 : 0, isDiskFull, scans: hasSql });
     return {
       members: [
         ...owners.map((each, at) => ({ address: each, role: 'owner', input: inputOf(at) })),
@@ -74,15 +94,18 @@ const scenario =
       requests: [
         ...events.map((event): ExternalRequest => ({ to: ENTITY_CLIENTS, event })),
         ...timers.map((name) => ({ to: owners[0] as Address, event: { type: 'machine.timer', name } })),
+        ...(hasSql ? owners : []).map((to): ExternalRequest => ({ to, event: { type: 'sql.throw' }, times: 'always' })),
         ...kinds.flatMap((type) => faultsOf(type, owners)),
       ],
       requestMayCome(request, nodes, network) {
-        if (rest.isWarm && isStarting(nodes)) return observedCalls(nodes).length === 0 && request.event === events[0];
-        if ('name' in request.event) return canStrike(request, nodes, network);
+        const isEarly = rest.isAnswered ? answeredCount(nodes) === 0 : rest.isWarm && isStarting(nodes);
+        if (isEarly) return observedCalls(nodes).length === 0 && request.event === events[0];
+        if ('name' in request.event || request.event.type === 'sql.throw') return canStrike(request, nodes, network);
         if (!('id' in request.event)) return faultsSoFar(nodes) < faults && canStrike(request, nodes, network);
         const begun = observedCalls(nodes).length;
         return request.event.id === calls[begun] && begun - answeredCount(nodes) < clients;
       },
+      timerMayFire: ({ actor, id }, nodes) => id !== 'scan.due' || isFoundByScan(actor, nodes),
       stale: ({ role, context }, message) =>
         role === 'owner' && 'call' in message && Number(message.call) < (context as ModelOwnerContext).call,
       properties: [...activationSafety, ...(rest.properties ?? []), allAnswered(calls.length)],
@@ -196,5 +219,30 @@ export const models: readonly Model[] = [
     nodes: twoOwners,
     configure: scenario({ calls: ['read', 'expire'], kinds: ['owner.depose', 'owner.timeout'], faults: 2 }),
     expected: [{ nodes: 2, distinct: 3_978, depth: 31 }],
+  },
+  {
+    name: 'sql',
+    about: 'The commit of `fromSql` and its competing write may fail or be late. An event may abort the call.',
+    nodes: oneOwner,
+    configure: scenario({
+      calls: ['sql', 'abort'],
+      isAnswered: true,
+      kinds: ['store.refuse', 'owner.timeout'],
+      faults: 2,
+      properties: sqlProperties,
+    }),
+    expected: [{ nodes: 1, distinct: 23_671, depth: 40 }],
+  },
+  {
+    name: 'sql-new-owner',
+    about: 'The owner may crash or be replaced during a call of `fromSql`, while a commit is on its way.',
+    nodes: twoOwners,
+    configure: scenario({
+      calls: ['sql', 'abort'],
+      kinds: ['owner.timeout', 'owner.close', 'owner.crash', 'owner.depose'],
+      faults: 1,
+      properties: [...sqlProperties, resultMoves],
+    }),
+    expected: [{ nodes: 2, distinct: 12_916, depth: 39 }],
   },
 ];

@@ -6,6 +6,7 @@ import type { AnyStateMachine } from 'xstate';
 import { activationMachine } from '../activation.ts';
 import type { ActivationContext } from '../rules.ts';
 import { driving } from './owner.ts';
+import { SqlDriver } from './sql-driver.ts';
 import { rowStoreRules } from './store.ts';
 
 /** Gives the owners a chart with other guards or actions. */
@@ -13,6 +14,11 @@ const inChart = (rules: Parameters<AnyStateMachine['provide']>[0]): Pick<Mutant,
   role: 'owner',
   mutate: (owner) =>
     replacing({ driveChart: driving(compile((activationMachine as AnyStateMachine).provide(rules))) })(owner),
+});
+
+const withDriver = (Driver: typeof SqlDriver): Pick<Mutant, 'role' | 'mutate'> => ({
+  role: 'owner',
+  mutate: (owner) => replacing({ driveChart: driving(compile(activationMachine), Driver) })(owner),
 });
 
 const nothing = assign({});
@@ -92,5 +98,59 @@ export const mutants: readonly Mutant[] = [
     }),
     violates: ['Exactly Once'],
     check: { model: 'shared-load' },
+  },
+  {
+    name: 'repeats-unresolved-sql',
+    mistake: 'After a commit without an answer, the function of `fromSql` is called again without a competing write.',
+    source: 'a commit may take effect although its answer is lost',
+    ...withDriver(
+      class extends SqlDriver {
+        override compete() {
+          this.owner.sql = 'resolving';
+          this.written('done');
+        }
+      },
+    ),
+    violates: ['SQL At Most Once', 'Atomic Result', 'Clean Failure', 'Exactly Once', 'Seen Steps Stay'],
+    check: { model: 'sql' },
+  },
+  {
+    name: 'competes-at-next-revision',
+    mistake: 'The competing write names the revision after that of the transaction, so both can succeed.',
+    source: 'only equal revisions exclude each other',
+    ...withDriver(
+      class extends SqlDriver {
+        override compete = (revision: number) => super.compete(revision + 1);
+      },
+    ),
+    violates: ['SQL At Most Once', 'Atomic Result', 'Clean Failure'],
+    check: { model: 'sql' },
+  },
+  {
+    name: 'never-holds',
+    mistake: 'The machine takes events while its SQL commits, and so can leave the state without the result.',
+    source: 'a commit that is on its way cannot be rolled back',
+    ...withDriver(
+      class extends SqlDriver {
+        override isHeld = () => false;
+      },
+    ),
+    violates: ['Atomic Result'],
+    check: { model: 'sql' },
+  },
+  {
+    name: 'ignores-stored-result',
+    mistake: 'A restored machine calls the function again, although the row holds its result.',
+    source: 'an owner may crash between the commit and the step that takes the result',
+    ...withDriver(
+      class extends SqlDriver {
+        override startMachine() {
+          delete this.owner.copy.hasResult;
+          super.startMachine();
+        }
+      },
+    ),
+    violates: ['SQL At Most Once', 'Atomic Result', 'Clean Failure'],
+    check: { model: 'sql-new-owner' },
   },
 ];

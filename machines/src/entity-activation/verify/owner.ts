@@ -5,12 +5,14 @@ import { activationMachine } from '../activation.ts';
 import * as messages from '../messages.ts';
 import { ENTITY_CLIENTS } from './clients.ts';
 import { awaitsStore, isTurnDue, type ModelOwnerContext, NEW_OWNER, unshared } from './context.ts';
-import { ChartDriver } from './driver.ts';
+import { WAKE } from './driver.ts';
+import { SqlDriver } from './sql-driver.ts';
 import { ROW_STORE } from './store.ts';
 
 export type ModelOwnerEvent =
   | Received<messages.ModelRequest | messages.FromRowStore>
   | { readonly type: 'turn.due' | 'owner.timeout' | 'owner.close' | 'owner.drain' }
+  | { readonly type: 'sql.return' | 'sql.throw' | 'scan.due' }
   | { readonly type: 'machine.timer'; readonly name: string }
   /** `node` gets the next token. */
   | { readonly type: 'owner.lapse' | 'owner.crash' | 'owner.depose'; readonly node: string };
@@ -18,12 +20,12 @@ export type ModelOwnerEvent =
 const { types, act } = rulesFor<{
   context: ModelOwnerContext;
   event: ModelOwnerEvent;
-  input: Pick<ModelOwnerContext, 'token' | 'isDiskFull'>;
+  input: Pick<ModelOwnerContext, 'token' | 'isDiskFull' | 'scans'>;
   message: messages.ModelAnswer | messages.ToRowStore;
   emitted: never;
 }>();
 
-function handle(driver: ChartDriver, event: ModelOwnerEvent): void {
+function handle(driver: SqlDriver, event: ModelOwnerEvent): void {
   const { owner } = driver;
   if (event.type.startsWith('owner.')) owner.faults++;
   if ('node' in event) driver.sent.push({ type: 'Assign', node: event.node });
@@ -40,6 +42,11 @@ function handle(driver: ChartDriver, event: ModelOwnerEvent): void {
     case 'machine.timer':
       driver.startMachine();
       return driver.dispatch([{ name: event.name }]);
+    case 'sql.return':
+    case 'sql.throw':
+      return driver.endFunction(event.type === 'sql.return' ? 'hold' : 'failure');
+    case 'scan.due':
+      return driver.receive({ id: WAKE, isExpired: false });
     case 'owner.timeout':
       if (!awaitsStore(owner)) return;
       owner.call++;
@@ -58,18 +65,23 @@ function handle(driver: ChartDriver, event: ModelOwnerEvent): void {
   }
 }
 
-/** The owner's only action. `engine` runs the chart, or a mutant of it. */
-export const driving = (engine: Engine) =>
+/** The owner's only action. A mutant replaces the chart of `engine`, or the driver. */
+export const driving = (engine: Engine, Driver = SqlDriver) =>
   act((context, event) => {
-    const driver = new ChartDriver(engine, context);
+    const driver = new Driver(engine, context);
     handle(driver, event);
-    const timer = { id: 'turn.due', delayMs: 1, event: { type: 'turn.due' } } as const;
     const { owner, sent } = unshared(driver);
+    const isDue = {
+      'turn.due': isTurnDue(owner),
+      'sql.return': owner.sql === 'running',
+      'scan.due': owner.scans && owner.awaits === null,
+    };
+    const timers = Object.keys(isDue) as (keyof typeof isDue)[];
     return {
       change: owner,
       send: sent.map((message) => ({ to: message.type === 'Answer' ? ENTITY_CLIENTS : ROW_STORE, message })),
-      cancel: timer.id,
-      set: isTurnDue(owner) ? timer : [],
+      cancel: timers,
+      set: timers.filter((type) => isDue[type]).map((type) => ({ id: type, delayMs: 1, event: { type } })),
     };
   });
 
@@ -77,11 +89,20 @@ const drive = { actions: 'driveChart' } as const;
 
 const machine = setup({ types, actions: { driveChart: driving(compile(activationMachine)) } }).createMachine({
   id: 'entityOwner',
-  context: ({ input: { token, isDiskFull } }) => ({ ...NEW_OWNER, token, isDiskFull }),
+  context: ({ input: { token, isDiskFull, scans } }) => ({ ...NEW_OWNER, token, isDiskFull, scans }),
   initial: 'driving',
   states: {
     driving: {
-      on: { Request: drive, Result: drive, Grant: drive, 'turn.due': drive, 'machine.timer': drive, 'owner.*': drive },
+      on: {
+        Request: drive,
+        Result: drive,
+        Grant: drive,
+        'turn.due': drive,
+        'scan.due': drive,
+        'machine.timer': drive,
+        'sql.*': drive,
+        'owner.*': drive,
+      },
     },
   },
 });

@@ -8,6 +8,8 @@ export const NO_ROW: ModelRow = { revision: 0, entity: { revision: 0, steps: [],
 export interface RowStoreContext {
   readonly token: number;
   readonly row: ModelRow;
+  /** How often the app's SQL has committed. */
+  readonly sqlCommits: number;
   /** If set, the next call has no effect, and this outcome. */
   readonly failure: 'refused' | 'unknown' | null;
   readonly faults: number;
@@ -35,7 +37,9 @@ const machine = setup({
     sendRow: act('Load', ({ row, token }, { call, token: own }) => ({
       reply: { type: 'Result', call, isLoad: true, outcome: own === token ? 'done' : 'refused', row },
     })),
-    writeRow: act('Commit', (_, { row }) => ({ change: { row } })),
+    writeRow: act('Commit', ({ sqlCommits }, { row, hasSql = false }) => ({
+      change: { row, sqlCommits: sqlCommits + Number(hasSql) },
+    })),
     acknowledge: act('Commit', (_, { call }) => ({
       reply: { type: 'Result', call, isLoad: false, outcome: 'done', row: null },
     })),
@@ -53,7 +57,7 @@ const machine = setup({
   },
 }).createMachine({
   id: 'rowStore',
-  context: ({ input: { row = NO_ROW } }) => ({ token: 1, row, failure: null, faults: 0 }),
+  context: ({ input: { row = NO_ROW } }) => ({ token: 1, row, sqlCommits: 0, failure: null, faults: 0 }),
   initial: 'serving',
   states: {
     serving: {

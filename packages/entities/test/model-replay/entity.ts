@@ -1,5 +1,6 @@
 import type { ModelAnswer, ModelRow } from '@synod/test-support/activation-model';
 import { assign, setup } from 'xstate';
+import { fromSql } from '../../src/api/from-sql.ts';
 import type { EntityRow, EntityWrite } from '../../src/contract/store.ts';
 import type { EntityOperation, EntityResult } from '../../src/requests/requests.ts';
 import { type EntityState, entityStatusOf, stateOfRow } from '../../src/row/state.ts';
@@ -11,16 +12,33 @@ function fail(): never {
   throw new Error('planned failure');
 }
 
+/** The client of a transaction. It runs until the replay ends it. */
+export type SqlClient = (signal: AbortSignal) => Promise<void>;
+
 export const machine = setup({
+  actors: { sql: fromSql(({ client, signal }) => (client as unknown as SqlClient)(signal)) },
   types: {} as { context: { steps: string[] } },
-  actions: { record: assign({ steps: ({ context, event }) => [...context.steps, event.type] }) },
+  actions: { record: assign({ steps: ({ context, event }, name?: string) => [...context.steps, name ?? event.type] }) },
 }).createMachine({
   id: 'journal',
   context: { steps: [] },
   initial: 'open',
   states: {
     open: {
+      initial: 'idle',
+      states: {
+        idle: {},
+        querying: {
+          invoke: {
+            src: 'sql',
+            onDone: { target: 'idle', actions: { type: 'record', params: 'result' } },
+            onError: { target: 'idle', actions: { type: 'record', params: 'failure' } },
+          },
+        },
+      },
       on: {
+        sql: { target: '.querying', actions: 'record' },
+        abort: { target: '.idle', actions: 'record' },
         first: { actions: 'record' },
         add: { actions: 'record' },
         tick: { actions: 'record' },
@@ -77,18 +95,23 @@ export function resultText(id: string, result: EntityResult): string {
 }
 
 /** A deleted entity has no steps. The models keep them for their properties. */
-export function commitText(token: number, { revision, entity, isMislabelled }: ModelRow): string {
+export function commitText(
+  token: number,
+  { revision, entity, isMislabelled, hasResult }: ModelRow,
+  hasSql = false,
+): string {
   const steps = entity.steps.at(-1) === 'delete' ? 'deleted' : `steps (${entity.steps})`;
-  const label = isMislabelled ? ', mislabelled' : '';
+  const label = (isMislabelled ? ', mislabelled' : '') + (hasResult ? ', result' : '') + (hasSql ? ', SQL' : '');
   const content = `entity ${entity.revision}, ${steps}, receipts (${entity.receipts})`;
   return `commit ${revision} under token ${token}: ${content}${label}`;
 }
 
 /** The real entity's creation has taken one write and one step, which the models do not count. */
-export function writeText(write: EntityWrite): string {
+export function writeText(write: EntityWrite, hasSql = false): string {
   const state = stateOfRow(write as EntityRow, '');
   const steps = state.actor ? stepsIn(state.actor.snapshot) : ['delete'];
   const entity = { revision: state.revision - 1, steps, receipts: state.receipts.map(({ key }) => key) };
   const isMislabelled = write.status !== entityStatusOf(state);
-  return commitText(write.token, { revision: write.revision - 1, entity, isMislabelled });
+  const hasResult = state.runs?.some(({ result }) => result);
+  return commitText(write.token, { revision: write.revision - 1, entity, isMislabelled, hasResult }, hasSql);
 }

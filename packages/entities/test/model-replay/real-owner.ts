@@ -1,23 +1,26 @@
 import { address } from '@synod/protocol';
 import { createSystem, createVirtualClock, type LogEntry, type System, type VirtualClock } from '@synod/runtime';
-import { storageFullError } from '@synod/runtime/internal/hosting';
+import { internalsOf, storageFullError } from '@synod/runtime/internal/hosting';
 import { onTestFinished } from 'vitest';
+import type { SqlRuns, SqlTransaction } from '../../src/contract/sql-runs.ts';
 import type { EntityRow, EntityTable, EntityWrite } from '../../src/contract/store.ts';
 import { ReceiverVersions } from '../../src/owner/receiver-versions.ts';
 import { ActiveEntities } from '../../src/owner/shards/active-entities.ts';
 import { EntityServer } from '../../src/owner/shards/server.ts';
+import { Attempt } from '../../src/owner/start/attempt.ts';
 import type { EntityOperation } from '../../src/requests/requests.ts';
 import { readEntitySettings } from '../../src/settings/settings.ts';
 import { storeUnavailableError } from '../../src/shared/errors.ts';
 import { BatchedTable } from '../../src/table/batched-table.ts';
 import { spaceRulesAfter } from '../../src/table/full-disk.ts';
 import { entityActorName } from '../../src/values/ids.ts';
-import { machine, resultText, writeText } from './entity.ts';
+import { machine, resultText, type SqlClient, writeText } from './entity.ts';
 
 // All that the replay knows of the real owner's interface.
 
 const [ID, SHARD, TIMEOUT_MS] = ['1', 0, 1];
 
+export const CONNECTION_LOST = new Error('connection lost');
 export const DISK_FULL = storageFullError('db');
 
 /** A call to the table that waits for the test. */
@@ -36,11 +39,16 @@ export function trackEntities(): void {
     if (loading) loading.entity = entity;
     add.call(this, entity);
   };
+  // The models omit the writes that count the repetitions of unfinished work.
+  const { count } = Attempt.prototype;
+  Attempt.prototype.count = async () => {};
   onTestFinished(() => {
+    Attempt.prototype.count = count;
     ActiveEntities.prototype.add = add;
   });
 }
 
+const refusal = new Error('the write is refused');
 let requests = 0;
 
 /** An `EntityServer` with one shard and one entity, whose table answers only when the test says so. */
@@ -54,6 +62,8 @@ export class RealOwner {
   readonly #system: System;
   readonly #clock: VirtualClock;
   readonly #lookUps: (() => void)[] = [];
+  /** The calls of the function of `fromSql` that have not ended. */
+  readonly #functions: { signal: AbortSignal; resolve(): void; reject(error: Error): void }[] = [];
   #server: EntityServer;
 
   static async start(node: string, isDiskFull: boolean): Promise<RealOwner> {
@@ -69,7 +79,25 @@ export class RealOwner {
     this.#clock = clock;
     this.isDiskFull = isDiskFull;
     this.outputs = outputs;
+    // The function of `fromSql` is repeated without a pause.
+    Object.assign(internalsOf(system).host, { random: () => 0 });
     this.#server = this.#createServer();
+  }
+
+  get runningFunctions(): number {
+    return this.#functions.filter(({ signal }) => !signal.aborted).length;
+  }
+
+  endFunction(hasFailed: boolean): void {
+    for (const { resolve, reject } of this.#functions.splice(0))
+      if (hasFailed) reject(new Error('planned failure'));
+      else resolve();
+  }
+
+  /** Stands for a scan that finds the entity. */
+  wake(): void {
+    loading = this;
+    void this.#server.wake({ id: ID, shard: SHARD });
   }
 
   /** Lets the owner run until it waits for the table or a timer. */
@@ -138,7 +166,22 @@ export class RealOwner {
       this.outputs.push(text);
       this.calls.push(call);
     };
-    const table: Partial<EntityTable> = {
+    const client: SqlClient = (signal) =>
+      new Promise((resolve, reject) => this.#functions.push({ signal, resolve, reject }));
+    const transaction: SqlTransaction = {
+      run: async (work) => work(client),
+      commit: (write) =>
+        new Promise((resolve, fail) => {
+          this.#clock.setTimer(() => fail(CONNECTION_LOST), TIMEOUT_MS);
+          const answer = (isStored: boolean) => (isStored ? resolve() : fail(refusal));
+          called(writeText(write, true), { type: 'Commit', write, answer, fail });
+        }),
+      isTransient: (error) => error === refusal,
+      lossOf: async (cause) => (cause === CONNECTION_LOST ? { cause, isOutage: false } : undefined),
+      end: async () => {},
+    };
+    const table: Partial<EntityTable> & { sqlRuns: SqlRuns } = {
+      sqlRuns: { begin: async () => transaction },
       shards: 1,
       timeoutMs: TIMEOUT_MS,
       load: (ids, _postpone, check) =>
@@ -160,6 +203,6 @@ export class RealOwner {
           }
         }),
     };
-    return table as EntityTable;
+    return table as unknown as EntityTable;
   }
 }

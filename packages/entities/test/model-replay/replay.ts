@@ -3,10 +3,8 @@ import { isTurnDue, type ModelOwnerContext, type ModelRow } from '@synod/test-su
 import { expect } from 'vitest';
 import type { EntityRow } from '../../src/contract/store.ts';
 import { answerText, commitText, operationOf, rowAfter, withLookUps } from './entity.ts';
-import { DISK_FULL, RealOwner, type StoreCall } from './real-owner.ts';
+import { CONNECTION_LOST, DISK_FULL, RealOwner, type StoreCall } from './real-owner.ts';
 import { closesBeforeTurn, type Edge, type OwnerStep, type Step, type StoreStep } from './runs.ts';
-
-const CONNECTION_LOST = new Error('connection lost');
 
 /** The row of a new entity, as a real owner writes it. */
 export async function createdRow(): Promise<EntityRow> {
@@ -42,7 +40,7 @@ interface Owner {
 
 const textOf = (message: Owner['sent'][number]): string[] => {
   if (message.type === 'Answer') return [answerText(message)];
-  if (message.type === 'Commit') return [commitText(message.token, message.row)];
+  if (message.type === 'Commit') return [commitText(message.token, message.row, message.hasSql)];
   return message.type === 'Load' ? ['load'] : [];
 };
 
@@ -100,6 +98,13 @@ export class Replay {
       else if (step.after.awaits !== null) call.fail(CONNECTION_LOST);
     }
     await this.#compare(owner);
+    const functions = Number(step.after.sql === 'running');
+    if (owner.real.runningFunctions !== functions)
+      expect(owner.real.runningFunctions, `the running functions of fromSql ${this.#place}`).toBe(functions);
+  }
+
+  get #place(): string {
+    return `in the model ${this.#model}, after\n${this.#log.map(lineOf).join('\n')}\n`;
   }
 
   #give({ real, calls }: Owner, { event, before }: OwnerStep): Promise<void> | void {
@@ -112,6 +117,11 @@ export class Replay {
         return event.token > before.token ? real.acquire(event.token) : real.entity?.close();
       case 'machine.timer':
         return real.sendToMachine(event.name);
+      case 'sql.return':
+      case 'sql.throw':
+        return real.endFunction(event.type === 'sql.throw');
+      case 'scan.due':
+        return real.wake();
       case 'owner.timeout':
         return real.timeOut();
       case 'owner.close':
@@ -153,11 +163,7 @@ export class Replay {
     const [outputs, calls] = [owner.real.outputs.splice(0), owner.real.calls.splice(0)];
     // The network has no order, so neither have the outputs of one step.
     const [model, real] = [owner.sent.splice(0).flatMap(textOf), outputs].map((each) => each.sort().join('; '));
-    if (model !== real)
-      expect(
-        real,
-        `the real owner's outputs in the model ${this.#model}, after\n${this.#log.map(lineOf).join('\n')}\n`,
-      ).toBe(model);
+    if (model !== real) expect(real, `the real owner's outputs ${this.#place}`).toBe(model);
     if (real) this.#log.push(real);
     for (const call of calls) owner.calls.push({ number: owner.number, call });
   }

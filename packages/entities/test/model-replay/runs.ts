@@ -52,6 +52,8 @@ interface ModelState {
 /** Whether the entity closes before the turn of a request with a new key. The replay can hold such a turn. */
 export function closesBeforeTurn(step: Step): boolean {
   if (step.role !== 'owner' || step.event.type !== 'owner.close' || !isTurnDue(step.before)) return false;
+  // The replay cannot hold the turn of a scan, in which a restored machine may take a step.
+  if (step.before.scans) return false;
   const id = step.before.queue[0]?.id;
   return !!id && id !== 'read' && !step.before.copy.entity.receipts.includes(id);
 }
