@@ -37,12 +37,13 @@ export const OVERVIEW = {
     status: 'show the nodes of the running cluster',
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',
+    copy: "back up one node's data directory, while the node runs or is stopped",
     recover: "found a new cluster from one node's disk: a survivor, a backup or a copy",
     fault: 'inject a fault into the running cluster: kill, pause, partition, delay, ...',
     torture: 'test the store, elections or entities under random faults',
     history: 'check a history of reads and writes for linearizability and weaker consistency',
   },
-  'Get help:': {
+  '': {
     explain: 'say what an error code means, and what to do',
     help: 'show the flags and examples of a command, as "synod COMMAND --help" does',
   },
@@ -56,7 +57,9 @@ export function formatOverview(_program: Command, help: Help): string {
   const names = Object.values(OVERVIEW).flatMap(Object.keys);
   const width = Math.max(...names.map((name) => name.length));
   const groups = Object.entries(OVERVIEW).map(([heading, commands]) =>
-    [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))].join('\n'),
+    [heading, ...Object.entries(commands).map(([name, about]) => help.formatItem(name, width, about, help))]
+      .filter(Boolean)
+      .join('\n'),
   );
   const usage = 'Usage: synod [--version] [--help] <command> [options]';
   return `${[usage, PITCH, ...groups].join('\n\n')}\n${footer()}\n`;

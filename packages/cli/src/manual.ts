@@ -16,6 +16,7 @@ const book = (name: string): string => `packages/docs/book/${name}.md`;
 /** The page of each command that `synod --help` lists. */
 const PAGES: Readonly<Record<string, string>> = {
   check: book('find-a-race'),
+  copy: book('restore'),
   entities: book('operate-entities'),
   experiment: 'packages/experiments/README.md',
   explain: 'packages/cli/ERRORS.md',

@@ -6,6 +6,7 @@ import { VERSION } from '@synod/terminal/version';
 import { Command, CommanderError } from 'commander';
 import { addCheckCommand } from './commands/check.ts';
 import { addClusterCommands } from './commands/cluster.ts';
+import { addCopyCommand } from './commands/copy.ts';
 import { addEntitiesCommand } from './commands/entities.ts';
 import { addExperimentCommand } from './commands/experiment.ts';
 import { addExplainCommand } from './commands/explain.ts';
@@ -59,6 +60,7 @@ export function createProgram(): Command {
   addValidateCommand(program);
   addExperimentCommand(program);
   addEntitiesCommand(program);
+  addCopyCommand(program);
   addRecoverCommand(program);
   addExplainCommand(program);
   for (const command of program.commands)

@@ -114,19 +114,25 @@ export class WitnessFile {
   /** Returns the recorded commit number, or 0 if the file is empty or damaged. */
   read(): number {
     const record = Buffer.alloc(12);
-    if (readSync(this.#fd, record, 0, 12, 0) < 12) return 0;
-    return crc32(record.subarray(0, 8)) === record.readUInt32LE(8) ? record.readDoubleLE(0) : 0;
+    return decodeWitness(record.subarray(0, readSync(this.#fd, record, 0, 12, 0)));
   }
 
   note(transaction: number): void {
-    this.#record.writeDoubleLE(transaction, 0);
-    this.#record.writeUInt32LE(crc32(this.#record.subarray(0, 8)), 8);
-    writeSync(this.#fd, this.#record, 0, 12, 0);
+    writeSync(this.#fd, encodeWitness(transaction, this.#record), 0, 12, 0);
   }
 
   close(): void {
     closeSync(this.#fd);
   }
+}
+
+export const decodeWitness = (record: Buffer): number =>
+  record.length >= 12 && crc32(record.subarray(0, 8)) === record.readUInt32LE(8) ? record.readDoubleLE(0) : 0;
+
+export function encodeWitness(transaction: number, record: Buffer = Buffer.alloc(12)): Buffer {
+  record.writeDoubleLE(transaction, 0);
+  record.writeUInt32LE(crc32(record.subarray(0, 8)), 8);
+  return record;
 }
 
 /** Renames a file so that the new name, and the file under it, survive a power failure. */

@@ -3,8 +3,8 @@ import { DeferredLeaves } from './deferred-leaves.ts';
 import {
   assertIntact,
   CorruptFileError,
+  type LargeNode,
   type LmdbMeta,
-  type LmdbNode,
   type LmdbTree,
   PAGE_SIZE,
   readLmdbPage,
@@ -63,6 +63,35 @@ export async function checkDataFile(file: string, onRecord: OnRecord, deferrable
   } finally {
     if (!staysOpen) closeSync(fd);
   }
+}
+
+/** Calls `read` for each of the last two transactions of `file`, in no particular order. */
+function forBothMetas<T>(file: string, read: (meta: LmdbMeta, fd: number) => T): [T, T] {
+  const fd = openSync(file, 'r');
+  try {
+    return [read(readMeta(fd, 0), fd), read(readMeta(fd, 1), fd)];
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** The size of `file` without its preallocated end. @throws CorruptFileError if it is no LMDB file. */
+export const usedBytesOf = (file: string): number =>
+  Math.max(...forBothMetas(file, ({ lastPage }) => (lastPage + 1) * PAGE_SIZE));
+
+/** Whether the last transaction of `file` changed the record with the lowest key. @throws CorruptFileError */
+export function changedFirstRecord(file: string): boolean {
+  const [one, other] = forBothMetas(file, ({ main, transaction }, fd) => {
+    for (let [page, depth] = [main.root, 1]; page !== undefined && depth <= MAX_DEPTH; depth++) {
+      const found = readLmdbPage(fd, page);
+      assertIntact(found.transaction <= transaction, `page ${page} is from the future`);
+      const [first] = found.nodes;
+      if (first?.kind === 'leaf') return first.value;
+      page = first?.kind === 'branch' ? first.child : undefined;
+    }
+    throw new CorruptFileError('it has no identity record');
+  });
+  return !one.equals(other);
 }
 
 interface Current extends LmdbMeta {
@@ -242,12 +271,12 @@ class Check {
     return nodes;
   }
 
-  #largeValue({ counts, onRecord, skipsLargeValues }: Walk, node: Extract<LmdbNode, { kind: 'big' }>): void {
+  #largeValue({ counts, onRecord, skipsLargeValues }: Walk, node: LargeNode): void {
     this.#use(node.page, node.pages);
     counts.overflowPages += node.pages;
     this.#read += node.pages;
-    if (skipsLargeValues) readOverflowValue(this.#fd, node, 1);
-    else onRecord(node.key, readOverflowValue(this.#fd, node));
+    if (skipsLargeValues) readOverflowValue(this.#fd, node, this.#meta, 1);
+    else onRecord(node.key, readOverflowValue(this.#fd, node, this.#meta));
   }
 
   #use(first: number, count: number): void {

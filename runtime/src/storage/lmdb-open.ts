@@ -29,6 +29,8 @@ import {
 
 export type Database = RootDatabase<Buffer, Buffer>;
 
+type Owner = Pick<StorageIdentity, 'cluster' | 'node'>;
+
 /** A data file that was checked and opened. */
 export interface DataFileHandle {
   readonly path: string;
@@ -89,7 +91,7 @@ function makeWithParents(directory: string): void {
  */
 export async function openDataFile(
   directory: string,
-  expected: { readonly cluster: string; readonly node: string },
+  expected: Owner,
   maxBytes: number,
   defersTables = false,
 ): Promise<DataFileHandle> {
@@ -120,7 +122,8 @@ export async function openDataFile(
       checking = logPath;
       redo = readRedoLog(logPath, identity.log, redo.number);
     }
-    if (redo.number < witness.read()) throw new CorruptFileError('it lacks writes that were acknowledged');
+    if (redo.number < Math.max(witness.read(), identity.touched ?? 0))
+      throw new CorruptFileError('it lacks writes that were acknowledged');
     const reserve = await Preallocator.open(path, maxBytes);
     closers.push(() => reserve.close());
     const log = new RedoLog(logPath, identity.log ?? createRedoLog(logPath), maxBytes);
@@ -141,7 +144,7 @@ export function damageErrorOf(path: string, error: unknown): Error | undefined {
 }
 
 /** Checks the identity, the pages and the records. With `defers`, the leaves of large tables are left for later. */
-async function checkFile(path: string, expected: { readonly cluster: string; readonly node: string }, defers: boolean) {
+export async function checkFile(path: string, expected?: Owner, defers = false) {
   let identity: StorageIdentity | undefined;
   const onRecord: OnRecord = (key, record) => {
     if (identity) {
@@ -151,18 +154,14 @@ async function checkFile(path: string, expected: { readonly cluster: string; rea
     }
     if (!key.equals(IDENTITY_KEY)) throw new CorruptFileError('it has no identity record');
     identity = decodeRecord(key, record) as StorageIdentity;
-    checkIdentity(path, identity, expected);
+    checkIdentity(path, identity, expected ?? identity);
   };
   const check = await checkDataFile(path, onRecord, defers ? TABLES_PREFIX : undefined);
   if (!identity) throw new CorruptFileError('it is empty');
   return { identity, check };
 }
 
-function checkIdentity(
-  path: string,
-  found: StorageIdentity,
-  expected: { readonly cluster: string; readonly node: string },
-) {
+function checkIdentity(path: string, found: StorageIdentity, expected: Owner) {
   if (!(found.format >= 1 && found.format <= STORAGE_FORMAT_VERSION))
     throw storageVersionError(path, found.format, STORAGE_FORMAT_VERSION);
   // A JavaScript program may have left out the cluster, which then has the name "undefined".
@@ -192,10 +191,11 @@ async function createDataFile(directory: string, path: string, identity: Storage
  * - `eventTurnBatching: false`: all writes use explicit batches. By default, each event loop turn adds a batch whose
  *   rejection would be unhandled if the commit failed.
  */
-async function openDatabase(path: string): Promise<Database> {
+export async function openDatabase(path: string, readOnly = false): Promise<Database> {
   const lmdb = await loadLmdb();
   return lmdb.open<Buffer, Buffer>({
     path,
+    readOnly,
     noSubdir: true,
     overlappingSync: false,
     eventTurnBatching: false,

@@ -56,6 +56,8 @@ export type LmdbNode =
       readonly pages: number;
     };
 
+export type LargeNode = Extract<LmdbNode, { kind: 'big' }>;
+
 export interface LmdbPage {
   readonly transaction: number;
   readonly isLeaf: boolean;
@@ -152,12 +154,14 @@ function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, siz
 }
 
 /** Reads a value stored in overflow pages. With fewer `pages`, it checks their header and returns only the start. */
-export function readOverflowValue(fd: number, node: Extract<LmdbNode, { kind: 'big' }>, pages = node.pages): Buffer {
+export function readOverflowValue(fd: number, node: LargeNode, { transaction }: LmdbMeta, pages = node.pages): Buffer {
   const bytes = readPages(fd, node.page, pages);
   assertIntact(
     word(bytes, 0) === node.page && bytes.readUInt16LE(18) === OVERFLOW && bytes.readUInt32LE(20) === node.pages,
     `page ${node.page} is of the wrong kind`,
   );
+  // In a copy of a file in use, a later value of the same key may have taken the page. Its checksum is right.
+  assertIntact(word(bytes, 8) <= transaction, `page ${node.page} is from the future`);
   assertIntact(HEADER + node.size <= node.pages * PAGE_SIZE, `page ${node.page} is too small for its record`);
   return bytes.subarray(HEADER, HEADER + node.size);
 }

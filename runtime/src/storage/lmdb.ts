@@ -1,9 +1,9 @@
 import { assert, isSynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import { checkNodeOptions, type DurableChange, type DurableState } from '@synod/protocol/internal/host';
-import { describeError } from '@synod/statechart/internal';
 import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';
+import { takeBackupMark } from './backup.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
 import { fieldWrites, noOpChange, type RecordOperation } from './field-writes.ts';
 import { type CommitWork, GroupCommit } from './group-commit.ts';
@@ -56,6 +56,8 @@ interface Opened {
 class OnDisk implements LmdbStorage {
   readonly condition$ = new BehaviorSubject<StorageCondition>({ state: 'ready' });
   readonly erasing$ = new Subject<string>();
+  /** Whether the directory was a backup that had never been opened. */
+  isBackup = false;
   readonly #directory: string;
   #cluster: string;
   readonly #maxBytes: number;
@@ -103,6 +105,7 @@ class OnDisk implements LmdbStorage {
     });
     try {
       const { incarnation, ...opened } = await this.#load(node, 1);
+      this.isBackup = takeBackupMark(this.#directory);
       this.#opened = { ...opened, node, lock };
       this.#closing = undefined;
       this.#report();
@@ -146,6 +149,8 @@ class OnDisk implements LmdbStorage {
   }
 
   readonly tableNames = async () => readTableNames(this.#working());
+
+  readonly backUp = async (to: string) => this.#working().backUp(to);
 
   async rename(cluster: string): Promise<void> {
     const file = this.#working();
@@ -272,16 +277,11 @@ class OnDisk implements LmdbStorage {
   /** Publishes a changed condition, and starts polling while the disk is full. */
   #report(): void {
     if (!this.#opened) return;
-    const { failure, isLowOnSpace, spaceLeft: room } = this.#opened.file;
-    const where = this.#directory;
-    const isFull = isSynodError(failure, 'STORAGE_FULL') || (!failure && isLowOnSpace);
-    const state = isFull ? 'full' : failure ? 'failed' : 'ready';
-    if (state === this.condition$.value.state) return;
-    const cause = (failure as Error | undefined)?.cause ?? failure;
-    if (state === 'failed') this.condition$.next({ state, where, reason: describeError(cause) });
-    else this.condition$.next(state === 'full' ? { state, where, room } : { state });
+    const condition = this.#opened.file.conditionAt(this.#directory);
+    if (condition.state === this.condition$.value.state) return;
+    this.condition$.next(condition);
     clearInterval(this.#pollTimer);
-    if (state === 'full') this.#pollTimer = setInterval(() => this.#poll(), POLL_MS).unref();
+    if (condition.state === 'full') this.#pollTimer = setInterval(() => this.#poll(), POLL_MS).unref();
   }
 
   /** Removes stale items and checks for free space. This needs a timer: actors may stop writing on a full disk. */

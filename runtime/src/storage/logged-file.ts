@@ -1,11 +1,15 @@
 import { rmSync } from 'node:fs';
-import { isSynodError } from '@synod/protocol';
+import { dirname } from 'node:path';
+import { isSynodError, SynodError } from '@synod/protocol';
+import { describeError } from '@synod/statechart/internal';
+import { backUpDirectory, backupRefused } from './backup.ts';
 import { DiskSpaceReserve, maxBatchBytes } from './disk-space.ts';
 import type { RecordOperation } from './field-writes.ts';
 import { closeDataFile, type DataFileHandle, damageErrorOf } from './lmdb-open.ts';
 import { PendingOperations } from './pending-operations.ts';
 import { addChecksum, encodeRecord, IDENTITY_KEY, STORAGE_FORMAT_VERSION, type StorageIdentity } from './records.ts';
 import { frameBytes } from './redo-frames.ts';
+import type { StorageCondition } from './storage.ts';
 import { isDiskFullError, storageFailedError, storageFullError } from './storage-errors.ts';
 
 /** Operations per transaction when the log is applied to the data file. The limit keeps the event loop responsive. */
@@ -24,6 +28,8 @@ export class LoggedFile {
   #incarnation: number;
   /** The number of the last commit. */
   #number: number;
+  /** The number of the last commit that is fully applied to the data file. */
+  #applied: number;
   #pending = new PendingOperations();
   /** The checkpoint in progress. */
   #checkpoint: { readonly operations: PendingOperations; readonly done: Promise<void> } | undefined;
@@ -32,6 +38,8 @@ export class LoggedFile {
   #commits = 0;
   #failure: unknown;
   #closing: Promise<void> | undefined;
+  #backup: Promise<void> | undefined;
+  readonly #cancelBackup = new AbortController();
 
   /** @param onFailed called when nothing can be written any more. */
   constructor(file: DataFileHandle, onFailed: () => void) {
@@ -41,6 +49,7 @@ export class LoggedFile {
     this.#onFailed = onFailed;
     this.#incarnation = file.identity.incarnation;
     this.#number = file.redo.number;
+    this.#applied = file.identity.number ?? file.redo.number;
     this.#pending.add(file.redo.operations);
     this.unchecked.start((error) =>
       this.#fail(damageErrorOf(file.path, error) ?? storageFailedError(file.path, error)),
@@ -70,14 +79,12 @@ export class LoggedFile {
     return this.#commits;
   }
 
-  /** Whether space is so low that callers should write only to free some. */
-  get isLowOnSpace(): boolean {
-    return this.#space.isShort;
-  }
-
-  /** The maximum size of a large write while space is low, in bytes. */
-  get spaceLeft(): number {
-    return this.#space.left;
+  /** Whether the file accepts writes. `where` is its directory. */
+  conditionAt(where: string): StorageCondition {
+    const failure = this.#failure as Error | undefined;
+    const isFull = failure ? isSynodError(this.#failure, 'STORAGE_FULL') : this.#space.isShort;
+    if (isFull) return { state: 'full', where, room: this.#space.left };
+    return failure ? { state: 'failed', where, reason: describeError(failure.cause ?? failure) } : { state: 'ready' };
   }
 
   /** The error that has made the file unwritable, if any. */
@@ -120,6 +127,17 @@ export class LoggedFile {
     return !this.#checkpoint && this.#pending.isEmpty;
   }
 
+  /** Backs up the files. A backup occupies a thread of the pool that commits need, so only one runs at a time. */
+  async backUp(to: string): Promise<void> {
+    const source = { directory: dirname(this.path), database: this.database, signal: this.#cancelBackup.signal };
+    if (this.#backup) throw backupRefused(`Another backup of ${source.directory} is in progress; wait for it.`);
+    source.signal.throwIfAborted();
+    this.#backup = backUpDirectory(source, to);
+    await this.#backup.finally(() => {
+      this.#backup = undefined;
+    });
+  }
+
   /** Applies and removes the log, unless the disk fails, and closes the files. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -128,12 +146,14 @@ export class LoggedFile {
 
   async #close(): Promise<void> {
     const { log } = this.#file;
+    this.#cancelBackup.abort(new SynodError('BACKUP_FAILED', `${this.path} was closed, so no backup was made.`));
     const isWhole = await this.settle()
       .then(() => this.#transact([this.#identity(null)]))
       .then(
         () => true,
         () => false,
       );
+    await this.#backup?.catch(() => {});
     await closeDataFile(this.#file);
     if (isWhole) rmSync(log.path, { force: true });
   }
@@ -174,6 +194,7 @@ export class LoggedFile {
     this.#number++;
     try {
       await this.#transact([...operations, this.#identity()]);
+      this.#applied = this.#number;
       this.#file.witness.note(this.#number);
     } catch (error) {
       throw await this.#failOfFile(error);
@@ -191,14 +212,17 @@ export class LoggedFile {
    */
   #startCheckpoint(): void {
     const operations = this.#pending;
-    const identity = this.#identity();
+    const [number, identity] = [this.#number, this.#identity()];
+    // Each batch says how much of the log it needs, so that a copy of the files can be checked.
+    const partial = this.#identity(this.#file.log.id, this.#applied);
     this.#pending = new PendingOperations();
     this.#file.log.turn();
     const move = async () => {
       await this.#synced;
-      for (const batch of operations.batches(BATCH)) await this.#transact(batch);
+      for (const batch of operations.batches(BATCH)) await this.#transact([partial, ...batch]);
       // The old half of the log may be reused only after this commit.
       await this.#transact([identity]);
+      this.#applied = number;
     };
     const done = move()
       .catch((error: unknown) => this.#failOfFile(error))
@@ -212,11 +236,11 @@ export class LoggedFile {
   /**
    * Builds the identity record, which names the data file's last complete commit and the log that has the later ones.
    */
-  #identity(log: string | null = this.#file.log.id): RecordOperation {
+  #identity(log: string | null = this.#file.log.id, number = this.#number): RecordOperation {
     const { cluster } = this;
     const { node } = this.#file.identity;
-    const [incarnation, number] = [this.#incarnation, this.#number];
-    const identity: StorageIdentity = { format: STORAGE_FORMAT_VERSION, cluster, node, incarnation, number, log };
+    const [format, incarnation, touched] = [STORAGE_FORMAT_VERSION, this.#incarnation, this.#number];
+    const identity: StorageIdentity = { format, cluster, node, incarnation, number, touched, log };
     return { key: IDENTITY_KEY, record: encodeRecord(identity) };
   }
 

@@ -27,6 +27,8 @@ export interface StorageIdentity {
   readonly incarnation: number;
   /** The last commit that is fully applied to the data file. Since version 3. */
   readonly number?: number;
+  /** The last commit of which the data file may have a part. Releases up to 0.6.0 neither write nor need it. */
+  readonly touched?: number;
   /** The id of the log that has the later commits, or null. Since version 3. */
   readonly log?: string | null;
 }

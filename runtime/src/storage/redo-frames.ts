@@ -51,18 +51,12 @@ export function encodeRedoFrame(
 }
 
 /** Returns the intact frames whose commit numbers are above `after`, in order. */
-export function readRedoFrames(
-  bytes: Buffer,
-  mark: Buffer,
-  after: number,
-): { number: number; operations: RecordOperation[] }[] {
-  const frames: { number: number; operations: RecordOperation[] }[] = [];
+export function readRedoFrames(bytes: Buffer, mark: Buffer, after: number): { number: number; bytes: Buffer }[] {
+  const frames: { number: number; bytes: Buffer }[] = [];
   for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at)) {
     const end = endOfFrame(bytes, at);
     const number = end === undefined ? 0 : bytes.readDoubleLE(at + NUMBER);
-    if (end !== undefined && number > after) {
-      frames.push({ number, operations: decodeOperations(bytes.subarray(at + FRAME_HEADER, end)) });
-    }
+    if (end !== undefined && number > after) frames.push({ number, bytes: bytes.subarray(at, end) });
     at = end ?? at + 1;
   }
   return frames.sort((a, b) => a.number - b.number);
@@ -76,9 +70,10 @@ function endOfFrame(bytes: Buffer, at: number): number | undefined {
   return crc32(bytes.subarray(at + LENGTH, end)) === bytes.readUInt32LE(at + SUM) ? end : undefined;
 }
 
-function decodeOperations(bytes: Buffer): RecordOperation[] {
+/** Returns the operations of an intact frame. */
+export function decodeOperations(bytes: Buffer): RecordOperation[] {
   const operations: RecordOperation[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = FRAME_HEADER; at < bytes.length; ) {
     const record = at + OPERATION_HEADER + bytes.readUInt16LE(at);
     const end = record + bytes.readUInt32LE(at + 2);
     const key = bytes.subarray(at + OPERATION_HEADER, record);

@@ -11,11 +11,12 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { syncDirectory } from './data-file.ts';
 import type { RecordOperation } from './field-writes.ts';
-import { CorruptFileError } from './lmdb-pages.ts';
-import { encodeRedoFrame, LOG_MARK_BYTES, readRedoFrames } from './redo-frames.ts';
+import { assertIntact, CorruptFileError } from './lmdb-pages.ts';
+import { decodeOperations, encodeRedoFrame, LOG_MARK_BYTES, readRedoFrames } from './redo-frames.ts';
 import { errnoOf } from './storage-errors.ts';
 
 /** Maximum size of each half of the log. */
@@ -78,9 +79,28 @@ export function readRedoLog(path: string, id: string, after: number): RedoConten
     if (frame.number === number) continue;
     if (frame.number !== number + 1) throw new CorruptFileError('a write in its middle is damaged');
     number = frame.number;
-    for (const operation of frame.operations) operations.push(operation);
+    for (const operation of decodeOperations(frame.bytes)) operations.push(operation);
   }
   return { number, operations };
+}
+
+/** Joins readings of the log `id` into a log of the commits above `after`, up to the first one that they all lack. */
+export async function joinRedoLogs(readings: readonly Buffer[], id: string, after: number) {
+  const title = titleOf(id);
+  const own = readings.filter((bytes) => bytes.subarray(0, title.length).equals(title));
+  assertIntact(own.length > 0, 'its redo.log is missing, or is from another start of the node');
+  const parts = [title];
+  let [number, highest] = [after, after];
+  for (const bytes of own) {
+    await setImmediate();
+    for (const frame of readRedoFrames(bytes, Buffer.from(id, 'hex'), number)) {
+      highest = Math.max(highest, frame.number);
+      if (frame.number !== number + 1) continue;
+      parts.push(frame.bytes);
+      number++;
+    }
+  }
+  return { log: Buffer.concat(parts), number, hasGap: highest > number };
 }
 
 function readWhole(path: string): Buffer {

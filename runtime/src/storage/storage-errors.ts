@@ -12,7 +12,8 @@ const FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG', 2
 
 /** Whether `error` says that the disk, a quota or a file-size limit is exhausted. */
 export const isDiskFullError = (error: unknown): boolean =>
-  FULL_CODES.has(((error ?? {}) as { code?: unknown }).code) || /no space left/i.test(describeError(error));
+  FULL_CODES.has(((error ?? {}) as { code?: unknown }).code) ||
+  /no space left|quota exceeded|file too large/i.test(describeError(error));
 
 export const storageForeignError = (where: string, found: string, wanted: string): SynodError =>
   new SynodError(

@@ -27,7 +27,10 @@ export function addBackupCommands(program: Command): void {
     .description('save all keys of the running key-value store, as they are at one moment')
     .option('--prefix <prefix>', 'save only the keys with this prefix')
     .option('--overwrite', 'replace the file if it exists')
-    .addHelpText('after', '\nExamples:\n  synod kv backup kv.jsonl\n  synod kv backup - | gzip > kv.jsonl.gz')
+    .addHelpText(
+      'after',
+      '\nExamples:\n  synod kv backup kv.jsonl\n  synod kv backup - | gzip > kv.jsonl.gz\n\nTo back up the data directory of an app, use "synod copy".',
+    )
     .action((path: string, options: BackupOptions) =>
       untilInterrupted(new Output(options.json === true), async (output, signal) => {
         const { saveBackup } = await import('@synod/cluster/backup/backup');
@@ -67,7 +70,7 @@ export function addBackupCommands(program: Command): void {
 const keysOf = (keys: number): string => `${formatCount(keys)} ${keys === 1 ? 'key' : 'keys'}`;
 
 /** Runs `work` with a signal that Ctrl-C aborts. On abort, `work` must remove its partial output. */
-const untilInterrupted = (output: Output, work: (output: Output, signal: AbortSignal) => Promise<void>) =>
+export const untilInterrupted = (output: Output, work: (output: Output, signal: AbortSignal) => Promise<void>) =>
   interruptible(async (signal) => {
     try {
       await work(output, signal);

@@ -1,7 +1,9 @@
 import { createInterface } from 'node:readline';
 import { storageClusterOf, successorNodeFile, writeNodeFile } from '@synod/cluster/standalone/node-file';
+import { isSynodError, SynodError } from '@synod/protocol';
 import { type RecoveryPlan, recoverGroups } from '@synod/replicated';
 import type { System } from '@synod/runtime';
+import { acceptCopy, type CopyDraft } from '@synod/runtime/internal/backup';
 import { usageError } from '@synod/terminal/options';
 import { formatTable, Output } from '@synod/terminal/output';
 import { whileWaiting } from '@synod/terminal/waiting';
@@ -18,10 +20,30 @@ export interface RecoverFlags {
   readonly json?: boolean;
 }
 
+const LACKS_WRITES =
+  'These files lack their latest writes, as when they were copied from a running node. The earlier data is whole.';
+
 export async function runRecovery(flags: RecoverFlags): Promise<void> {
-  const { data, peers = [], empty } = flags;
   const output = new Output(flags.json === true);
-  const system = await whileWaiting(output, `checking ${data}`, openSystem(flags));
+  try {
+    const checking = async () => (hasStorage(flags.data) ? acceptCopy(flags.data) : undefined);
+    const draft = await whileWaiting(output, `checking ${flags.data}`, checking());
+    await recover(flags, output, draft).finally(() => draft?.close());
+  } catch (error) {
+    if (!isSynodError(error, 'STORAGE_CORRUPT') || !error.details?.reason) throw error;
+    // The storage's own advice is for a node whose peers still have the data.
+    const text = `${error.details.file} is damaged (${error.details.reason}). Keep it, and recover from another backup or another node's disk. To back up a running node, use "synod copy".`;
+    throw new SynodError('STORAGE_CORRUPT', text, { details: error.details });
+  }
+}
+
+async function recover(flags: RecoverFlags, output: Output, draft: CopyDraft | undefined): Promise<void> {
+  const { data, peers = [], empty } = flags;
+  const system = await whileWaiting(
+    output,
+    `opening ${data}`,
+    openSystem({ ...flags, data: draft?.directory ?? data }),
+  );
   const { node } = system;
   let needsChange = peers.length === 0;
   try {
@@ -34,7 +56,8 @@ export async function runRecovery(flags: RecoverFlags): Promise<void> {
       throw usageError(
         'Give --tokens-above clock. If the app stores fencing tokens in 32 bits, give a number above all tokens so far instead.',
       );
-    const confirm = async (plan: RecoveryPlan) => {
+    const confirm = async (found: RecoveryPlan) => {
+      const plan = draft ? { ...found, warnings: [LACKS_WRITES, ...found.warnings] } : found;
       output.result(describePlan(plan), { plan });
       if (!flags.yes && !(await askOperator(output))) return false;
       // From here on, the node cannot start until the last step has renamed its storage to match this file.
@@ -46,6 +69,7 @@ export async function runRecovery(flags: RecoverFlags): Promise<void> {
   } finally {
     await system.shutdown();
   }
+  await draft?.commit();
   const where = flags.cluster ? ` in the cluster ${flags.cluster}` : '';
   const more = needsChange ? ' Add them with changeMembers, because --peers names none.' : '';
   output.result(`Recovered. Start ${node}${where}, then let the other nodes join with empty directories.${more}`, {

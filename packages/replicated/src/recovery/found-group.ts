@@ -31,10 +31,21 @@ export function checkStopped(system: System, name: string): void {
     throw new SynodError('NAME_TAKEN', `"${name}" is running on ${system.node}; close it first.`);
 }
 
-/** Founds a new group from a stored replica, if `recoverGroups` has ordered that. */
+/** The systems that need no warning about a backup, because they have had one or have recovered a group. */
+const warned = new WeakSet<System>();
+
+/** Founds a new group from a stored replica, if `recoverGroups` has ordered that. Warns about a backup otherwise. */
 export async function finishRecovery(machine: StateMachine, replica: StoredReplica): Promise<void> {
-  const order = await readOrder(internalsOf(replica.system).host.storage, replica.name);
+  const { system, name } = replica;
+  const { host } = internalsOf(system);
+  const order = await readOrder(host.storage, name);
   if (order) await foundGroup(machine, replica, order);
+  if (!Reflect.get(host.storage, 'isBackup') || warned.has(system)) return;
+  warned.add(system);
+  host.warn(
+    'REPLICATED_BACKUP_STARTED',
+    `${system.node} has started "${name}" from a backup without a recovery, so acknowledged writes may be lost and fencing tokens may repeat; stop it, and run "synod recover".`,
+  );
 }
 
 /**
@@ -59,6 +70,7 @@ export async function foundGroup(machine: StateMachine, replica: StoredReplica, 
     nonce: Math.floor(host.random() * 2 ** 32) + order.at,
   });
   await host.storage.write(name, durableChanges(Object.keys(after), before, after) ?? []);
+  warned.add(system);
   await system.resume(name);
   // The new group has not run yet, so a crash before this write only founds it once more.
   await writeOrders(host.storage, [name], null);

@@ -97,7 +97,7 @@ async function groupsToFound(system: System, empty: readonly string[]): Promise<
   if (groups.length > 0 && lacking.length === 0) return groups;
   const names = lacking.map(({ name }) => `"${name}"`).join(', ') || 'any group';
   throw recoveryRefused(
-    `${system.node} has no data of ${names}; use another node's disk. If no disk has any, name the groups in the option empty.`,
+    `${system.node} has no data of ${names}; use another node's disk. If no disk has any, name the groups in the option empty. Local entities need no recovery: just start their node.`,
   );
 }
 

@@ -1,0 +1,117 @@
+/** @module-tag slow */
+
+import { copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { entities } from '@synod/entities';
+import { replicatedStore } from '@synod/entities/replicated';
+import { coordinate, replicate } from '@synod/replicated';
+import { backUpStorage, createLmdbStorage, createSystem } from '@synod/runtime';
+import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { assign, createMachine } from 'xstate';
+
+const patient = { timeoutMs: 60_000 };
+const machine = createMachine({
+  types: {} as { context: { count: number } },
+  context: { count: 0 },
+  on: { ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+});
+
+/** Starts a node with a replicated counter, locks, and entities in both stores. */
+async function startApp(directory: string) {
+  const codes: unknown[] = [];
+  const storage = createLmdbStorage({ directory, cluster: 'shop' });
+  const system = await createSystem({ node: 'a', storage, log: ({ code }) => void codes.push(code) });
+  onTestFinished(() => system.shutdown());
+  const stateMachine = { initial: 0, apply: (count: number): [number, null] => [count + 1, null] };
+  const counter = await replicate({ system, peers: [], stateMachine, ...patient });
+  const locks = await coordinate({ system, peers: [] });
+  const local = (await entities({ system, name: 'local', machine })).get('1');
+  const shared = (await entities({ system, name: 'shared', machine, store: replicatedStore({ peers: [] }) })).get('1');
+  for (const entity of [local, shared]) await entity.getOrCreate();
+  const add = async () => {
+    await counter.execute('add');
+    await local.send({ type: 'ADD' }, patient);
+    await shared.send({ type: 'ADD' }, patient);
+  };
+  const counts = async () => [
+    await counter.read((count) => count),
+    (await local.getSnapshot(patient))?.context.count,
+    (await shared.getSnapshot(patient))?.context.count,
+  ];
+  return { system, codes, locks, add, counts };
+}
+
+const recover = (data: string, ...more: string[]) =>
+  synod('recover', '--data', data, '--tokens-above', 'clock', ...more);
+
+it.for(['command', 'function'])('restores a backup that the %s took under load', { timeout: 300_000 }, async (way) => {
+  const home = await emptyDirectory();
+  const [data, to] = [join(home, 'a'), join(home, 'backup')];
+  const app = await startApp(data);
+  let [acknowledged, isOver] = [0, false];
+  const load = (async () => {
+    for (; !isOver; acknowledged++) await app.add();
+  })();
+  await vi.waitUntil(() => acknowledged >= 20, 60_000);
+  const before = acknowledged;
+  if (way === 'function') await backUpStorage({ system: app.system, to });
+  else expect(await synodJson('copy', '--data', data, '--to', to)).toEqual({ backup: to });
+  const { token } = await app.locks.lock('later', patient);
+  isOver = true;
+  await load;
+  await app.system.shutdown();
+
+  const recovered = await recover(to, '--yes');
+  expect(recovered).toMatchObject({ code: 0, out: expect.not.stringContaining('lack their latest writes') });
+  const restored = await startApp(to);
+  const [first = 0, second = 0, third = 0] = await restored.counts();
+  expect(third).toBeGreaterThanOrEqual(before);
+  // The load adds to the three in turn, so one moment has at most one unfinished round.
+  expect([first >= second, second >= third, first - third <= 1]).toEqual([true, true, true]);
+  expect((await restored.locks.lock('later', patient)).token).toBeGreaterThan(token);
+  expect(restored.codes).not.toContain('REPLICATED_BACKUP_STARTED');
+});
+
+it('backs up a stopped node, and warns once if the backup starts without a recovery', async () => {
+  const home = await emptyDirectory();
+  const [data, to] = [join(home, 'a'), join(home, 'backup')];
+  const app = await startApp(data);
+  await app.add();
+  await app.system.shutdown();
+  await writeFile(join(data, 'node.json'), 'of a store');
+  expect(await synod('copy', '--data', data, '--to', to)).toMatchObject({ code: 0 });
+  expect(await readFile(join(to, 'node.json'), 'utf8')).toBe('of a store');
+  const again = await synod('copy', '--data', data, '--to', to);
+  expect(again).toMatchObject({ code: 1, err: expect.stringContaining('BACKUP_REFUSED') });
+  expect(await synod('copy', '--data', home, '--to', `${to}2`)).toMatchObject({ code: 2 });
+  const { codes, counts } = await startApp(to);
+  expect(await counts()).toEqual([1, 1, 1]);
+  expect(codes.filter((code) => code === 'REPLICATED_BACKUP_STARTED')).toHaveLength(1);
+});
+
+it('recovers a file-by-file copy with a warning, and changes it only when confirmed', async () => {
+  const home = await emptyDirectory();
+  const [data, copy] = [join(home, 'a'), join(home, 'copy')];
+  const app = await startApp(data);
+  await mkdir(copy);
+  await app.add();
+  for (const name of ['data.mdb', 'redo.log', 'witness']) {
+    await copyFile(join(data, name), join(copy, name));
+    await app.add();
+  }
+  const warned = expect.stringContaining('lack their latest writes');
+  expect(await recover(copy)).toMatchObject({ code: 1, out: warned });
+  expect((await readdir(copy)).sort()).toEqual(['data.mdb', 'redo.log', 'witness']);
+  await expect(startApp(copy)).rejects.toMatchObject({ code: 'STORAGE_CORRUPT' });
+
+  const log = await readFile(join(copy, 'redo.log'));
+  await writeFile(join(copy, 'redo.log'), '');
+  const { code, err } = await recover(copy, '--yes');
+  expect([code, err]).toEqual([1, expect.stringContaining('another backup')]);
+  expect(err).not.toContain('empty');
+
+  await writeFile(join(copy, 'redo.log'), log);
+  expect(await recover(copy, '--yes')).toMatchObject({ code: 0, out: warned });
+  expect(await (await startApp(copy)).counts()).toEqual([2, 2, 2]);
+});
