@@ -26,8 +26,8 @@ const SLACK_PAGES = 1_024;
 const MAX_DEPTH = 32;
 const INTEGER_KEYS = 0x08;
 const NO_SUBDIRECTORY = 0x4000;
-/** The number of pages to read before yielding to the event loop. */
-const TURN_PAGES = 2_000;
+/** The number of pages to read before yielding to the event loop. A node that checks its backup must go on serving. */
+const TURN_PAGES = 50;
 
 /** Pages to check at opening before checks of leaf pages are postponed. A small file is checked completely. */
 const EAGER_PAGES = 1_000;
