@@ -54,6 +54,15 @@ function flowsAfter(server: RaftContext, { from, matchIndex, at }: Received<Succ
 }
 
 /**
+ * Whether the batch at the end of the log waits for the followers' replies. That can cost it a round trip, so
+ * `gathersUnderLoad` holds back only a batch of several commands that follows uncommitted entries.
+ */
+function gathersBatch({ settings, log, commitIndex }: RaftContext, commands: number): boolean {
+  const isUnderLoad = commands > 1 && commitIndex < lastIndex(log) - commands;
+  return !!settings.gathersEntries || ('gathersUnderLoad' in settings && isUnderLoad);
+}
+
+/**
  * Whether a reply that will trigger the next batch is expected from `peer`. False once the commit index has passed
  * the entries sent to it, because the reply may then be lost.
  */
@@ -91,7 +100,7 @@ const becomeLeader = act((server) => {
 export const leaderActions = (stateMachine: StateMachine) => ({
   becomeLeader,
   replicate: act((server, event) => {
-    const gathers = server.settings.gathersEntries && event.type === 'ClientRequests';
+    const gathers = event.type === 'ClientRequests' && gathersBatch(server, event.commands.length);
     const to = gathers ? server.peers.filter((peer) => !isAboutToAnswer(server, peer)) : server.peers;
     const { change, send } = sendAppendEntries(stateMachine, server, to, timeOf(event));
     return { change, send: [...send, ...acknowledgeOwnWrite(server)] };

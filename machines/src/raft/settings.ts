@@ -93,6 +93,8 @@ export function resolveRaftSettings(input: Partial<RaftSettings>): RaftSettings 
     heartbeatIntervalMs: input.heartbeatIntervalMs ?? 50,
     ...(input.alignsHeartbeats && { alignsHeartbeats: true }),
     ...(input.gathersEntries && { gathersEntries: true }),
+    // This setting is not public: only `synod/replicated` passes it.
+    ...('gathersUnderLoad' in input && { gathersUnderLoad: true }),
     preVote: input.preVote ?? true,
     identities: input.identities ?? true,
     leases: input.leases ?? null,

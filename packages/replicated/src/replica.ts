@@ -63,7 +63,7 @@ export async function startReplica<State, Command, Response>(
   // A text from an environment variable must not found a group.
   if (join && options.join !== true)
     logOf(system)?.warn('OPTION_INVALID', 'The option join is no boolean, and counts as true; pass true or false.');
-  const input = { writesInParallel: true, ...options.raft, peers, join, safeguards };
+  const input = { writesInParallel: true, gathersUnderLoad: true, ...options.raft, peers, join, safeguards };
   // An empty group would hide the node's other data.
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });

@@ -22,9 +22,8 @@ interface RoundSettings {
 const LEFT = 0.25;
 
 /**
- * With several Raft groups, a round splits into small messages that each cost their own Raft steps. Most clients send a
- * new request right after an answer, so the next round waits for them: as long as the last round took, and at most
- * `ms`.
+ * Each message costs its own Raft steps, however small it is. Most clients send a new request right after an answer, so
+ * the next round waits for them: as long as the last round took, and at most `ms`.
  */
 const LINGER = {
   ms: 10,
@@ -72,12 +71,13 @@ export class BatchScheduler {
   #begin(): void {
     const messages = this.#gathering;
     this.#gathering = [];
+    const hasWaited = this.#patience !== undefined;
     this.#patience?.cancel();
     this.#patience = undefined;
     const size = messages.reduce((sum, message) => sum + message.size(), 0);
     let [waiting, holds] = [size, size >= this.#settings.many];
     if (holds) this.#large++;
-    const isDivided = messages.length > 1 && size >= LINGER.least && size < LINGER.full * messages.length;
+    const hasRoom = size >= LINGER.least && size < LINGER.full * messages.length;
     const begunAt = this.#clock.now();
     let until: number | undefined;
     for (const message of messages) {
@@ -86,7 +86,9 @@ export class BatchScheduler {
         waiting -= message.size();
         if (!holds || waiting > LEFT * size) return;
         holds = false;
-        this.#endRound(until, isDivided ? Math.min(LINGER.ms, this.#clock.now() - begunAt) : 0);
+        // A client that awaits its answers never waits for a round, so a request that has waited shows a second client.
+        const lingers = hasRoom && (hasWaited || this.#patience !== undefined);
+        this.#endRound(until, lingers ? Math.min(LINGER.ms, this.#clock.now() - begunAt) : 0);
       });
     }
   }

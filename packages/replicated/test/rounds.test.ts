@@ -77,10 +77,34 @@ describe('the next round', () => {
     expect(sent()).toContain('next');
   });
 
+  it('waits for more requests with one group too', async () => {
+    expect((await after([10], 4)).sent()).not.toContain('next');
+  });
+
   it.each([
-    ['one group', [10]],
+    ['a full message', [32]],
     ['full messages', [32, 32]],
+    ['a few requests', [4]],
   ])('does not wait for more requests after %s', async (_, sizes) => {
     expect((await after(sizes, 4)).sent()).toContain('next');
+  });
+
+  it('of a lone client never waits, even after many requests at once', async () => {
+    const { clock, add, answer, sent } = create();
+    for (const [at, size] of [10, 1, 20, 6, 1].entries()) {
+      await add([`${at}`, size]);
+      expect(sent()).toContain(`${at}`);
+      await clock.advance(4);
+      await answer(`${at}`);
+    }
+  });
+
+  it('keeps waiting for clients that a linger has brought into one round', async () => {
+    const { clock, add, answer, sent } = await after([10], 4);
+    await add(['rest', 9]);
+    await clock.advance(4);
+    for (const name of ['next', 'rest']) await answer(name);
+    await add(['first', 1]);
+    expect(sent()).toEqual(['0', 'next', 'rest']);
   });
 });

@@ -33,6 +33,19 @@ describe('several commands in one message', () => {
     expect(ask(4)).toEqual([1, 3]);
   });
 
+  it('with gathersUnderLoad, are held only if they are several and follow uncommitted entries', () => {
+    const server = serving({ gathersUnderLoad: true });
+    const ask = (sequenceNum: number, ...commands: string[]) =>
+      sent(server.deliver(client, together(commands, { sequenceNum })), 'AppendEntries').map(
+        ({ entries }) => entries.length,
+      );
+    // n3 has not acknowledged the last entry, which is committed.
+    expect(ask(1, 'a', 'b')).toEqual([2, 2]);
+    expect(ask(3, 'c')).toEqual([1, 1]);
+    expect(ask(4, 'd', 'e')).toEqual([]);
+    expect(sent(server.deliver(n2, success(1, 4)), 'AppendEntries')).toMatchObject([{ entries: { length: 2 } }]);
+  });
+
   it('are answered together, in their order', () => {
     const server = serving();
     server.deliver(client, together(['a', 'b']));
