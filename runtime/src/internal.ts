@@ -7,7 +7,7 @@ export { isPackableDate, withDatesOf } from './msgpack-dates.ts';
 export { unpackText } from './msgpack-text.ts';
 export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';
-export { packValue, unpackValue } from './stored-values.ts';
+export { packShared, packValue, unpackValue } from './stored-values.ts';
 export type { NodeIdentity } from './transport/identify.ts';
 export type { MemoryNetworkOptions } from './transport/memory.ts';
 export type { TransportStats } from './transport/stats.ts';

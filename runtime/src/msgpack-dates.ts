@@ -5,11 +5,16 @@ import { isDate, isPlainDate } from '@synod/statechart/internal';
 /** Refuses the dates of other realms, which msgpackr does not recognise. */
 export const isPackableDate = (value: object): boolean => value instanceof Object && isDate(value);
 
-/** Copies plain data, Maps and Sets, and gives their dates the class `type`. */
-export function withDatesOf(type: DateConstructor, value: unknown): unknown {
+/** Copies plain data, Maps and Sets, and gives their dates the class `type`. Shared objects stay shared. */
+export function withDatesOf(type: DateConstructor, value: unknown, copies = new Map<object, unknown>()): unknown {
   if (typeof value !== 'object' || value === null) return value;
+  if (!copies.has(value)) copies.set(value, copyWithDates(type, value, copies));
+  return copies.get(value);
+}
+
+function copyWithDates(type: DateConstructor, value: object, copies: Map<object, unknown>): unknown {
   if (isPlainDate(value)) return new type(value);
-  const copyOf = <T>(part: T) => withDatesOf(type, part) as T;
+  const copyOf = <T>(part: T) => withDatesOf(type, part, copies) as T;
   if (value.constructor === Map) return new Map(copyOf([...(value as Map<unknown, unknown>)]));
   if (value.constructor === Set) return new Set(copyOf([...(value as Set<unknown>)]));
   if (value.constructor !== Array && value.constructor !== Object) return value;

@@ -4,6 +4,7 @@ import { type Address, actorOf, address, isSynodError, nodeOf, SynodError } from
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { logOf } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
+import { distinctUntilChanged, filter, map, take } from 'rxjs';
 import type { SchemaChecker } from './commands/schema.ts';
 import { AnswerHistory } from './compare/answers.ts';
 import { ReplicaComparer } from './compare/comparer.ts';
@@ -54,6 +55,7 @@ export class DifferenceWatch<State, Command, Answer> {
     const hasStopped = () => replica.context.unapplied?.index === applier.lastTried;
     let hasWarned = applier.copyProblem !== undefined;
     if (applier.copyProblem) log?.warn('REPLICATED_STATE_SHARED', cannotCopy(name, applier.copyProblem));
+    firstLossOf(replica, machine).subscribe((loss) => log?.warn('REPLICATED_SNAPSHOT_DIFFERS', notKept(name, loss)));
     const source = {
       replica,
       machine: { initial: undefined, apply: applier.run, command, bytes } as RaftStateMachine<State>,
@@ -113,6 +115,24 @@ export class DifferenceWatch<State, Command, Answer> {
     await this.#comparer.close();
   }
 }
+
+/** Tests the snapshots at the start, after 1, 2, 4, … further entries, and whenever the replica has taken one. */
+function firstLossOf<State, Command, Answer>(
+  replica: Replica<State, Command, unknown>,
+  { applier }: AdaptedMachine<State, Command, Answer>,
+) {
+  const start = replica.context.lastApplied;
+  return replica.actor.snapshots$.pipe(
+    map(({ context }) => `${context.lastIncludedIndex} ${Math.clz32(context.lastApplied - start)}`),
+    distinctUntilChanged(),
+    map(() => applier.findLoss(replica.state)),
+    filter((loss) => loss !== undefined),
+    take(1),
+  );
+}
+
+const notKept = (name: string, loss: string) =>
+  `A snapshot of "${name}" does not keep its state: ${loss}. If apply depends on that, a restart changes its results. Change the state, or let snapshots restore it exactly.`;
 
 const schemaOutdated = (name: string, node: string) =>
   new SynodError(

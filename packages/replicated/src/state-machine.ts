@@ -44,7 +44,7 @@ export interface StateMachine<State, Command, Answer> {
   size?(state: State): number;
   /**
    * How a state is written to disk and sent in parts.
-   * Default: as a whole, which blocks the process for about 10 ms per MB.
+   * Default: as a whole, which keeps shared objects, and blocks the process for about 20 ms per MB.
    */
   readonly snapshots?: RaftStateMachine<State>['snapshots'];
   /**

@@ -10,6 +10,7 @@ import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { coordinate, recoverGroups, replicate, type StateMachine } from '../src/index.ts';
+import { namesIn, waitingList } from './waiting-list.ts';
 
 const NEW_BUILD = { ...runtime, coordinate, replicate };
 type Build = typeof NEW_BUILD;
@@ -150,6 +151,42 @@ describeBuilds('a schema that changes commands, beside $version', releasesFrom('
     await follower.execute(2);
     await leader.execute(3);
     for (const node of [leader, follower]) expect(await node.read((all) => all)).toEqual([100, 200, 300]);
+  });
+});
+
+describeBuilds('a snapshot with shared objects, beside $version', OLD_RELEASES, (release) => {
+  it('is read from a new leader and from disk, and the replicas count as equal', async () => {
+    const [old, home] = [await load(release), await emptyDirectory()];
+    const [urls, codes] = [new Map<string, string | undefined>(), new Set<string>()];
+    async function start(node: string, build: Build) {
+      const peers = (peer: string) => urls.get(peer);
+      const transport = build.createWebSocketTransport({ cluster: 'queue', peers, backoff: { maxMs: 100 } });
+      const storage = build.createLmdbStorage({ cluster: 'queue', directory: join(home, node) });
+      const system = await build.createSystem({ node, transport, storage, log: ({ code }) => void codes.add(code) });
+      const kill = () => system.kill().then(() => storage.close());
+      onTestFinished(kill);
+      urls.set(node, transport.url);
+      // The follower must not take over, even on a busy computer.
+      const isFollower = node === 'b';
+      const electionTimeoutMs = isFollower ? ([60_000, 90_000] as const) : ([1_000, 2_000] as const);
+      const group = { system, peers: [], join: isFollower, raft: { snapshotBytes: 1_024, electionTimeoutMs } };
+      return { kill, queue: await build.replicate({ ...group, stateMachine: waitingList(), ...PATIENT }) };
+    }
+    let leader = await start('a', NEW_BUILD);
+    for (const name of ['ann', 'bob', 'cy']) await leader.queue.execute({ wait: name });
+    for (const _ of NUMBERS) await leader.queue.execute({});
+    let follower = await start('b', old);
+    await leader.queue.changeMembers({ add: ['b'] });
+    await leader.queue.execute({ cancel: 'ann' });
+    expect(await follower.queue.read(namesIn)).toEqual(['bob', 'cy']);
+    if (releasesFrom('0.6.0').includes(release))
+      await expect.poll(() => leader.queue.status().comparison?.groups, { timeout: 30_000 }).toEqual([['a', 'b']]);
+    // The old release takes over the disk of the new one.
+    for (const { kill } of [leader, follower]) await kill();
+    [leader, follower] = [await start('a', old), await start('b', old)];
+    await leader.queue.execute({ cancel: 'bob' });
+    for (const { queue } of [leader, follower]) expect(await queue.read(namesIn)).toEqual(['cy']);
+    expect([...codes].filter((code) => code.endsWith('DIFFER') || code.endsWith('DIFFERS'))).toEqual([]);
   });
 });
 

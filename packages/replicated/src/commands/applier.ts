@@ -1,11 +1,12 @@
 import { sizeOf } from '@synod/machines/internal/raft';
 import type { StateMachine as RaftStateMachine } from '@synod/machines/raft';
 import { assert } from '@synod/protocol';
-import { checkSerialisable } from '@synod/runtime/internal';
+import { checkSerialisable, packValue, unpackValue } from '@synod/runtime/internal';
 import { describeError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf, shareObjects } from './copy.ts';
 import { StateFreezer } from './freezer.ts';
+import { lossIn } from './losses.ts';
 import { RehearsedResults } from './rehearsed-results.ts';
 import { packedSnapshots } from './snapshots.ts';
 import { LARGE_BYTES, SpareState } from './spare-state.ts';
@@ -18,6 +19,9 @@ export const MAX_PAYLOAD_BYTES = 1_048_576;
 
 /** The size up to which a state that is not frozen is copied again after each exception of `apply`. */
 const MAX_RENEWED_BYTES = 1_048_576;
+
+/** The size up to which a state is restored for a test. A larger one would block the process for too long. */
+const MAX_TESTED_BYTES = 262_144;
 
 type Codec<State> = NonNullable<RaftStateMachine<State>['snapshots']>;
 
@@ -45,7 +49,8 @@ export class CommandApplier<State, Command, Answer> {
 
   constructor(machine: AppliedMachine<State, Command, Answer>) {
     this.#machine = machine;
-    this.#codec = machine.snapshots ?? packedSnapshots((state) => this.#frozen(state));
+    // Commands can nest a state ever deeper, because the freezer visits only new objects. A restore must accept that.
+    this.#codec = machine.snapshots ?? packedSnapshots((state) => this.#freezer.freeze(state, 'state', -Infinity));
     this.#frozen(machine.initial);
     if (machine.snapshots && this.#mayChangeInPlace) this.copyProblem = this.#findCopyProblem();
     this.#results = new RehearsedResults(this.run);
@@ -88,6 +93,20 @@ export class CommandApplier<State, Command, Answer> {
   /** Call when replicas differ, because the spare then may differ too. The next snapshot replaces it. */
   suspectSpare(): void {
     this.#spare.suspect();
+  }
+
+  /** Saves and restores the kept state if it is small, and describes the first difference that this makes. */
+  findLoss(published: State): string | undefined {
+    if (this.copyProblem || this.#bytes > MAX_TESTED_BYTES) return undefined;
+    const state = this.#latest ? this.#latest.state : published;
+    try {
+      const parts = this.#ownParts(this.#codec.save(state));
+      if (this.#bytes > MAX_TESTED_BYTES) return undefined;
+      const loss = lossIn(state, this.#restored(parts.map((part) => unpackValue(packValue(part)))));
+      return loss && `state${loss}`;
+    } catch (error) {
+      return `saving or restoring it throws: ${describeError(error)}`;
+    }
   }
 
   #findCopyProblem(): string | undefined {
@@ -168,8 +187,7 @@ export class CommandApplier<State, Command, Answer> {
   /** Returns parts that share no object with a state that may change, and notes their size. */
   #ownParts(parts: Iterable<unknown>): unknown[] {
     const { isImmutable, snapshots } = this.#machine;
-    if (isImmutable === true) return [...parts];
-    const own = snapshots ? Array.from(parts, copyOf) : [...parts];
+    const own = snapshots && isImmutable !== true ? Array.from(parts, copyOf) : [...parts];
     // Beyond the largest limit, the size does not matter.
     this.#bytes = own.reduce((sum: number, part) => (sum > LARGE_BYTES ? sum : sum + sizeOf(part)), 0);
     return own;

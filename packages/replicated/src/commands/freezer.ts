@@ -58,7 +58,7 @@ function refuse(place: string, what: string): never {
   assert(false, `${place} is ${what}; use plain objects, arrays, Maps and Sets, or give the state machine snapshots`);
 }
 
-const describeKey = (key: unknown): string => (typeof key === 'object' ? '…' : JSON.stringify(String(key)));
+export const describeKey = (key: unknown): string => (typeof key === 'object' ? '…' : JSON.stringify(String(key)));
 
 function refuseChange(): never {
   throw new TypeError('a state cannot be changed; return a changed copy, for example new Map(state).set(…)');
