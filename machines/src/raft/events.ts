@@ -72,6 +72,8 @@ export type RaftEvent =
   | { readonly type: 'election.due' }
   /** The other founders have had their time to answer. */
   | { readonly type: 'founders.due' }
+  /** Input from the embedder: `server`, whose messages cannot reach this one, is in another group with a leader. */
+  | { readonly type: 'rival.met'; readonly server: Address }
   /** A server asks its rival again. */
   | { readonly type: 'rival.due' }
   /** The successor did not take over in time. */

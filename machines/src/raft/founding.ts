@@ -7,6 +7,7 @@ import {
   type StateMachine,
   saveReplicatedState,
 } from '../_shared/replicated/index.ts';
+import { otherServersIn } from './configuration.ts';
 import type { RaftDurableState } from './context.ts';
 import { schemasAtStart } from './extensions/safeguard-state.ts';
 import { snapshotPlaceholder } from './log.ts';
@@ -96,7 +97,10 @@ export function successorState(
   // A leader sends its snapshot only if its log starts after index 1.
   const index = Math.max((before.log?.length ?? 0) + 2, minIndex);
   const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
-  const version = before.configurations?.at(-1)?.version;
+  const last = before.configurations?.at(-1);
+  const version = last?.version;
   const configurations = [{ index, voters: { [self]: identity }, learners, ...(version && { version }) }];
-  return { ...foundingState(stateMachine, state, index), identity, configurations, rival: null };
+  const former = new Set([...(before.recovery?.former ?? []), ...(last ? otherServersIn(last, self) : [])]);
+  const recovery = { disk: id, former: peers.length > 0 ? [] : [...former], rivals: [] };
+  return { ...foundingState(stateMachine, state, index), identity, configurations, rival: null, recovery };
 }

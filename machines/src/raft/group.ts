@@ -5,6 +5,7 @@ import { lastIndex } from './log.ts';
 import type { PreVote } from './messages.ts';
 import { areForeign, type ServerProfile } from './profile.ts';
 import { identityFieldOf, isVoter } from './recognition.ts';
+import { isRecovering, isSuspended, lacksRecoveredDisk } from './recovery.ts';
 
 // The rules by which a server with the input `safeguards` judges the profiles of other servers.
 
@@ -16,6 +17,9 @@ export const PROFILE_TERM = Number.MAX_SAFE_INTEGER - 1;
 
 /** The `lastLogIndex` with which a question says that its sender knows the field `schemas` of a profile. */
 export const SCHEMAS_INDEX = Number.MAX_SAFE_INTEGER - 1;
+
+/** The `lastLogTerm` with which a question says that its sender is recovering, and knows the field `hasLeader`. */
+export const RECOVERY_TERM = Number.MAX_SAFE_INTEGER - 1;
 
 export const isEmptyServer = ({ log }: RaftContext): boolean => lastIndex(log) === 0;
 
@@ -56,7 +60,7 @@ export function profileQuestion(server: RaftContext): PreVote {
     type: 'PreVote',
     nextTerm: PROFILE_TERM,
     lastLogIndex: server.schemas ? SCHEMAS_INDEX : last,
-    lastLogTerm: last,
+    lastLogTerm: isRecovering(server) ? RECOVERY_TERM : last,
   };
 }
 
@@ -64,8 +68,16 @@ export function profileQuestion(server: RaftContext): PreVote {
 export const isRecorded = (server: RaftContext, peer: Address, profile: ServerProfile | undefined): boolean =>
   profile !== undefined && !profile.isForked && knownIdentityIn(latestConfiguration(server), peer)?.id === profile.disk;
 
-export const isForeign = (server: RaftContext, peer: Address, profile: ServerProfile): boolean =>
-  areForeign(server.self, profileOf(server), peer, profile);
+export function isForeign(server: RaftContext, peer: Address, profile: ServerProfile): boolean {
+  const own = profileOf(server);
+  return areForeign(server.self, own, peer, profile) || lacksRecoveredDisk(server, own, profile);
+}
+
+/** Whether `peer` belongs to another group than the leader that this server follows. */
+export function isForeignToLeader({ group, leader }: RaftContext, peer: Address): boolean {
+  const [leading, other] = [leader && group?.profiles[leader], group?.profiles[peer]];
+  return !!leader && !!leading && !!other && areForeign(leader, leading, peer, other);
+}
 
 /**
  * Whether a leader may send its log to `peer`. A disk changes only with a restart, and each server asks anew after its
@@ -109,7 +121,9 @@ export const mayFound = (server: RaftContext): boolean =>
 /** Whether the data of other servers, or its own data outside of Raft, keeps a server from leading. */
 export const mustYield = (server: RaftContext): boolean =>
   server.group !== undefined &&
-  (server.group.hasOtherData || (isEmptyServer(server) ? !mayFound(server) : rivalOf(server) !== undefined));
+  (server.group.hasOtherData ||
+    isSuspended(server) ||
+    (isEmptyServer(server) ? !mayFound(server) : rivalOf(server) !== undefined));
 
 /** The lowest version of the state machine that can apply the log. */
 export const requiredVersion = (server: RaftContext): number => latestConfiguration(server).version ?? 1;

@@ -225,6 +225,8 @@ export const profile = v.strictObject({
   type: v.literal('Profile'),
   ...profileFields,
   marks: v.exactOptional(v.array(v.strictObject({ index: countSchema, term: countSchema, summary: v.string() }))),
+  /** Whether the sender's group has a leader. Only between a recovering server and one that knows this field. */
+  hasLeader: v.exactOptional(v.boolean()),
   asksBack: v.exactOptional(v.literal(true)),
 });
 

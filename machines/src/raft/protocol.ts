@@ -47,6 +47,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       'promisedMs',
       'rival',
       'schemas',
+      'recovery',
     ],
     properties: raftProperties,
     view: {

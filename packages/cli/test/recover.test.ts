@@ -102,3 +102,51 @@ it.for(['1', '2'])('a copy of a store with %s shards runs as staging beside prod
   const production = await start('n1');
   expect([await production.ask('get', 'price'), await founder.ask('get', 'price')]).toEqual(['100', '1']);
 });
+
+it.for([
+  { shards: '1', recovered: ['n1'] },
+  { shards: '2', recovered: ['n1', 'n2', 'n3'] },
+])('a store with $shards shards stops if $recovered were recovered beside others', async ({ shards, recovered }) => {
+  const home = await emptyDirectory();
+  const addresses = new Map<string, string>();
+  const flags = (name: string) => [
+    ...['--name', name, '--data', join(home, name)],
+    ...['--listen', addresses.get(name) ?? '127.0.0.1:0', '--api', '127.0.0.1:0'],
+  ];
+  async function start(name: string, joins = false) {
+    const node = startCommand(['kv', 'node', ...flags(name), ...(joins ? ['--join', `${addresses.get('n1')}`] : [])]);
+    const [, address = '', api = ''] = await node.saw(/nodes at ws:\/\/([\d.:]+).* clients at ([^;]+);/, PATIENCE_MS);
+    addresses.set(name, address);
+    const ask = (...args: string[]) => synod(...withLongTimeout(args), '--endpoint', api);
+    const stop = () => node.child.kill('SIGKILL') && node.ended;
+    return { ...node, api, ask, stop };
+  }
+  const nodes = new Map<string, Awaited<ReturnType<typeof start>>>();
+  const node = (name: string) => nodes.get(name) ?? expect.fail(`${name} does not run`);
+  async function joinOthers() {
+    for (const name of ['n2', 'n3']) nodes.set(name, await start(name, true));
+    for (const name of ['n2', 'n3']) await node(name).saw(/NODE_JOINED/, PATIENCE_MS);
+  }
+  await synod('kv', 'init', ...flags('n1'), '--shards', shards);
+  nodes.set('n1', await start('n1'));
+  await node('n1').ask('put', 'price', '100');
+  await joinOthers();
+  await node('n1').ask('get', 'price');
+  for (const name of recovered) await node(name).stop();
+  for (const name of recovered) {
+    const result = await synod('recover', '--data', join(home, name), '--yes');
+    expect(result).toMatchObject({ code: 0, out: expect.stringMatching(/continue from the date \d{4}-/) });
+    nodes.set(name, await start(name));
+  }
+  for (const name of recovered) {
+    await node(name).saw(/KV_GROUP_MISMATCH.*Keep one group/, PATIENCE_MS);
+    const refusal = await fetch(`${node(name).api}/v1/kv/price`, { method: 'PUT', body: '1' });
+    expect(await refusal.text()).toContain('KV_GROUP_MISMATCH');
+  }
+  for (const name of ['n2', 'n3']) {
+    await node(name).stop();
+    await rm(join(home, name), { recursive: true });
+  }
+  await joinOthers();
+  expect((await node('n3').ask('get', 'price')).out.trim()).toBe('100');
+});

@@ -13,6 +13,8 @@ import { type Address, nodeOf } from '@synod/protocol';
 export interface GroupFinding {
   readonly kind: /** The node has the data of another group. */
     | 'other group'
+    /** The nodes belong to other groups with leaders, and the peers of this recovered group have not joined. */
+    | 'rivals'
     /** The node's log has forked from this one. */
     | 'other history'
     /** The node has data outside of Raft. */
@@ -56,6 +58,8 @@ function votersWithOtherDisks(context: RaftContext, voters: Voters, hasAsked: bo
 export function findingOf(context: RaftContext, leaderlessMs: number): GroupFinding | undefined {
   const { self, group, configurations, settings } = context;
   if (group?.hasOtherData) return { kind: 'other data', nodes: [nodeOf(self)] };
+  const [first, ...others] = context.recovery?.rivals.map(nodeOf) ?? [];
+  if (first) return { kind: 'rivals', nodes: [first, ...others] };
   const rival = rivalOf(context);
   if (rival) return foreignFinding(context, rival);
   // By this time, the replica has asked its peers again.

@@ -9,6 +9,9 @@ import type { RequestErrors } from './errors.ts';
 import { findingOf, foreignFinding, JOINING_MS } from './findings.ts';
 import { isRemoved } from './members.ts';
 
+/** How long the leader of a recovered group waits for its peers before it logs their absence, in milliseconds. */
+const PEERS_MS = 30_000;
+
 interface MonitorParts {
   readonly system: System;
   readonly clock: Clock;
@@ -30,12 +33,15 @@ export class ReplicaMonitor {
   #before: RaftContext | undefined;
   #problem: SynodError | undefined;
   #leaderlessSince: number | undefined;
+  /** When missing peers are logged; infinite once they were. */
+  #peersDueAt: number;
   /** Whether the current time without a leader was logged. */
   #hasLoggedWait = false;
 
   constructor(parts: MonitorParts) {
     const { system, actor, errors } = parts;
     this.#parts = parts;
+    this.#peersDueAt = parts.clock.now() + PEERS_MS;
     this.#internals = internalsOf(system);
     this.#name = actorOf(actor.address);
     this.#cell = this.#internals.cells.get(this.#name);
@@ -63,6 +69,7 @@ export class ReplicaMonitor {
 
   #see(context: RaftContext): void {
     const { leader, group, unapplied, configurations, shown } = context;
+    if (context.recovery && leader === context.self) this.#warnOfMissingPeers(context);
     const before = this.#before;
     this.#before = context;
     const isSame =
@@ -94,6 +101,13 @@ export class ReplicaMonitor {
     if (unapplied) return errors.entryUnapplied(this.#name, system.node, unapplied);
     const finding = findingOf(context, leaderlessMs);
     return finding && errors.groupMismatch(this.#name, system.node, finding);
+  }
+
+  #warnOfMissingPeers({ peers, configurations }: RaftContext): void {
+    if (this.#parts.clock.now() < this.#peersDueAt) return;
+    this.#peersDueAt = Number.POSITIVE_INFINITY;
+    const missing = peers.filter((peer) => configurations.at(-1)?.learners[peer] === null).map(nodeOf);
+    if (missing.length > 0) this.#warn(this.#parts.errors.peersMissing(this.#name, missing));
   }
 
   #warnOfAbsentFounders({ peers, group }: RaftContext): void {

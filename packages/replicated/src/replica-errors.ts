@@ -5,6 +5,10 @@ import type { GroupFinding } from './findings.ts';
 export const RECOVERY_HINT =
   'If most disks are lost or come from backups, run "synod recover" on one node; see packages/docs/book/restore.md.';
 
+/** Why a recovered node does not serve. `what` names the data. */
+export const describeRivals = (what: string, self: string, nodes: readonly string[]): string =>
+  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost.`;
+
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
   groupMismatch: (name: string, self: string, finding: GroupFinding) =>
@@ -16,6 +20,12 @@ export const replicaErrors = (prefix: string) => ({
     new SynodError(
       `${prefix}_GROUP_FOUNDED`,
       `Founding the empty Raft group "${name}" without an answer from ${nodes.join(', ')}. If its data is stored there, stop this node.`,
+    ),
+
+  peersMissing: (name: string, nodes: readonly string[]) =>
+    new SynodError(
+      `${prefix}_PEERS_MISSING`,
+      `"${name}" was recovered, but still waits for ${nodes.join(', ')} to join, so it has fewer copies than intended. Start each with join: true and an empty disk, or remove it with changeMembers.`,
     ),
 
   peersIgnored: (name: string, voters: readonly string[]) =>
@@ -51,6 +61,8 @@ function describeFinding(name: string, self: string, { kind, nodes }: GroupFindi
     case 'other group':
     case 'other data':
       return `${self} and ${node} hold different Raft groups named "${name}", and both keep their data. Stop the nodes of the wrong group, start them with join: true and empty disks, and add them to the other one. ${RECOVERY_HINT}`;
+    case 'rivals':
+      return describeRivals(`"${name}"`, self, nodes);
     case 'other history':
       return `${self} and ${node} hold different histories of "${name}", as after a majority has started from older copies of its disks. Keep a copy of the minority's data, which may have lost commands; then start those nodes with join: true and empty disks. ${RECOVERY_HINT}`;
     case 'lost majority':

@@ -23,6 +23,7 @@ import { createErrors, type RequestErrors } from './errors.ts';
 import { type MemberChange, type Members, trackMembers } from './members.ts';
 import { ReplicaMonitor } from './monitor.ts';
 import { finishRecovery, type RecoveryRules } from './recovery/found-group.ts';
+import { noteRecovery } from './recovery/rivals.ts';
 import type { Session } from './requests.ts';
 import { type ReplicaStatus, replicaStatusOf } from './status.ts';
 
@@ -68,6 +69,7 @@ export async function startReplica<State, Command, Response>(
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
+  noteRecovery(system, actor);
   return new Replica(stateMachine, options, actor);
 }
 
@@ -258,7 +260,8 @@ export type { GroupFinding } from './findings.ts';
 export type { MemberChange, Members } from './members.ts';
 export { foundGroup, type RecoveryRules } from './recovery/found-group.ts';
 export { createOrder } from './recovery/orders.ts';
-export { RECOVERY_HINT } from './replica-errors.ts';
+export { reportRival } from './recovery/rivals.ts';
+export { describeRivals, RECOVERY_HINT } from './replica-errors.ts';
 export { askRequestHandler, requestHandlerProtocol, startRequestHandler } from './request-handler.ts';
 export type { Session } from './requests.ts';
 export { type BatchSchedulers, createBatchSchedulers } from './rounds.ts';

@@ -1,7 +1,8 @@
 /** @module-tag slow */
 
+import { nodeOf } from '@synod/protocol';
 import { durableChanges } from '@synod/protocol/internal/host';
-import { createMemoryStorage, createVirtualClock, type Storage } from '@synod/runtime';
+import { createMemoryStorage, createVirtualClock, type LogEntry, type Storage } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -15,9 +16,19 @@ const LONG = { timeoutMs: 20_000 };
 /** Nodes with a list and locks. Each node's name is one letter, and a string names several. */
 class Site extends VirtualTime {
   readonly clock = createVirtualClock();
-  readonly memory = new MemoryNodes({ clock: this.clock, serialise: true });
+  /** The pairs of nodes, such as `ab`, whose messages are lost. */
+  cuts: readonly string[] = [];
+  readonly memory = new MemoryNodes({
+    clock: this.clock,
+    serialise: true,
+    route: ({ from, to }, deliver) => {
+      if (!this.cuts.includes([from, to].map(nodeOf).sort().join(''))) this.clock.setTimer(deliver, 1);
+    },
+  });
   readonly #nodes = new Map<string, Awaited<ReturnType<Site['open']>>>();
   #seed = 0;
+  /** Lines of the form `NODE CODE TEXT`. */
+  log = '';
 
   static async create(stateMachine = list): Promise<Site> {
     const site = new Site();
@@ -29,7 +40,10 @@ class Site extends VirtualTime {
   }
 
   async open(name: string, stateMachine: List, join: boolean) {
-    const system = await this.memory.start(name, { seed: ++this.#seed });
+    const log = ({ code, text }: LogEntry) => {
+      this.log += `${name} ${code} ${text}\n`;
+    };
+    const system = await this.memory.start(name, { seed: ++this.#seed, log });
     const group = { system, clock: this.clock, join, peers: [...'abc'.replace(name, '')] };
     return { items: await replicate({ ...group, stateMachine }), locks: await coordinate({ ...group, leaseMs: 500 }) };
   }
@@ -62,11 +76,30 @@ class Site extends VirtualTime {
     };
   }
 
-  async recover(options: Partial<RecoverGroupsOptions> = {}) {
-    await this.kill('a');
-    const system = await this.memory.start('a', {});
-    const usual = { system, peers: ['b', 'c'], tokensAbove: 'clock', confirm: () => true } as const;
-    return recoverGroups({ ...usual, ...options }).finally(() => this.kill('a'));
+  async recover(options: Partial<RecoverGroupsOptions> = {}, name = 'a') {
+    await this.kill(name);
+    const system = await this.memory.start(name, {});
+    const usual = { system, peers: [...'abc'.replace(name, '')], tokensAbove: 'clock', confirm: () => true } as const;
+    return recoverGroups({ ...usual, ...options }).finally(() => this.kill(name));
+  }
+
+  async expectStopped(names: string): Promise<void> {
+    const code = 'REPLICATED_GROUP_MISMATCH';
+    for (const name of names) {
+      const { items, locks } = this.node(name);
+      for (const group of [items, locks]) expect(group.status()).toMatchObject({ leader: null, problem: { code } });
+      await expect(this.add(name, 'refused')).rejects.toMatchObject({ code, definite: true });
+      await expect(this.read(name)).rejects.toMatchObject({ code });
+      await expect(this.settle(locks.lock('other', { timeoutMs: 1_000 }))).rejects.toThrow();
+    }
+  }
+
+  /** Waits until all three nodes vote in both groups, and expects that each has `items`. */
+  async expectHealthy(items: readonly string[]): Promise<void> {
+    const groups = [...'abc'].flatMap((name) => Object.values(this.node(name)));
+    await this.until(() => groups.every((group) => group.status().members.voters.length === 3));
+    for (const name of 'abc') expect(await this.read(name)).toEqual(items);
+    await this.token('healthy');
   }
 
   get disk(): Storage {
@@ -94,19 +127,143 @@ it('founds all groups from one survivor, and its empty peers become voters', asy
   expect(await site.read('a')).toEqual(['first', 'second', 'third']);
 });
 
-it('keeps a former majority and the new group apart', async () => {
-  const site = await Site.create();
-  await site.recover();
-  await site.start('a');
-  for (const restarted of ['a', 'bc']) {
+describe('a recovered node with a rival', () => {
+  it.each(['abc', 'ab'])('stops if %s were recovered, and goes on when the others are empty', async (names) => {
+    const site = await Site.create();
+    await site.kill('abc');
+    if (names === 'ab') await site.wipe('c');
+    for (const name of names) await site.recover({}, name);
+    await site.start('abc');
+    await site.clock.advance(3_000);
+    await site.expectStopped(names);
+    expect(site.log).toMatch(/^a REPLICATED_GROUP_MISMATCH .*Keep one group, and let the other nodes join it empty/m);
+    const isOwn = site.node('c').items.status().members.voters.includes('a');
+    await site.wipe(isOwn ? 'b' : 'bc');
+    await site.start(isOwn ? 'b' : 'bc');
+    await site.expectHealthy(['first']);
+  });
+
+  it('stops beside the former majority, which keeps serving', async () => {
+    const site = await Site.create();
+    await site.recover();
+    await site.start('a');
+    for (const restarted of ['a', 'bc']) {
+      await site.clock.advance(2_000);
+      await site.expectStopped('a');
+      await site.add('b', 'old');
+      await site.kill(restarted);
+      await site.start(restarted);
+    }
+    await site.wipe('a');
+    await site.start('a');
+    await site.expectHealthy(['first', 'old', 'old']);
+  });
+
+  it('remembers each rival across restarts, until it is empty', async () => {
+    const site = await Site.create();
+    for (const name of 'abc') await site.recover({}, name);
+    await site.start('abc');
     await site.clock.advance(2_000);
-    await site.add('a', 'new');
-    await site.add('b', 'old');
-    await site.kill(restarted);
-    await site.start(restarted);
-  }
-  expect(await site.read('a')).toEqual(['first', 'new', 'new']);
-  expect(await site.read('c')).toEqual(['first', 'old', 'old']);
+    await site.wipe('bc');
+    for (const emptied of 'bc') {
+      await site.kill('a');
+      await site.start('a');
+      await site.expectStopped('a');
+      await site.clock.advance(3_000);
+      await site.expectStopped('a');
+      await site.start(emptied);
+    }
+    await site.expectHealthy(['first']);
+  });
+
+  it('stops with the peer that has joined it, and loses its locks, when a rival comes later', async () => {
+    const site = await Site.create();
+    await site.wipe('c');
+    for (const name of 'ab') await site.recover({}, name);
+    await site.start('ac');
+    await site.add('c', 'second');
+    const lock = await site.settle(site.node('a').locks.lock('report', LONG));
+    await site.clock.advance(3_000);
+    await site.start('b');
+    await site.clock.advance(3_000);
+    await site.expectStopped('abc');
+    expect(lock.signal.aborted).toBe(true);
+    await site.wipe('b');
+    await site.start('b');
+    await site.expectHealthy(['first', 'second']);
+  });
+
+  it.each([false, true])('stops if an empty node has met both first (one after the other: %s)', async (inTurn) => {
+    const site = await Site.create();
+    await site.wipe('c');
+    for (const name of 'ab') await site.recover({}, name);
+    site.cuts = ['ab'];
+    await site.start('ab');
+    await site.clock.advance(1_000);
+    if (inTurn) site.cuts = ['ab', 'bc'];
+    await site.start('c');
+    if (inTurn) {
+      // b has recorded the disk of c, which has then joined a.
+      await site.clock.advance(1_000);
+      await site.kill('b');
+      await site.memory.start('b', {});
+      const stored = async (name: string) => (await site.memory.storages.get(name)?.recover('replicated')) ?? {};
+      const [{ identity }, before] = [await stored('c'), await stored('b')];
+      const [last] = before.configurations as [object];
+      const configurations = [{ ...last, learners: { 'replicated@a': null, 'replicated@c': identity } }];
+      const changes = durableChanges(['configurations'], before, { configurations }) ?? [];
+      await site.memory.storages.get('b')?.write('replicated', changes);
+      await site.kill('b');
+      await site.start('b');
+    }
+    await site.clock.advance(3_000);
+    site.cuts = [];
+    await site.clock.advance(3_000);
+    await site.expectStopped('ab');
+    expect(site.log).not.toContain('ACTOR_HALTED');
+  });
+
+  it('asks the former members if the recovery names no peers', async () => {
+    const site = await Site.create();
+    for (const name of 'aabc') await site.recover({ peers: [] }, name);
+    await site.start('abc');
+    await site.clock.advance(2_000);
+    await site.expectStopped('abc');
+  });
+
+  it('is not stopped by lone former nodes, and logs that they have not joined', async () => {
+    const site = await Site.create();
+    await site.kill('bc');
+    await site.recover();
+    await site.start('a');
+    for (const lone of 'bc') {
+      expect(site.log).not.toContain('PEERS_MISSING');
+      await site.start(lone);
+      await site.clock.advance(16_000);
+      await site.add('a', lone);
+      await site.kill(lone);
+    }
+    expect(site.log.match(/^a REPLICATED_PEERS_MISSING "replicated" .* for b, c to join/gm)).toHaveLength(1);
+  });
+
+  it('is not stopped once its peers have joined', async () => {
+    const site = await Site.create();
+    await site.recover({ peers: ['d'] });
+    await site.kill('bc');
+    await site.start('ad');
+    await site.clock.advance(3_000);
+    await site.start('bc');
+    await site.clock.advance(3_000);
+    for (const name of 'adb') await site.add(name, name);
+    expect(await site.read('a')).toEqual(['first', 'a', 'd']);
+    expect(await site.read('c')).toEqual(['first', 'b']);
+  });
+});
+
+it('shows the date from which the tokens continue', async () => {
+  const site = await Site.create();
+  const { warnings } = await site.recover();
+  expect(warnings).toContainEqual(expect.stringMatching(/^Fencing tokens .* from the date \d{4}-\d\d-\d\dT/));
 });
 
 it('reuses no token, index or session when one backup is restored twice', async () => {

@@ -5,18 +5,27 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
 import { emptyDirectory } from '@synod/test-support/command/synod';
-import { describeBuilds, importOld, OLD_RELEASES, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import {
+  describeBuilds,
+  importOld,
+  needsBuildOf,
+  OLD_RELEASES,
+  type OldRelease,
+  releasesFrom,
+} from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { coordinate, recoverGroups, replicate, type StateMachine } from '../src/index.ts';
 import { namesIn, waitingList } from './waiting-list.ts';
 
-const NEW_BUILD = { ...runtime, coordinate, replicate };
+const NEW_BUILD = { ...runtime, coordinate, recoverGroups, replicate };
 type Build = typeof NEW_BUILD;
+type Log = false | ((entry: runtime.LogEntry) => void);
 
 const NODES = ['a', 'b', 'c'];
 const PATIENT = { timeoutMs: 60_000 };
+const WAIT = { timeout: 60_000 };
 /** Numbers of the list. There are enough that the first are in a snapshot, and the last in the log. */
 const NUMBERS = [...Array(60).keys()];
 
@@ -38,9 +47,9 @@ const load = async (release: OldRelease): Promise<Build> => ({
 });
 
 /** Starts a node with a group of `replicate` and one of `coordinate`. */
-async function startNode(build: Build, home: string, node: string, transport: runtime.Transport) {
+async function startNode(build: Build, home: string, node: string, transport: runtime.Transport, log: Log = false) {
   const storage = build.createLmdbStorage({ cluster: 'groups', directory: join(home, node) });
-  const system = await build.createSystem({ node, transport, storage, log: false });
+  const system = await build.createSystem({ node, transport, storage, log });
   const kill = () => system.kill().then(() => storage.close());
   onTestFinished(kill);
   const group = { system, peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 1_024 } };
@@ -230,5 +239,67 @@ describeBuilds('groups of $version', OLD_RELEASES, (release) => {
       await work();
     }
     for (const { read } of running.values()) expect(await read()).toEqual(written);
+  });
+});
+
+describe('a recovered node beside 0.6.0', needsBuildOf('0.6.0'), () => {
+  /** Three nodes of 0.6.0 that have one number. */
+  async function createSite() {
+    const [old, home] = [await load(releasesFrom('0.6.0')[0] as OldRelease), await emptyDirectory()];
+    const [urls, running] = [new Map<string, string | undefined>(), new Map<string, Node>()];
+    const node = (name: string) => running.get(name) as Node;
+    const logs: string[] = [];
+    async function start(names: string, build: Build) {
+      for (const name of names) {
+        const peers = (peer: string) => urls.get(peer);
+        const transport = build.createWebSocketTransport({ cluster: 'groups', peers, backoff: { maxMs: 100 } });
+        running.set(name, await startNode(build, home, name, transport, ({ text }) => void logs.push(text)));
+        urls.set(name, transport.url);
+      }
+    }
+    async function recover(name: string, build: Build) {
+      await node(name).kill();
+      const storage = build.createLmdbStorage({ cluster: 'groups', directory: join(home, name) });
+      const system = await build.createSystem({ node: name, storage, log: false });
+      const peers = NODES.filter((each) => each !== name);
+      await build.recoverGroups({ system, peers, tokensAbove: 0, confirm: () => true });
+      await system.shutdown();
+    }
+    async function wipe(names: string) {
+      for (const name of names) await node(name).kill();
+      for (const name of names) await rm(join(home, name), { recursive: true });
+    }
+    await start('abc', old);
+    await node('a').numbers.execute(1, PATIENT);
+    await Promise.all(NODES.map((name) => node(name).read()));
+    await expect.poll(() => node('a').locks.status().commitIndex, WAIT).toBeGreaterThan(1);
+    return { old, logs, node, start, recover, wipe, problem: () => node('a').numbers.status().problem?.message };
+  }
+
+  it.each(['the former majority', 'recovered too'])('stops if the others are %s, until they join', async (rival) => {
+    const { old, node, start, recover, wipe, problem, logs } = await createSite();
+    if (rival === 'recovered too') for (const name of 'bc') await recover(name, old).then(() => start(name, old));
+    await recover('a', NEW_BUILD);
+    await start('a', NEW_BUILD);
+    await expect.poll(problem, WAIT).toContain('on b, c.');
+    await node('b').numbers.execute(2, PATIENT);
+    await wipe('bc');
+    await start('bc', old);
+    await expect.poll(() => node('a').numbers.status().members.voters, WAIT).toEqual(NODES);
+    expect(await node('c').read()).toEqual([1]);
+    expect(logs.filter((text) => /hasLeader|invalid/i.test(text))).toEqual([]);
+  });
+
+  it('serves beside a lone former node, and its disk opens under 0.6.0', async () => {
+    const { old, node, start, recover, problem, logs } = await createSite();
+    await node('c').kill();
+    await recover('a', NEW_BUILD);
+    await start('a', NEW_BUILD);
+    await expect.poll(() => logs.join(), WAIT).toContain('a and b hold different Raft groups named "replicated"');
+    await node('a').numbers.execute(2, PATIENT);
+    expect(problem()).toBeUndefined();
+    await node('a').kill();
+    await start('a', old);
+    expect(await node('a').read()).toEqual([1, 2]);
   });
 });

@@ -4,6 +4,7 @@ import type { RaftExtension } from '../extend.ts';
 import {
   isEmptyServer,
   isForeign,
+  isForeignToLeader,
   isRecorded,
   mayFound,
   mustYield,
@@ -11,12 +12,14 @@ import {
   profileOf,
   profileQuestion,
   profilesIn,
+  RECOVERY_TERM,
   rivalOf,
   SCHEMAS_INDEX,
 } from '../group.ts';
 import { contradicts, marksOf } from '../marks.ts';
 import type { AppendEntries, InstallSnapshot, PreVote, PreVoteReply, Profile, RequestVote } from '../messages.ts';
 import { haveOtherFounders, type ServerProfile } from '../profile.ts';
+import { hasLeader, isRecovering, isSuspended, showsLeader, withRival } from '../recovery.ts';
 import { act, guard } from '../rules.ts';
 import { learnedSchemas } from './checks.ts';
 import type { GroupState } from './safeguard-state.ts';
@@ -51,6 +54,12 @@ export const groupExtension = () =>
           { actions: 'noteProfile' },
         ],
         'founders.due': { actions: 'stopAwaitingFounders' },
+        'rival.met': {
+          guard: 'isRecovering',
+          target: '.follower',
+          actions: ['noteRival', 'abdicate'],
+          description: 'Another group has a leader, and the peers of this recovered one have not joined',
+        },
         'rival.due': { actions: ['askUnknownPeers', 'watchRival'] },
       },
       states: { follower: refusals, preCandidate: refusals, candidate: refusals, leader: refusals },
@@ -78,9 +87,10 @@ export function isStranger(server: RaftContext, request: Request): boolean {
   const isLeader = leader === from && !profile?.isForked;
   // A host's question has no term, and changes nothing.
   if (!group || (isVote ? 'nextTerm' in request && request.nextTerm === 0 : isLeader)) return false;
-  if (group.hasOtherData) return true;
+  if (group.hasOtherData || isSuspended(server)) return true;
   const isFounding = isVote && request.lastLogIndex === 0;
-  if (isEmptyServer(server) && !isFounding) return false;
+  // If an empty server answered two groups, both would record its disk.
+  if (isEmptyServer(server) && !isFounding) return isForeignToLeader(server, from);
   if (!profile || (isVote && (request.identity?.id ?? null) !== profile.disk)) return true;
   if (isEmptyServer(server)) return !mayFound(server) || haveOtherFounders(profileOf(server), profile);
   return !isRecorded(server, from, profile) && (profile.holds === 'nothing' || isForeign(server, from, profile));
@@ -112,19 +122,56 @@ function rivalChange(server: RaftContext): Pick<RaftContext, 'rival'> {
   return { rival: rival && profile ? { server: rival, profile } : null };
 }
 
-function profileMessage(server: RaftContext, withSchemas: boolean): Profile {
+/** The fields that change when a server gets a profile. */
+function profileChange(server: RaftContext, answer: Received<Profile | PreVoteReply>) {
+  const { from } = answer;
+  const profile = profileIn(server, answer);
+  const group = withProfile(server, from, profile);
+  if (!isForeign(server, from, profile)) return { group, ...withRival(server, from, false) };
+  const isRival = answer.type === 'Profile' && hasLeader({ ...server, group }, answer);
+  return { group, ...(isRival && withRival(server, from, true)) };
+}
+
+/** The servers that a recovering server asks regularly. Its peers learn of the recovery from that question. */
+function watchedServers(server: RaftContext): readonly Address[] {
+  const { recovery, peers } = server;
+  if (!recovery) return [];
+  const foreign = profilesIn(server).filter(([peer, profile]) => isForeign(server, peer, profile));
+  return [...peers, ...recovery.former, ...recovery.rivals, ...foreign.map(([peer]) => peer)];
+}
+
+/** A server takes part in the recovery of a member of its group. */
+function joinedRecovery(server: RaftContext, { from, lastLogTerm }: Received<PreVote>) {
+  const recovery = { former: [], rivals: [] };
+  const isNews = lastLogTerm === RECOVERY_TERM && !server.recovery && isRecovering({ ...server, recovery });
+  if (!isNews || !isRecorded(server, from, server.group?.profiles[from])) return {};
+  return { change: { recovery }, ...rivalTimer };
+}
+
+const rivalTimer = { cancel: 'rival', set: { id: 'rival', delayMs: RIVAL_MS, event: { type: 'rival.due' } } } as const;
+
+/** `leaderFor`: the receiver, if it knows the field `hasLeader`. */
+function profileMessage(server: RaftContext, withSchemas: boolean, leaderFor: Address | false): Profile {
   const schemas = server.schemas?.slice(0, server.schemas.indexOf(server.group?.schema ?? '') + 1);
-  return { type: 'Profile', ...profileOf(server), ...marksOf(server), ...(withSchemas && schemas && { schemas }) };
+  return {
+    type: 'Profile',
+    ...profileOf(server),
+    ...marksOf(server),
+    ...(withSchemas && schemas && { schemas }),
+    ...(leaderFor && { hasLeader: showsLeader(server, leaderFor) }),
+  };
 }
 
 const groupGuards = {
   isStranger: guard(['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot'], isStranger),
   asksForProfile: guard(['PreVote', 'PreVoteReply'], ({ group }, { nextTerm }) => !!group && nextTerm === PROFILE_TERM),
+  /** A suspended server is a follower already. Frequent profiles would keep restarting its timers. */
   showsRival: guard(
     'Profile',
     (server, answer) =>
-      !!server.group && mustYield({ ...server, group: withProfile(server, answer.from, profileIn(server, answer)) }),
+      !!server.group && !isSuspended(server) && mustYield({ ...server, ...profileChange(server, answer) }),
   ),
+  isRecovering: guard(isRecovering),
 };
 
 const groupActions = {
@@ -135,35 +182,42 @@ const groupActions = {
   askUnknownPeers: act((server) => {
     const { group, peers, rival } = server;
     const asked = rival && !peers.includes(rival.server) ? [...peers, rival.server] : peers;
-    const to = group ? asked.filter((peer) => !isRecorded(server, peer, group.profiles[peer])) : [];
+    const unknown = group ? asked.filter((peer) => !isRecorded(server, peer, group.profiles[peer])) : [];
+    const to = [...new Set([...unknown, ...watchedServers(server)])];
     return to.length > 0 ? { send: { to, message: profileQuestion(server) } } : {};
   }),
   askSender: act(['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot'], (server) => ({
     reply: profileQuestion(server),
   })),
-  showProfile: act('PreVote', (server, { lastLogIndex }) => ({
-    reply: { ...profileMessage(server, lastLogIndex === SCHEMAS_INDEX), asksBack: true },
-  })),
+  showProfile: act('PreVote', (server, question) => {
+    const { from, lastLogIndex, lastLogTerm } = question;
+    const profile = profileMessage(server, lastLogIndex === SCHEMAS_INDEX, lastLogTerm === RECOVERY_TERM && from);
+    return { ...joinedRecovery(server, question), reply: { ...profile, asksBack: true } };
+  }),
   noteProfile: act(['Profile', 'PreVoteReply'], (server, answer) => {
     if (!server.group) return {};
     const { from } = answer;
     const profile = profileIn(server, answer);
-    const group = withProfile(server, from, profile);
+    const change = profileChange(server, answer);
     return {
-      change: { group, ...rivalChange({ ...server, group }), ...learnedSchemas(server, profile) },
-      ...('asksBack' in answer && { reply: profileMessage(server, 'schemas' in answer) }),
+      change: { ...change, ...rivalChange({ ...server, ...change }), ...learnedSchemas(server, profile) },
+      ...('asksBack' in answer && {
+        reply: profileMessage(server, 'schemas' in answer, 'hasLeader' in answer && from),
+      }),
       emit: isForeign(server, from, profile) ? { type: 'groupRefused', server: from } : [],
     };
   }),
+  noteRival: act('rival.met', (server, event) => ({ change: withRival(server, event.server, true) })),
   awaitFounders: act(({ group }) =>
     group?.awaitsFounders ? { set: { id: 'founders', delayMs: FOUNDING_MS, event: { type: 'founders.due' } } } : {},
   ),
   /**
    * A server that follows a leader has no election timeouts, so it would not learn that its rival has got an empty
-   * disk.
+   * disk. The same timer ends a recovery.
    */
-  watchRival: act(({ rival }) =>
-    rival ? { cancel: 'rival', set: { id: 'rival', delayMs: RIVAL_MS, event: { type: 'rival.due' } } } : {},
-  ),
+  watchRival: act((server) => ({
+    ...((server.rival || isRecovering(server)) && rivalTimer),
+    ...(server.recovery && !isRecovering(server) && { change: { recovery: null } }),
+  })),
   stopAwaitingFounders: act(({ group }) => (group ? { change: { group: { ...group, awaitsFounders: false } } } : {})),
 };

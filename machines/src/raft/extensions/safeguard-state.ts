@@ -9,7 +9,7 @@ export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;
   readonly machine: StateMachine;
   readonly recovered:
-    | (Pick<GroupExtensionState, 'rival' | 'schemas'> & { readonly log?: { readonly length: number } })
+    | (Pick<GroupExtensionState, 'rival' | 'schemas' | 'recovery'> & { readonly log?: { readonly length: number } })
     | undefined;
 }
 
@@ -40,6 +40,15 @@ export interface GroupExtensionState {
   readonly group?: GroupState;
   /** The server of another group to which this server yields. It is absent until there has been one. */
   readonly rival?: { readonly server: Address; readonly profile: ServerProfile } | null;
+  /** Set from a recovery until the peers have joined. recovery.ts has the rules. */
+  readonly recovery?: {
+    /** Only on the server that was recovered: its disk id. */
+    readonly disk?: number;
+    /** The members of the former group, if the recovery has named no peers. They may have been recovered too. */
+    readonly former: readonly Address[];
+    /** The servers that suspend this one, sorted. */
+    readonly rivals: readonly Address[];
+  } | null;
   /** Only with a `checker`: the fingerprints of the schemas that this server has had, in the order of first use. */
   readonly schemas?: readonly string[];
 }
@@ -63,6 +72,7 @@ export function groups({ safeguards, recovered, machine }: SafeguardStart): Grou
     group: { version, hasOtherData, profiles, awaitsFounders: !recovered?.log?.length, ...(schema && { schema }) },
     ...(machine.checker && { schemas: schemasAtStart(machine, recovered?.schemas) }),
     ...(rival && { rival }),
+    ...(recovered?.recovery && { recovery: recovered.recovery }),
   };
 }
 

@@ -40,7 +40,7 @@ export interface ExtensionState
 /** The fields of extensions that survive a crash. */
 export type DurableExtensionState = Pick<
   ExtensionState,
-  'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs' | 'rival' | 'schemas'
+  'lastIncludedIndex' | 'snapshot' | 'configurations' | 'identity' | 'promisedMs' | 'rival' | 'schemas' | 'recovery'
 >;
 
 /** The inputs from which the extensions compute their initial state. */

@@ -22,6 +22,7 @@ describe('figure 2: persistent state is updated on stable storage before respond
       'promisedMs',
       'rival',
       'schemas',
+      'recovery',
     ]);
   });
 

@@ -53,12 +53,14 @@ export const serverCases: Cases = {
     // This server stays a pre-candidate, and the next one a candidate.
     { ...alone, recovered: withPeer, safeguards: {} },
     { ...alone, recovered: withPeer, safeguards: {}, preVote: false },
+    { ...alone, recovered: { ...withLog, recovery: { former: ['raft@n2'], rivals: [] } }, safeguards: {} },
   ],
   events: [
     { type: 'PreVote', ...question, lastLogIndex: 0, lastLogTerm: 0 },
     { type: 'PreVoteReply', ...question, term: 0, voteGranted: false },
     { ...profile, holds: 'nothing' },
     { ...profile, holds: 'other data' },
+    { type: 'rival.met', server: 'raft@n2' },
     { type: 'RequestVote', ...fromStranger, lastLogIndex: 0, lastLogTerm: 0 },
     { ...bareHeartbeat(0), ...fromStranger },
     { type: 'ChangeMembers', from: client, add: [], remove: [], version: 2 },

@@ -1,7 +1,7 @@
 import { type Address, address, type CheckConfiguration, type Member, Sequence } from '@synod/protocol';
 import type { Model } from '@synod/protocol/internal/verify';
 import { keyValue, type StateMachine } from '../../_shared/replicated/index.ts';
-import { foundingState } from '../founding.ts';
+import { foundingState, successorState } from '../founding.ts';
 import {
   forksStayApart,
   groupsDoNotMix,
@@ -12,6 +12,7 @@ import {
   oldCodeStops,
   outdatedLeaderPassesOn,
   raisingEntry,
+  recoveredGroupYields,
   SECOND_SERVER,
   type Server,
   sameOutcomes,
@@ -126,6 +127,21 @@ export const deploymentModels: readonly Model[] = [
       properties: [groupsDoNotMix, sometimes('A Leader', 'In some run, a server leads.', isLeader)],
     }),
     expected: [{ nodes: 2, distinct: 39_907, depth: 32 }],
+  },
+  {
+    name: 'two-recoveries',
+    about: 'An operator has recovered both servers of a group. Their answers to each other may come late.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure: (count) => ({
+      ...oneElection([FIRST_SERVER]),
+      members: safeguarded(count).map((member, at) => {
+        const succession = { state: keyValue.initial, self: member.address, peers: [`n${2 - at}`], minIndex: 0 };
+        const recovered = successorState(keyValue as StateMachine, {}, { ...succession, nonce: at });
+        return withInput(member, { recovered });
+      }),
+      properties: [recoveredGroupYields, sometimes('A Leader', 'In some run, a server leads.', isLeader)],
+    }),
+    expected: [{ nodes: 2, distinct: 828, depth: 31 }],
   },
   {
     name: 'older-copy',

@@ -13,6 +13,7 @@ import {
   newGroupYields,
   oldCodeStops,
   outdatedLeaderPassesOn,
+  recoveredGroupYields,
   sameOutcomes,
   versionWaitsForVoters,
 } from './deployment-properties.ts';
@@ -46,6 +47,13 @@ export const deploymentMutants: readonly Mutant[] = [
     'A leader goes on serving an empty group after it has heard that one of its founders has data.',
     'forgotten-join',
     newGroupYields,
+    { showsRival: guard(() => false) },
+  ),
+  mutant(
+    'leads-beside-other-recovery',
+    'A recovered server goes on leading after it has heard that its peer is the only voter of another group.',
+    'two-recoveries',
+    recoveredGroupYields,
     { showsRival: guard(() => false) },
   ),
   mutant(

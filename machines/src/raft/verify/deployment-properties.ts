@@ -44,6 +44,12 @@ export const newGroupYields = always(
   (servers) => servers.every((server) => !isLeader(server) || !server.context.group?.profiles[FIRST_SERVER]),
 );
 
+export const recoveredGroupYields = always(
+  'A Recovered Group Yields',
+  'A recovered server does not lead once it knows that its peer was recovered too.',
+  (servers) => servers.every((server) => !isLeader(server) || !server.context.group?.profiles[SECOND_SERVER]),
+);
+
 export const valuesOf = ({ context }: Server) => (context.replicated.state as Values).delete(OLD_CODE);
 
 export const sameOutcomes = always(

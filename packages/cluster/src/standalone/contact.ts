@@ -24,12 +24,19 @@ const TRANSIENT = new Set(['CONNECT_FAILED', 'HANDSHAKE_TIMEOUT', 'HANDSHAKE_DUP
 export const nodeUrl = (address: HostPort, trust: Trust | undefined): string =>
   formatUrl(trust ? 'wss' : 'ws', address);
 
-/** Identifies the node at each `--join` address. `own` is the URL with which this node wants to join. */
-export const identifyJoinAddresses = ({ name, cluster, join }: NodeSettings, trust: Trust | undefined, own?: string) =>
-  join.map(async (address): Promise<JoinContact> => {
-    const url = nodeUrl(address, trust);
-    return { url, ...(await identifyNode(url, { node: name, cluster, trust, url: own })) };
-  });
+/** Identifies the node at each `--join` address, and at `more`. `own` is the URL with which this node wants to join. */
+export const identifyJoinAddresses = (
+  { name, cluster, join }: NodeSettings,
+  trust: Trust | undefined,
+  own?: string,
+  more: readonly string[] = [],
+) =>
+  [...new Set([...join.map((address) => nodeUrl(address, trust)), ...more])].map(
+    async (url): Promise<JoinContact> => ({
+      url,
+      ...(await identifyNode(url, { node: name, cluster, trust, url: own })),
+    }),
+  );
 
 /** The members that answer, and why the others do not. */
 export async function settleContacts(asked: readonly Promise<JoinContact>[]) {

@@ -15,6 +15,8 @@ const FILE = 'node.json';
 
 const name = v.pipe(v.string(), v.check(isName));
 
+const addresses = v.record(name, v.pipe(v.string(), v.regex(/^wss?:/), v.url()));
+
 const schema = v.object({
   version: v.literal(1),
   node: name,
@@ -25,7 +27,9 @@ const schema = v.object({
   /** Whether the node started with an empty directory and does not vote yet. */
   isJoining: v.boolean(),
   /** The URLs of other nodes. */
-  addresses: v.record(name, v.pipe(v.string(), v.regex(/^wss?:/), v.url())),
+  addresses,
+  /** The cluster from which this one was recovered, until a second node votes. */
+  former: v.exactOptional(v.object({ clusterId: name, addresses })),
 });
 export type NodeFile = Readonly<Omit<v.InferOutput<typeof schema>, 'version'>>;
 
@@ -62,7 +66,11 @@ export const newClusterId = (): string => randomBytes(8).toString('hex');
 export async function successorNodeFile(data: string, cluster: string | undefined): Promise<NodeFile | undefined> {
   const known = await readJsonIfExists(join(data, FILE), schema);
   if (!known) return undefined;
-  return { ...known, cluster: cluster ?? known.cluster, clusterId: newClusterId(), isJoining: false, addresses: {} };
+  const successor = { cluster: cluster ?? known.cluster, clusterId: newClusterId(), isJoining: false, addresses: {} };
+  const { clusterId, addresses } = known.former ?? known;
+  // A copy with a new name never contacts the nodes of its original.
+  const former = { clusterId, addresses: successor.cluster === known.cluster ? addresses : {} };
+  return { ...known, ...successor, former };
 }
 
 type ClusterNames = Pick<NodeFile, 'cluster' | 'clusterId'>;

@@ -17,8 +17,10 @@ interface PeersOptions {
   readonly transport: Transport;
   readonly file: NodeFile;
   readonly save: (file: NodeFile) => Promise<void>;
-  /** Identifies the nodes at the `--join` addresses. */
-  readonly search: () => Promise<readonly JoinContact[]>;
+  /** Identifies the nodes at the `--join` addresses, and at the URLs `more`. */
+  readonly search: (more: readonly string[]) => Promise<readonly JoinContact[]>;
+  /** Stops a recovered store from serving, until the node `rival` has joined with an empty directory. */
+  readonly suspend: (rival: string) => void;
   readonly log: KvLog;
 }
 
@@ -78,7 +80,9 @@ export class PeerTracker implements KvCluster {
     const isNeeded = ({ node, state }: KvPeer) => state === 'alive' || names.includes(node) || !names.includes(self);
     const others = peers.filter((peer) => peer.node !== self && isNeeded(peer));
     const addresses = others.flatMap(({ node, address }) => (address ? [[node, address]] : [])).sort();
-    const file = { ...this.#file, addresses: Object.fromEntries(addresses) };
+    const { former, ...kept } = this.#file;
+    const isRecovering = former && (members.voters.length < 2 || members.learners.length > 0);
+    const file = { ...kept, addresses: Object.fromEntries(addresses), ...(isRecovering && { former }) };
     this.#file = file;
     if (JSON.stringify(file) === this.#saved) return;
     await this.#options.save(file);
@@ -101,12 +105,18 @@ export class PeerTracker implements KvCluster {
     this.#options.log({ level: 'info', code: 'NODE_JOINED', text: 'This node has all data and votes.' });
   }
 
-  /** Rediscovers members whose address changed while this node was down or was changing its address too. */
+  /**
+   * Rediscovers members whose address changed while this node was down or was changing its address too.
+   * After a recovery, it also looks for rivals, whose Raft messages the transport refuses.
+   */
   async #search(): Promise<void> {
-    const { cluster, transport, search, log } = this.#options;
+    const { cluster, transport, search, suspend, log } = this.#options;
+    const { former } = this.#file;
     const isUp = (name: string) => cluster.members.some(({ node }) => node === name);
-    if (cluster.members.length > 1 && Object.keys(this.#file.addresses).every(isUp)) return;
-    for (const { node, url, clusterId } of await search()) {
+    if (!former && cluster.members.length > 1 && Object.keys(this.#file.addresses).every(isUp)) return;
+    const contacts = await search(Object.values(former?.addresses ?? {}));
+    for (const rival of rivalsAmong(contacts, this.#file)) suspend(rival);
+    for (const { node, url, clusterId } of contacts) {
       if (clusterId !== this.#file.clusterId)
         log({ level: 'error', code: 'HANDSHAKE_CLUSTER', text: foreign(node, url) });
       else if (!isUp(node)) {
@@ -115,6 +125,18 @@ export class PeerTracker implements KvCluster {
       }
     }
   }
+}
+
+/**
+ * The nodes that keep a recovered node from serving. A handshake does not show a leader, so the former cluster counts
+ * while a majority of it answers, and any other cluster always.
+ */
+function rivalsAmong(contacts: readonly JoinContact[], { node: self, clusterId, former }: NodeFile): string[] {
+  if (!former) return [];
+  const foreign = contacts.filter((contact) => contact.clusterId !== clusterId && contact.node !== self);
+  const old = new Set(foreign.filter((contact) => contact.clusterId === former.clusterId).map(({ node }) => node));
+  const hasMajority = 2 * old.size > new Set([self, ...old, ...Object.keys(former.addresses)]).size;
+  return foreign.map(({ node }) => node).filter((node) => hasMajority || !old.has(node));
 }
 
 const peerOf = ({ node, status, metadata }: MemberView): KvPeer => ({

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { KvLog } from '@synod/kv/internal';
 import { swim } from '@synod/machines/swim';
 import { isSynodError, type Membership, SynodError } from '@synod/protocol';
+import { reportRival } from '@synod/replicated/internal/replica';
 import { type ClusterSystem, createSystem, createWebSocketTransport, type Trust } from '@synod/runtime';
 import { isWildcard } from '@synod/runtime/internal/wire/node';
 import { untilAborted } from '@synod/terminal/interrupt';
@@ -53,9 +54,11 @@ export async function runNode(settings: NodeSettings, log: KvLog, signal: AbortS
     checkShards(settings.shards, file.shards);
     const save = (content: NodeFile) => writeNodeFile(data, content);
     if (known.shards === undefined) await save(file);
-    const search = async () =>
-      (await settleContacts(identifyJoinAddresses(settings, readSecretFiles(settings).trust))).contacts;
-    const peers = new PeerTracker({ cluster: system.cluster, transport, file, save, search, log });
+    const search = async (more: readonly string[]) =>
+      (await settleContacts(identifyJoinAddresses(settings, readSecretFiles(settings).trust, undefined, more)))
+        .contacts;
+    const suspend = (rival: string) => reportRival(system, rival);
+    const peers = new PeerTracker({ cluster: system.cluster, transport, file, save, search, suspend, log });
     const { kv, api, stopServing } = await startStore({
       ...{ system, transport, secrets, log, peers: [], join: true, shards: file.shards, quotaBytes: quota },
       directory: data,

@@ -95,16 +95,19 @@ test('nodes of a new store start one after the other, and a single empty disk ca
   expect(nodes.log).not.toContain('ENTITY_STORE_MISMATCH');
 });
 
-test('former members that return with their disks do not disturb a recovered store', async () => {
+test('one former member that returns with its disk does not stop a recovered store, but a majority does', async () => {
   const nodes = await filledStore('abc');
   await nodes.kill('bc');
   await recoverOnA(nodes, 'bc');
   await nodes.start('a', 'abc');
   await nodes.create('a', 'new');
-  await nodes.start('bc', 'abc');
+  await nodes.start('b', 'abc');
   await nodes.clock.advance(3_000);
   expect([await nodes.read('a', 'new'), nodes.voters('a')]).toEqual(['active', 'a']);
   expect(nodes.log).toContain('b and a hold different stores');
+  await nodes.start('c', 'abc');
+  await nodes.clock.advance(3_000);
+  expect(await nodes.read('a', 'new')).toContain('Keep one group');
 });
 
 test('recoverStore refuses open entities, and a node without any', async () => {
@@ -164,4 +167,26 @@ describe('a change of the store', () => {
     expect(await nodes.read('a', 'last')).toBe('active');
     expect(nodes.log).toMatch(/holds a replicated store.*holds a local store/s);
   });
+});
+
+test('stores that were recovered on each node stop, and one goes on when the others are empty', async () => {
+  const nodes = await filledStore('abc');
+  await nodes.kill('abc');
+  for (const node of 'abc') {
+    await nodes.boot(node);
+    const peers = [...'abc'.replace(node, '')];
+    await nodes.settle(recoverStore({ system: nodes.node(node).system, name: 'order', peers }));
+    await nodes.kill(node);
+  }
+  await nodes.start('abc', 'abc');
+  await nodes.clock.advance(3_000);
+  for (const node of 'abc') {
+    expect(nodes.store(node).status().order?.problem?.message).toContain('Keep one group');
+    await expect(nodes.create(node, 'refused')).rejects.toThrow('Keep one group');
+  }
+  await nodes.wipe('bc');
+  await nodes.start('bc', 'abc', { join: true });
+  await nodes.until(() => nodes.voters('a') === 'abc');
+  await nodes.clock.advance(5_000);
+  expect([await nodes.read('b', 'last'), await nodes.read('a', 'refused')]).toEqual(['active', 'absent']);
 });

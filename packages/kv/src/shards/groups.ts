@@ -1,3 +1,4 @@
+import { isSuspended } from '@synod/machines/internal/raft';
 import type { RaftSettings, StateMachine } from '@synod/machines/raft';
 import { type Address, address, isSynodError, nodeOf } from '@synod/protocol';
 import {
@@ -242,7 +243,8 @@ export class ShardGroups<State, Command, Response> implements Shards<State, Comm
     const { directory, localReplicas, options } = this.#parts;
     this.#reconcileIn(directory.context.settings.heartbeatIntervalMs);
     // The directory's group stands for the store. If it yields, the shards must not answer other nodes either.
-    if (directory.context.rival) return this.#once('follow', () => localReplicas.suspend());
+    if (directory.context.rival || isSuspended(directory.context))
+      return this.#once('follow', () => localReplicas.suspend());
     const { shards } = directory.state.table;
     if (shards.length === 0 && directory.context.leader === directory.context.self) {
       const { replicas = 3 } = options;

@@ -63,3 +63,30 @@ it('a node that lacks a shard is not recovered', async () => {
   const world = await ShardedTestCluster.create({ shards: 3, replicas: 1 });
   await expect(recover(world, 'n1', [])).rejects.toThrow('n1 lacks the shards 1, 2 of the store "raft"');
 });
+
+it('stores that were recovered on each node stop, and one goes on when the others are empty', async () => {
+  const world = await ShardedTestCluster.create({ shards: 2 });
+  const [key] = world.keysOf(0);
+  await world.settle(world.node('n1').put(key, 'kept'));
+  await world.clock.advance(200);
+  const { names, clock } = world;
+  for (const node of names) await world.kill(node);
+  for (const node of names) {
+    const system = await createSystem({ node, storage: world.storages.get(node) as Storage, clock, log: false });
+    await world.settle(recoverGroups({ system, peers: [], tokensAbove: 0, confirm: () => true }));
+    await world.settle(system.shutdown());
+  }
+  for (const node of names) await world.start(node);
+  await clock.advance(3_000);
+  for (const node of names) {
+    await expect(world.node(node).put(key, node)).rejects.toMatchObject({ code: 'KV_GROUP_MISMATCH', definite: true });
+    const { problem, shards } = world.node(node).status();
+    expect([problem?.code, shards?.filter(({ replica }) => replica)]).toEqual(['KV_GROUP_MISMATCH', []]);
+  }
+  const others = names.slice(1);
+  for (const node of others) await world.kill(node).then(() => world.storages.delete(node));
+  for (const node of others) await world.start(node, { join: true });
+  await world.until(() => !world.node('n1').status().problem);
+  await world.settle(world.node('n1').changeMembers({ add: others }, LONG));
+  expect((await world.settle(world.node('n3').get(key, LONG)))?.value).toBe('kept');
+});

@@ -11,7 +11,7 @@ import { type RecoveryOrder, readOrder, writeOrders } from './orders.ts';
 export interface RecoveryRules<State = unknown> {
   /** Returns the first state of the new group. After a crash, it may get its own result. */
   adapt?(state: State, order: RecoveryOrder): State;
-  /** Whether the group's host adds the other members itself. */
+  /** Whether the group's host adds the other members itself. It then also stops the group if there is a rival. */
   readonly startsAlone?: boolean;
 }
 
@@ -61,7 +61,7 @@ export async function foundGroup(machine: StateMachine, replica: StoredReplica, 
   if (version < required) throw createErrors().versionOutdated(name, system.node, version, required);
   const { state, unapplied } = replayLog(machine, before, raft);
   if (unapplied) throw createErrors().entryUnapplied(name, system.node, unapplied);
-  const after = successorState(machine, before, {
+  const successor = successorState(machine, before, {
     state: recovery?.adapt ? recovery.adapt(state, order) : state,
     self: address(name, system.node),
     peers: recovery?.startsAlone ? [] : order.peers,
@@ -69,6 +69,7 @@ export async function foundGroup(machine: StateMachine, replica: StoredReplica, 
     // With a fixed seed, two copies of one disk draw the same number.
     nonce: Math.floor(host.random() * 2 ** 32) + order.at,
   });
+  const after = recovery?.startsAlone ? { ...successor, recovery: null } : successor;
   await host.storage.write(name, durableChanges(Object.keys(after), before, after) ?? []);
   warned.add(system);
   await system.resume(name);

@@ -101,7 +101,10 @@ async function groupsToFound(system: System, empty: readonly string[]): Promise<
   );
 }
 
-function warningsOf({ system: { node }, cluster }: RecoverGroupsOptions, { peers, tokensAbove }: RecoveryOrder) {
+function warningsOf(options: RecoverGroupsOptions, { peers, tokensAbove, at }: RecoveryOrder) {
+  const { system, cluster } = options;
+  const { node } = system;
+  const counters = options.tokensAbove === 'clock' ? 'Fencing tokens and log indices' : 'Log indices';
   const width = tokensAbove >= 2 ** 31 - 1 ? ', so they do not fit into a 32-bit column' : '';
   return [
     `Writes that this disk of ${node} lacks are lost, even if they were acknowledged. Writes that timed out may take effect.`,
@@ -109,6 +112,7 @@ function warningsOf({ system: { node }, cluster }: RecoverGroupsOptions, { peers
     `The new members are ${[node, ...peers].join(', ')}. Other nodes can join only with empty disks.`,
     'Client sessions expire. Log indices and new revisions need 64 bits.',
     `New fencing tokens are above ${tokensAbove}${width}.`,
+    `${counters} continue from the date ${new Date(at).toISOString()}. If it is not now, correct the clock first.`,
     ...(cluster === undefined ? ['The cluster keeps its name, so stop all of its former nodes first.'] : []),
   ];
 }

@@ -2,7 +2,13 @@
 
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, nodeOf, SynodError } from '@synod/protocol';
-import { createErrors, type GroupFinding, RECOVERY_HINT, type RequestErrors } from '@synod/replicated/internal/replica';
+import {
+  createErrors,
+  describeRivals,
+  type GroupFinding,
+  RECOVERY_HINT,
+  type RequestErrors,
+} from '@synod/replicated/internal/replica';
 import { localEntitiesError, storeMismatchError } from '../sorted/node-data.ts';
 
 /** The voters and learners of the latest configuration, sorted. */
@@ -14,6 +20,7 @@ export function nodesOf({ configurations }: Pick<RaftContext, 'configurations'>)
 function mismatchError(name: string, self: string, { kind, nodes }: GroupFinding): SynodError {
   const [node] = nodes;
   if (kind === 'other data') return localEntitiesError(name, node);
+  if (kind === 'rivals') return storeMismatchError(describeRivals(`the entities "${name}"`, self, nodes));
   const texts = {
     'other group': `${self} and ${node} hold different stores of the entities "${name}"; empty the disks of one store.`,
     'other history': `${self} and ${node} hold different histories of the entities "${name}", as after a majority has started from older copies of its disks; keep a copy of the minority's data, and empty its disks.`,

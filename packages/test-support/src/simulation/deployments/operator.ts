@@ -53,6 +53,8 @@ export class Operator {
       'restore from one disk': () => restores.afterLostDisks(),
       'restore from a backup': () => restores.fromBackup(),
       'copy to staging': () => restores.toStaging(),
+      'recovery of several nodes': () => restores.onSeveralNodes(),
+      'recovery beside a majority': () => restores.besideMajority(),
     };
     // A change returns false if the group has the wrong size for it.
     if ((await changes[change]()) !== false) this.#world.count(change);

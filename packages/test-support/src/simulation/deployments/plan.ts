@@ -4,6 +4,8 @@ import type { LinkQuality } from '../link.ts';
 
 const RESTORES = ['restore from one disk', 'restore from a backup', 'copy to staging'] as const;
 
+const WRONG_RESTORES = ['recovery of several nodes', 'recovery beside a majority'] as const;
+
 /** The actions of an operator on a group of replicas. */
 export const CHANGES = [
   'deployment',
@@ -20,7 +22,7 @@ export const CHANGES = [
   'burst',
   ...RESTORES,
 ] as const;
-export type Change = (typeof CHANGES)[number];
+export type Change = (typeof CHANGES | typeof WRONG_RESTORES)[number];
 
 /** The choices of a seed that stay the same during its run. */
 export interface Plan {
@@ -45,6 +47,8 @@ export interface Plan {
 
 export const REQUIRED = [
   ...CHANGES,
+  ...WRONG_RESTORES,
+  'a rival stops a recovered node',
   'outage of a dependency',
   'only a member admits a joiner',
   'acknowledged commands stay',
@@ -64,6 +68,8 @@ export function drawPlan(seed: number): Plan {
   const code = streamOf(seed, 'code');
   const hasLocks = seed % 8 === 6 || seed % 16 === 7;
   const choices = ['deployment', ...(hasLocks ? RESTORES : CHANGES)] as const;
+  const rivals = streamOf(seed, 'rivals');
+  const last = rivals.chance(0.5) ? [rivals.pick(WRONG_RESTORES)] : [];
   return {
     seed,
     schema: code.pick(['none', 'number', 'text'] as const),
@@ -72,7 +78,7 @@ export function drawPlan(seed: number): Plan {
     app,
     size: app === 'singleton' ? 3 : random.pick([1, 1, 2, 3, 3, 3, 5]),
     hasVersions: random.chance(0.5),
-    changes: Array.from({ length: random.integer(2, 4) }, () => random.pick(choices)),
+    changes: [...Array.from({ length: random.integer(2, 4) }, () => random.pick(choices)), ...last],
     hasFaults: random.chance(0.5),
     links: { megabits: random.pick([8, 1_000]), roundTripMs: random.pick([1, 1, 20, 80]) },
     raft: {

@@ -1,0 +1,58 @@
+import type { Address, Received } from '@synod/protocol';
+import { addressesIn, latestConfiguration } from './configuration.ts';
+import type { RaftContext } from './context.ts';
+import type { Profile } from './messages.ts';
+import type { ServerProfile } from './profile.ts';
+
+// A recovery makes one server the only voter of a new group. If an operator recovers several servers, or the former
+// group still runs, two groups serve the same clients. So until its peers have joined, a server of a recovered group
+// stops when it meets a rival: a server of another group that has a leader. It goes on once each rival has shown an
+// empty disk, or one of its own group.
+
+/** Whether the server's group was recovered, and still has a learner, or no second voter in place of former members. */
+export function isRecovering(server: RaftContext): boolean {
+  if (!server.recovery) return false;
+  const { voters, learners } = latestConfiguration(server);
+  return addressesIn(learners).length > 0 || (server.recovery.former.length > 0 && addressesIn(voters).length < 2);
+}
+
+/** Whether a rival keeps the server from leading, voting and taking entries. */
+export const isSuspended = ({ recovery }: RaftContext): boolean => !!recovery && recovery.rivals.length > 0;
+
+/**
+ * The field `hasLeader` of a profile for `asker`. A sole voter is about to lead. A suspended server counts too, so that
+ * it does not matter which of two rivals notices the other first.
+ */
+export function showsLeader(server: RaftContext, asker: Address): boolean {
+  const { self, leader } = server;
+  const isSoleVoter = addressesIn(latestConfiguration(server).voters).join() === self;
+  return (leader !== null && leader !== asker) || isSoleVoter || isSuspended(server);
+}
+
+/**
+ * Whether the sender of a profile belongs to a group with a leader.
+ * Synod 0.6.0 and earlier do not say so. Their group counts once a majority of its disks has answered.
+ */
+export function hasLeader({ group }: RaftContext, answer: Received<Profile>): boolean {
+  if (answer.hasLeader !== undefined || !answer.asksBack) return answer.hasLeader === true;
+  const disks = Object.entries(answer.members).filter(([, disk]) => disk !== null);
+  return 2 * disks.filter(([member, disk]) => group?.profiles[member as Address]?.disk === disk).length > disks.length;
+}
+
+/**
+ * Whether a server with data lacks the disk of this recovered server, with which every log of its group begins.
+ * Two groups have a disk in common if both have begun to add the same empty server.
+ */
+export function lacksRecoveredDisk({ self, recovery }: RaftContext, own: ServerProfile, other: ServerProfile): boolean {
+  const wasRecovered = own.disk === recovery?.disk && own.members[self] === own.disk;
+  const hasGroup = other.holds !== 'nothing' && Object.values(other.members).some((disk) => disk !== null);
+  return wasRecovered && hasGroup && self in other.members && other.members[self] !== own.disk;
+}
+
+/** Adds `peer` to the rivals of a server whose group was recovered, or removes it. */
+export function withRival(server: RaftContext, peer: Address, isRival: boolean): Pick<RaftContext, 'recovery'> {
+  const { recovery } = server;
+  if (!recovery || recovery.rivals.includes(peer) === isRival || (isRival && !isRecovering(server))) return {};
+  const rivals = isRival ? [...recovery.rivals, peer].sort() : recovery.rivals.filter((each) => each !== peer);
+  return { recovery: { ...recovery, rivals } };
+}
