@@ -9,6 +9,9 @@ import { specificationNames } from '../packages/workbench/dist/load/specificatio
 const { check } = parseArgs({ options: { check: { type: 'boolean', default: false } } }).values;
 const machines = new URL('../machines/', import.meta.url);
 
+/** A protocol with at most this many types of messages needs no table of them. */
+const FEW_MESSAGES = 4;
+
 const overview = await readFile(new URL('README.md', machines), 'utf8');
 
 let stale = 0;
@@ -20,7 +23,8 @@ for (const name of specificationNames()) {
     ...Object.entries(specification.charts ?? {}),
   ]);
   const messages = messageTable(await readFile(new URL('messages.ts', folder), 'utf8'));
-  checkListed(name, await write(new URL('README.md', folder), { ...all, messages }, [/^chart /, /^messages$/]));
+  const required = messages.split('\n').length - 2 > FEW_MESSAGES ? [/^chart /, /^messages$/] : [/^chart /];
+  checkListed(name, await write(new URL('README.md', folder), { ...all, messages }, required));
 }
 if (check && stale > 0) process.exitCode = 1;
 

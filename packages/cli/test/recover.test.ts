@@ -40,7 +40,7 @@ it('an app follows the guide after lost disks, from a backup, to staging, and wi
     highest = Math.max(...tokens);
   }
   await run(['first'], { join: false });
-  await copy(home, 'data/a', 'backup');
+  expect(await follow(home, 'Back up a running node')).toMatchObject({ code: 0 });
 
   for (const lost of ['data/b', 'data/c']) await remove(lost);
   const unconfirmed = await follow(home, 'Most disks are lost');
