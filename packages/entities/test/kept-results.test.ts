@@ -69,7 +69,27 @@ async function resume(options?: { discardResults: boolean }) {
   return read(90_000);
 }
 
-const logged = () => test.logs.filter(({ code }) => code === 'ENTITY_RESULT_NOT_STORED').map(({ text }) => text);
+async function startOperator(): Promise<StoreAccess> {
+  await test.start('operator');
+  return {
+    system: test.nodes.system('operator'),
+    store: { open: async () => ({ ...(test.tables.get('order') as EntityTable), close: async () => {} }) },
+    kinds: async () => ['order'],
+    deployment: async () => ({
+      hosts: [],
+      versions: [1],
+      tokens: orders.status().ownership.shards.map(({ token }) => token),
+    }),
+  };
+}
+
+function resumeByCommand(access: StoreAccess, discardResults: boolean) {
+  const options = { by: 'ada', signal: new AbortController().signal, onProgress() {}, onFailure() {}, discardResults };
+  return test.settle(openKind(access, 'order', (kind) => resumeStored(kind, '1', options)));
+}
+
+const logged = (wanted = 'ENTITY_RESULT_NOT_STORED') =>
+  test.logs.filter(({ code }) => code === wanted).map(({ text }) => text);
 
 const counter = () => {
   let calls = 0;
@@ -139,8 +159,23 @@ it('a promise without onError is called again', async () => {
   const charge = vi.fn<Work>(() => Promise.reject(new Error('down')));
   const machine = machineOf({ invoke: { src: fromPromise(charge) } });
   await park(machine);
+  expect(logged('ENTITY_PARKED')).toEqual([expect.not.stringContaining('discardResults')]);
   charge.mockClear().mockResolvedValue(1);
   expect([(await resume())?.status, charge.mock.calls.length, logged()]).toEqual(['active', 1, []]);
+});
+
+it('an onError that throws has its promise called again at each restart', async () => {
+  const charge = vi.fn<Work>().mockRejectedValueOnce(new Error('down')).mockResolvedValue(1);
+  await create(machineOf({ invoke: { src: fromPromise(charge), onError: { actions: typo } } }));
+  expect([(await read(90_000))?.status, charge.mock.calls.length]).toEqual(['active', 2]);
+});
+
+it('the log names discardResults whenever an entity is parked with a result', async () => {
+  await park(orderOf(counter(), 'assignment'));
+  await deploy(orderOf(counter(), 'assignment'));
+  await resume();
+  const advice = expect.stringMatching(/result of "charge" is kept.*discardResults.*typo/);
+  expect(logged('ENTITY_PARKED')).toEqual([advice, advice]);
 });
 
 it('a kept result precedes the event that a callback sends as it starts', async () => {
@@ -233,6 +268,17 @@ describe('a new version', () => {
     },
   );
 
+  it('is not stored by migrateAll, which asks for a resume', async () => {
+    const charge = counter();
+    await park(orderOf(charge, 'assignment'));
+    await deploy(orderOf(charge), { version: 2, migrate });
+    expect(await test.settle(orders.migrateAll())).toEqual({ checked: 1, migrated: 0, failed: 1 });
+    expect(logged('ENTITY_NOT_MIGRATED')).toEqual([expect.stringMatching(/1 of the entities "order".*call resume/)]);
+    expect((await resume())?.context).toEqual({ charge: 100 });
+    expect(await test.settle(orders.migrateAll())).toMatchObject({ failed: 0 });
+    expect(logged('ENTITY_NOT_MIGRATED')).toHaveLength(1);
+  });
+
   it('that drops the actor needs the result to be discarded', async () => {
     await park(orderOf(counter(), 'assignment'));
     const dropping = { 1: { children: { charge: null }, delays: { 3600000: null } } };
@@ -284,28 +330,37 @@ describe.each([
 
   it(`the command gets the result of call ${receipt}`, async () => {
     await start();
-    await test.start('operator');
-    const access: StoreAccess = {
-      system: test.nodes.system('operator'),
-      store: { open: async () => ({ ...(test.tables.get('order') as EntityTable), close: async () => {} }) },
-      kinds: async () => ['order'],
-      deployment: async () => ({
-        hosts: [],
-        versions: [1],
-        tokens: orders.status().ownership.shards.map(({ token }) => token),
-      }),
-    };
+    const access = await startOperator();
     const report = await test.settle(openKind(access, 'order', (kind) => reportEntity(kind, '1', { last: 0 })));
     expect([report.committed, report.waiting.promises]).toMatchObject([undefined, [{ hasResult: true }]]);
-    const options = {
-      by: 'ada',
-      signal: new AbortController().signal,
-      onProgress() {},
-      onFailure() {},
-      discardResults,
-    };
-    await test.settle(openKind(access, 'order', (kind) => resumeStored(kind, '1', options)));
+    await resumeByCommand(access, discardResults);
     await read();
     expect((await read(1_000))?.context).toEqual({ charge: receipt });
+  });
+});
+
+describe.each(['assignment', 'action'] as const)('a discard before the fix of an %s', (bug) => {
+  it.each([
+    ['resume', 'the same process', 0],
+    ['resume', 'the same process', 10],
+    ['resume', 'a new process', 0],
+    ['resume', 'a new version', 0],
+    ['resume', 'a new version', 10],
+    ['the command', 'the same process', 0],
+    ['the command', 'a new process', 10],
+  ])('by %s in %s makes one call of %i ms, and keeps its result', async (way, place, callMs) => {
+    const count = counter();
+    const charge = callMs ? () => test.sleep(callMs).then(count) : count;
+    const options = place === 'a new version' ? { version: 2, migrate: { 1: {} } } : {};
+    await park(orderOf(charge, bug));
+    if (place !== 'the same process') await deploy(orderOf(charge, bug), options);
+    if (way === 'resume') await resume({ discardResults: true });
+    else await resumeByCommand(await startOperator(), true);
+    await read();
+    const parked = { status: 'parked', waiting: { promises: [{ hasResult: true }] } };
+    expect([await read(90_000), count.mock.calls.length]).toMatchObject([parked, 2]);
+    expect(await resume()).toMatchObject(parked);
+    await deploy(orderOf(charge), options);
+    expect([(await resume())?.context, count.mock.calls.length]).toEqual([{ charge: 2 }, 2]);
   });
 });

@@ -206,7 +206,7 @@ export interface MigrationProgress {
   readonly migrated: number;
   /**
    * The entities that keep their version, because they are parked or unreadable or do not fit the machine,
-   * and those for which `fields` fails.
+   * and those for which `fields` fails. An entity that an error has parked is migrated by `resume`.
    */
   readonly failed: number;
 }

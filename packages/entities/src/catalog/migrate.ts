@@ -19,6 +19,7 @@ export async function migrateEntities(
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
   const caller = by !== undefined && { by: packCaller(settings.name, by) };
+  let awaitingResume = 0;
 
   async function migrateRow(rowId: string): Promise<'migrated' | 'failed' | undefined> {
     const row = await table.load(rowId);
@@ -29,7 +30,10 @@ export async function migrateEntities(
     if (!isCurrent || isParkedAsUnfit(state) || needsRefresh(settings, table, row)) {
       const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
       if (!snapshot) return undefined;
-      if (!isCurrent && snapshot.error !== undefined) return 'failed';
+      if (!isCurrent && snapshot.error !== undefined) {
+        if (state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
+        return 'failed';
+      }
       if (isCurrent || settings.fields) stored = await table.load(rowId);
     }
     if (settings.fields && stored?.details?.fields === null) return 'failed';
@@ -54,5 +58,10 @@ export async function migrateEntities(
     progress.checked += page.length;
     await onProgress?.({ ...progress });
   }
+  if (awaitingResume > 0)
+    settings.warn(
+      'ENTITY_NOT_MIGRATED',
+      `migrateAll has left ${awaitingResume} of the entities "${settings.name}" at an earlier version, because an error has parked them; find them with list({ status: 'parked' }), and call resume on each once the cause is fixed.`,
+    );
   return progress;
 }

@@ -13,10 +13,10 @@ export const entityNotFoundError = (label: string, definite = true) =>
 export const entityDoneError = (label: string) =>
   new SynodError('ENTITY_DONE', `The entity ${label} has reached a final state; read it, or delete it.`);
 
-export const entityParkedError = (label: string, reason: string) =>
+export const entityParkedError = (label: string, reason: string, advice = '') =>
   new SynodError(
     'ENTITY_PARKED',
-    `The entity ${label} is parked until it is resumed or deleted. It failed with: ${reason}`,
+    `The entity ${label} is parked until it is resumed or deleted.${advice} It failed with: ${reason}`,
   );
 
 export const entityStrandedError = (label: string, stored: number, running: number) =>

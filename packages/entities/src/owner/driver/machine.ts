@@ -28,7 +28,7 @@ import { withoutSecrets } from './logged-error.ts';
 import { parkingOf } from './parking.ts';
 import { EntityPromises } from './promises.ts';
 import { offerProgress } from './report.ts';
-import { noteNewRuns, RunMemory } from './runs.ts';
+import { RunMemory } from './runs.ts';
 import type { ArrivedResult } from './stored-results.ts';
 import { Waiters } from './waiters.ts';
 import { type CallWait, cancelledActors, isLeftToNextOwner } from './waits.ts';
@@ -172,6 +172,7 @@ export class EntityMachine implements CellDriver {
     if (previous && !effects.undone) this.#finish(previous);
     if (step) return;
     if (effects.failure) return this.#fail(cell, effects, previous);
+    if (effects.isRestore && effects.promises?.length) this.#promises.noteNewRuns(effects.promises);
     if (this.#ready || this.#committing || effects.hasEffects) this.#stage(new RowStep(this.#row, effects));
     else cell.finish(effects);
   }
@@ -230,14 +231,13 @@ export class EntityMachine implements CellDriver {
 
   #stageTransition(effects: ActorStep): RowStep | undefined {
     const row = this.#row;
-    const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     if (effects.isRestore && !addsWork(row.state, effects)) {
       // A migration alone is not stored, so that a rollback stays possible.
       this.#migrated = effects.record;
       this.#migratedPromises = effects.promises;
-      noteNewRuns(row, runs);
       return undefined;
     }
+    const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
     this.#runner?.contexts.noteStep(effects, cause?.request && requestContexts.get(cause.request.operation));
     const outcome = effects.causes[0]?.outcome;

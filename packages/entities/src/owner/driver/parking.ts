@@ -6,7 +6,11 @@ import { errorTextOf } from '../step/entries.ts';
 /** Logs that an entity is parked, and returns the change to its row. `logged` is `cause` without its secrets. */
 export function parkingOf({ host, label, state }: RowView, cause: unknown, logged: unknown) {
   const { warn, version } = host.context;
-  const { code, message } = entityParkedError(label, errorTextOf(logged));
+  const kept = state.runs?.filter(({ arrived, result }) => arrived && result).map(({ path }) => `"${path.join('/')}"`);
+  const advice = kept?.length
+    ? ` The result of ${kept.join(' and ')} is kept, and resume uses it; to call again, resume with discardResults.`
+    : '';
+  const { code, message } = entityParkedError(label, errorTextOf(logged), advice);
   warn(code, message, logged);
   const parkedBy = versionOf(state.actor) < version ? version : undefined;
   return { error: errorTextOf(cause), parkedBy, attempts: undefined };

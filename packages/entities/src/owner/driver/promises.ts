@@ -62,6 +62,12 @@ export class EntityPromises {
     });
   }
 
+  /** Stores the runs that a migration or a discard has left without a record. Known runs keep their stored paths. */
+  noteNewRuns(actors: readonly PromiseActor[]): void {
+    if (actors.length > (this.#row.state.runs?.length ?? 0))
+      this.#row.note({ runs: this.recordsOf(actors).map((run) => this.#recordOf(run.id) ?? run) });
+  }
+
   restored(promiseAt: RestoredPromises, migrationsAt: MigrationsAt): void {
     this.results.beginRestore();
     for (const run of this.#row.state.runs ?? []) {

@@ -1,7 +1,6 @@
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import { attached } from '../../shared/attached.ts';
-import type { CachedRow } from '../commit/cached-row.ts';
 import type { RowView } from '../context.ts';
 import { PromiseCall } from './call.ts';
 
@@ -22,12 +21,6 @@ interface Run {
 
 /** The runs of the entities that have left a system's memory, oldest first. */
 const unloadedOn = attached('entityRuns', () => new Map<string, Map<string, Run>>());
-
-/** Stores the runs that a restore has added. The known runs keep their paths in the stored record. */
-export function noteNewRuns(row: CachedRow, runs: readonly RunRecord[] = []): void {
-  const stored = row.state.runs ?? [];
-  if (runs.length > stored.length) row.note({ runs: runs.map((run) => stored.find(({ id }) => id === run.id) ?? run) });
-}
 
 /** Remembers the results of one entity's promises until they are stored, also while the entity is out of memory. */
 export class RunMemory {

@@ -3,7 +3,8 @@ import type { RandomStream } from '@synod/protocol/internal/values';
 import { EntityNemesis } from '../entities/nemesis.ts';
 import { type RunResult, SimulatedWorld, STOPS, type WorldOptions } from '../world.ts';
 import { BillingFleet } from './fleet.ts';
-import { BUG, CARD } from './machines.ts';
+import { CARD } from './machines.ts';
+import { handleParked } from './parked.ts';
 import type { Incident, SubscriptionPlan } from './plan.ts';
 import { readOnOldInstances } from './readers.ts';
 import { type Mistake, PERIOD_MS, type Shape, waitsOf } from './releases.ts';
@@ -248,19 +249,12 @@ async function makeMistake(stage: Stage, mistake: Mistake): Promise<void> {
 /** Deploys a version that fails on each receipt, and then a fix whose receipts have another form. */
 async function deployBug(stage: Stage): Promise<void> {
   const { fleet, random } = stage;
-  const { world, oracle, releases } = fleet;
+  const { world, releases } = fleet;
   const version = releases.add({ ...releases.shapeOf(), bug: random.pick(['assignment', 'custom action'] as const) });
   fleet.hasMistake = true;
   await deploy(stage, version);
   await world.sleep(random.between(PERIOD_MS, 2 * PERIOD_MS));
-  for (const id of oracle.accounts.keys())
-    await fleet.attempt('subscription', async (kind) => {
-      const snapshot = await kind.get(id).getSnapshot();
-      if (!snapshot?.error?.includes(BUG)) return;
-      oracle.receiptArrived(snapshot.context.invoice, version);
-      // An impatient operator resumes it before the fix.
-      if (random.chance(0.3)) await kind.get(id).resume();
-    });
+  await handleParked(fleet, random, version);
   await world.sleep(random.between(0, PERIOD_MS));
   await deploy(stage, develop(stage, { bug: undefined, receipt: `paid${version}` }));
 }
