@@ -87,8 +87,11 @@ export class ReplicaMonitor {
     const hadProblem = this.#problem !== undefined;
     this.#problem = this.#problemOf(context, leaderlessMs);
     if (this.#problem) this.#warn(this.#problem);
-    else if (hadProblem) this.#warnings.clear();
-    else if (leaderlessMs >= JOINING_MS) this.#warnOfNoLeader(context);
+    else if (hadProblem) {
+      this.#warnings.clear();
+      // The problem has explained the time without a leader so far.
+      this.#hasLoggedWait = leader === null;
+    } else if (leaderlessMs >= JOINING_MS) this.#warnOfNoLeader(context);
     if (context.votedFor === context.self && isEmptyServer(context)) this.#warnOfAbsentFounders(context);
   }
 

@@ -7,7 +7,7 @@ export const RECOVERY_HINT =
 
 /** Why a recovered node does not serve. `what` names the data. */
 export const describeRivals = (what: string, self: string, nodes: readonly string[]): string =>
-  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost.`;
+  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, such as the one that clients have used, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost.`;
 
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
@@ -44,7 +44,7 @@ export const replicaErrors = (prefix: string) => ({
   notAdded: (name: string, node: string) =>
     new SynodError(
       `${prefix}_NO_LEADER`,
-      `${node} waits to join "${name}", but no leader has contacted it. Add it with changeMembers on a member. To found a group, start its first nodes without join.`,
+      `${node} waits to join "${name}", but no leader has contacted it. If a member has a problem in its status, solve that. Otherwise add ${node} with changeMembers on a member. If no group exists yet, start its first nodes without join.`,
     ),
 
   entryUnapplied: (name: string, node: string, { index, error }: { readonly index: number; readonly error: string }) =>

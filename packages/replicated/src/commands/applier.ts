@@ -74,7 +74,10 @@ export class CommandApplier<State, Command, Answer> {
 
   /** The state of a server without a snapshot. A server that restarts within its process needs it again. */
   initial(): State {
-    return this.#startAt(this.#pin(this.#machine.initial)());
+    const { initial, snapshots } = this.#machine;
+    // Stored logs rely on a copy that shares no objects: `apply` may change one of two equal buffers in place.
+    const separate = this.#copies && !snapshots ? (unpackValue(packValue(initial)) as State) : initial;
+    return this.#startAt(this.#pin(separate)());
   }
 
   /**

@@ -69,7 +69,7 @@ export const lockTimeoutError = (name: string, timeoutMs: number, holder: string
   new SynodError(
     'LOCK_TIMEOUT',
     holder === undefined
-      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms; check that a majority of the nodes is running and has disk space, and that this node is a member, then try again.`
+      ? `No answer about the lock "${brief(name)}" within ${timeoutMs} ms; check that a majority of the nodes is running and has disk space, that this node is a member, and that its log reports no problem. Then try again.`
       : `${holder} still holds the lock "${brief(name)}" after ${timeoutMs} ms; try again, or allow more time with timeoutMs.`,
     { details: { name, timeoutMs, ...(holder !== undefined && { holder }) } },
   );

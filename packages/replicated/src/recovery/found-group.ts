@@ -44,7 +44,7 @@ export async function finishRecovery(machine: StateMachine, replica: StoredRepli
   warned.add(system);
   host.warn(
     'REPLICATED_BACKUP_STARTED',
-    `${system.node} has started "${name}" from a backup without a recovery, so acknowledged writes may be lost and fencing tokens may repeat; stop it, and run "synod recover".`,
+    `${system.node} has started "${name}" from a backup without a recovery, so acknowledged writes may be lost and fencing tokens may repeat; stop it. If no majority runs, use "synod recover" on one node only, and let the others join it empty.`,
   );
 }
 
