@@ -175,6 +175,23 @@ describe('catchUp', () => {
     expect([await runsOf(jobs), app.codes()]).toEqual([[1, 3, 25, 27, 49, 51], []]);
   });
 
+  it.each([
+    ['after downtime', 0, 2 * DAY, 3, [51], true],
+    ['between the new and the old hour', 0, 2 * HOUR, 1, [25], true],
+    ['after downtime during a run', 3 * HOUR + 500, 2 * DAY, 3, [3, 75], true],
+    ['before both hours', 0, HOUR / 2, 1, [1], false],
+    ['on the day after a run, with a later hour', 4 * HOUR, 22 * HOUR, 5, [3, 29], false],
+  ])('logs if a migration to null skips a time: %s', async (_, upMs, downMs, hour, runs, isSkipped) => {
+    const app = startApp();
+    await (await app.deploy(jobOf(true))).get('1').create();
+    await app.clock.advance(upMs);
+    const migration = { version: 2, migrate: { 1: { delays: { nightly: null } } } };
+    const jobs = await app.deploy(jobOf(true, { delays: { nightly: nightly(true, hour) } }), downMs, migration);
+    await jobs.migrateAll();
+    await app.clock.advance(DAY);
+    expect([await runsOf(jobs), app.codes()]).toEqual([runs, isSkipped ? ['SCHEDULE_SKIPPED'] : []]);
+  });
+
   it('reports one name with two timers, and refuses a schedule without a name', async () => {
     const app = startApp();
     await (await app.deploy(both('early'))).get('1').create();

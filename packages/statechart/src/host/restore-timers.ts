@@ -139,6 +139,21 @@ export class RestoredTimers {
     );
   }
 
+  /** The schedules of an actor that skip a time, because a migration maps them to null. */
+  skippedOf(source: InternalActor, path: ActorIdPath, migrations: readonly Migration[]): string[] {
+    return [...new Set(migrations.flatMap(({ delays }) => Object.keys(delays ?? {})))].filter((name) => {
+      if (migratedSchedule(source, name, migrations) || !migratedSchedule(source, name)) return false;
+      const delay = { delay: name, source: (source.logic as AnyStateMachine).root } as DelayedTransition;
+      const timer = this.storedOf(path).find(
+        ({ id, schedule }) => schedule === name && id?.startsWith(AFTER_TIMER_PREFIX),
+      );
+      const at = this.#schedules.find((each) => each.name === name && `${each.source}` === `${path}`)?.position;
+      const next = () =>
+        timer ? this.#changed(source, delay, timer) : timingAfter(source, delay, at ?? this.#now, at);
+      return (unlessThrown(next)?.dueAt ?? Infinity) <= this.#now;
+    });
+  }
+
   arm(scheduler: UndoableScheduler, restored: RestoredActors): void {
     scheduler.fired = this.#fired;
     for (const { source: path, name, position } of this.#schedules) {

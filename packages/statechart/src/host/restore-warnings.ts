@@ -40,6 +40,8 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   const warn = (code: string, text: string) => log.warn(code, `The stored actor "${name}" is restored, but ${text}.`);
   const once = (code: string, text: string) => isNewWarning(system, actor.root.logic, text) && warn(code, text);
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
+  for (const key of restored.skippedSchedules)
+    warn('SCHEDULE_SKIPPED', `null in "delays" makes its schedule "${key}" skip a past time; map it to itself instead`);
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
   for (const text of [...timerDoubts, ...schemaDoubts]) once('MACHINE_CHANGED', text);
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));

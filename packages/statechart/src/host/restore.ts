@@ -60,6 +60,7 @@ export interface RestoreResult {
   readonly unjudged: readonly string[];
   /** Describes the timers whose time may not be what the user expects. */
   readonly timerDoubts: readonly string[];
+  readonly skippedSchedules: readonly string[];
   /** Describes the contexts that a schema has not accepted, or has not completed. */
   readonly schemaDoubts: readonly string[];
   readonly timers: RestoredTimers['all'];
@@ -116,6 +117,7 @@ class Restoration implements RestoreResult {
   readonly notNumbers: string[] = [];
   readonly unjudged: string[] = [];
   readonly timerDoubts: readonly string[];
+  readonly skippedSchedules: string[] = [];
   readonly schemaDoubts: string[] = [];
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
@@ -290,6 +292,7 @@ class Restoration implements RestoreResult {
       this.#timers.keep(source, target, event, migrated);
     }
     if (source._snapshot.status !== 'active') return;
+    this.skippedSchedules.push(...this.#timers.skippedOf(source, path, migrations));
     for (const delay of delays)
       if (this.#timers.add(source, delay)) this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
     for (const invoke of invokes) {
