@@ -3,16 +3,29 @@ import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/inte
 import type { HostedTimer, StepTransaction } from '@synod/statechart/internal/host';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import type { OwnerContext, RowView } from '../context.ts';
+import type { HeldTimers } from '../inbox/held-timers.ts';
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
   readonly #context: OwnerContext;
+  readonly #held: HeldTimers | undefined;
 
-  constructor({ host, id }: RowView, input: unknown, driver: CellDriver) {
+  constructor({ host, id }: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
     const { system, internals, name, machine, version, migrate } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
     super(internals, at, machine, { input, version, migrate, driver });
     this.#context = host.context;
+    this.#held = held;
+  }
+
+  override dueTimers(isLate = false): Promise<void> | undefined {
+    const due = super.dueTimers(isLate);
+    return due && this.#held?.timers.size ? this.#held.released.then(() => this.dueTimers(true)) : due;
+  }
+
+  protected override postTimer(timer: HostedTimer): void {
+    if (this.#held) this.#held.add(timer.dueAt, () => super.postTimer(timer));
+    else super.postTimer(timer);
   }
 
   protected override fired({ dueAt }: HostedTimer): void {

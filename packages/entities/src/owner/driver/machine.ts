@@ -141,7 +141,7 @@ export class EntityMachine implements CellDriver {
     const { state } = this.#row;
     this.kill();
     this.starting = cause;
-    this.#cell = new EntityCell(this.#row, input, this);
+    this.#cell = new EntityCell(this.#row, input, this, this.#listener.heldTimers);
     this.#cell.register();
     const isRestart = state.actor && state.isBusy;
     this.take(this.#cell.takeFirst(isRestart ? undefined : cause));

@@ -11,6 +11,7 @@ import type { WriteCarrier } from '../commit/row-writer.ts';
 import { Driver, type DriverListener } from '../driver/driver.ts';
 import type { MachineListener } from '../driver/listener.ts';
 import { EntityMachine } from '../driver/machine.ts';
+import { HeldTimers } from '../inbox/held-timers.ts';
 import { deletionOf } from '../step/deletion.ts';
 import type { RowStep, StepCause } from '../step/step.ts';
 import { Attempt } from './attempt.ts';
@@ -31,6 +32,7 @@ export class LoadedEntity implements MachineListener {
   isFitChecked = false;
   /** The actors of the promises and callbacks that the restore has started again. */
   repeatedEffects: WeakSet<object> | undefined;
+  heldTimers: HeldTimers | undefined;
   readonly #listener: EntityListener;
   #attempt: Attempt | undefined;
 
@@ -162,6 +164,15 @@ export class LoadedEntity implements MachineListener {
   async restore(operation?: EntityOperation): Promise<void> {
     const { row, machine } = this;
     const isOverdue = firstTimerOf(row.state) <= row.now;
+    // After work in progress, a schedule may catch up.
+    if (row.host.context.inbox && (isOverdue || row.state.isBusy)) {
+      this.heldTimers ??= new HeldTimers({
+        row,
+        machine,
+        close: (error) => this.driver.send({ type: 'Close' }, error),
+      });
+      await this.heldTimers.look();
+    }
     await this.#startMachine(undefined, { operation }).catch((error: unknown) => {
       if (this.driver.isClosed || isSynodError(error, 'NAME_TAKEN')) throw error;
       if (row.state.actor?.snapshot.status === 'active') machine.park(error);

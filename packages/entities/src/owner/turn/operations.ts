@@ -114,6 +114,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     const current = operation === request.operation ? request : { ...request, operation };
     const isCreation = operation.type === 'create';
     if (isFromApp(operation)) checkMessage(operation, row.label, row.host.context);
+    if (operation.sentAt !== undefined) entity.heldTimers?.release(operation.sentAt);
     if (isCreation) checkAbsent(row);
     if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);
     if (!isCreation) await sendRequest(entity, current, isAlone);
@@ -195,7 +196,7 @@ export async function reportUndelivered(
   // A wildcard in a machine for an earlier release does not expect this event.
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
-  if (entity.obstacle || entity.isStranded) return false;
+  if (entity.obstacle || entity.heldTimers?.timers.size || entity.isStranded) return false;
   const [receiver, version] = [row.host.context.peers.get(name), row.host.context.receivers.of(name)];
   if (!receiver || version === UNKNOWN_VERSION) return false;
   let current: OutboxMessage;

@@ -75,7 +75,7 @@ export class Turns implements WorkListener {
     if (this.#queue.length === 0) return this.#becomeIdle();
     const { isRunning } = this.#entity.machine;
     const isFresh = this.#followsLoad && this.#turn === NO_WORK;
-    const turn = nextTurn(this.#queue, isRunning);
+    const turn = nextTurn(this.#queue, isRunning && !this.#entity.heldTimers?.timers.size);
     const first = turn[0] as QueuedWork;
     first.isFresh = isFresh;
     first.isAlone = turn.length === 1;
@@ -85,8 +85,11 @@ export class Turns implements WorkListener {
   }
 
   #perform(obstacle: string | undefined): void {
-    const { driver } = this.#entity;
+    const { driver, heldTimers } = this.#entity;
     if (driver.isClosed) return;
+    // Only messages from SQL have a time, which says whether they may pass a timer.
+    if (heldTimers?.timers.size && this.#turn.some(({ request }) => request && request.operation.sentAt === undefined))
+      obstacle ??= 'its overdue timer waits for older messages from SQL.';
     if (obstacle) {
       postponeTurn(this.#turn, this.#queue, obstacle);
       return this.#endTurn();
