@@ -7,7 +7,7 @@ export const RECOVERY_HINT =
 
 /** Why a recovered node does not serve. `what` names the data. */
 export const describeRivals = (what: string, self: string, nodes: readonly string[]): string =>
-  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, such as the one that clients have used, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost.`;
+  `${self} belongs to a recovered group of ${what}, and serves no requests because it has met another group with a leader, on ${nodes.join(', ')}. Keep one group, and let the other nodes join it empty: stop all nodes of the other groups, move their data aside, and start them as joining nodes. If you keep the group of ${self}, it goes on once each node named here has come back empty. Writes that only another group has are lost, so prefer the one that clients have used.`;
 
 /** The errors and warnings of a replica that needs an operator. Their codes begin with `prefix`. */
 export const replicaErrors = (prefix: string) => ({
