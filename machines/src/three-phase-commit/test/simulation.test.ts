@@ -9,7 +9,8 @@ describe('in simulated time', () => {
   const table = specification.simulations.flatMap(({ name }) => [1, 2, 3].map((seed) => [name, seed] as const));
   it.each(table)('%s, seed %i: all properties hold, and all decide', (simulation, seed) => {
     const faults = faultsOf(simulation);
-    const { violations, steps } = simulate(specification, { simulation, seed, seconds: 20, ...(faults && { faults }) });
+    const seconds = simulation === 'slow' ? 200 : 20;
+    const { violations, steps } = simulate(specification, { simulation, seed, seconds, ...(faults && { faults }) });
     expect(violations).toEqual([]);
     expect(steps).toBeGreaterThan(300);
   });
