@@ -10,7 +10,7 @@ const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 29_940 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_130 },
   { part: 'the changelog', files: /^CHANGELOG/, words: 6_525 },
-  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_260 },
+  { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_115 },
 ];
 
 const pages = pageFiles().map((file) => ({
