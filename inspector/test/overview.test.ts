@@ -68,8 +68,8 @@ describe.each(
       expect.arrayContaining([
         'follower election timeout +2 candidate',
         'candidate has majority leader',
-        'candidate AppendEntries +5 follower',
-        'leader sees higher term +5 follower',
+        'candidate AppendEntries +6 follower',
+        'leader sees higher term +6 follower',
       ]),
     );
   });

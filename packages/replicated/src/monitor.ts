@@ -1,4 +1,4 @@
-import { isEmptyServer, requiredVersion } from '@synod/machines/internal/raft';
+import { isEmptyServer, isSuspended, requiredVersion } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, actorOf, isSynodError, nodeOf, type SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
@@ -48,8 +48,10 @@ export class ReplicaMonitor {
     this.halted$ = this.#cell?.snapshots.parked$ ?? EMPTY;
     actor.snapshots$.subscribe(({ context }) => this.#see(context));
     actor.on('groupRefused', ({ server }) => {
-      const finding = foreignFinding(actor.getSnapshot().context, server);
-      this.#warn(errors.groupMismatch(this.#name, system.node, finding));
+      const { context } = actor.getSnapshot();
+      // The problem of a node with rivals has the remedy. The general one would advise another recovery.
+      if (!isSuspended(context))
+        this.#warn(errors.groupMismatch(this.#name, system.node, foreignFinding(context, server)));
     });
   }
 

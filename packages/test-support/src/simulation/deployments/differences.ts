@@ -12,14 +12,17 @@ export async function repairRandomApply(
   const { world } = fleet;
   if (members.length < 2) return false;
   const statusOf = (node: string) => fleet.journal(node).status();
+  const lastRead = new Map<string, string>();
+  async function read(node: string): Promise<string | undefined> {
+    const code = await fleet.read(node, (all) => lastRead.set(node, all.flatMap(({ drawn }) => drawn || []).join()));
+    // As the manual says, a replica that differs answers no reads if its schema has refused an earlier command.
+    const mayRefuse = fleet.mayDiffer && fleet.plan.schema !== 'none' && statusOf(node).difference;
+    return code === 'REPLICATED_CODE_OUTDATED' && mayRefuse && lastRead.has(node) ? undefined : code;
+  }
   /** The different lists of random numbers that the replicas have. */
-  async function draws(nodes = members): Promise<Set<string>> {
-    const seen = new Set<string>();
-    for (const node of nodes)
-      await succeeds(world, 'each replica catches up', () =>
-        fleet.read(node, (journal) => seen.add(journal.flatMap(({ drawn }) => drawn || []).join())),
-      );
-    return seen;
+  async function draws(nodes = members): Promise<Set<string | undefined>> {
+    for (const node of nodes) await succeeds(world, 'each replica catches up', () => read(node));
+    return new Set(nodes.map((node) => lastRead.get(node)));
   }
 
   fleet.mayDiffer = true;
