@@ -119,6 +119,7 @@ it('each export for browsers runs in a page, without the APIs of secure contexts
     traces: { first: 'spawn', showsPin: false },
     values: {
       sender: ['counter', 'a', 5],
+      isOfTimer: false,
       peers: ['counter@b'],
       areDrawn: true,
       items: [1, 2],

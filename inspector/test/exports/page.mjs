@@ -200,6 +200,7 @@ const uses = {
     synod.assert(error.definite, 'an error is definite by default');
     return {
       sender: [synod.actorOf(synod.senderOf(event)), synod.nodeOf(event.from), synod.receivedAt(event)],
+      isOfTimer: synod.dueAt(event) !== undefined,
       peers: synod.peerAddresses(['b'], 'counter@a'),
       areDrawn: [synod.nextRandom(1)[0], synod.streamOf(1, 'test').next()].every((each) => each >= 0 && each < 1),
       items: [...synod.Sequence.from([1, 2])],
