@@ -6,9 +6,7 @@ import { copyFile, mkdtemp, open, readdir, rename, rm, writeFile } from 'node:fs
 import { dirname, join, resolve, sep } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { checkOptions, describeError } from '@synod/statechart/internal';
-import { logOf } from '../log-of.ts';
-import type { System } from '../system.ts';
+import { describeError } from '@synod/statechart/internal';
 import { checkCopy, readIfExists, readWitness } from './copied-files.ts';
 import { encodeWitness, syncDirectory } from './data-file.ts';
 import { usedBytesOf } from './lmdb-check.ts';
@@ -32,20 +30,6 @@ export function takeBackupMark(directory: string): boolean {
 const ATTEMPTS = 5;
 
 export const backupRefused = (text: string) => new SynodError('BACKUP_REFUSED', `${text} Nothing was written.`);
-
-/**
- * Backs up the storage of a running system into the new directory `to`, whose parent must exist. The backup is one
- * moment of the whole storage, and has every write that was acknowledged before the call. A shutdown cancels it.
- * To restore replicated groups from it, use `synod recover`. See packages/docs/book/restore.md.
- * @throws SynodError `BACKUP_REFUSED`, `BACKUP_FAILED`, `STORAGE_FULL`, `STORAGE_FAILED`.
- */
-export async function backUpStorage(options: { readonly system: System; readonly to: string }): Promise<void> {
-  checkOptions('backUpStorage', options, 'system to', { log: logOf(options?.system) });
-  const { storage } = (logOf(options?.system) ?? {}) as { storage?: { backUp?(to: string): Promise<void> } };
-  if (!storage?.backUp) throw backupRefused('The option system must be a system with a storage of createLmdbStorage.');
-  if (typeof options.to !== 'string' || !options.to) throw backupRefused('The option to must name a new directory.');
-  await storage.backUp(options.to);
-}
 
 interface Source {
   readonly directory: string;
