@@ -3,7 +3,7 @@ export type { FaultyStorage, FaultyStorageOptions, StorageFaults } from './fault
 export { createFaultyStorage } from './faults/faulty-storage.ts';
 export * from './node-deprecated.ts';
 export * from './portable.ts';
-export { type RecordTraceOptions, recordTrace, type TraceRecording } from './record-trace.ts';
+export { recordTrace, type TraceRecording } from './record-trace.ts';
 export { holderOf } from './storage/directory-lock.ts';
 export { createLmdbStorage, type LmdbStorageOptions } from './storage/lmdb.ts';
 export { identifyNode } from './transport/identify.ts';

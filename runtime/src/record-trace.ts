@@ -8,7 +8,7 @@ import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
 /** The options of `recordTrace`. */
-export interface RecordTraceOptions {
+interface RecordTraceOptions {
   /** Data for the file's header. `synod validate` takes `machine` as the default of `--machine`. */
   readonly about?: Readonly<Record<string, unknown>>;
 }
