@@ -1,7 +1,7 @@
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
-import { encodeRecording, encodeTrace, SynodError } from '@synod/protocol';
-import { recordingHeader } from '@synod/protocol/internal/trace';
+import { encodeTrace, SynodError } from '@synod/protocol';
+import { encodeRecording, recordingHeader } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import { Subscription } from 'rxjs';
 import type { NodeSystem } from './node-system.ts';

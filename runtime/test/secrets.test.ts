@@ -1,14 +1,7 @@
 import { inspect } from 'node:util';
 import { chandyLamport } from '@synod/machines/chandy-lamport';
-import {
-  defineProtocol,
-  encodeRecording,
-  type HostValues,
-  type Received,
-  rulesFor,
-  secret,
-  type TraceRecord,
-} from '@synod/protocol';
+import { defineProtocol, type HostValues, type Received, rulesFor, secret, type TraceRecord } from '@synod/protocol';
+import { encodeRecording } from '@synod/protocol/internal/trace';
 import { firstValueFrom } from 'rxjs';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';

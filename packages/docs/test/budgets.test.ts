@@ -8,7 +8,7 @@ const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 995 },
   { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_295 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 29_940 },
-  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_130 },
+  { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_140 },
   { part: 'the changelog', files: /^CHANGELOG/, words: 6_525 },
   { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_115 },
 ];

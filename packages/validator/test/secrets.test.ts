@@ -1,11 +1,5 @@
-import {
-  defineProtocol,
-  defineSpecification,
-  encodeRecording,
-  type HostValues,
-  type Protocol,
-  rulesFor,
-} from '@synod/protocol';
+import { defineProtocol, defineSpecification, type HostValues, type Protocol, rulesFor } from '@synod/protocol';
+import { encodeRecording } from '@synod/protocol/internal/trace';
 import {
   asReadFromFile,
   headerOf,

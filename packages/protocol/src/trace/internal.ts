@@ -34,6 +34,7 @@ export {
 export { IN_DOUBT_NOTE, type InDoubtReport, inDoubtReportSchema, type PartInDoubt } from './in-doubt.ts';
 export {
   BEFORE_ENCODING,
+  encodeRecording,
   encodeSavedRecord,
   type RecordedLine,
   recordingHeader,

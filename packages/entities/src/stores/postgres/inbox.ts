@@ -67,7 +67,8 @@ export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
     receivers: async (after, limit) =>
       (await call<string>(`entity_receivers(${name}, ${sqlText(after)}, ${limit})`)).rows,
     async load(ids) {
-      const wanted = sqlText(JSON.stringify([...new Set(ids)]));
+      // PostgreSQL refuses a text with NUL, so no message can name such an entity.
+      const wanted = sqlText(JSON.stringify([...new Set(ids)].filter((id) => !id.includes('\0'))));
       const { rows, epoch } = await call<InboxRowJson | string>(`entity_waiting(${name}, ${wanted})`);
       const pages = new Map(ids.map((id) => [id, { id, epoch, rows: [] as InboxRow[], hasMore: false }]));
       for (const row of rows)
