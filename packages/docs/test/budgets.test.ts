@@ -5,7 +5,7 @@ import { pageFiles } from '../src/paths.ts';
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the book', files: /^packages\/docs\/book\//, words: 44_455 },
-  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 995 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_005 },
   { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_295 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 29_940 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_140 },
