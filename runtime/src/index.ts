@@ -1,9 +1,9 @@
-export { backUpStorage } from './back-up-storage.ts';
 export type { FaultyStorage, FaultyStorageOptions, StorageFaults } from './faults/faulty-storage.ts';
 export { createFaultyStorage } from './faults/faulty-storage.ts';
 export * from './node-deprecated.ts';
 export * from './portable.ts';
 export { recordTrace, type TraceRecording } from './record-trace.ts';
+export { backUpStorage } from './storage/backup-api.ts';
 export { holderOf } from './storage/directory-lock.ts';
 export { createLmdbStorage, type LmdbStorageOptions } from './storage/lmdb.ts';
 export { identifyNode } from './transport/identify.ts';

@@ -19,16 +19,9 @@ import {
 import { type ExactKeys, fieldsOf } from './exact-keys.ts';
 import { type Disk, saveSlowly } from './slow-disk.ts';
 import { ActorStateKeys } from './state-keys.ts';
+import type { StepAudit } from './step-audit.ts';
 import { modelInput, seedOfDraw, withModelHostValues } from './supplies.ts';
 import { VariantInterner, type VariantScope } from './variants.ts';
-
-/** Looks at an actor's steps for warnings, and for a dependence on random numbers or the time. */
-export interface StepAudit {
-  execute(event: string | undefined, execute: () => HostStep): HostStep;
-  probeStart(step: HostStep, seed: number, start: (seed: number) => HostStep): void;
-  probeStep(step: HostStep, before: AnyMachineSnapshot, event: EventObject, stepper: Stepper): void;
-  judge(step: HostStep): StepProperty[];
-}
 
 /** The key under which `steps` caches a restart. */
 const RESTART = -1;

@@ -9,9 +9,10 @@ import {
   type ProtocolWarning,
 } from '@synod/protocol/internal/verify';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
-import type { ModelActor, StepAudit } from './actor.ts';
+import type { ModelActor } from './actor.ts';
 import { DependenceProbe, type FixedValue } from './dependence.ts';
 import { fieldsOf } from './exact-keys.ts';
+import type { StepAudit } from './step-audit.ts';
 import type { VariantScope } from './variants.ts';
 
 /** The warnings and fixed values of a check. All its searches add to the same lists. */

@@ -1,6 +1,6 @@
 import { describeUserCause } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
-import { type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
 import { encodeRecording, recordingHeader } from '@synod/protocol/internal/trace';
 import {
   encodeReplay,

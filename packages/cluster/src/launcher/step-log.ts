@@ -3,7 +3,7 @@ import { open, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setTimeout } from 'node:timers/promises';
-import { type TraceRecord } from '@synod/protocol';
+import type { TraceRecord } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
 import { encodeRecording } from '@synod/protocol/internal/trace';
 

@@ -1,9 +1,9 @@
-// This is apart from storage/backup.ts, so that an app's compiler does not read the declarations of lmdb.
+// This is apart from backup.ts, so that an app's compiler does not read the declarations of lmdb.
 
 import { checkOptions } from '@synod/statechart/internal';
-import { logOf } from './log-of.ts';
-import { backupRefused } from './storage/backup.ts';
-import type { System } from './system.ts';
+import { logOf } from '../log-of.ts';
+import type { System } from '../system.ts';
+import { backupRefused } from './backup.ts';
 
 /**
  * Backs up the storage of a running system into the new directory `to`, whose parent must exist. The backup is one
