@@ -4,13 +4,12 @@ import { expect, it } from 'vitest';
 /** The modules that may read syntax trees, by folder. To learn what a user's function does, use `summaryOf` instead. */
 const READERS = {
   code: 'bind called callee captured comparisons event-types literal-fields source term',
-  conformance: 'instrument',
+  conditions: 'instrument rewrite tap',
   'in-place': 'direct',
   interpreter: 'facts interpreter scope syntax',
   load: 'arguments chart-source module-syntax stand-in-flow',
   'load/project': 'find holder',
   mutation: 'formula',
-  'payloads/decisions': 'conditions',
   'payloads/infer': 'branches calls event-types flow resolve solve walk',
   previous: 'file values',
   properties: 'compared-names',

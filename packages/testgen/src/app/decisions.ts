@@ -1,7 +1,7 @@
 import type { Decision, DecisionCall } from '@synod/statechart/internal';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ANY_FIELD } from '../code/source.ts';
-import type { Condition } from '../payloads/decisions/conditions.ts';
+import type { Condition } from '../conditions/tap.ts';
 import { type DecisionTrace, type TracedCondition, traceDecision } from '../payloads/decisions/trace.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { AppState } from './state.ts';

@@ -3,7 +3,7 @@ import type { DecisionCall } from '@synod/statechart/internal';
 import { contextFactoryOf, functionsOn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import type { Condition } from '../payloads/decisions/conditions.ts';
+import type { Condition } from '../conditions/tap.ts';
 import { type DecisionTrace, traceDecision } from '../payloads/decisions/trace.ts';
 import { ordersOf } from '../payloads/orders.ts';
 import { hintsIn, leavesOf, substitutionsOf, variationsOf } from '../payloads/vary.ts';

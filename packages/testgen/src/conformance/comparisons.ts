@@ -8,10 +8,10 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
+import { type ConditionListener, instrumentConditions, type SourceCondition } from '../conditions/instrument.ts';
 import { chartIndexOf } from '../targets/chart-index.ts';
 import { titleOfRef } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
-import { type ConditionListener, instrumentConditions, type SourceCondition } from './instrument.ts';
 
 /** A condition in the guard of one transition, or a comparison in an action. */
 export interface GuardComparison extends SourceCondition {

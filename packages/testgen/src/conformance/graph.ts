@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
 import { VirtualEnvironment } from '@synod/statechart/internal';
+import { type ConditionListener, failedCopies } from '../conditions/instrument.ts';
 import { stimulusKey, stimulusKind } from '../explore/stimuli.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
 import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
@@ -16,7 +17,6 @@ import {
   type ReportedConditions,
   withComparisonListeners,
 } from './comparisons.ts';
-import { type ConditionListener, failedCopies } from './instrument.ts';
 import { ModelErrors } from './model-errors.ts';
 
 /** One step of the model. */

@@ -8,13 +8,13 @@ import {
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
 import { ANY_FIELD } from '../../code/source.ts';
+import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from '../../conditions/tap.ts';
 import { writtenCallbacks } from '../../in-place/as-assign.ts';
 import { ContextCheckpoint } from '../../in-place/checkpoint.ts';
 import { mayMutate } from '../../summary/summary.ts';
 import { membersUsedByFunction } from '../../summary/used.ts';
 import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
-import { type Condition, type ConditionTap, type DecisionCode, tapConditions } from './conditions.ts';
 
 /** One evaluation of a condition, with the fields of the context and of the event that it may depend on. */
 export interface TracedCondition {
@@ -46,21 +46,15 @@ const tracerOf = memoizeWeak((decision: Decision) => {
   const fields: string[] = [];
   const payload: string[] = [];
   const [contextHandler, eventHandler] = [recorderOf(fields), recorderOf(payload, 'type')];
-  const copy = tappedCopyOf(decision, (condition, evaluate) => {
+  const copy = tappedCopyOf(decision, (condition) => {
     const [field, part] = condition.usesEarlierReads ? [0, 0] : [fields.length, payload.length];
-    const operands: unknown[] = [];
-    const value = evaluate(operands);
-    const [left = value, right = 0] = operands;
-    const distance = typeof left === 'number' && typeof right === 'number' ? Math.abs(left - right) : 0;
-    if (!condition.isSimple && readsSnapshots(condition.fn)) fields.push(ANY_FIELD);
-    conditions.push({
-      condition,
-      outcome: Boolean(value),
-      distance,
-      fields: fields.slice(field),
-      payload: payload.slice(part),
-    });
-    return value;
+    return (value, left = value, right = 0) => {
+      const distance = typeof left === 'number' && typeof right === 'number' ? Math.abs(left - right) : 0;
+      if (!condition.isSimple && readsSnapshots(condition.fn)) fields.push(ANY_FIELD);
+      const outcome = Boolean(value);
+      conditions.push({ condition, outcome, distance, fields: fields.slice(field), payload: payload.slice(part) });
+      return value;
+    };
   });
   return (call: DecisionCall, now: number): DecisionTrace => {
     const { context, event } = call.args;

@@ -1,14 +1,7 @@
 import type { AnyNode } from 'acorn';
-import { closureOf } from '../../code/closure.ts';
-import {
-  astChildren,
-  type FunctionNode,
-  isFunctionNode,
-  nodesIn,
-  parseFunction,
-  propertyKeyName,
-} from '../../code/source.ts';
-import { memoizeWeak } from '../../values/memoize.ts';
+import { astChildren, type FunctionNode, isFunctionNode, nodesIn, propertyKeyName } from '../code/source.ts';
+import { memoizeWeak } from '../values/memoize.ts';
+import { type Report, rewriteConditions, variablesOf } from './rewrite.ts';
 
 export type DecisionCode = (args: never, params?: unknown) => unknown;
 
@@ -24,11 +17,8 @@ export interface Condition {
   readonly usesEarlierReads: boolean;
 }
 
-/** The code of a condition. A comparison stores its two sides in `operands`. */
-type ConditionCode = (operands: unknown[]) => unknown;
-
-/** Evaluates a condition, and returns its value. */
-export type ConditionTap = (condition: Condition, evaluate: ConditionCode) => unknown;
+/** Is called before a condition is evaluated. */
+export type ConditionTap = (condition: Condition) => Report;
 
 /**
  * Compiles a copy of a guard or an `enqueueActions` callback whose conditions go through `tap`.
@@ -36,84 +26,52 @@ export type ConditionTap = (condition: Condition, evaluate: ConditionCode) => un
  */
 export function tapConditions(fn: DecisionCode, isGuard: boolean, tap: ConditionTap): DecisionCode {
   const whole = { text: `${fn.name}(…)`, fn, isSimple: false, isRelation: false, usesEarlierReads: true };
-  const untapped: DecisionCode = (args, params) => isGuard && tap(whole, () => fn(args, params));
+  const untapped: DecisionCode = (args, params) => isGuard && tap(whole)(fn(args, params));
   const template = (isGuard ? guardTemplateOf : actionTemplateOf)(fn);
-  if (!template) return untapped;
-  const conditions = template.conditions.map((each) => ({ ...each, fn }));
-  const copy = template.create((at, evaluate) => tap(conditions[at] as Condition, evaluate));
+  // A function of `...args` only wraps another one.
+  if (!template?.sites.length || template.syntax.params[0]?.type === 'RestElement') return untapped;
+  const conditions = template.sites.map(({ condition }) => ({ ...condition, fn }));
+  const copy = template.create((at) => tap(conditions[at] as Condition)) as DecisionCode;
   return (args, params) => {
     try {
       return copy(args, params);
     } catch {
-      // The copy may lack a variable, such as the `this` of an arrow function.
       return untapped(args, params);
     }
   };
 }
 
-const guardTemplateOf = memoizeWeak((fn: DecisionCode) => templateOf(fn, true));
-const actionTemplateOf = memoizeWeak((fn: DecisionCode) => templateOf(fn, false));
+const guardTemplateOf = memoizeWeak((fn: DecisionCode) => rewriteConditions(fn, sitesIn.bind(undefined, true)));
+const actionTemplateOf = memoizeWeak((fn: DecisionCode) => rewriteConditions(fn, sitesIn.bind(undefined, false)));
 
-function templateOf(fn: DecisionCode, isGuard: boolean) {
-  const syntax = parseFunction(fn);
-  // A function of `...args` only wraps another one.
-  if (!syntax || syntax.params[0]?.type === 'RestElement') return undefined;
-  const { code, conditions } = rewrite(String(fn), syntax, isGuard);
-  if (conditions.length === 0) return undefined;
-  const closure = closureOf(fn, [...new Set(variablesOf(syntax))]);
-  try {
-    const bind = new Function('$tap', ...closure.keys(), `'use strict'; let $switched; return ${code}`);
-    const create = (tap: (at: number, evaluate: ConditionCode) => unknown): DecisionCode =>
-      bind(tap, ...closure.values());
-    return { conditions, create };
-  } catch {
-    return undefined;
-  }
-}
-
-function rewrite(source: string, syntax: FunctionNode, isGuard: boolean) {
-  // Positions refer to the text that `parseFunction` has parsed.
-  const isMethod = syntax.start > 1;
-  const text = isMethod ? `({${source}})` : `(${source})`;
-  const textOf = ({ start, end }: AnyNode): string => text.slice(start, end);
+function sitesIn(isGuard: boolean, syntax: FunctionNode, textOf: (node: AnyNode) => string) {
   const computed = nodesIn(syntax).flatMap(computedVariablesOf);
   const locals = nodesIn(syntax).flatMap(declaredVariablesOf);
   const localsIn = (node: AnyNode) => variablesOf(node).filter((name) => locals.includes(name));
   const areFields = (nodes: readonly AnyNode[]) => nodes.every((each) => localsIn(each).length > 0);
-  const conditions: Omit<Condition, 'fn'>[] = [];
-  const replaced = new Map<AnyNode, string>();
-  const tap = (node: AnyNode, switched?: AnyNode): void => {
+  const siteOf = (node: AnyNode, switched?: AnyNode) => {
     const parts = switched ? [switched, node] : [node];
-    const test =
-      node.type === 'BinaryExpression' && /^([!=]==?|[<>]=?)$/.test(node.operator)
-        ? `($operands[0] = (${textOf(node.left)})) ${node.operator} ($operands[1] = (${textOf(node.right)}))`
-        : textOf(node);
-    replaced.set(node, ` $tap(${conditions.length}, ($operands) => ${switched ? '$switched === ' : ''}(${test}))`);
-    conditions.push({
-      text: parts.map(textOf).join(' === ').replaceAll(/\s+/g, ' '),
+    const condition: Omit<Condition, 'fn'> = {
+      text: parts.map(textOf).join(' === '),
       isSimple: parts.every((each) => onlyCompares(each) && !localsIn(each).some((name) => computed.includes(name))),
       isRelation: switched
         ? areFields(parts)
         : nodesIn(node).some((each) => each.type === 'BinaryExpression' && areFields(astChildren(each))),
       usesEarlierReads: switched !== undefined || localsIn(node).some((name) => name !== 'context' && name !== 'event'),
-    });
+    };
+    return { node, condition };
   };
   const nodes = isGuard ? ownNodesOf(syntax.body) : nodesIn(syntax.body);
   const tests = nodes.flatMap(isGuard ? testsOfGuard : testsOfAction);
   if (isGuard && syntax.body.type !== 'BlockStatement') tests.push(syntax.body);
-  for (const node of new Set(tests.flatMap(conditionsIn))) tap(node);
-  for (const node of nodes) {
-    if (node.type !== 'SwitchStatement') continue;
-    replaced.set(node.discriminant, `($switched = (${textOf(node.discriminant)}), true)`);
-    for (const { test } of node.cases) if (test) tap(test, node.discriminant);
-  }
-  let [code, at] = [isMethod ? 'function ' : '', syntax.start];
-  for (const [{ start, end }, replacement] of [...replaced].sort(([a], [b]) => a.start - b.start || b.end - a.end)) {
-    if (start < at) continue;
-    code += text.slice(at, start) + replacement;
-    at = end;
-  }
-  return { code: code + text.slice(at, syntax.end), conditions };
+  const cases = nodes.flatMap((node) =>
+    node.type === 'SwitchStatement'
+      ? node.cases.flatMap(({ test }) => (test ? siteOf(test, node.discriminant) : []))
+      : [],
+  );
+  const sites = [...[...new Set(tests.flatMap(conditionsIn))].map((node) => siteOf(node)), ...cases];
+  const inner = new Set(sites.flatMap(({ node }) => nodesIn(node).slice(1)));
+  return sites.filter(({ node }) => !inner.has(node));
 }
 
 function testsOfGuard(node: AnyNode): readonly AnyNode[] {
@@ -143,12 +101,6 @@ function onlyCompares(node: AnyNode): boolean {
   if (node.type === 'MemberExpression' && node.computed && node.property.type !== 'Literal') return false;
   const isKnown = /^(Identifier|Literal|(Member|Binary|Logical|Chain|Unary)Expression)$/.test(node.type);
   return isKnown && astChildren(node).every(onlyCompares);
-}
-
-function variablesOf(node: AnyNode): readonly string[] {
-  if (node.type === 'MemberExpression' && !node.computed) return variablesOf(node.object);
-  if (node.type === 'Property' && !node.computed) return variablesOf(node.value);
-  return node.type === 'Identifier' ? [node.name] : astChildren(node).flatMap(variablesOf);
 }
 
 const declaredVariablesOf = (node: AnyNode): readonly string[] =>
