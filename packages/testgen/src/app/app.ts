@@ -180,7 +180,7 @@ export class App {
     }
   }
 
-  keyOf({ input, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired }: AppState): string {
+  keyOf({ input, due, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired }: AppState): string {
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
     const parts: unknown[] = [shared === undefined ? '' : id(shared), zone.key, this.#keys.of(left)];
     if (this.options.deploy) {
@@ -191,6 +191,7 @@ export class App {
         expired.map((token) => tokens.indexOf(token)),
       );
     }
+    if (due.length > 0) parts.push(`d${due.length}`);
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);

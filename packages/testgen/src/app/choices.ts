@@ -44,6 +44,9 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     if (member && app.restrict) placed = app.restrict(state, placed);
     choices.set(`${member?.name} ${name} ${nth}`, placed);
   };
+  const [due] = state.due;
+  if (due) add('first', firstStepsOf(app, state, due), due.member);
+  if (due) return choices;
   for (const [member, world] of state.worlds) {
     if (!state.down.includes(member.node))
       for (const actor of activeActorsOf(world))
@@ -75,6 +78,13 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   for (const wait of app.waits ?? []) add(`wait ${wait}`, [{ wait }]);
   if (app.extend) add('further', app.extend(state, [...choices.values()].flat()));
   return choices;
+}
+
+function firstStepsOf(app: App, state: AppState, { member, type }: AppState['due'][number]): readonly AppStep[] {
+  const world = state.worlds.get(member);
+  const actor = world && activeActorsOf(world)[0];
+  app.assumptions.add('events', 'Events that come first in each run', type);
+  return actor ? sendStepsOf(member, eventsFor({ app, state, member, world, actor }, type, actor), actor.snapshot) : [];
 }
 
 export const allChoices = (app: App, state: AppState): readonly AppStep[] =>

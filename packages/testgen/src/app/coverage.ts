@@ -102,6 +102,7 @@ export class AppCoverage {
   visit(state: AppState): void {
     const { size } = this.#marked;
     this.#state = state;
+    this.#marked.add(state.due.length);
     for (const [{ name, node }, { open }] of state.worlds) {
       if (state.down.includes(node)) continue;
       for (const { path, src, snapshot } of open.actors.values()) {

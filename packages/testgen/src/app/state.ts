@@ -53,6 +53,8 @@ export interface AppState {
   readonly input: unknown;
   /** The steps that have led here. They are no part of the state's key. */
   readonly run: RunNode<AppStep>;
+  /** The first events of the cases that the run has yet to take. No other step is possible until then. */
+  readonly due: readonly { readonly member: AppMember; readonly type: string }[];
   readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
   readonly calls: readonly FakeCall[];
   readonly sends: readonly CallbackSend[];

@@ -39,12 +39,16 @@ interface StepPlan {
 
 export function startApp(app: App, input: unknown): AppTransition {
   const empty = { worlds: new Map(), calls: [], sends: [], messages: [], down: [], expired: [], awaited: new Map() };
+  const due = [...app.inputs.keys()].flatMap((member) =>
+    (member.payloads.options?.firstEvents ?? []).map((type) => ({ member, type })),
+  );
   const state = {
     ...empty,
+    due,
     zone: TimeZone.initial,
     input,
     shared: app.options.shared,
-    left: app.limits,
+    left: { ...app.limits, events: app.limits.events + due.length },
     run: { parent: undefined, step: undefined },
     past: NO_PAST,
   };
@@ -74,6 +78,7 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   if (!plan || !zone) return undefined;
   const draft = new AppDraft(app, { ...state, zone });
   if (isEventStep(step)) draft.spend('events');
+  if (state.due.length > 0) draft.state.due = state.due.slice(1);
   plan.apply?.(draft);
   if (app.pinsReadings && VirtualEnvironment.clockReads > draft.clockReads)
     draft.state.zone = draft.state.zone.atEarliest();
@@ -140,6 +145,12 @@ export function inputOfStep(app: App, state: AppState, step: AppStep): MemberInp
 
 /** Finds the actor, timer, call or message that a step names. Returns undefined if there is none. */
 function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefined {
+  const [due] = state.due;
+  if (
+    due &&
+    !('send' in step && !step.to && step.send.type === due.type && (step.on ?? app.main.name) === due.member.name)
+  )
+    return undefined;
   if ('wait' in step) return { timing: { afterMs: step.wait } };
   if ('overdue' in step) {
     const fires = state.zone.indexOf(app.properties.find(({ name }) => name === step.overdue));

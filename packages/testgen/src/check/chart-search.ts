@@ -167,7 +167,7 @@ export class ChartSearch {
       if (!this.#suspects.has(violationKey(violation)))
         this.#suspects.set(violationKey(violation), { violation, input: state.input, steps: stepsTo(visit) });
     if (isFatal) return undefined;
-    const kind = this.#novelty.of(taken);
+    const kind = this.#novelty.of(taken) ?? (parent?.state.due.length ? 'value' : undefined);
     if (kind === 'chart') this.#landmarks.add(visit);
     if (kind) this.#planVisit(kind, visit);
     return visit;

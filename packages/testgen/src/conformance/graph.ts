@@ -8,7 +8,7 @@ import type { SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts
 import type { Stimulus } from '../steps/test-case.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
-import { createSubject } from '../world/subject.ts';
+import { subjectLike } from '../world/subject.ts';
 import { stepOrError, stepOrErrorCode } from '../world/try-step.ts';
 import {
   type ComparisonResult,
@@ -105,7 +105,7 @@ export class ModelGraph {
       };
     };
     const machine = withComparisonListeners(original.machine, listen, reported);
-    this.subject = createSubject(machine, { hosted: original.hosted, machine: original.machine });
+    this.subject = subjectLike(original, machine);
   }
 
   /** Returns undefined if the machine throws. */

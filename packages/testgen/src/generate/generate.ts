@@ -29,7 +29,7 @@ import {
 } from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { asRecord } from '../values/as-record.ts';
-import { toTestSubject } from '../world/subject.ts';
+import { toTestSubject, withFirstEvents } from '../world/subject.ts';
 import { keepPreviousTests } from './keep.ts';
 
 export const GENERATE_OPTIONS = 'coverage bounds from lateTimers payloads previous seed sendToChildren sometimes';
@@ -121,8 +121,9 @@ function* generating(
 ): Generator<SearchProgress, GeneratedSuite> {
   const asked = kindsOf(options.coverage ?? DEFAULT_COVERAGE);
   const bounds = resolveSearchBounds(options.bounds);
-  const subject = toTestSubject(machine);
-  const values = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
+  const given = toTestSubject(machine);
+  const values = options.payloads ?? createPayloads(given.machine, { seed: options.seed ?? 1 });
+  const subject = withFirstEvents(given, values);
   const payloads = startingFrom(options.from, subject, values);
   // One refused caller makes a guard false, but does not show that it refuses the others.
   const kinds = asked.includes('guards') && values.callers?.known.length ? kindsOf([...asked, 'refusals']) : asked;

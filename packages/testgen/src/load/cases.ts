@@ -9,6 +9,7 @@ const schema = v.strictObject({
   inputs: v.optional(values),
   callers: v.optional(values),
   events: v.optional(v.record(v.string(), values)),
+  firstEvents: v.optional(v.array(v.string())),
   actors: v.optional(
     v.record(
       v.string(),

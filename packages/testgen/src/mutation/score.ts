@@ -18,7 +18,7 @@ import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
 import { realTime } from '../values/real-time.ts';
-import { createSubject, toTestSubject } from '../world/subject.ts';
+import { subjectLike, toTestSubject, withFirstEvents } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
 import { isDetour } from './detour.ts';
 import { type DistinguishOptions, distinguishMutant } from './distinguish.ts';
@@ -94,6 +94,7 @@ interface Suite {
 
 /** What the mutants of one machine are judged by. */
 interface Trial extends Omit<DistinguishOptions, 'differing'> {
+  readonly original: TestSubject;
   readonly subject: TestSubject;
   readonly suites: readonly Suite[];
   /** Returns the reason why no run reaches a state or a transition of the root machine. */
@@ -118,11 +119,13 @@ export async function mutationScore(
 ): Promise<MutationReport> {
   checkOptions('mutationScore', options, OPTIONS, { within: WITHIN_GENERATE });
   const { coverage = COVERAGE_KINDS, operators: _, pairs = DEFAULT_PAIRS, onProgress, signal, ...rest } = options;
-  const subject = toTestSubject(machine);
-  const payloads = options.payloads ?? createPayloads(subject.machine, { seed: options.seed ?? 1 });
+  const given = toTestSubject(machine);
+  const payloads = options.payloads ?? createPayloads(given.machine, { seed: options.seed ?? 1 });
+  const subject = withFirstEvents(given, payloads);
   const { suites, leftOut } = await suitesOf(subject, coverage, { ...rest, payloads, ...(signal && { signal }) });
   let unreached: readonly UncoveredTarget[] | undefined;
   const trial: Trial = {
+    original: subject,
     subject: withLateTimers(subject),
     suites,
     payloads,
@@ -163,7 +166,7 @@ async function suitesOf(subject: TestSubject, kinds: readonly CoverageKind[], op
 function judge(mutant: MachineMutant, trial: Trial): JudgedMutant {
   const { subject, suites } = trial;
   const { hosted, machine } = subject;
-  const mutated = createSubject(mutant.machine, { hosted, machine });
+  const mutated = subjectLike(trial.original, mutant.machine);
   const killers = suites.map(({ recordings }) => killedBy(mutated, recordings)?.test);
   const judged = { mutant, of: suites.filter((_, at) => !killers[at]).map(({ kind }) => kind) };
   const killer = killers.find(Boolean);

@@ -36,6 +36,8 @@ export interface PayloadOptions {
   readonly inputs?: ValueSource;
   /** Payloads by event type, with or without their `type`. */
   readonly events?: Readonly<Record<string, ValueSource>>;
+  /** The types of the events with which every run begins, in this order. They may come again later. */
+  readonly firstEvents?: readonly string[];
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
   readonly callers?: readonly unknown[];
   /** Values by actor id, path or name. */
@@ -46,7 +48,7 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
-export const PAYLOAD_OPTIONS = 'seed inputs events callers actors schemas types';
+export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents callers actors schemas types';
 
 /** Extracts the payload options from wider options. */
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
@@ -142,8 +144,9 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
  */
 export function rejectUnknownPayloads(
   machine: AnyStateMachine,
-  { events = {}, actors = {}, schemas }: PayloadOptions,
+  { events = {}, actors = {}, schemas, firstEvents = [] }: PayloadOptions,
 ): void {
+  checkFirstEvents(machine, firstEvents, events);
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
@@ -161,6 +164,18 @@ export function rejectUnknownPayloads(
   }
   for (const name of Object.keys(actors))
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);
+}
+
+function checkFirstEvents(machine: AnyStateMachine, types: readonly string[], events: object): void {
+  if (!Array.isArray(types) || types.some((type) => typeof type !== 'string'))
+    throw new SynodError('PAYLOAD_INVALID', '"firstEvents" must be a list of event types, such as ["INIT"].');
+  const handled = eventDescriptorsOf(machine).filter((each) => !each.startsWith('xstate.'));
+  for (const type of types) {
+    if (type.endsWith('*') || !handled.some((descriptor) => fitsDescriptor(type, descriptor)))
+      throw unknown(`the first event "${type}"`, handled);
+    if ([type, 'length'].reduce(tryReadProperty, events) === 0)
+      throw new SynodError('PAYLOAD_INVALID', `The first event "${type}" has an empty list of cases; give it one.`);
+  }
 }
 
 function warnOfMisspeltKeys(owner: string, given: object | undefined, known: readonly string[]): void {

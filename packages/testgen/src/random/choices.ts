@@ -5,7 +5,7 @@ import { childEventTypesOf } from '../payloads/sent-events.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
-import type { LazySubjectState } from '../world/world.ts';
+import { dueEventOf, type LazySubjectState } from '../world/world.ts';
 
 /** Maximum values to try per event, output or error. */
 const VALUES = 8;
@@ -34,16 +34,16 @@ export function stimulusChoices(
 const withShorterWait = (stimulus: Stimulus): readonly Stimulus[] =>
   'wait' in stimulus && stimulus.wait > 1 ? [stimulus, { wait: stimulus.wait - 1 }] : [stimulus];
 
-/** An event that children send comes from outside only if it has cases. */
-export const isOutside = (subject: TestSubject, payloads: Payloads, type: string) =>
-  !childEventTypesOf(subject.machine).has(type) || (payloads as PayloadSource).options?.events?.[type];
+/** An event that children send comes from outside only if the cases name it. */
+export const isOutside = (subject: TestSubject, { options }: Partial<PayloadSource>, type: string) =>
+  !childEventTypesOf(subject.machine).has(type) || options?.events?.[type] || options?.firstEvents?.includes(type);
 
 const statesOf = (world: SubjectState) => activeStates(snapshotOf((world as LazySubjectState).open));
 
 /** Lists the outside events for which the current state has no handler. */
 export const unhandledEvents = (subject: TestSubject, payloads: Payloads, world: SubjectState): readonly Stimulus[] =>
   typesUnhandled(statesOf(world))
-    .filter((type) => isOutside(subject, payloads, type))
+    .filter((type) => dueEventOf(world) === undefined && isOutside(subject, payloads, type))
     .flatMap((type) => stimuliFor(payloads, world, VALUES, type));
 
 /** Whether an event leaves the state as it is, without an error. */

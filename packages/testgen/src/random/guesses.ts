@@ -40,7 +40,8 @@ const appOf = memoizeWeak(({ subject, payloads }: PropertyWalkOptions): App | un
   if (!options || subject.hosted || !modelOf(subject)) return undefined;
   const starts = payloads.inputs.map(splitInput);
   // A starting point is the user's choice, like a case.
-  const cases = starts.some(({ from }) => from) ? { ...options, inputs: starts.map(({ input }) => input) } : options;
+  const inputs = starts.map(({ input }) => input);
+  const cases = starts.some(({ from }) => from) ? { ...options, inputs, firstEvents: [] } : options;
   return unlessThrown(() => new App(subject.machine, { cases }));
 });
 

@@ -18,7 +18,7 @@ import type { Stimulus, TestStep } from '../steps/test-case.ts';
 import { actorTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { modelOf, toPureStepInput } from '../world/subject.ts';
-import type { LazySubjectState } from '../world/world.ts';
+import { isInTurn, type LazySubjectState } from '../world/world.ts';
 import { isIgnored, stimulusChoices, unhandledEvents } from './choices.ts';
 import { XStateShadowRun } from './shadow-run.ts';
 
@@ -176,7 +176,7 @@ export class PropertyWalk {
 
   #takeWhole(stimulus: Stimulus): void {
     const before = this.#world;
-    if (!before || !this.isOpen) return;
+    if (!before || !this.isOpen || !isInTurn(before, stimulus)) return;
     const taken = this.#stepped(before, stimulus);
     if (!taken) return;
     if (taken.world.status === 'error' && this.#settings.errors)

@@ -5,6 +5,7 @@ import { directStimuliOf, possibleInputs, possibleStimuli, stimulusKey } from '.
 import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { follow, stepOrError } from '../world/try-step.ts';
+import { isInTurn } from '../world/world.ts';
 import { classifyStateGrowth } from './growth.ts';
 import { NearMisses, type StimulusScript } from './near-misses.ts';
 import { RandomPlayouts } from './playouts.ts';
@@ -178,6 +179,7 @@ export class CoverageExplorer {
   }
 
   #step(node: SearchNode, stimulus: Stimulus): SearchNode | undefined {
+    if (!isInTurn(node.world, stimulus)) return undefined;
     this.#steps++;
     const { clockReads } = VirtualEnvironment;
     const taken = stepOrError(() => this.#search.subject.step(node.world, stimulus));

@@ -28,6 +28,7 @@ import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
 import { asRecord } from '../values/as-record.ts';
+import { withFirstEvents } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
@@ -200,7 +201,8 @@ function hasValue(step: Stimulus): boolean {
  * exhaust `maxSnapshots` early.
  */
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
-  const [subject, payloads] = [tolerantSubjectOf(machine), createPayloads(machine, payloadOptionsOf(options))];
+  const payloads = createPayloads(machine, payloadOptionsOf(options));
+  const subject = withFirstEvents(tolerantSubjectOf(machine), payloads);
   const [search, shapes] = [new StateSearch<Reached>(), new Set<string>()];
   const costOf = ({ world }: Reached) => {
     const { size } = shapes;

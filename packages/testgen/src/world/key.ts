@@ -28,6 +28,9 @@ interface KeyOptions {
   readonly ignoresInputs?: boolean;
 }
 
+/** The state of a machine, with the first events of the cases that its run has yet to take. */
+export type OpenState = ActorTreeState & { readonly due?: readonly string[] };
+
 const NO_HISTORY: AnyMachineSnapshot['historyValue'] = {};
 
 /**
@@ -58,10 +61,10 @@ export class StateKeys {
     return new StateKeys({ ...this.#options, partOf, ignoresInputs: !keepsInputs }, this);
   }
 
-  of(state: ActorTreeState): string {
-    const { actors, timers } = state;
+  of(state: OpenState): string {
+    const { actors, timers, due } = state;
     const included: PureActorState[] = [];
-    let text = '';
+    let text = due?.length ? `${due.length} due` : '';
     for (const actor of actors.values()) {
       const part = this.#actor(actor, actors);
       if (part !== '') included.push(actor);

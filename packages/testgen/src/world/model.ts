@@ -31,7 +31,7 @@ import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
-import { StateKeys } from './key.ts';
+import { type OpenState, StateKeys } from './key.ts';
 import { RepeatedQuestion, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -55,6 +55,8 @@ interface ModelOptions {
   readonly constants?: readonly object[];
   /** As for `StateKeys`. */
   readonly reachesReplaced?: boolean;
+  /** The events with which each run begins, unless it has a starting point. `App` keeps its own list. */
+  readonly firstEvents?: readonly string[] | undefined;
 }
 
 /** A change of a context field by an action or actor that was not run. */
@@ -72,6 +74,7 @@ export const drawnFor = (drawn: number, { draw = 0 }: ModelInput): number => dra
 /** A machine with its children as a pure function. Every command takes its steps through this class. */
 export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly machine: AnyStateMachine;
+  readonly options: ModelOptions;
   readonly hosted: boolean;
   readonly wholeApp: WholeAppOptions | undefined;
   hasGuardStubs: boolean;
@@ -109,6 +112,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     const { hosted = false, original = machine, appId, reachesReplaced = false } = options;
     checkSupported(machine);
     this.machine = machine;
+    this.options = options;
     this.hosted = hosted;
     this.#original = original;
     this.wholeApp = appId === undefined ? undefined : this.#appOptions(appId);
@@ -279,11 +283,15 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     const [action, now] = [this.prepare(input), input.atMs];
     if (action.kind === 'start') {
       const start = splitInput(action.input);
-      return this.#pure.start(start.input, now, start.from);
+      return withDue(this.#pure.start(start.input, now, start.from), start.from ? undefined : this.options.firstEvents);
     }
     const { open } = before as LazySubjectState;
     // With the same object, a step that changes nothing returns the same state, whose keys are known.
     const isSame = now === undefined || (now === open.now && !input.draw && !this.#repeats.hasTwins);
-    return this.#pure.step(isSame ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
+    const result = this.#pure.step(isSame ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
+    return withDue(result, open.due?.length ? open.due.slice(1) : undefined);
   }
 }
+
+const withDue = (result: PureStepResult, due: OpenState['due']): PureStepResult =>
+  due ? { ...result, world: { ...result.world, due } as OpenState } : result;

@@ -1,4 +1,4 @@
-import { type Chart, chartOf } from '@synod/protocol';
+import { type Chart, chartOf, SynodError } from '@synod/protocol';
 import {
   type ActorTreeState,
   activeStates,
@@ -10,13 +10,14 @@ import {
   snapshotOf,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
+import { asRecord } from '../values/as-record.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel } from './model.ts';
 import { runningDescendants } from './observe.ts';
-import type { LazySubjectState } from './world.ts';
+import { dueEventOf, isInTurn, type LazySubjectState } from './world.ts';
 
 /**
  * Wraps an XState v5 machine as a pure transition system with virtual time. Child machines run normally, and stand-ins
@@ -37,6 +38,19 @@ const models = new WeakMap<TestSubject, MachineModel>();
 /** Returns undefined for a subject that the user has built or changed. */
 export const modelOf = (subject: TestSubject): MachineModel | undefined => models.get(subject);
 
+/** Returns a subject whose runs begin with the first events of the cases. */
+export function withFirstEvents(subject: TestSubject, payloads: Payloads): TestSubject {
+  const { firstEvents } = asRecord(asRecord(payloads).options) as { firstEvents?: readonly string[] };
+  const options = firstEvents?.length && modelOf(subject)?.options;
+  return options ? subjectOf(new MachineModel(subject.machine, { ...options, firstEvents })) : subject;
+}
+
+/** Wraps a changed copy of a subject's machine. */
+export function subjectLike(subject: TestSubject, copy: AnyStateMachine): TestSubject {
+  const { hosted, machine: original } = subject;
+  return subjectOf(new MachineModel(copy, { hosted, original, firstEvents: modelOf(subject)?.options.firstEvents }));
+}
+
 function subjectOf(model: MachineModel): TestSubject {
   const inputOf = (stimulus: Stimulus) => ({ action: toPureStepInput(stimulus), guards: stimulus.guards });
   const variants: Pick<TestSubject, 'guardVariants' | 'inputVariants'> = {
@@ -54,7 +68,10 @@ function subjectOf(model: MachineModel): TestSubject {
       const { input, guards } = splitGuardedInput(given);
       return model.take(undefined, { action: { kind: 'start', input }, guards });
     },
-    step: (world, stimulus) => model.take(world as LazySubjectState, inputOf(stimulus)),
+    step: (world, stimulus) => {
+      if (isInTurn(world, stimulus)) return model.take(world as LazySubjectState, inputOf(stimulus));
+      throw new SynodError('EVENT_INVALID', `The cases say that ${dueEventOf(world)} comes first.`);
+    },
     ...(model.hasGuardStubs && variants),
     pending,
     accepts,
@@ -67,7 +84,8 @@ function subjectOf(model: MachineModel): TestSubject {
 export function toAppSubject(given: AnyStateMachine | TestSubject): TestSubject {
   const subject = toTestSubject(given);
   const { machine, hosted } = subject;
-  return hosted || !modelOf(subject) ? subject : subjectOf(new MachineModel(machine, { appId: machine.id }));
+  const own = hosted ? undefined : modelOf(subject)?.options;
+  return own ? subjectOf(new MachineModel(machine, { appId: machine.id, firstEvents: own.firstEvents })) : subject;
 }
 
 /** Wraps a machine with `createSubject`, unless it is already wrapped. */
@@ -88,7 +106,7 @@ export function toPureStepInput(stimulus: Stimulus): Exclude<PureStepInput, { ki
 
 /** Lists the next timer and the possible steps of each stand-in. */
 function pending(world: SubjectState): readonly PendingStimulus[] {
-  if (world.status !== 'active') return [];
+  if (world.status !== 'active' || dueEventOf(world) !== undefined) return [];
   const found: PendingStimulus[] = [];
   const [next] = world.timers;
   if (next) found.push({ kind: 'wait', ms: next.dueMs });
@@ -112,6 +130,7 @@ const isWatched = (open: ActorTreeState, path: ActorPath): boolean =>
 /** Returns the event descriptors of the active states in document order, except XState's own (`xstate.*`). */
 function accepts(world: SubjectState, actor: ActorPath = ''): readonly string[] {
   const { open } = world as LazySubjectState;
+  if (open.due?.length) return actor === '' ? open.due.slice(0, 1) : [];
   const snapshot =
     actor === '' ? snapshotOf(open) : runningDescendants(open).find(({ path }) => path === actor)?.snapshot;
   return snapshot ? typesTaken(activeStates(snapshot)) : [];

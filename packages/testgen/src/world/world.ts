@@ -7,20 +7,30 @@ import {
 } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode, StateValue } from 'xstate';
 import type { ActorView, ArmedTimer, SubjectState, SubjectStep } from '../steps/subject.ts';
-import type { Expectation } from '../steps/test-case.ts';
+import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
-import type { StateKeys } from './key.ts';
+import type { OpenState, StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
+
+/** Returns the type of the event that must come next, if the run has not taken all its first events. */
+export const dueEventOf = (world: SubjectState): string | undefined =>
+  (world as Partial<LazySubjectState>).open?.due?.[0];
+
+/** Whether the first events allow a step. */
+export function isInTurn(world: SubjectState, step: Stimulus): boolean {
+  const due = dueEventOf(world);
+  return due === undefined || ('send' in step && !step.to && step.send.type === due);
+}
 
 // These classes compute their fields lazily: most states that a search reaches are duplicates,
 // and most steps end up in no test.
 
 /** A machine's state, with the internal data needed to take further steps. */
 export class LazySubjectState implements SubjectState {
-  readonly open: ActorTreeState;
+  readonly open: OpenState;
   readonly keys: StateKeys;
   readonly #snapshot: AnyMachineSnapshot;
   #key: string | undefined;

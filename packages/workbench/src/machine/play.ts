@@ -182,8 +182,9 @@ export class PlayedMachine {
     const taken = takeAppStep(this.app, state, step);
     const missing =
       'fire' in step ? 'This timer is not running, or another is due first.' : 'Its actor is not running.';
-    if (!taken) throw new SynodError('REPLAY_DIVERGED', missing);
-    if (isUnhandled(taken) && !played.isIgnored)
+    const [due] = state.due;
+    if (!taken) throw new SynodError('REPLAY_DIVERGED', due ? `The cases say that ${due.type} comes first.` : missing);
+    if (isUnhandled(taken) && !played.isIgnored && !due)
       throw new SynodError('REPLAY_DIVERGED', 'No active state handles the event.');
     return taken;
   }
