@@ -22,6 +22,7 @@ export function doubtfulRejectionIn(app: App, run: TakenRun): Guess | undefined 
   const { actor, cases } = rejection;
   return {
     text: `a failure of ${titleOfActor(actor)}, ${doubt}; give its errors, or [] for none, as the cases ${cases}`,
+    cases,
     isAssumed: true,
     excludes: (other, state, choice) => {
       const same = undeclaredRejectionOf(other, state, choice);

@@ -4,6 +4,7 @@ import { isCallable } from '../code/source.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { hasOnlyOwnErrors } from '../summary/own-errors.ts';
 import { canReject } from '../summary/rejections.ts';
+import { summaryOf } from '../summary/summary.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { parentIn } from './member.ts';
 
@@ -28,14 +29,23 @@ export function hasErrorHandler({ ref, kind }: PureActorState, world: LazySubjec
 
 const PLAIN_ERROR = new Error('failed');
 
-/** Whether a step fails with a plain `Error`. That is no guess, unless the actor builds all its errors itself. */
-export function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean {
+/** Whether a step fails with a plain `Error`, and its actor does not build all its errors itself. */
+function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean {
   if (!('fail' in step) || Object(step.error).constructor !== Error || Object.keys(step.error as Error).length > 0)
     return false;
   // Other messages, such as JSON, were chosen for the code that reads them.
   if (!/^[a-z ]+$/i.test((step.error as Error).message)) return false;
   const code = codeOfLogic(ref.logic);
   return kind !== 'promise' || isSqlActor(ref.logic) || !isCallable(code) || !hasOnlyOwnErrors(code);
+}
+
+/** Whether such a failure is no guess, because the code calls `fetch` or creates an `Error` itself. A library's errors are unknown. */
+export function isCertainRejection(step: AppStep, actor: PureActorState): boolean {
+  if (!isPlainRejection(step, actor)) return false;
+  const code = codeOfLogic(actor.ref.logic);
+  if (actor.kind !== 'promise' || isSqlActor(actor.ref.logic) || !isCallable(code)) return true;
+  const globals = [...summaryOf(code).reads].filter(([{ origin }]) => origin === 'global');
+  return globals.some(([{ path }, { fn }]) => path.includes('fetch') || (path[0] === 'Error' && fn === code));
 }
 
 /** Adds a plain `Error` to the inferred failures of an actor, which have every field that its handlers read. */

@@ -3,6 +3,7 @@ import { isSynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { schemasOf } from '../payloads/options.ts';
 import { constrainsValues, type TypeShape } from '../payloads/types/shape.ts';
+import type { Part } from '../payloads/vary.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { valueText } from '../values/cycles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
@@ -11,10 +12,13 @@ import { Budget } from '../world/work.ts';
 import type { App } from './app.ts';
 import { allChoices } from './choices.ts';
 import { extendRun, followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
+import { isCertainRejection } from './failing-actors.ts';
 import { isInStages } from './limits.ts';
+import { isListed, isUntyped, keysIn, partAt, partsIn, usesOf } from './parts.ts';
+import type { RunError } from './run-error.ts';
+import type { Guess } from './search.ts';
 import type { AppState, AppTransition } from './state.ts';
 import { casesKeyOf, inventedPayloadOf, type StepPayload } from './step-payload.ts';
-import { type Part, partAt, partsIn } from './unfit-parts.ts';
 
 /** A payload that neither cases nor a schema describe. */
 export interface InventedValue extends StepPayload {
@@ -91,6 +95,10 @@ export function inventedValuesOf(app: App, run: TakenRun): readonly InventedSour
 
 /** The invented value of a step, or the invented input. */
 export interface InventedSource extends Pick<InventedValue, 'cases' | 'field' | 'shape' | 'value'> {
+  /** These three are unset for the input. */
+  readonly index?: number;
+  readonly slot?: InventedValue['slot'];
+  readonly actor?: InventedValue['actor'];
   /** Set for an event. */
   readonly type: string | undefined;
   /** The state before the step. */
@@ -100,6 +108,51 @@ export interface InventedSource extends Pick<InventedValue, 'cases' | 'field' | 
   readonly choice: AppStep | { readonly input: unknown };
   readonly isLast: boolean;
   runWith(value: unknown): TakenRun;
+}
+
+/** Lists the invented values that an error may rest on. */
+export const doubtfulValuesOf = ({ app, run }: RunError): readonly InventedSource[] =>
+  inventedValuesOf(app, run).filter(({ choice, actor }) => !actor || !isCertainRejection(choice as AppStep, actor));
+
+/**
+ * Whether the check has chosen a part freely. It has not if a type names the part, as it does `null` or a member of a
+ * union, if a guard admits the number, or if the machine has had that key.
+ */
+export function isInvented({ app, run, isDeliberate }: RunError, source: InventedSource, part: Part): boolean {
+  const { shape, type, field, state, isLast } = source;
+  const { path, value } = part;
+  if (type !== undefined && ['', '.type'].includes(path)) return false;
+  const uses = typeof value === 'number' ? usesOf(app, type, part) : undefined;
+  if (uses?.checksRange) return false;
+  // A caller can keep to a precondition on a member of a union, but a server cannot.
+  if (isListed(shape, part)) return isDeliberate && (field === 'input' || (field === 'send' && isLast));
+  if (isDeliberate) return true;
+  // A key can come after its item has gone, as with a double click.
+  const earlier = field === 'input' ? [] : run.slice(0, run.findIndex((each) => each.state === state) + 1);
+  const mayBeKey = !uses || uses.comparedWith.length > 0;
+  if (mayBeKey && earlier.some((each) => keysIn(each.state).has(value))) return false;
+  if (isUntyped(shape, part)) return true;
+  if (Array.isArray(value)) return value.length === 0 && (field === 'send' || field === 'input');
+  return ['string', 'number', 'boolean'].includes(typeof value);
+}
+
+/** Returns the guess for some parts of a value. Without a repair, the next search leaves that value out. */
+export function guessOfValue(
+  { cases, choice }: InventedSource,
+  paths: readonly string[],
+  repair?: Guess['repair'],
+  title = 'an invented value',
+): Guess {
+  const names = paths.flatMap((path) => path.slice(1) || []).join(', ');
+  const text = `${title}${names && ` (${names})`}; give real values as the cases ${cases}`;
+  return { text, cases, ...(repair ? { repair } : { choice }) };
+}
+
+/** Keeps a value whose part is a key of a state, or of the start. Any other gets the key `other`, or is left out. */
+export function withKnownKey(run: TakenRun, path: string, given: unknown, state: AppState, other?: unknown) {
+  const part = partAt(given, path);
+  if (!part || [(run[0] as AppTransition).state, state].some((each) => keysIn(each).has(part.value))) return [given];
+  return keysIn(state).has(other) ? [part.replace(other)] : [];
 }
 
 const MAX_VARIATIONS = 60;

@@ -1,8 +1,8 @@
 import { originOf } from '@synod/files/internal/modules';
 import type { App } from './app.ts';
 import { followSteps } from './confirm.ts';
-import { errorAtEndOf } from './refusals.ts';
 import type { AppFailure } from './result.ts';
+import { errorAtEndOf } from './run-error.ts';
 
 /** Adds a note to an error of an installed package. The check cannot tell a wrong call from a missing setup. */
 export function withPackageNote(app: App, failure: AppFailure): AppFailure {

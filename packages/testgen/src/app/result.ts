@@ -36,6 +36,10 @@ export interface AppAssumption {
 /** A finding that does not change the verdict. */
 export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
   readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale' | 'stuck';
+  /** For a guess, the key of the cases that would settle it, such as `events["ADD"]`. */
+  readonly cases?: string;
+  /** For a guess, the events that the chart waits for, and that the run lacks. */
+  readonly firstEvents?: readonly string[];
 }
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */

@@ -28,8 +28,12 @@ export interface Suspect {
 export interface Guess {
   /** Names the guess, and says how to replace it. */
   readonly text: string;
-  /** Replaces the unfit part in the values of one key of `cases`. It returns nothing for a value to leave out. */
-  readonly repair?: { readonly cases: string; apply(value: unknown, state: AppState): readonly unknown[] };
+  /** The key of the cases that would replace it. */
+  readonly cases?: string;
+  /** Replaces the unfit part in the values of that key. It returns nothing for a value to leave out. */
+  readonly repair?: (value: unknown, state: AppState) => readonly unknown[];
+  /** The events with which the next search begins each run. */
+  readonly firstEvents?: readonly string[];
   /** Whether it is an assumption, and no gap, if the machine cannot go on without the guess. */
   readonly isAssumed?: boolean;
   /** Names the service to which the repair gives a stand-in. */

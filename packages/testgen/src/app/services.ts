@@ -11,9 +11,9 @@ import type { App } from './app.ts';
 import { followSteps, lastOf, type TakenRun } from './confirm.ts';
 import { runningFunctionsOf } from './effects.ts';
 import { hasUndescribedInput, keepsRoute } from './invented-values.ts';
-import { errorAtEndOf } from './refusals.ts';
+import { partsIn } from './parts.ts';
+import { errorAtEndOf } from './run-error.ts';
 import type { Guess, Suspect } from './search.ts';
-import { partsIn } from './unfit-parts.ts';
 
 type Path = readonly string[];
 
@@ -84,7 +84,8 @@ export function missingServiceIn(app: App, { input, steps, violation }: Suspect,
     serviceOfStub.set(stub, name);
     return {
       text: `an inferred input without a working "${place.join('.')}"; ${ADVICE}`,
-      repair: { cases: 'inputs', apply: (given) => [repaired(given)] },
+      cases: 'inputs',
+      repair: (given) => [repaired(given)],
       service: name,
     };
   }
@@ -101,5 +102,5 @@ export function guessOfService(app: App, { input, steps, isStuck }: Suspect, run
   const called = recordStubCalls(() => followSteps(app, input, steps));
   const mayNeedAny = isStuck || errorAtEndOf(run) instanceof TypeError;
   const names = new Set(stubs.filter((stub) => mayNeedAny || called.has(stub)).map((stub) => serviceOfStub.get(stub)));
-  return names.size > 0 ? { text: `the stand-in for ${[...names].join(', ')}; ${ADVICE}` } : undefined;
+  return names.size > 0 ? { text: `the stand-in for ${[...names].join(', ')}; ${ADVICE}`, cases: 'inputs' } : undefined;
 }

@@ -6,8 +6,8 @@ import { memoizeWeak } from '../values/memoize.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
 import { hasUndescribedInput, inventedValuesOf, variationsOf } from './invented-values.ts';
+import { partAt, partsIn } from './parts.ts';
 import type { Guess, Suspect } from './search.ts';
-import { partAt, partsIn } from './unfit-parts.ts';
 
 const actorsInInputsOf = memoizeWeak(({ inputs }: App) =>
   [...inputs.values()].flat().flatMap((input) => partsIn(input).filter(({ value }) => value instanceof ActorStandIn)),
@@ -50,12 +50,12 @@ export function missingActorIn(app: App, { violation }: Suspect, run: TakenRun):
     if (part.value != null || !(other instanceof ActorStandIn)) continue;
     const again = followSteps(app, part.replace(other), stepsOf(run));
     if (again.length < run.length || lastOf(again).violations.some(({ kind }) => kind === violation.kind)) continue;
-    const apply = (given: unknown) => {
+    const repair = (given: unknown) => {
       const same = partAt(given, part.path);
       return [same && same.value == null ? same.replace(other) : given];
     };
     const text = `an input without the actor "${part.path.slice(1)}"; give real ones as the cases inputs`;
-    return { text, repair: { cases: 'inputs', apply }, isAssumed: true };
+    return { text, cases: 'inputs', repair, isAssumed: true };
   }
   return undefined;
 }

@@ -8,12 +8,12 @@ import { asRecord } from '../values/as-record.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, skippedEffectsOf, stepsOf, type TakenRun } from './confirm.ts';
 import type { AppCoverage } from './coverage.ts';
+import { withoutEmptyTexts } from './empty-texts.ts';
 import { AIDED } from './goals.ts';
-import { emptyIdIn } from './guesses.ts';
-import { inventedValuesOf, routeOf, variationsOf } from './invented-values.ts';
+import { guessOfValue, inventedValuesOf, routeOf, variationsOf } from './invented-values.ts';
+import { isOpen } from './parts.ts';
 import { standInsReadBy } from './stand-ins.ts';
 import type { AppTransition } from './state.ts';
-import { isOpen } from './unfit-parts.ts';
 import { untriedOutcomeIn } from './untried.ts';
 import { exitsOf, type WaitingState, waitingStatesIn } from './waiting-states.ts';
 
@@ -47,10 +47,8 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
         ({ part, other }) => isOpen(source.shape, part) && leadsOn(source.runWith(part.replace(other))),
       ),
   );
-  const guess = invented
-    ? `an invented value; give real ones as the cases ${invented.cases}`
-    : emptyIdIn(app, run)?.text;
-  if (guess) return `That rests on ${guess}.`;
+  const source = invented ?? inventedValuesOf(app, run).find(({ value }) => withoutEmptyTexts(value) !== value);
+  if (source) return `That rests on ${guessOfValue(source, []).text}.`;
   const [standIn] = standInsReadBy(app, run);
   return standIn
     ? `That rests on the state of ${standIn}, which is a stand-in.`

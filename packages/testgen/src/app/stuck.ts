@@ -134,7 +134,7 @@ class StuckSearch {
     const suspect = { violation, input, steps, isStuck: true };
     const guess =
       guessOfStandIn(app, suspect, run) ??
-      guessOfUnresolvedType(app, run) ??
+      guessOfUnresolvedType(app, suspect, run) ??
       guessOfService(app, suspect, run) ??
       guessOfSender(app, suspect, run);
     if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };

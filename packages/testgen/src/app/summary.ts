@@ -1,22 +1,24 @@
 import { userPlaceOf } from '@synod/files/internal/modules';
-import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { NO_ERRORS } from '../properties/errors.ts';
+import type { MachineViolation } from '../properties/property.ts';
 import { eventTitle } from '../targets/titles.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { noteAssumptions } from './assumed.ts';
 import { gapOfClosedGuards } from './closed-guards.ts';
-import { confirmSuspect, followSteps, lastOf, reportOf, withTimes } from './confirm.ts';
+import { confirmSuspect, followSteps, lastOf, reportOf, type TakenRun, withTimes } from './confirm.ts';
 import { CHANCE_GAP, CLOCK_GAP, counted, describeAssumption } from './describe.ts';
 import { NO_STOPPED_RECEIVERS } from './draft.ts';
 import { warningsOfEffects } from './effects.ts';
+import { firstEventOf, noteOfFirstEvent } from './first-events.ts';
 import { NO_DEADLOCK, NO_LOOPS } from './goals.ts';
 import { withInventedEventNote } from './guesses.ts';
 import { withPackageNote } from './package-errors.ts';
 import { noteLoading } from './package-stand-ins.ts';
-import type { AppResult, AppWarning } from './result.ts';
+import type { AppFailure, AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
+import { errorAtEndOf, examineError } from './run-error.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
 import { noteStandIns } from './stand-ins.ts';
 import { actorsIn } from './state.ts';
@@ -62,7 +64,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .concat(stuck.failures)
-    .map((failure) => withPackageNote(app, withInventedEventNote(app, failure)))
+    .map((failure) => withFirstEventNote(app, withPackageNote(app, withInventedEventNote(app, failure))))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   const unused = app.properties
@@ -110,19 +112,35 @@ export function strictFailureOf({ warnings, reached: { states } }: AppResult): s
   return causes.length > 0 ? `The strict check fails on ${causes.join(' and ')}.` : undefined;
 }
 
-/** Keeps one of the errors that the same code throws in several transitions. A run without a guess is preferred. */
+/** Returns the event that would have set the field which the error of a run misses. */
+function missedEventOf(app: App, { kind, message }: MachineViolation, run: TakenRun) {
+  return kind === 'error' ? app.offRecord(() => firstEventOf(examineError(app, run, message))) : undefined;
+}
+
+function withFirstEventNote(app: App, failure: AppFailure): AppFailure {
+  const { input, steps, story } = failure;
+  const first = missedEventOf(app, failure, followSteps(app, input, steps));
+  return first ? { ...failure, story: story.with(-1, [...(story.at(-1) ?? []), noteOfFirstEvent(first)]) } : failure;
+}
+
+/**
+ * Keeps one of the errors that the same code throws in several transitions, or that come before the same event.
+ * A run without a guess is preferred.
+ */
 const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspect[] =>
   distinctByValue(
     suspects.toSorted((a, b) => Number(!!a.guess) - Number(!!b.guess)),
     ({ violation, input, steps }) => {
-      const members = violation.kind === 'error' ? lastOf(followSteps(app, input, steps)).members : [];
-      const thrown = members.find(({ failure }) => failure)?.thrown;
-      const [place, cause] = [userPlaceOf(thrown), isSynodError(thrown) ? thrown.cause : thrown];
-      return place ? `${place} ${describeError(cause)}` : violationKey(violation);
+      if (violation.kind !== 'error') return violationKey(violation);
+      const run = followSteps(app, input, steps);
+      const place = userPlaceOf(lastOf(run).members.find(({ failure }) => failure)?.thrown);
+      const first = missedEventOf(app, violation, run);
+      if (first) return `${first.type} ${first.field}`;
+      return place ? `${place} ${describeError(errorAtEndOf(run))}` : violationKey(violation);
     },
   );
 
-/** Returns one warning per property and guess. An empty id or a repair counts once, whichever cases it concerns. */
+/** Returns one warning per property and guess. A repair counts once, whichever cases it concerns. */
 function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
   const keyOf = ({ violation, guess }: Suspect) =>
     violation.property + (guess?.choice && !guess.isAssumed ? guess.text : guess?.text.split(';')[0]);
@@ -130,6 +148,8 @@ function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly App
   return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
     kind: 'guess',
     message: `"${violation.property}" is violated with ${guess?.text}. ${violation.message}`,
+    ...(guess?.cases && { cases: guess.cases }),
+    ...(guess?.firstEvents && { firstEvents: guess.firstEvents }),
     ...reportOf(withTimes(app, followSteps(app, input, steps))),
   }));
 }

@@ -5,7 +5,7 @@ import { valueText } from '../values/cycles.ts';
 import type { App } from './app.ts';
 import { lastOf, type TakenRun } from './confirm.ts';
 import { inventedValuesOf } from './invented-values.ts';
-import type { Guess } from './search.ts';
+import type { Guess, Suspect } from './search.ts';
 import { payloadOfStep, type StepPayload } from './step-payload.ts';
 
 const unresolvedIn = ({ main }: App): readonly UnresolvedType[] => main.payloads.options?.types?.unresolved ?? [];
@@ -15,15 +15,14 @@ export function noteUnresolvedTypes(app: App): void {
     app.assumptions.add('values', 'Types that cannot be resolved, whose values are guesses', name);
 }
 
-/** Returns a guess if another value of an unresolved type changes a run, or anything that decides its future. */
-export function guessOfUnresolvedType(app: App, run: TakenRun): Guess | undefined {
+/** Returns a guess if another value of an unresolved type avoids the violation, or may lead on from a stuck state. */
+export function guessOfUnresolvedType(app: App, { isStuck }: Suspect, run: TakenRun): Guess | undefined {
   if (unresolvedIn(app).length === 0) return undefined;
   const { input } = lastOf(run).state;
   const courseOf = (taken: TakenRun) =>
     valueText(
       taken.map(({ state, members, violations }) => [
-        app.keyOf({ ...state, input }),
-        members.map(({ result }) => result?.transitions),
+        isStuck && [app.keyOf({ ...state, input }), members.map(({ result }) => result?.transitions)],
         violations.map(({ kind, property, message }) => (kind === 'error' ? message : property)),
       ]),
     );
@@ -43,6 +42,7 @@ export function guessOfUnresolvedType(app: App, run: TakenRun): Guess | undefine
       if (others.some((other) => courseOf(runWith(other)) !== course))
         return {
           text: `a guess for ${name}, which cannot be resolved; give real values as the cases ${cases}`,
+          cases,
           choice,
         };
     }

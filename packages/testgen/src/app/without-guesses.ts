@@ -2,15 +2,14 @@ import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
-import { followSteps, lastOf } from './confirm.ts';
-import { emptyIdIn, guessOf } from './guesses.ts';
-import { hasUndescribedInput, undescribedStepsOf, undescribedValueOf } from './invented-values.ts';
+import { fillEmptyTexts } from './empty-texts.ts';
+import { guessOf } from './guesses.ts';
+import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
 import { isInStages } from './limits.ts';
-import { type Guess, type SearchOutcome, type Suspect, violationKey } from './search.ts';
+import type { Guess, SearchOutcome, Suspect } from './search.ts';
 import type { AppState } from './state.ts';
 import { inventedPayloadOf } from './step-payload.ts';
 import { startApp } from './transition.ts';
-import { withoutEmptyIds } from './unfit-parts.ts';
 
 const MAX_SEARCHES = 4;
 /** A repeated search may do this much more work than the first. */
@@ -37,11 +36,6 @@ export async function settleGuesses(
       // A run can be stuck only because a value was left out.
       if (known ? !known.guess : from !== app && suspect.isStuck) return [];
       const guess = from.offRecord(() => guessOf(from, suspect));
-      const certain = guess && from.offRecord(() => withFilledIds(from, suspect));
-      if (certain) {
-        suspects.set(key, certain);
-        return [];
-      }
       if (!known || !guess) suspects.set(key, { ...suspect, guess });
       return guess ?? [];
     });
@@ -67,25 +61,11 @@ export async function settleGuesses(
   if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
   // A stand-in has only one result, so the runs with it are not all runs.
   const blocked = [...avoided.values()].filter(
-    ({ repair, service }) => service || (repair && !passed.has(repair.cases)),
+    ({ repair, cases = '', service }) => service || (repair && !passed.has(cases)),
   );
   for (const { text } of avoided.values())
     app.assumptions.add('values', 'Guesses that were left out', text.split(';')[0]);
   return { suspects, states, runs, depth: covered, unavoidable: [...open, ...blocked], repeated };
-}
-
-/** Fills the empty ids in the steps of a suspect. Returns it if it keeps its violation, and then needs no guess. */
-function withFilledIds(app: App, suspect: Suspect): Suspect | undefined {
-  const run = followSteps(app, suspect.input, suspect.steps);
-  if (suspect.isStuck || suspect.seed !== undefined || !emptyIdIn(app, run)) return undefined;
-  const steps = [...suspect.steps];
-  for (const { index, step, field, value } of undescribedStepsOf(app, run))
-    if (value !== undefined) steps[index] = { ...step, [field]: withoutEmptyIds(value) };
-  const again = followSteps(app, suspect.input, steps);
-  const violation = lastOf(again).violations.find((each) => violationKey(each) === violationKey(suspect.violation));
-  if (!violation || again.length !== run.length) return undefined;
-  const filled = { ...suspect, violation, steps };
-  return guessOf(app, filled) ? undefined : filled;
 }
 
 /**
@@ -104,17 +84,20 @@ export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
 }
 
 /**
- * Returns an app without empty ids and the `avoided` guesses. A choice stays if it is the last of its event or result.
+ * Returns an app without the `avoided` guesses. A choice stays if it is the last of its event or result.
  * Adds to `passed` the keys of `cases` that still have a value after the repairs.
  */
 function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: Set<string>): App {
-  const { machine, options, budget } = original;
+  const { machine, budget } = original;
+  const { firstEvents } = [...avoided.values()].find((each) => each.firstEvents) ?? {};
+  const options = { ...original.options, ...(firstEvents && { cases: { ...original.options.cases, firstEvents } }) };
   const limitsWork = options.maxSeconds === undefined && !options.seeds;
   const app = new App(machine, options, limitsWork ? new Budget({ work: budget.spent + SPARE_WORK }) : budget);
   const repaired = (cases: string, value: unknown, state: AppState) => {
-    let values: readonly unknown[] = [withoutEmptyIds(value)];
-    for (const { repair } of avoided.values())
-      if (repair?.cases === cases) values = values.flatMap((each) => repair.apply(each, state));
+    let values: readonly unknown[] = [value];
+    for (const { repair, cases: key } of avoided.values())
+      if (repair && (key === cases || repair === fillEmptyTexts))
+        values = values.flatMap((each) => repair(each, state));
     if (values.length > 0) passed.add(cases);
     return values;
   };

@@ -10,14 +10,13 @@ import type { FieldValues } from './compose.ts';
 import { preferKeptKinds } from './computed-keys.ts';
 import { atStart } from './contexts.ts';
 import type { FieldConstraint } from './infer/constraints.ts';
-import { contextLookup } from './lookup.ts';
-import { ID_PATH } from './names.ts';
+import { contextLookup, heldKeysOf } from './lookup.ts';
 import { type ItemLimits, NewItems } from './new-items.ts';
 import { boundariesOf, Partition } from './partition.ts';
 import { proposePayloads } from './propose.ts';
 import { isDeclared, limitPayloads, proposalsOf, rankingOf } from './samples.ts';
 import type { PayloadSlot } from './slot.ts';
-import { hintsIn, leavesOf } from './vary.ts';
+import { leavesOf } from './vary.ts';
 
 /** The most outcomes of an event's guards that are each combined with all members of the partition. */
 const MAX_BASES = 4;
@@ -112,9 +111,11 @@ export class CheckSamples {
    */
   #keepId(values: readonly unknown[], context: unknown): void {
     if (this.#hasId || !this.#slot.isEvent || !this.#slot.model.usesContext) return;
-    const held = hintsIn(context).filter(Boolean);
+    const held = heldKeysOf(context);
+    // A field that takes its values from the context is a key, whatever its name.
+    const drawn = new Set(this.#constraints.flatMap(({ draw }) => draw(contextLookup(context))));
     const hasId = (value: unknown) =>
-      leavesOf(value, new Set()).some((part) => ID_PATH.test(part.path) && held.includes(part.value));
+      leavesOf(value, new Set()).some((part) => part.value && held.includes(part.value) && drawn.has(part.value));
     const first = values.filter(hasId).slice(0, 1);
     this.#hasId = first.length > 0;
     this.#slot.found.push(...first);

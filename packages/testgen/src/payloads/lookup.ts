@@ -1,3 +1,4 @@
+import { isPlain } from '@synod/protocol/internal/values';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { entryOf } from '../values/memoize.ts';
@@ -34,3 +35,14 @@ export const collectionKeys = (value: unknown): readonly unknown[] => {
   if (value instanceof Map || value instanceof Set) return [...value.keys()].slice(0, MAX_ELEMENTS);
   return (Array.isArray(value) ? value.map((_, index) => index) : Object.keys(value)).slice(0, MAX_ELEMENTS);
 };
+
+const MAX_HELD_DEPTH = 4;
+
+/** Lists what may identify an item of a context: the keys of its collections, and the texts and numbers in their items. */
+export function heldKeysOf(value: unknown, depth = 0): readonly unknown[] {
+  if (typeof value === 'number' || typeof value === 'string') return depth > 1 && value !== '' ? [value] : [];
+  if (depth === MAX_HELD_DEPTH || !(isPlain(value) || value instanceof Map || value instanceof Set)) return [];
+  const keys = depth === 0 || Array.isArray(value) ? [] : collectionKeys(value);
+  const parts = collectionValues(value).slice(0, depth === 0 ? Infinity : 2 * MAX_ELEMENTS);
+  return [...keys, ...parts.flatMap((part) => heldKeysOf(part, depth + 1))];
+}

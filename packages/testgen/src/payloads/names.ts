@@ -35,9 +35,6 @@ const NUMBERS: readonly (readonly [words: RegExp, plain: number, other: number])
   [/\b(amount|price|cost|total|balance|salary)\b/, 100, 250],
 ];
 
-/** Matches the path of a part that is an id, such as `.item.id`. */
-export const ID_PATH = /[._]id$|Id$/;
-
 /** Normalises `departDate`, `depart_date` and `DEPART-DATE` to the same words. */
 export const wordsOf = (name: string): string =>
   name

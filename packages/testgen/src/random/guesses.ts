@@ -4,6 +4,7 @@ import { pathOf, unlessThrown } from '@synod/statechart/internal';
 import { App } from '../app/app.ts';
 import { canSendNow } from '../app/callbacks.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
+import { withoutEmptyTexts } from '../app/empty-texts.ts';
 import { canFail } from '../app/failing-actors.ts';
 import { guessOf } from '../app/guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from '../app/invented-values.ts';
@@ -11,7 +12,6 @@ import { activeActorsOf } from '../app/member.ts';
 import type { AppState } from '../app/state.ts';
 import { titleOfActor } from '../app/step-payload.ts';
 import { startApp } from '../app/transition.ts';
-import { withoutEmptyIds } from '../app/unfit-parts.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { describeStimulus } from '../play/play.ts';
@@ -89,7 +89,7 @@ function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
 }
 
 /**
- * Returns a run with a text in place of each empty id that was inferred,
+ * Returns a run with a text in place of each empty one that was inferred,
  * and without the impossible events of callbacks.
  */
 export function withoutGuesses(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
@@ -99,9 +99,9 @@ export function withoutGuesses(settings: PropertyWalkOptions, { input, stimuli }
   const filled = possible.map((stimulus) => {
     const before = run[run.findIndex(({ step }) => step === stimulus) - 1];
     const invented = app && before && undescribedValueOf(app, before.state, stimulus);
-    return invented?.value ? { ...stimulus, [invented.field]: withoutEmptyIds(invented.value) } : stimulus;
+    return invented?.value ? { ...stimulus, [invented.field]: withoutEmptyTexts(invented.value) } : stimulus;
   });
-  return { input: app && hasUndescribedInput(app) ? withoutEmptyIds(input) : input, stimuli: filled };
+  return { input: app && hasUndescribedInput(app) ? withoutEmptyTexts(input) : input, stimuli: filled };
 }
 
 /** Takes a run in an app. There, each timer that fires during a wait is a step of its own. */

@@ -19,7 +19,7 @@ const search = (price: (args: { event: { selected: string; byId: Record<string, 
 it('takes an id that the record beside it lacks for a guess', async () => {
   const { verdict, warnings } = await search(({ event }) => (event.byId[event.selected] as { price: number }).price);
   expect(verdict, warnings.map(({ message }) => message).join()).toBe('holds');
-  expect(warnings.map(({ message }) => message).join()).toContain('ids that do not match the keys of byId');
+  expect(warnings.map(({ message }) => message).join()).toContain('an invented value (selected)');
 });
 
 it('reports a key that the code itself expects in a record', async () => {

@@ -24,7 +24,7 @@ describe('an invented index', () => {
   it('is a guess even if each index within the list takes another branch', async () => {
     const { failures, warnings } = await search(quiz(isFirst, points), { at: { kind: 'number' } });
     expect(failures).toEqual([]);
-    expect(warnings[0]?.message).toContain('an index that may be out of range (at)');
+    expect(warnings[0]?.message).toContain('an invented value (at)');
   });
 
   it.each([
@@ -73,7 +73,7 @@ it('does not blame a machine for the item of a list whose type is unknown', asyn
   });
   const { failures, warnings } = await search(machine, { marks: { kind: 'list', item: { kind: 'unknown' } } });
   expect(failures).toEqual([]);
-  expect(warnings[0]?.message).toContain('an inferred value (marks.0)');
+  expect(warnings[0]?.message).toContain('an invented value (marks.0)');
 });
 
 it('does not blame a machine that passes an untyped field on as an event', async () => {
@@ -84,5 +84,5 @@ it('does not blame a machine that passes an untyped field on as an event', async
   });
   const { failures, warnings } = await search(machine, { inner: { kind: 'unknown' } });
   expect(failures).toEqual([]);
-  expect(warnings[0]?.message).toContain('an inferred value (inner)');
+  expect(warnings[0]?.message).toContain('an invented value (inner)');
 });

@@ -32,7 +32,7 @@ describe('an error on an empty id', () => {
   const cases = { types: { events, actors: new Map(), notes: [] } } as never;
 
   it('is a warning that names the guess', async () => {
-    expect(await check(order(), { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'empty id') });
+    expect(await check(order(), { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'an empty text (orderId)') });
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     await checkMachine(order(), { cases });
@@ -71,8 +71,9 @@ describe('an error on a value that only its type allows', () => {
     ['an empty list', 'names', { kind: 'list', item: text }, ({ event }) => event.names[0].length],
     ['an invented text', 'sku', text, ({ event }) => PRICES[event.sku].net],
     ['a text', 'raw', text, ({ event }) => JSON.parse(event.raw)],
-  ])('is a warning for %s', async (guess, field, shape, use) => {
-    expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings: warning('guess', guess) });
+  ])('is a warning for %s', async (_, field, shape, use) => {
+    const warnings = warning('guess', `an invented value (${field})`);
+    expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings });
   });
 
   it.each<[string, object, (args: Args) => unknown]>([
@@ -174,7 +175,7 @@ describe('an error on data that the check cannot invent', () => {
     const entry = assign(({ context }: Args) => ({ days: Object.values<string>(context.range).map(format) }));
     const machine = chart({ a: { entry, on: { GO: 'b' } } }, ({ input }: Args) => ({ range: input }));
     const cases = { types: { ...types, input: objectOf('string', 'p', 'q') } } as never;
-    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'a date') });
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', '(p, q)') });
   });
 
   it('is a warning for a field of the type any', async () => {
@@ -189,7 +190,7 @@ describe('an error on data that the check cannot invent', () => {
     const pick = assign(({ event }: Args) => ({ note: NOTES.find(({ code }) => btoa(code) === btoa(event.name)) }));
     const machine = chart({ a: { on: { GO: { target: 'b', actions: [pick, readTitle] } } } });
     const cases = { types: { ...types, events: new Map([['GO', objectOf('string', 'name')]]) } } as never;
-    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'text') });
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', '(name)') });
   });
 
   it('is a warning after an action that the app provides later', async () => {
@@ -306,7 +307,7 @@ describe('a spawned actor', () => {
     const result = await check(
       createMachine({ context: ({ spawn }: Args) => ({ child: spawn(child, { id: 'child' }) }) }),
     );
-    expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'refuses') });
+    expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'events["SAVE"]') });
   });
 
   it.each([

@@ -15,10 +15,9 @@ const picker = (first: object = {}) =>
       waiting: { on: { OPEN: 'open' }, ...first },
       open: {
         on: {
-          PICK: [
-            { guard: ({ event }) => event.id === '', actions: assign({ isLost: true }) },
-            { actions: assign({ picks: ({ context }) => context.picks + 1 }) },
-          ],
+          PICK: {
+            actions: assign(({ context, event }) => (event.id ? { picks: context.picks + 1 } : { isLost: true })),
+          },
         },
       },
     },
@@ -33,7 +32,7 @@ describe('an empty id', () => {
   it('is a warning that names the cases to give', async () => {
     expect(await run(picker(), { properties })).toMatchObject({
       failures: [],
-      warnings: [expect.stringContaining('"Finds" is violated with an empty id; give real values as the cases events')],
+      warnings: [expect.stringContaining('"Finds" is violated with an empty text (id); give real values as the cases events')],
     });
   });
 
@@ -63,7 +62,7 @@ describe('an empty id', () => {
   it('lets propertyTest pass, which prints the warning', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     await propertyTest(picker(), { ...QUICK, properties });
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^synod: Warning: .* an empty id/)]]);
+    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^synod: Warning: .* an empty text/)]]);
     warn.mockRestore();
   });
 });

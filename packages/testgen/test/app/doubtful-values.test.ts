@@ -1,0 +1,119 @@
+/** @module-tag slow */
+
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { z } from 'zod';
+import { searchMachine } from '../../src/index.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: the types are given as shapes
+type Args = any;
+
+const objectOf = (fields: Record<string, string>) => ({
+  kind: 'object',
+  fields: new Map(Object.entries(fields).map(([key, kind]) => [key, { shape: { kind }, optional: false }])),
+});
+const typed = (events: Record<string, object>, actors = {}) => ({
+  types: { events: new Map(Object.entries(events)), actors: new Map(Object.entries(actors)), notes: [] },
+});
+const compile = (code: string) => new Function(`return ${code}`)();
+
+async function outcomeOf(machine: AnyStateMachine, options: Args = {}) {
+  const { verdict, warnings } = await searchMachine(machine, options);
+  return verdict === 'holds' && warnings.some(({ kind }) => kind === 'guess') ? 'warning' : verdict;
+}
+
+describe.each(['id', 'sku'])('a field named %s', (name) => {
+  const lookUp = `context.items.find((item) => item.${name} === event.${name}).price`;
+  const cart = (keys: unknown[], on = {}) =>
+    createMachine({
+      context: { items: keys.map((key) => ({ [name]: key, price: 4 })) },
+      on: { SHOW: { actions: assign({ shown: compile(`({ context, event }) => ${lookUp}`) }) }, ...on },
+    } as never);
+  const CLEAR = { actions: assign({ items: [] }) };
+
+  describe.each([
+    ['number', [101, 102]],
+    ['string', ['x', 'y']],
+  ])('of the type %s', (kind, keys) => {
+    const cases = typed({ SHOW: objectOf({ [name]: kind }) });
+
+    it('gives a warning for a key that no item has had', async () => {
+      expect(await outcomeOf(cart(keys), { cases })).toBe('warning');
+    });
+
+    it('gives a violation for the key of an item that has gone', async () => {
+      expect(await outcomeOf(cart(keys, { CLEAR }), { cases })).toBe('violated');
+    });
+  });
+
+  it.each([
+    ['warning', '!!context.value'],
+    ['violated', 'context.value !== ""'],
+  ])('gives "%s" for an empty text and the rule %s', async (outcome, rule) => {
+    const SET = { target: 'set', actions: assign({ value: compile(`({ event }) => event.${name}`) }) };
+    const machine = createMachine({ context: {}, initial: 'unset', states: { unset: { on: { SET } }, set: {} } });
+    const holds = compile(`({ value, context }) => value !== "set" || ${rule}`);
+    const cases = typed({ SET: objectOf({ [name]: 'string' }) });
+    expect(await outcomeOf(machine, { cases, properties: [{ name: 'Set', kind: 'always', holds }] })).toBe(outcome);
+  });
+});
+
+it.each([
+  ['a large number', 'event.count > 5 ? context.user.name : 0'],
+  ['a long text', 'event.text.length > 3 ? context.user.name : 0'],
+  ['a text that the code names', 'event.text === "last" ? context.items.at(-1).price : 0'],
+])('does not excuse a crash on the context because %s leads to it', async (_, code) => {
+  const actions = assign({ result: compile(`({ context, event }) => ${code}`) });
+  const machine = createMachine({ context: { user: undefined, items: [] }, on: { GO: { actions } } } as never);
+  expect(await outcomeOf(machine, { cases: typed({ GO: objectOf({ count: 'number', text: 'string' }) }) })).toBe(
+    'violated',
+  );
+});
+
+it.each([
+  ['warning', 'a library', () => z.email().parseAsync('a')],
+  ['violated', 'fetch', () => fetch('/')],
+])('gives "%s" for a handler that cannot take a plain Error from %s', async (outcome, _, code) => {
+  const onError = { target: 'failed', actions: assign({ count: ({ event }: Args) => event.error.issues.length }) };
+  const states = { busy: { invoke: { id: 'job', src: fromPromise(code as never), onError } }, failed: {} };
+  expect(await outcomeOf(createMachine({ context: {}, initial: 'busy', states } as never))).toBe(outcome);
+});
+
+describe('an event before the one that fills the context', () => {
+  const read = (key: string) => ({ actions: assign({ url: ({ context }: Args) => context.api[key] }) });
+  const INIT = { target: 'ready', actions: assign({ api: () => ({ help: '/help', home: '/' }) }) };
+  const page = (ready = {}, waiting = {}) =>
+    createMachine({
+      context: {},
+      initial: 'waiting',
+      on: { HELP: read('help'), HOME: { actions: assign({ url: ({ context }: Args) => context.api.home }) } },
+      states: { waiting: { on: { INIT, ...waiting } }, ready: { on: ready }, closed: {} },
+    } as never);
+
+  it('is one warning if the chart waits for that event', async () => {
+    expect(await searchMachine(page())).toMatchObject({
+      verdict: 'holds',
+      warnings: [{ firstEvents: ['INIT'], message: expect.stringContaining('before INIT, which sets "api"') }],
+    });
+  });
+
+  it.each([
+    ['another event leaves the first state', page({}, { CLOSE: 'closed' })],
+    ['the machine returns to the first state', page({ RESET: 'waiting' })],
+  ])('is one violation with advice if %s', async (_, machine) => {
+    const { failures } = await searchMachine(machine);
+    expect(failures.map(({ story }) => story.at(-1)?.at(-1))).toEqual([
+      expect.stringContaining('add firstEvents: ["INIT"]'),
+    ]);
+    expect((await searchMachine(machine, { cases: { firstEvents: ['INIT'] } })).verdict).toBe('holds');
+  });
+
+  it('does not hide the same crash after that event', async () => {
+    const { failures } = await searchMachine(page({ CLEAR: { actions: assign({ api: undefined }) } }));
+    expect(failures[0]?.steps).toMatchObject(['INIT', 'CLEAR', 'HELP'].map((type) => ({ send: { type } })));
+  });
+
+  it('is a violation if the cases let any event come first', async () => {
+    expect((await searchMachine(page(), { cases: { firstEvents: [] } })).verdict).toBe('violated');
+  });
+});
