@@ -29,6 +29,8 @@ export function emptyTextIn(app: App, { violation, isStuck }: Suspect, run: Take
   const steps = [...stepsOf(run)];
   const violates = (other: TakenRun) =>
     other.some(({ violations }) => violations.some((each) => violationKey(each) === violationKey(violation)));
+  // The end of a run does not show that a goal is missed.
+  const canTry = !isStuck && violates(run);
   const isExpected = ({ field, index = -1, runWith }: InventedSource, { replace }: Part) => {
     const takenIn = (each: TakenRun) => valueText(each[index + 1]?.members.map(({ result }) => result?.transitions));
     if (takenIn(runWith(replace(SPARE_TEXT))) !== takenIn(run)) return true;
@@ -38,7 +40,7 @@ export function emptyTextIn(app: App, { violation, isStuck }: Suspect, run: Take
   let guess: Guess | undefined;
   for (const source of inventedValuesOf(app, run)) {
     const paths = partsIn(source.value)
-      .filter((part) => part.value === '' && (isStuck || !isExpected(source, part)))
+      .filter((part) => part.value === '' && !(canTry && isExpected(source, part)))
       .map(({ path }) => path);
     if (paths.length === 0) continue;
     const filled = paths.reduce((whole, path) => partAt(whole, path)?.replace(SPARE_TEXT), source.value);
@@ -46,5 +48,5 @@ export function emptyTextIn(app: App, { violation, isStuck }: Suspect, run: Take
     else steps[source.index] = { ...(source.choice as (typeof steps)[number]), [source.field]: filled };
     guess ??= guessOfValue(source, paths, fillEmptyTexts, 'an empty text');
   }
-  return guess && (isStuck || !violates(followSteps(app, input, steps))) ? guess : undefined;
+  return guess && !(canTry && violates(followSteps(app, input, steps))) ? guess : undefined;
 }

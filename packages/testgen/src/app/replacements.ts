@@ -145,7 +145,8 @@ function untypedPartIn(error: RunError, source: InventedSource): Guess | undefin
   for (const part of [...outermost.filter((each) => isUntyped(shape, each)), ...fields]) {
     if (part.path === '.type' && type !== undefined) continue;
     const passes = (other: unknown, isFurther: boolean) => passesWith(error, source, part.replace(other), isFurther);
-    const others = part.path !== '' ? [{}, [], { type: 'an event' }] : type === undefined && field !== 'input' ? samples : [];
+    const others =
+      part.path !== '' ? [{}, [], { type: 'an event' }] : type === undefined && field !== 'input' ? samples : [];
     // Another error may only mean that the first value was the better one, unless the new value adds to it.
     const adds = part.value == null || isPlainObject(part.value);
     const isCause =

@@ -9,6 +9,7 @@ import { canFail } from '../app/failing-actors.ts';
 import { guessOf } from '../app/guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from '../app/invented-values.ts';
 import { activeActorsOf } from '../app/member.ts';
+import type { AppOptions } from '../app/options.ts';
 import type { AppState } from '../app/state.ts';
 import { titleOfActor } from '../app/step-payload.ts';
 import { startApp } from '../app/transition.ts';
@@ -35,14 +36,14 @@ export interface RunGuess {
  * Returns the app for the options of a walk.
  * Undefined if the values are no guesses, because they come from a protocol or from the user's own subject or payloads.
  */
-const appOf = memoizeWeak(({ subject, payloads }: PropertyWalkOptions): App | undefined => {
+const appOf = memoizeWeak(({ subject, payloads, properties }: PropertyWalkOptions): App | undefined => {
   const { options } = payloads as Partial<PayloadSource>;
   if (!options || subject.hosted || !modelOf(subject)) return undefined;
   const starts = payloads.inputs.map(splitInput);
   // A starting point is the user's choice, like a case.
   const inputs = starts.map(({ input }) => input);
   const cases = starts.some(({ from }) => from) ? { ...options, inputs, firstEvents: [] } : options;
-  return unlessThrown(() => new App(subject.machine, { cases }));
+  return unlessThrown(() => new App(subject.machine, { cases, properties } as AppOptions));
 });
 
 /** Returns the guess of a run. A violation that the analysis cannot follow has none, and so it stands. */

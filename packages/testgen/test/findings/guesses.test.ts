@@ -32,7 +32,10 @@ describe('an error on an empty id', () => {
   const cases = { types: { events, actors: new Map(), notes: [] } } as never;
 
   it('is a warning that names the guess', async () => {
-    expect(await check(order(), { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'an empty text (orderId)') });
+    expect(await check(order(), { cases })).toMatchObject({
+      verdict: 'holds',
+      warnings: warning('guess', 'an empty text (orderId)'),
+    });
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
     await checkMachine(order(), { cases });

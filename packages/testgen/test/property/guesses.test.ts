@@ -32,7 +32,9 @@ describe('an empty id', () => {
   it('is a warning that names the cases to give', async () => {
     expect(await run(picker(), { properties })).toMatchObject({
       failures: [],
-      warnings: [expect.stringContaining('"Finds" is violated with an empty text (id); give real values as the cases events')],
+      warnings: [
+        expect.stringContaining('"Finds" is violated with an empty text (id); give real values as the cases events'),
+      ],
     });
   });
 
