@@ -29,8 +29,11 @@ const always = (holds: (context: Picker) => boolean): MachineProperty[] => [
 const properties = always(({ isLost }) => !isLost);
 
 describe('an empty id', () => {
+  const PICK = { kind: 'object', fields: new Map([['id', { shape: { kind: 'string' }, optional: false }]]) };
+  const typed = { properties, values: { types: { events: new Map([['PICK', PICK]]), actors: new Map() } as never } };
+
   it('is a warning that names the cases to give', async () => {
-    expect(await run(picker(), { properties })).toMatchObject({
+    expect(await run(picker(), typed)).toMatchObject({
       failures: [],
       warnings: [
         expect.stringContaining('"Finds" is violated with an empty text (id); give real values as the cases events'),
@@ -39,7 +42,7 @@ describe('an empty id', () => {
   });
 
   it('is found after a timer too', async () => {
-    const { failures, warnings } = await run(picker({ on: {}, after: { 100: 'open' } }), { properties });
+    const { failures, warnings } = await run(picker({ on: {}, after: { 100: 'open' } }), typed);
     expect([failures.length, warnings?.length]).toEqual([0, 1]);
   });
 
@@ -54,7 +57,7 @@ describe('an empty id', () => {
   });
 
   it('neither hides a run without it, nor returns when that run is shrunk', async () => {
-    const options = { properties: always(({ isLost, picks }) => !isLost && picks < 4), length: 20 };
+    const options = { ...typed, properties: always(({ isLost, picks }) => !isLost && picks < 4), length: 20 };
     const { failure, warnings } = await run(picker(), options);
     expect([failure?.steps.at(-1)?.context, warnings]).toEqual([{ picks: 4 }, undefined]);
     const again = await run(picker(), { ...options, runs: 1, path: failure?.path ?? '' });
@@ -63,7 +66,7 @@ describe('an empty id', () => {
 
   it('lets propertyTest pass, which prints the warning', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    await propertyTest(picker(), { ...QUICK, properties });
+    await propertyTest(picker(), { ...QUICK, ...typed });
     expect(warn.mock.calls).toEqual([[expect.stringMatching(/^synod: Warning: .* an empty text/)]]);
     warn.mockRestore();
   });
