@@ -2,10 +2,12 @@
 
 export { valuePathText } from './model/app/changes.ts';
 export { eventLabel, STEP_OUTCOME_LABELS } from './model/app/outcome.ts';
+export { decodeWith, isTaggedValue } from './model/app/values.ts';
 export { activeStates } from './model/chart/active.ts';
 export { activeLeaves, pathToState, shortStateName, stateLabel, transitionsByRef } from './model/chart/lookup.ts';
 export { labelledChartOf } from './model/code/labels.ts';
 export type { NarratedStory, StoryLine } from './model/narrator/text.ts';
+export { RUN_ELEMENT_ID } from './model/saved-page.ts';
 export { shortEventName } from './model/store/record-text.ts';
 export { skewSchema } from './model/system/control-frame.ts';
 export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/controls.ts';

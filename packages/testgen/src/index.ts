@@ -9,6 +9,7 @@ export { installDom, loadMachine } from './load/machine.ts';
 export { CHART_OPERATORS } from './mutation/kinds.ts';
 export { type MutationOptions, type MutationReport, mutationScore } from './mutation/score.ts';
 export { createPayloads } from './payloads/create.ts';
+export type { MachineCases } from './payloads/machine-cases.ts';
 export type { PayloadOptions } from './payloads/options.ts';
 export { loadTypes } from './payloads/types/machine.ts';
 export { failingTests } from './play/failing.ts';

@@ -20,10 +20,19 @@ export { playableSteps } from './app/playable.ts';
 export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
 export { inspectRun, replayRun } from './app/replay.ts';
 export type { AppFailure, AppRun } from './app/result.ts';
+export { chosenInput } from './app/sampled.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/state.ts';
-export { PAYLOAD_FIELDS, titleOfActor } from './app/step-payload.ts';
+export {
+  casesKeyOf,
+  nameOfActor,
+  PAYLOAD_FIELDS,
+  payloadOfStep,
+  type StepPayload,
+  titleOfActor,
+} from './app/step-payload.ts';
 export { propertyNamesOf, strictFailureOf } from './app/summary.ts';
 export { startApp, takeAppStep } from './app/transition.ts';
+export { searchApp } from './check/check.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';
 export { generateClusterTestsAsync } from './cluster/generate.ts';
@@ -46,7 +55,9 @@ export { readSourceFiles } from './load/project/source-files.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
-export { type PayloadSource, payloadsThatThrow } from './payloads/create.ts';
+export { type PayloadSource, payloadsThatThrow, spaceOfSlot } from './payloads/create.ts';
+export { withoutType } from './payloads/events.ts';
+export { MAX_SAMPLE_LISTS } from './payloads/slot.ts';
 export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
@@ -88,11 +99,12 @@ export type { ReachabilityGoal } from './targets/tracker.ts';
 export { CaseCredentials, remarksOnSecrets, withCaseSecrets } from './values/case-credentials.ts';
 export { decodeReplayValue, encodeReplayValue } from './values/encode.ts';
 export { splitInput } from './values/guarded-input.ts';
-export { structuralKey } from './values/identity.ts';
+export { distinctByValue, structuralKey } from './values/identity.ts';
 export { displayValue, displayValueOnOneLine, literal } from './values/literal.ts';
 export { memoizeWeak } from './values/memoize.ts';
 export { realTime } from './values/real-time.ts';
 export { withActorPaths } from './values/refs.ts';
+export { eventDescriptorsOf } from './world/unhandled.ts';
 export { workObserver } from './world/work.ts';
 export type { WrittenFile } from './write/file.ts';
 export { credentialsOfSuite } from './write/file.ts';

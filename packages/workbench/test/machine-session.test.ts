@@ -32,3 +32,20 @@ it('follows a new tsconfig.json, the file that it extends, and the aliased modul
     await expect.poll(() => shown, { timeout: 60_000 }).toBe(event);
   }
 });
+
+it('follows the file of cases from its creation, and offers only the first event', async () => {
+  const folder = appFolder({
+    'door.mjs': `import { createMachine } from 'xstate';
+      export const door = createMachine({ on: { OPEN: { actions: 'ring' }, INIT: { actions: 'ring' } } });`,
+  });
+  const session = new MachineSession(join(folder, 'door.mjs'), {});
+  onTestFinished(() => session.stop());
+  let shown: string | undefined;
+  session.subscribe(({ problem, view }) => (shown = problem ?? view?.choices.map(({ label }) => label).join()));
+  await session.start();
+  expect(shown).toBe('OPEN,INIT');
+  for (const first of ['INIT', 'OPEN']) {
+    writeFileSync(join(folder, 'door.synod-cases.mjs'), `export const cases = { firstEvents: ['${first}'] };`);
+    await expect.poll(() => shown, { timeout: 60_000 }).toBe(first);
+  }
+});

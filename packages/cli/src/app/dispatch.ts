@@ -6,7 +6,7 @@ import { type Command, Option } from 'commander';
 import { casesOption, withSetupOption } from '../commands/machine-options.ts';
 
 const MACHINE_OR_FOLDER = ['maxEvents', 'maxValues', 'waits', 'complete', 'assumptions', 'lines'];
-const MACHINE_ONLY = ['properties', 'cases', 'outside', ...MACHINE_OR_FOLDER];
+const MACHINE_ONLY = ['properties', 'cases', 'writeCases', 'from', 'outside', ...MACHINE_OR_FOLDER];
 const SHARED = 'setup dom crashes drops maxDepth maxStates maxSeconds first trace save json strict draws'.split(' ');
 
 /** Adds the options with which `check` and `sim` take an ordinary machine. */

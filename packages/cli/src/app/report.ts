@@ -48,6 +48,21 @@ export const describeProblems = (report: AppReport, flags: AppCommandOptions): r
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
 ];
 
+/** Says where to give real values, if reports rest on doubtful ones. */
+export function adviceOnCases(reports: readonly AppReport[]): readonly string[] {
+  const doubtful = reports.filter(
+    ({ warnings, gaps }) => warnings.some(({ kind }) => kind === 'guess') || gaps.some((gap) => /\bcases\b/.test(gap)),
+  );
+  const paths = doubtful.flatMap(({ casesFile }) => (casesFile?.exists ? casesFile.path : []));
+  const bare = doubtful.find(({ casesFile }) => casesFile?.exists === false);
+  return forTerminal([
+    ...(paths.length > 0 ? [`Give the values that your app produces in ${paths.join(', ')}.`] : []),
+    ...(bare
+      ? [`For a file in which to give real values, run: synod check ${shellQuote(bare.module)} --write-cases`]
+      : []),
+  ]);
+}
+
 function describeProperty({ name, verdict }: AppResult['properties'][number]): readonly string[] {
   if (verdict === 'violated') return [];
   return [
@@ -61,6 +76,7 @@ export function describeAppReport(report: AppReport, options: AppOptions, flags:
   const isViolated = report.verdict === 'violated';
   return [
     ...problems,
+    ...adviceOnCases([report]),
     ...(problems.length > 0 ? [''] : []),
     ...describeAssumptions(report, flags.assumptions).map(dim),
     ...(isViolated ? [] : [`Reached ${countReached(report)} of the chart.`]),

@@ -11,7 +11,7 @@ import {
   loadingNotesOf,
   shownReport,
 } from '@synod/workbench/check/app';
-import { loadAppSource } from '@synod/workbench/load/app-source';
+import { type AppSource, loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { diagnosticsOf, printReport } from './diagnostics.ts';
@@ -30,17 +30,27 @@ export async function runAppCheck(
   if (flags.seed !== undefined && flags.seeds !== undefined) throw usageError('Give either --seed or --seeds.');
   const simulator = command === 'sim' && (await import('@synod/simulator/internal'));
   const random = simulator && { seeds: simulator.parseSeeds(String(flags.seeds ?? flags.seed ?? DEFAULT_SEEDS)) };
-  const source = await loadAppSource(module, flags);
+  if (flags.from !== undefined && !flags.writeCases)
+    throw usageError('--from fills a file of cases; add --write-cases.');
+  let source = await loadAppSource(module, flags);
   for (const note of loadingNotesOf(source)) output.remark(forTerminal(note));
   const { save: wanted = true } = flags;
   const save = wanted === true ? `synod-${command}-${fileNameOf(source)}.json` : wanted;
   const begun = performance.now();
-  const found = await interruptible((signal) => {
+  const found = await interruptible(async (signal) => {
     const status = createStatusLine(output);
     const onProgress = (states: number) =>
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
     const control = { ...random, signal, onProgress };
-    return checkAppSource(module, source, { ...flags, save }, control, output).finally(status.stop);
+    const check = (each: AppSource, file: typeof save = false) =>
+      checkAppSource(module, each, { ...flags, save: file }, control, output).finally(status.stop);
+    if (!flags.writeCases) return check(source, save);
+    const { writeCases } = await import('./cases/write.ts');
+    const written = await writeCases(source, flags, control, check).finally(status.stop);
+    source = written.source;
+    if (!source.casesFile?.exists) return { ...written.report, casesFile: source.casesFile };
+    output.remark(forTerminal(`Wrote ${source.casesFile.path}, and checked the machine with its cases.`));
+    return save && written.report.failures.length > 0 ? check(source, save) : written.report;
   });
   const report = shownReport(found, source, flags);
   await showModuleOutput();

@@ -27,7 +27,7 @@ const PROTOCOL_EXAMPLES = `
   synod check ./lease.ts --model small --strict --draws 10`;
 
 const FLAG_GROUPS = {
-  'For a machine:': '--properties --cases --outside --max-events --max-values --waits --complete',
+  'For a machine:': '--properties --cases --write-cases --from --outside --max-events --max-values --waits --complete',
   'Report, for a machine or a folder:': '--assumptions --lines',
   'Faults and limits, for a machine or a protocol:':
     '--crashes --drops --draws --max-depth --max-states --max-seconds --first',
@@ -65,6 +65,8 @@ export function addCheckCommand(program: Command): void {
     )
     .option('--duplicates <count>', "maximum number of duplicated messages; default: the model's", wholeNumber(0, 100));
   withAppOptions(addSearchOptions(command))
+    .option('--write-cases', 'write the values of the check to MODULE.synod-cases.ts, for you to edit')
+    .option('--from <recording>', 'for --write-cases: take the values from a saved page or a trace', parseFilePath)
     .option('--complete', 'demand a complete search: no bounds but yours, and never the verdict "passed"')
     .option('--no-trace', 'do not print counterexamples')
     .option(

@@ -5,7 +5,7 @@ import { type Command, Option } from 'commander';
 /** `--cases`: where the values for inputs and events come from. */
 export const casesOption = new Option(
   '--cases <module>',
-  'MODULE#EXPORT with cases, schemas or arbitraries for inputs, events and actors, or a JSON file with cases; default: the export "cases", if the module has one machine',
+  'MODULE#EXPORT with cases, schemas or arbitraries for inputs, events and actors, or a JSON file with cases; default: the export "cases" of a module with one machine, or MODULE.synod-cases.ts',
 ).argParser(parseFilePath);
 export const childrenOption = new Option('--no-send-to-children', 'send no events straight to child machines');
 export const valuesOption = new Option(

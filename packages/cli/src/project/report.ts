@@ -8,7 +8,15 @@ import type { MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { listAssumptions, summariseAssumptions } from '../app/assumptions.ts';
 import { type Diagnostic, diagnosticsOf } from '../app/diagnostics.ts';
-import { ASSUMPTIONS_HINT, describeGaps, describeProblems, dim, RULE_EXAMPLE, shownVerdictOf } from '../app/report.ts';
+import {
+  ASSUMPTIONS_HINT,
+  adviceOnCases,
+  describeGaps,
+  describeProblems,
+  dim,
+  RULE_EXAMPLE,
+  shownVerdictOf,
+} from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 
 export type MachineRow = FoundMachine & MachineOutcome;
@@ -51,6 +59,7 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
       ? formatTable([HEADER, ...machines.map(cellsOf)], (cells) => COLOURS[cells[2] as keyof typeof COLOURS])
       : forTerminal(`No file below ${folder} calls createMachine, and the folder has no specification of a protocol.`),
     ...(excluded.length > 0 ? [dim(`Left out as tests, stories or build output: ${excluded.join(', ')}.`)] : []),
+    ...adviceOnCases(checked),
     ...(bare > 0 ? [noRule, RULE_EXAMPLE] : []),
     verdictLine(verdict, [
       machines.length > 0

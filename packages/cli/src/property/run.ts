@@ -16,6 +16,7 @@ import {
   shownRun,
   whyUnknown,
 } from '@synod/testgen/internal';
+import { notesOnCases } from '@synod/workbench/load/cases-file';
 import { loadPropertySource, type PropertySource } from '@synod/workbench/load/property-source';
 import { fileNameOf, saveMachineRun } from '@synod/workbench/saved-runs/save';
 import { warnOfEffects } from '../generate/effects.ts';
@@ -34,7 +35,7 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
   warnOfEffects(source, output);
-  for (const note of describeLoading(source.subjects.module)) output.remark(forTerminal(note));
+  for (const note of [...describeLoading(source.subjects.module), ...notesOnCases(source)]) output.remark(forTerminal(note));
   const { length, real = false, errors, path, adapter, deadline } = options;
   const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
   output.remark(`${forTerminal(source.subject.machine.id)}: ${runs} runs of at most ${length} steps, seed ${seed}`);

@@ -52,7 +52,8 @@ function noteValues(app: App): void {
     }
   for (const { callers, payloads } of members.values()) {
     const { inputs, events, actors } = payloads.options ?? {};
-    for (const name of Object.keys({ ...(inputs && { 'the input': inputs }), ...events, ...actors }))
+    const given = Object.entries(actors ?? {}).flatMap(([name, lists]) => (Object.keys(lists).length > 0 ? name : []));
+    for (const name of [...Object.keys({ ...(inputs && { 'the input': inputs }), ...events }), ...given])
       assumptions.add('values', 'Given cases stand for all values of', actorTitle(name));
     for (const name of payloads.slots.namesWithSamplesLeftOut())
       assumptions.add('values', 'Guessed samples on which code throws were left out; give cases for', name);

@@ -51,7 +51,7 @@ export function inventedPayloadOf(app: App, state: AppState, step: AppStep): Ste
   return 'relay' in step && isLiteralSend(payload.member, payload.actor, step.event) ? undefined : payload;
 }
 
-const nameOfActor = ({ src, ref }: PureActorState): string => (src && !src.startsWith('xstate.') ? src : ref.id);
+export const nameOfActor = ({ src, ref }: PureActorState): string => (src && !src.startsWith('xstate.') ? src : ref.id);
 
 export const titleOfActor = (actor: PureActorState): string => actorTitle(nameOfActor(actor));
 

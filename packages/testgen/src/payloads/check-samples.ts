@@ -15,7 +15,7 @@ import { type ItemLimits, NewItems } from './new-items.ts';
 import { boundariesOf, Partition } from './partition.ts';
 import { proposePayloads } from './propose.ts';
 import { isDeclared, limitPayloads, proposalsOf, rankingOf } from './samples.ts';
-import type { PayloadSlot } from './slot.ts';
+import { MAX_SAMPLE_LISTS, type PayloadSlot } from './slot.ts';
 import { leavesOf } from './vary.ts';
 
 /** The most outcomes of an event's guards that are each combined with all members of the partition. */
@@ -50,8 +50,9 @@ export class CheckSamples {
 
   /** The limit does not cut off the partition, a value that a guard needs, or a declared one that throws. */
   in(context: unknown, limit: number): readonly unknown[] {
-    const { found } = this.#slot;
+    const { found, lists } = this.#slot;
     const samples = this.#fixed ?? this.#samplesIn(context, limit);
+    if (lists.size < MAX_SAMPLE_LISTS) lists.add(samples);
     return found.length === 0 ? samples : distinctByValue([...samples, ...found]);
   }
 

@@ -4,6 +4,8 @@ import type { PayloadModel } from './infer/model.ts';
 import type { PayloadSchema, PayloadValidator } from './schema/standard.ts';
 import type { PayloadSamples } from './types/values.ts';
 
+export const MAX_SAMPLE_LISTS = 100;
+
 /** Everything known about one payload: the input, an event type or an actor's result. */
 export interface PayloadSlot {
   readonly what: string;
@@ -23,6 +25,8 @@ export interface PayloadSlot {
   readonly errorClasses?: readonly string[];
   /** The values that a check has found for untried outcomes of guards, or keeps from an earlier state. */
   readonly found: unknown[];
+  /** The first lists of samples that a check has chosen for different contexts. */
+  readonly lists: Set<readonly unknown[]>;
   /** Keys of the values that were dropped because a guard or assignment throws on them. */
   readonly leftOut: Set<string>;
   readonly seed: number;

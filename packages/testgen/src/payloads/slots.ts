@@ -167,6 +167,7 @@ export class PayloadSlots {
       typed,
       named: typed && new Set(typed.named.map((value) => structuralKey(shape(value)))),
       found: [],
+      lists: new Set(),
       leftOut: new Set(),
       cached: new PayloadCache(this.#contexts),
     };

@@ -1,6 +1,6 @@
 import { describeLoading, installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
 import type { Output } from '@synod/terminal/output';
-import type { AppOptions } from '@synod/testgen';
+import type { AppOptions, AppResult } from '@synod/testgen';
 import {
   type AppFindings,
   type PayloadSource,
@@ -21,6 +21,8 @@ const LIMITS = ['maxValues', 'maxDepth', 'maxStates', 'maxSeconds', 'first', 'co
 export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | typeof LIMITS)[number]> {
   readonly properties?: string;
   readonly cases?: string;
+  readonly writeCases?: boolean;
+  readonly from?: string;
   readonly setup?: string;
   readonly dom?: boolean;
   readonly seed?: number;
@@ -44,6 +46,8 @@ export interface AppReport extends AppFindings {
   readonly strictFailure?: string;
   /** Whether the user has given properties. */
   readonly hasRules: boolean;
+  /** Absent if the machine has other cases. */
+  readonly casesFile?: AppSource['casesFile'];
   /** Remarks on how the machine was loaded. */
   readonly notes: readonly string[];
   readonly wallSeconds: number;
@@ -73,7 +77,8 @@ export async function checkAppSource(
   const { save } = flags;
   const begun = performance.now();
   const options = appOptionsOf(source, flags);
-  const result = await searchWithDomIfNeeded(source, { ...options, ...control });
+  const search = () => searchLoadedMachine(machine, source.subjects, { ...options, ...control });
+  const result = await withDomForSearch(source, control, search);
   const wallSeconds = (performance.now() - begun) / 1_000;
   const dom = isDomInstalled() && !source.subjects.needsDom && { dom: true };
   const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), ...dom, real: true };
@@ -97,6 +102,7 @@ export async function checkAppSource(
     omissions: omissionsOf(result, source),
     ...(strictFailure && { strictFailure }),
     hasRules,
+    casesFile: source.casesFile,
     notes: loadingNotesOf(source),
     wallSeconds,
   };
@@ -113,10 +119,13 @@ export function shownReport(report: AppReport, source: AppSource, flags: AppComm
 }
 
 /** If the start or a step misses a global that the project's DOM has, searches again with that DOM. */
-async function searchWithDomIfNeeded({ subject, subjects }: AppSource, options: AppOptions): Promise<AppFindings> {
-  const search = () => searchLoadedMachine(subject.machine, subjects, options);
+export async function withDomForSearch<T extends AppResult>(
+  { subjects }: AppSource,
+  { signal }: Pick<AppOptions, 'signal'>,
+  search: () => Promise<T>,
+): Promise<T> {
   const result = await withDomIfNeeded(subjects.module, search);
-  return !options.signal?.aborted && (await installDomFor(subjects.module, result.gaps)) ? search() : result;
+  return !signal?.aborted && (await installDomFor(subjects.module, result.gaps)) ? search() : result;
 }
 
 export const loadingNotesOf = ({ ignoresCases, notes, payloads, subjects }: AppSource): readonly string[] => [

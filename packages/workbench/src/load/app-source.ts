@@ -20,7 +20,9 @@ export async function loadAppSource(reference: string, given: PropertySourceOpti
   const loaded = (payloads as PayloadSource).options;
   const cases = { ...check.cases, ...loaded };
   const ignoresCases =
-    given.cases === undefined && Object.keys(asRecord(beside.cases)).some((key) => !(key in asRecord(loaded)));
+    given.cases === undefined &&
+    !source.casesFile?.exists &&
+    Object.keys(asRecord(beside.cases)).some((key) => !(key in asRecord(loaded)));
   if (check.properties && beside.properties && check.properties !== beside.properties)
     throw new SynodError(
       'CHECK_OPTIONS',

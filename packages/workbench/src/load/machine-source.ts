@@ -16,7 +16,9 @@ import {
   type TestSubject,
   withoutInternalIds,
 } from '@synod/testgen/internal';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
+import { type CasesFile, casesFileOf, notesOnCases } from './cases-file.ts';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */
@@ -29,6 +31,8 @@ export interface MachineSource {
   readonly isProtocol: boolean;
   /** The other exports of the machine's module. */
   readonly beside: ModuleExports;
+  /** Absent if the machine has other cases, which take precedence. */
+  readonly casesFile?: CasesFile | undefined;
   /** Remarks to print. */
   readonly notes: readonly string[];
 }
@@ -76,16 +80,22 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   const { machine, exports, file, name, isOnly, ...loading } = await loadMachine(text);
   checkExports(file, exports);
   const beside = isOnly ? exports.cases : undefined;
-  const given = ((cases === undefined ? beside : await loadCases(cases)) ?? {}) as PayloadOptions;
+  const hasOwn = cases !== undefined || beside !== undefined || asRecord(exports.check).cases !== undefined;
+  const casesFile = hasOwn ? undefined : casesFileOf(file, name, isOnly && !loading.isLocal);
+  const from = casesFile?.exists ? `${casesFile.path}#cases` : cases;
+  const given = ((from === undefined ? beside : await loadCases(from)) ?? {}) as PayloadOptions;
   const payloads = createPayloads(machine, { seed, types: await loadTypes(`${file}#${name}`, machine), ...given });
+  const subjects = { module: file, name, ...loading };
   return {
     subject: createSubject(machine),
     payloads,
     sometimes: [],
-    subjects: { module: file, name, ...loading },
+    subjects,
     isProtocol: false,
     beside: exports,
+    casesFile,
     notes: [
+      ...notesOnCases({ casesFile, subjects }),
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
       ...describeLoading(file),
       ...payloads.notes.map(withoutInternalIds),

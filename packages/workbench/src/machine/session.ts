@@ -12,6 +12,7 @@ import type {
 } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import { usageError } from '@synod/terminal/options';
+import { casesPathsOf } from '../load/cases-file.ts';
 import type { GlobalsOptions } from '../load/globals.ts';
 import { MachinePlayer, problemOf } from './player.ts';
 import { MachineProcess, SpareProcess } from './process.ts';
@@ -143,7 +144,8 @@ export class MachineSession implements MachineHost {
     if (!current) return;
     const { setup } = this.#globals;
     const modules = [current.machine.file, ...(setup === undefined ? [] : [setup])].map((file) => resolve(file));
-    const { files, configs } = await this.#scanner.ask('imports', modules);
+    const cases = [undefined, current.machine.name].flatMap((name) => casesPathsOf(modules[0] as string, name));
+    const { files, configs } = await this.#scanner.ask('imports', [...modules, ...cases]);
     this.#files.watch([...files, ...configs], this.#loadedAt);
     const { machines, paths } = await this.#scanner.ask('list', this.#target);
     this.#around.watch([...paths, ...files.map(dirname)], readAt);

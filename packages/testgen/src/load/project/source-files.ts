@@ -22,7 +22,7 @@ export interface SourceFiles {
 }
 
 export const COMPONENT = /\.(vue|svelte|astro)$/;
-const MODULE = /(?<!\.d)\.[cm]?[jt]sx?$/;
+const MODULE = /(?<!\.d|\.synod-cases)\.[cm]?[jt]sx?$/;
 const TEST_FILE = /\.(test|test-d|spec|stories|story|cy|e2e|bench)\.\w+$/;
 const TEST_FOLDER = /^(tests?|e2e|cypress|__\w+__)$/;
 /** Features can have these names too, so they mean build output only beside a `package.json`. */
