@@ -14,7 +14,7 @@ export const withStoreOptions = (command: Command): Command =>
   withTlsOptions(command.option('--json', 'print JSON').optionsGroup('Connection:'))
     .option('--data <directory>', 'data directory of the running cluster', parseDirectory, DEFAULT_DATA.kv)
     .option('--endpoint <url>', "URL of a node's API, instead of a data directory; repeatable", collectRepeated)
-    .option('--timeout <milliseconds>', 'how long to retry', wholeNumber(1, 3_600_000), 10_000)
+    .option('--timeout <milliseconds>', 'how long to retry, or to wait for data', wholeNumber(1, 3_600_000), 10_000)
     .optionsGroup('Options:');
 
 export const parseLeaseId = wholeNumber(1, Number.MAX_SAFE_INTEGER);
