@@ -12,6 +12,11 @@ const THROWS = moduleOf(`{ id: 'job', entry: function greet() {},
   on: { GO: { actions: assign(({ context }) => context.missing['100%']) } } }`);
 const UNREACHED = moduleOf(`{ id: 'door', initial: 'a', states: { a: { on: { GO: 'b' } }, b: {},
   lost: {} } }`);
+const closed = (target: string) =>
+  moduleOf(`{ id: 'door', initial: 'a', context: { isOpen: false }, states: { b: {}, a: { on: { GO: 'b',
+  TRY: { guard: ({ context }) => context.isOpen, target: '${target}' } } }, ${target === 'b' ? '' : 'c: {}'} } }`);
+const CRASHES = moduleOf(`{ context: { link: null }, on: { OPEN: { actions: assign({ link: {} }) },
+  CLOSE: { actions: ({ context }) => context.link.close() } } }`);
 
 function run(folder: string, args: readonly string[], env = {}) {
   const prelude = `data:text/javascript,Object.assign(process.env,${JSON.stringify(env)})`;
@@ -31,7 +36,9 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
 
   it('says what it has reached, and fails on the rest if the module is strict', async () => {
     const { code, out } = await check(`${UNREACHED}export const check = { strict: true };`);
-    expect(out).toContain('States not reached: door.lost.\n✗ The strict check fails on 1 unreached state.');
+    expect(out).toContain(
+      'Warning: No run reached the state door.lost.\n  at a.mjs:3\n✗ The strict check fails on 1 unreached state.',
+    );
     expect(out).toMatch(/reached 2 of 3 states and 1 of 1 transition/i);
     expect(code).toBe(1);
   });
@@ -40,12 +47,23 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
     [THROWS, [], 1, /^a.mjs:3: error: "No errors are thrown" is violated .*$/],
     [UNREACHED, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
     [UNREACHED, ['--strict'], 1, /^a.mjs:3: error: No run reached the state door.lost.$/],
+    [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: No run passed the guard of "a → b on TRY.*".$/],
+    [closed('c'), [], 0, /^a.mjs:3: warning: No run passed the guard of "a → c .*", or reached door.c behind it.$/],
+    [closed('c'), ['--max-events', '1'], 0, /^$/],
+    [CRASHES, [], 0, /^a.mjs:3: warning: The action .* context.link, .*$/],
     [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],
   ])('prints only the findings with --lines: case %#', async (text, flags, status, line) => {
     const { code, out, err } = await check(text, '--lines', ...flags);
     expect(out.trimEnd()).toMatch(line);
     expect(err).toContain('Verdict: ');
     expect(code).toBe(status);
+  });
+
+  it('gives no tick to a rule that a warning breaks, and lists a closed guard once', async () => {
+    const { out } = await check(CRASHES);
+    expect(out).not.toContain('✓ No errors');
+    expect(out).toMatch(/(! No errors are thrown:|1 rule) broken in a warning.*Verdict: holds .*1 rule broken in a/s);
+    expect((await check(closed('c'))).out).not.toMatch(/not (reached|taken):/);
   });
 
   it('calls a sample of the runs passed, unless --complete demands all', async () => {

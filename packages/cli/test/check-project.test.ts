@@ -121,5 +121,5 @@ it('gives each machine its own modules, globals, environment and aliases, althou
 
 it('names the states that no run reaches', async () => {
   const folder = appFolder({ 'a.mjs': moduleOf(SOUND.replace('b: {}', 'b: {}, refunded: {}')) });
-  expect((await synod('check', folder)).out).toMatch(/a\.mjs#app\nStates not reached: .*refunded/);
+  expect((await synod('check', folder)).out).toMatch(/a\.mjs#app\nWarning: No run .*refunded/);
 });

@@ -6,10 +6,12 @@ export { allChoices } from './app/choices.ts';
 export { followSteps, withTimes } from './app/confirm.ts';
 export {
   contextsOf,
+  countBrokenRules,
   countReached,
   describeAppFailure,
   describeAssumption,
   describeReach,
+  describeRule,
   describeStory,
   describeUnreached,
   differingFields,

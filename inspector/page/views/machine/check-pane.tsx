@@ -43,12 +43,17 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
         {warning}
       </p>
     ))}
-    {check.verdict === 'holds' && isCurrent && (
+    {check.brokenRules && isCurrent && check.verdict !== 'violated' && (
+      <p class="finding warning">
+        <strong>{check.brokenRules} below.</strong> Reached {check.reached}.
+      </p>
+    )}
+    {check.verdict === 'holds' && isCurrent && !check.brokenRules && (
       <p class="finding">
         <strong>No rule is violated under the assumptions below.</strong> Reached {check.reached}.
       </p>
     )}
-    {check.verdict === 'passed' && isCurrent && (
+    {check.verdict === 'passed' && isCurrent && !check.brokenRules && (
       <p class="finding">
         <strong>Passed: the runs taken violate no rule, but the search was not complete.</strong> Reached{' '}
         {check.reached}.

@@ -151,6 +151,8 @@ export interface MachineCheck {
   readonly optionWarnings?: readonly string[];
   readonly strictFailure?: string | undefined;
   readonly rules: readonly string[];
+  /** How many rules only the run of a warning breaks, in words. */
+  readonly brokenRules?: string | undefined;
   readonly assumptions: readonly string[];
   readonly gaps: readonly string[];
   readonly findings: readonly MachineFinding[];

@@ -20,8 +20,15 @@ export interface Diagnostic {
   readonly details?: readonly string[];
 }
 
+/** The warnings of a report, with those about the parts of the chart that no run has reached. */
+export const warningsOf = (report: AppReport): readonly AppReport['warnings' | 'omissions'][number][] => [
+  ...report.warnings,
+  ...report.omissions.filter(({ kind }) => kind !== 'gap'),
+];
+
 export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: AppReport): readonly Diagnostic[] {
   const severity = strictFailure === undefined ? 'warning' : 'error';
+  const severities = { gap: 'error', unreached: severity, untaken: 'warning' } as const;
   return [
     ...failures.map((failure): Diagnostic => {
       const [message = '', ...details] = describeAppFailure(failure);
@@ -36,7 +43,7 @@ export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: 
         details: describeStory(story),
       }),
     ),
-    ...omissions.map(({ kind, ...rest }): Diagnostic => ({ severity: kind === 'gap' ? 'error' : severity, ...rest })),
+    ...omissions.map(({ kind, ...rest }): Diagnostic => ({ severity: severities[kind], ...rest })),
   ].map((each) => ({ ...each, message: withoutInternalIds(each.message) }));
 }
 

@@ -2,11 +2,13 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, paint, shellQuote, successLine } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  countBrokenRules,
   countReached,
   DEFAULT_RUN_LENGTH,
   describeAppFailure,
   describePropertyExplanation,
   describeReach,
+  describeRule,
   describeStory,
   describeUnreached,
   withoutInternalIds,
@@ -14,6 +16,7 @@ import {
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
 import { listAssumptions, summariseAssumptions } from './assumptions.ts';
+import { warningsOf } from './diagnostics.ts';
 
 export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 
@@ -39,12 +42,19 @@ function describeAssumptions({ runs, states, steps, assumptions }: AppResult, is
   ];
 }
 
+/** Leaves out the states and transitions that have a warning. */
+const unexplained = (report: AppReport): AppResult => ({
+  ...report,
+  ...(report.omissions.some(({ kind }) => kind === 'unreached') && { unreached: [] }),
+  untaken: report.untaken.filter((title) => !report.omissions.some(({ transition }) => transition === title)),
+});
+
 /** Formats what the user must act on, most important first. */
 export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
   ...describeFindings(report, flags),
   ...describeGaps(report),
   // After a violation, the search may have ended before it could reach a state.
-  ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(report).map(withoutInternalIds))),
+  ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)).map(withoutInternalIds))),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
 ];
 
@@ -63,11 +73,11 @@ export function adviceOnCases(reports: readonly AppReport[]): readonly string[] 
   ]);
 }
 
-function describeProperty({ name, verdict }: AppResult['properties'][number]): readonly string[] {
+function describeProperty(property: AppResult['properties'][number]): readonly string[] {
+  const [{ verdict, isBrokenInWarning }, text] = [property, describeRule(property)];
   if (verdict === 'violated') return [];
-  return [
-    verdict === 'unknown' ? `? ${name}` : successLine(verdict === 'passed' ? `${name} (in the runs taken)` : name),
-  ];
+  if (isBrokenInWarning) return [`${paint('yellow', '!', process.stdout)} ${text}`];
+  return [verdict === 'unknown' ? `? ${text}` : successLine(text)];
 }
 
 /** Formats the result of one machine. */
@@ -91,14 +101,11 @@ export const shownVerdictOf = ({ verdict, runs }: AppResult): AppResult['verdict
   runs && verdict === 'holds' ? 'passed' : verdict;
 
 /** Formats the violations and the warnings, each with its place and its run. */
-function describeFindings(
-  { failures, warnings }: AppReport,
-  { trace, setup, dom }: AppCommandOptions,
-): readonly string[] {
+function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOptions): readonly string[] {
   const globals = `${setup === undefined ? '' : ` --setup ${shellQuote(setup)}`}${dom ? ' --dom' : ''}`;
   const placeLine = ({ file, line }: { file: string; line: number }) => forTerminal(`  at ${file}:${line}`);
   return [
-    ...failures.flatMap((failure) => {
+    ...report.failures.flatMap((failure) => {
       const [verdict = '', ...story] = forTerminal(describeAppFailure(failure));
       const replay = failure.replay && `synod replay ${shellQuote(failure.replay)}${globals}`;
       const next = replay ? [`  See it:  ${replay} --inspect`, `  Keep it: ${replay} --as-test race.test.ts`] : [];
@@ -109,18 +116,20 @@ function describeFindings(
         ...next.map(dim),
       ];
     }),
-    ...warnings.flatMap((warning) => [
+    ...warningsOf(report).flatMap((warning) => [
       `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(withoutInternalIds(warning.message))}`,
       placeLine(warning),
-      ...(trace === false ? [] : forTerminal(describeStory(warning.story))),
+      ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
     ]),
   ];
 }
 
 function describeVerdict(result: AppReport, options: AppOptions): string {
-  const { verdict, runs, states, gaps, warnings } = result;
+  const { verdict, runs, states, gaps } = result;
+  const warnings = warningsOf(result);
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
   return verdictLine(shownVerdictOf(result), [
+    countBrokenRules(result.properties),
     verdict === 'passed' && 'not a complete search',
     describeReach(result),
     runs && options.seeds

@@ -2,12 +2,12 @@ import { truncateText } from '@synod/protocol/internal/trace';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
 import type { FoundMachine, ProjectMachines } from '@synod/testgen/internal';
-import { countReached, describeReach } from '@synod/testgen/internal';
+import { countBrokenRules, countReached, describeReach } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import type { MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { listAssumptions, summariseAssumptions } from '../app/assumptions.ts';
-import { type Diagnostic, diagnosticsOf } from '../app/diagnostics.ts';
+import { type Diagnostic, diagnosticsOf, warningsOf } from '../app/diagnostics.ts';
 import {
   ASSUMPTIONS_HINT,
   adviceOnCases,
@@ -49,7 +49,7 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
     return length > 0 ? `${length} ${name === 'holds' && length > 1 ? 'hold' : name}` : [];
   });
   const checked = machines.filter((each) => each.verdict !== 'unchecked');
-  const warnings = checked.flatMap((each) => each.warnings).length;
+  const warnings = checked.flatMap(warningsOf).length;
   const bare = checked.filter(({ hasRules }) => !hasRules).length;
   const noRule = `Only the built-in rules were checked for ${countWithNoun(bare, 'machine')}. Export your own beside a machine:`;
   return [
@@ -65,6 +65,7 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
       machines.length > 0
         ? `${countWithNoun(machines.length, 'machine')}: ${counts.join(', ')}`
         : `no machine in ${countWithNoun(files, 'source file')}`,
+      countBrokenRules(checked.flatMap(({ properties }) => properties)),
       warnings > 0 && countWithNoun(warnings, 'warning'),
       flags.maxEvents !== undefined && `at most ${countWithNoun(flags.maxEvents, 'event')} in a run`,
       checked.length > 0 && 'under the assumptions above',
@@ -77,7 +78,7 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
 function urgencyOf(row: MachineRow): number {
   if (row.verdict === 'violated') return 3;
   if (row.verdict === 'unchecked' || row.verdict === 'unknown' || failsStrictly(row)) return 2;
-  return row.warnings.length > 0 ? 1 : 0;
+  return warningsOf(row).length > 0 ? 1 : 0;
 }
 
 function describeAssumptions(rows: readonly (FoundMachine & AppReport)[], flags: AppCommandOptions): readonly string[] {
@@ -110,6 +111,6 @@ function cellsOf(row: MachineRow): readonly string[] {
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');
   const reason = violated
     ? truncateText(`violates ${violated}`, REASON_WIDTH)
-    : (describeReach(row) ?? firstClause(describeGaps(row)[0]));
-  return [...start, formatCount(row.states), String(row.warnings.length), reason || `reached ${countReached(row)}`];
+    : (describeReach(row) ?? (firstClause(describeGaps(row)[0]) || countBrokenRules(row.properties)));
+  return [...start, formatCount(row.states), String(warningsOf(row).length), reason || `reached ${countReached(row)}`];
 }

@@ -15,6 +15,7 @@ import { Assumptions } from './assumptions.ts';
 import { AppCoverage } from './coverage.ts';
 import { budgetOf, isInStages, maxItemsOf } from './limits.ts';
 import { AppMember, indexOfActor } from './member.ts';
+import { missingKeyOf } from './missing-reads.ts';
 import {
   type AppOptions,
   type AppProperty,
@@ -194,6 +195,8 @@ export class App {
     if (due.length > 0) parts.push(`d${due.length}`);
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
+    for (const { open } of worlds.values())
+      for (const { ref, snapshot } of open.actors.values()) parts.push(missingKeyOf(ref.logic, snapshot));
     for (const [{ name }, steps] of awaited) parts.push(`p${id(name)},${steps}`);
     for (const { from, to, event, create, isOptional, isAtRisk } of messages)
       parts.push(`m${[from.name, to.name, event, create, isOptional, isAtRisk].map(id)}`);
@@ -232,7 +235,7 @@ export class App {
       constantsComparedIn(predicatesOf(this.properties)),
     );
     member.onDecision = (call) => this.coverage.addDecision(call);
-    member.decides = (owner, field) => this.relevance.decides(owner, field);
+    member.decides = (owner, field, key) => this.relevance.decides(owner, field, key);
     member.onEvent = (ref, event, sample) => this.relevance.noteEvent(ref, event, sample);
     this.members.set(member.name, member);
     return member;

@@ -19,6 +19,8 @@ import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import { noteStandIns } from './stand-ins.ts';
 import { inventedPayloadOf, titleOfActor } from './step-payload.ts';
 
+export const SKIPPED = { actions: 'Custom actions that were not run', actors: 'Actors that were not run' };
+
 /** Records the assumptions that only a finished search shows. */
 export function noteAssumptions(app: App): void {
   noteEvents(app);
@@ -69,12 +71,12 @@ function noteCode(app: App): void {
   for (const name of [...coverage.skippedActions].sort()) {
     const actions = skipped.filter((action) => actionTitle(action.name) === name);
     for (const action of actions.length > 0 ? actions : [undefined])
-      assumptions.add('code', 'Custom actions that were not run', name, action);
+      assumptions.add('code', SKIPPED.actions, name, action);
   }
   for (const { worlds } of coverage.landmarks)
     for (const actor of [...worlds.values()].flatMap(activeActorsOf))
       if (actor.kind !== 'machine' && actor.kind !== 'transition')
-        assumptions.add('code', 'Actors that were not run', titleOfActor(actor), actor.ref);
+        assumptions.add('code', SKIPPED.actors, titleOfActor(actor), actor.ref);
   if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
 }
 

@@ -2,45 +2,40 @@ import { invocationsOf, isMachine, machineAndDescendants } from '@synod/statecha
 import type { AnyStateMachine } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import { chartIndexOf, type IndexedTransition, idsOf } from '../targets/chart-index.ts';
-import { transitionTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
-import { isCompleteDemanded } from './limits.ts';
-import { statesBelow } from './reach.ts';
+import { statesBelow, untakenTitle } from './reach.ts';
 
 const MAX_NAMED = 3;
 
 const listOf = (ref: string): string => ref.replace(/\[\d+\]$/, '');
 const stateIdsOf = (machine: AnyStateMachine) => idsOf(statesBelow(chartIndexOf(machine).root));
 
-/**
- * Returns a gap if most states lie behind guards that have had only one result.
- * A user who gives rules, cases or limits may intend that. A complete search then counts only guards on samples.
- */
-export function gapOfClosedGuards(app: App, isComplete: boolean): string | undefined {
-  const { coverage, machines, options, properties } = app;
-  const { inputs, events, actors, callers } = options.cases ?? {};
-  const hasCases = Boolean(inputs ?? events ?? actors ?? callers ?? options.outside ?? options.deploy);
-  const mayIntend = isComplete && (properties.length > 0 || hasCases || isCompleteDemanded(options));
+/** Lists the untaken transitions that a guard with only one result keeps closed: their own, or one before them. */
+export function closedGuardsOf(app: App) {
+  const { coverage, machines } = app;
+  const settled = [...coverage.decisions].filter(([, { outcomes }]) => outcomes.size === 1);
   const unsampled = coverage.missingOutcomes.filter(({ isRuledOut }) => !isRuledOut);
-  const closed = [...coverage.decisions]
-    .filter(([, { outcomes }]) => outcomes.size === 1)
-    .map(([decision]) => decision)
-    .filter((each) => !mayIntend || unsampled.some(({ decision }) => decision === each));
-  const blocked = machines.flatMap((machine) =>
+  return machines.flatMap((machine) =>
     coverage.chart.untakenIn(machine).flatMap((untaken) => {
-      const guards = closed.filter((each) => listOf(each.place) === listOf(untaken.transition.ref));
-      const hidden = guards.length > 0 ? statesBehind(app, machine, untaken) : [];
-      const causes = unsampled.filter(({ decision }) => guards.includes(decision)).map(({ text }) => text);
-      return hidden.length > 0 ? { title: transitionTitle(chartIndexOf(machine), untaken), hidden, causes } : [];
+      const { ref } = untaken.transition;
+      const guards = settled.filter(([each]) => each.machine.id === machine.id && listOf(each.place) === listOf(ref));
+      if (guards.length === 0) return [];
+      const neverPasses = guards.some(([{ place }, { outcomes }]) => place === ref && outcomes.has(false));
+      const cause = unsampled.find(({ decision }) => guards.some(([each]) => each === decision))?.text;
+      const [title, hidden] = [untakenTitle(machine, untaken, machines), statesBehind(app, machine, untaken)];
+      return { machine, ref, title, hidden, neverPasses, cause };
     }),
   );
+}
+
+/** Returns a gap if most states lie behind guards that another sample might open. */
+export function gapOfClosedGuards(app: App): string | undefined {
+  const blocked = closedGuardsOf(app).filter(({ cause, hidden }) => cause && hidden.length > 0);
   const count = new Set(blocked.flatMap(({ hidden }) => hidden)).size;
-  const total = machines.flatMap(stateIdsOf).length;
+  const total = app.machines.flatMap(stateIdsOf).length;
   if (2 * count <= total) return undefined;
   const named = blocked.sort((a, b) => b.hidden.length - a.hidden.length).slice(0, MAX_NAMED);
-  const [cause] = named.flatMap(({ causes }) => causes);
-  const advice = cause ? `No sample makes ${cause}.` : 'Give cases that lead there.';
-  return `Guards hide ${count} of ${total} states, because no run takes ${named.map(({ title }) => `"${title}"`).join(' or ')}. ${advice}`;
+  return `Guards hide ${count} of ${total} states, because no run takes ${named.map(({ title }) => `"${title}"`).join(' or ')}. No sample makes ${named[0]?.cause}.`;
 }
 
 /** Returns the unreached states to which a transition leads, with those of the machines that they invoke. */

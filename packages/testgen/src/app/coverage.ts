@@ -16,6 +16,7 @@ import { actionTitle } from '../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { RepeatedQuestion } from '../world/skipped-code.ts';
 import { type DecisionRecord, type MissingOutcome, recordCondition } from './decisions.ts';
+import { MissingReads } from './missing-reads.ts';
 import { ChartReach } from './reach.ts';
 import { type AppState, actorsIn, type MemberStep } from './state.ts';
 import { WaitingRuns } from './waiting-runs.ts';
@@ -41,6 +42,7 @@ export class AppCoverage {
   readonly firstDelays = new Map<string, number>();
   readonly chart = new ChartReach();
   readonly waiting = new WaitingRuns();
+  readonly missingReads = new MissingReads();
   /** Asks whether the code of an actor can send. A search that starts again has lost the answers with its gaps. */
   readonly sendQuestion = new RepeatedQuestion();
   readonly skippedActions = new Set<string>();

@@ -215,6 +215,19 @@ export function describeReach({ verdict, depth, gaps, warnings, runs }: AppResul
   return verdict === 'unknown' && !runs && bounds.length > 0 ? `no violation in runs ${bounds.join(', ')}` : undefined;
 }
 
+/** Formats a property with what limits its verdict. */
+export function describeRule({ name, verdict, isBrokenInWarning, caveat }: AppResult['properties'][number]): string {
+  if (isBrokenInWarning && verdict !== 'violated') return `${name}: broken in a warning above`;
+  const limits = [verdict === 'passed' && 'in the runs taken', caveat].filter(Boolean);
+  return limits.length > 0 ? `${name} (${limits.join('; ')})` : name;
+}
+
+/** Counts the properties that only a warning breaks. Undefined if there are none. */
+export function countBrokenRules(properties: AppResult['properties']): string | undefined {
+  const { length } = properties.filter(({ verdict, isBrokenInWarning }) => isBrokenInWarning && verdict !== 'violated');
+  return length > 0 ? `${counted(length, 'rule')} broken in a warning` : undefined;
+}
+
 /** Counts the reached parts of the charts: `3 of 4 states and 5 of 5 transitions`. */
 export const countReached = ({ reached: { states, transitions } }: AppResult): string =>
   `${states.reached} of ${counted(states.total, 'state')} and ${transitions.reached} of ${counted(transitions.total, 'transition')}`;

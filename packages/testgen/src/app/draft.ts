@@ -187,6 +187,7 @@ export class AppDraft {
     from.tellsParent ||= told.some(({ path }) => path === PARENT);
     for (const { path, event, isStopped } of sent) {
       if (event.type !== received) this.#app.noteSent(from, event.type, path);
+      this.#app.coverage.used.add(NO_STOPPED_RECEIVERS);
       if (!isStopped) continue;
       const message = `"${event.type}" is sent to ${actorTitle(path) || from.machine.id}, which has stopped.`;
       this.violations.push({ property: NO_STOPPED_RECEIVERS, kind: 'stopped', message, place: event.type });

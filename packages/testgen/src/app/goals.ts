@@ -41,6 +41,7 @@ export function goalsOf(app: App, state: AppState): readonly Goal[] {
   if ([...state.worlds.values()].some(({ open, status }) => status === 'active' && open.timers[0]?.dueMs === 0))
     goals.push(BUSY_LOOP);
   const deadlock = !app.options.ignore?.includes('deadlock') && state.down.length === 0 && deadlockOf(state);
+  if (deadlock) app.coverage.used.add(NO_DEADLOCK);
   return deadlock ? [...goals, deadlock] : goals;
 }
 

@@ -8,7 +8,7 @@ const DEFAULT_WORK = 500_000;
 export const AFTER_VIOLATION = { states: DEFAULT_MAX_STATES / 10, work: DEFAULT_WORK / 10 };
 
 /** Whether the user asks for all runs within limits, rather than for an answer with the default amount of work. */
-export const isCompleteDemanded = ({ complete, maxEvents, maxDepth, maxStates, maxSeconds }: AppOptions): boolean =>
+const isCompleteDemanded = ({ complete, maxEvents, maxDepth, maxStates, maxSeconds }: AppOptions): boolean =>
   complete === true || (maxEvents ?? maxDepth ?? maxStates ?? maxSeconds) !== undefined;
 
 export const isInStages = (options: AppOptions): boolean => !options.seeds && !isCompleteDemanded(options);

@@ -12,7 +12,7 @@ import type { MemberStep } from './state.ts';
 export function takeMemberStep(member: AppMember, before: MemberStep['world'], input: MemberInput): MemberStep {
   try {
     const { world, result } = member.take(before, input);
-    if (world.status !== 'error') return { member, input, world, result };
+    if (world.status !== 'error') return { member, input, world, result, skipped: member.skippedCalls };
     const place = input.action.kind === 'fail' ? input.action.path : '';
     const src = before && activeActorsOf(before).find(({ path }) => path === place)?.src;
     const isUnnamed = actorTitle(place) !== place && src?.startsWith('xstate.') === false;

@@ -67,13 +67,24 @@ export class ChartReach {
     return machines.reduce((sum, machine) => sum + this.#of(machine).taken.size, 0);
   }
 
+  /** Lists the outermost states that no run has entered. */
+  unreachedIn(machines: readonly AnyStateMachine[]) {
+    return machines.flatMap((machine) => {
+      const [entered, child] = [this.enteredIn(machine), nameOfChild(machine, machines)];
+      return [...chartIndexOf(machine).states.values()]
+        .filter(({ state, parent }) => !entered.has(state.id) && (!parent || entered.has(parent.state.id)))
+        .filter(({ state }) => state.kind !== 'history')
+        .map((state) => ({ machine, state, id: state.state.id, title: stateTitle(state, child) }));
+    });
+  }
+
   /** Counts the reached parts of the charts, and names the rest. The first machine is the checked one. */
   summary(
     machines: readonly AnyStateMachine[],
   ): Pick<AppResult, 'reached' | 'unreached' | 'unreachedTitles' | 'untaken'> {
     const states = { reached: 0, total: 0 };
     const transitions = { reached: 0, total: 0 };
-    const titles: { id: string; title: string }[] = [];
+    const titles = this.unreachedIn(machines).map(({ id, title }) => ({ id, title }));
     const untaken: string[] = [];
     for (const machine of machines) {
       const index = chartIndexOf(machine);
@@ -85,12 +96,7 @@ export class ChartReach {
       states.reached += all.filter(isEntered).length;
       transitions.total += index.transitions.size;
       transitions.reached += index.transitions.size - missed.length;
-      const child = machine === machines[0] || machine.config.id ? undefined : nameOfChild(machine, machines);
-      for (const each of [index.root, ...all])
-        if (!isEntered(each) && (!each.parent || isEntered(each.parent)))
-          titles.push({ id: each.state.id, title: stateTitle(each, child) });
-      const prefix = machine === machines[0] ? '' : `${child ?? machine.id}: `;
-      for (const each of missed) if (isEntered(each.source)) untaken.push(prefix + transitionTitle(index, each));
+      for (const each of missed) if (isEntered(each.source)) untaken.push(untakenTitle(machine, each, machines));
     }
     return {
       reached: { states, transitions },
@@ -108,8 +114,13 @@ export class ChartReach {
   }
 }
 
-/** Names a machine by its key in its parent's `actors`, or by its invocation. */
+export const untakenTitle = (machine: AnyStateMachine, each: IndexedTransition, machines: readonly AnyStateMachine[]) =>
+  (machine === machines[0] ? '' : `${nameOfChild(machine, machines) ?? machine.id}: `) +
+  transitionTitle(chartIndexOf(machine), each);
+
+/** Names a child without an id by its key in its parent's `actors`, or by its invocation. */
 function nameOfChild(child: AnyStateMachine, machines: readonly AnyStateMachine[]): string | undefined {
+  if (child === machines[0] || child.config.id) return undefined;
   const named = machines.flatMap((parent) => [
     ...Object.entries(parent.implementations.actors),
     ...invocationsOf(parent).map(({ id, logic }) => [actorTitle(id), logic] as const),

@@ -24,10 +24,12 @@ import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { FunctionFlow } from '../relevance/function-flow.ts';
 import { addWithOrigins, MachineFlow, type ReceivedEvents, type UsedFunction } from '../relevance/machine-flow.ts';
 import { Projection } from '../relevance/projection.ts';
+import { mayReadKey } from '../summary/summary.ts';
 import { orderedKey } from '../values/identity.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import type { StateKeys } from '../world/key.ts';
 import type { LazySubjectState } from '../world/world.ts';
+import { missingKeyOf } from './missing-reads.ts';
 import type { AppOptions, AppSnapshot } from './options.ts';
 import type { MemberStep } from './state.ts';
 
@@ -89,12 +91,15 @@ export class Relevance {
     return this.#projections.get(machine)?.of(context) ?? context;
   }
 
-  /** Whether some part of a context field is kept. */
-  decides(machine: AnyStateMachine, field: string): boolean {
+  /** Whether some part of a context field is kept. With `inner`, some code that runs must also read that key. */
+  decides(machine: AnyStateMachine, field: string, inner = ANY_FIELD): boolean {
     const root = this.#flows.get(machine)?.root;
     if (!root || this.#needs(EVERYTHING)) return true;
     const fits = (key: unknown) => key === field || field === ANY_FIELD || typeof key !== 'string';
-    return [...root.children].some(([key, place]) => fits(key) && this.#kept.has(place));
+    if (![...root.children].some(([key, place]) => fits(key) && this.#kept.has(place))) return false;
+    if (inner === ANY_FIELD || this.#needs(INPUTS)) return true;
+    const running = [...this.#flows.values()].flatMap(({ functions }) => functions.map(({ given }) => given.fn));
+    return [...running, ...predicatesOf(this.#options.properties ?? [])].some((fn) => mayReadKey(fn, field, inner));
   }
 
   /** Whether two events of one type differ only in parts that decide nothing for a machine. */
@@ -102,6 +107,7 @@ export class Relevance {
     const received = this.#flows.get(machine)?.received.get(a.type);
     const keyOf = this.#eventKeys.get(received);
     if (!received || keyOf?.(a) === undefined || keyOf(a) !== keyOf(b) || this.#needs(EVERYTHING)) return false;
+    if (missingKeyOf(machine, { event: a }) !== missingKeyOf(machine, { event: b })) return false;
     this.#merged.add(received.root);
     return true;
   }

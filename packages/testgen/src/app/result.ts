@@ -35,11 +35,13 @@ export interface AppAssumption {
 
 /** A finding that does not change the verdict. */
 export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
-  readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale' | 'stuck';
+  readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale' | 'stuck' | 'error';
   /** For a guess, the key of the cases that would settle it, such as `events["ADD"]`. */
   readonly cases?: string;
   /** For a guess, the events that the chart waits for, and that the run lacks. */
   readonly firstEvents?: readonly string[];
+  /** The name of the property that the run breaks, if any. */
+  readonly property?: string;
 }
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */
@@ -51,7 +53,14 @@ export interface AppResult {
   readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly failures: readonly AppFailure[];
   readonly warnings: readonly AppWarning[];
-  readonly properties: readonly { readonly name: string; readonly verdict: AppResult['verdict'] }[];
+  readonly properties: readonly {
+    readonly name: string;
+    readonly verdict: AppResult['verdict'];
+    /** Set if the run of a warning breaks the property. The verdict comes from the other runs. */
+    readonly isBrokenInWarning?: true;
+    /** What was not looked at for this property, in words. */
+    readonly caveat?: string;
+  }[];
   readonly states: number;
   readonly steps: number;
   /** The number of random runs, with `seeds` or without a complete search. */

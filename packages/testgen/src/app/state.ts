@@ -78,6 +78,7 @@ export interface MemberStep {
   readonly input: MemberInput;
   readonly world?: LazySubjectState;
   readonly result?: PureStepResult;
+  readonly skipped?: AppMember['skippedCalls'];
   readonly failure?: MachineViolation | undefined;
   /** Whether the failure is an actor's rejection without `onError`. */
   readonly isUnhandled?: boolean;

@@ -1,8 +1,11 @@
 // Finds the reasons why a state that is stuck in the check may not be stuck in the app.
+import { isObject } from '@synod/protocol/internal/values';
 import { functionsIn, PARENT } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
+import { isLive } from '../summary/actions.ts';
+import type { Reference } from '../summary/reference.ts';
 import { outerReadsOf, summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import type { App } from './app.ts';
@@ -33,20 +36,14 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
   const skippedBefore = skippedEffectsOf(app);
   followSteps(app, lastOf(run).state.input, stepsOf(run));
   const isRefused = results.some(({ guards }) => guards.some((each) => each.actor === actor.path && !each.outcome));
-  if (!isRefused) return undefined;
+  if (!isRefused && wait.invoke) return undefined;
   if (skippedEffectsOf(app) > skippedBefore) return NOT_RUN;
   const handlers = [...originalOf(wait.owner, actor).transitions].flatMap(([type, all]) =>
-    type.endsWith(wait.invoke.id) ? all : [],
+    wait.invoke && type.endsWith(wait.invoke.id) ? all : [],
   );
   const leadsOn = (other: TakenRun) =>
     routeOf(other) === routeOf(untilEnd) && !lastOf(other).isFatal && !waits(lastOf(other));
-  const invented = inventedValuesOf(app, untilEnd).find(
-    (source) =>
-      source.field !== 'error' &&
-      variationsOf(source).some(
-        ({ part, other }) => isOpen(source.shape, part) && leadsOn(source.runWith(part.replace(other))),
-      ),
-  );
+  const invented = inventedCauseOf(app, untilEnd, leadsOn);
   const source = invented ?? inventedValuesOf(app, run).find(({ value }) => withoutEmptyTexts(value) !== value);
   if (source) return `That rests on ${guessOfValue(source, []).text}.`;
   const [standIn] = standInsReadBy(app, run);
@@ -54,6 +51,16 @@ export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: Take
     ? `That rests on the state of ${standIn}, which is a stand-in.`
     : doubtAboutGuards(actor.ref.logic as AnyStateMachine, handlers);
 }
+
+/** Finds an invented value of a run that no type demands, and in whose place another sample avoids a finding. */
+export const inventedCauseOf = (app: App, run: TakenRun, avoids: (other: TakenRun) => boolean) =>
+  inventedValuesOf(app, run).find(
+    (source) =>
+      source.field !== 'error' &&
+      variationsOf(source).some(
+        ({ part, other }) => isOpen(source.shape, part) && avoids(source.runWith(part.replace(other))),
+      ),
+  );
 
 /** The states of a snapshot belong to a copy of the machine, whose guards are wrapped. */
 const originalOf = (node: AnyStateNode, { ref }: WaitingState['actor']): AnyStateNode =>
@@ -77,19 +84,24 @@ export function doubtAboutExits(
   if (withheld)
     return `${withheld.eventType} may lead on if it also comes from outside; list the outside events in "outside".`;
   const untried = untriedOutcomeIn(app, coverage, AIDED);
-  return untried ? `Another value may lead on: no sample makes ${untried}.` : doubtAboutGuards(machine, exits);
+  if (untried) return `Another value may lead on: no sample makes ${untried}.`;
+  return doubtAboutGuards(machine, exits, actor.snapshot.context);
 }
 
 function doubtAboutGuards(
   machine: AnyStateMachine,
   transitions: readonly AnyTransitionDefinition[],
+  context?: unknown,
 ): string | undefined {
   const guards = transitions.flatMap(({ guard }) => functionsIn(machine, { guard, actions: [] }));
   if (guards.length === 0) return undefined;
   // A number or a text is taken for a constant, such as a limit on retries.
   const isConstant = (value: unknown) => typeof value === 'number' || typeof value === 'string';
+  const isOfLiveObject = (read: Reference) =>
+    read.name.startsWith('0.context.') && read.resolve([{ context }]).filter(isObject).some(isLive);
   const readsOutside = guards.some(
     ({ fn }) =>
+      [...summaryOf(fn).reads.keys()].some(isOfLiveObject) ||
       outerReadsOf(fn).some((read) => read.origin === 'global' || !read.resolve().every(isConstant)) ||
       summaryOf(fn).calls.some(({ kind, callee }) => kind === 'foreign' || callee?.key === 'getSnapshot'),
   );

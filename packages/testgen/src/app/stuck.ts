@@ -3,6 +3,7 @@ import { minimiseSteps } from '../explore/minimise.ts';
 import { stepsTo } from '../explore/search.ts';
 import { explainProperty } from '../properties/explain.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import { chartIndexOf } from '../targets/chart-index.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from './confirm.ts';
@@ -15,8 +16,8 @@ import { repeatsUnderXState } from './real-run.ts';
 import type { AppFailure, AppWarning } from './result.ts';
 import { guessOfSender } from './sender-guesses.ts';
 import { guessOfService } from './services.ts';
-import type { AppState } from './state.ts';
-import { doubtAboutExits, doubtAboutRun } from './stuck-doubts.ts';
+import type { AppState, AppTransition } from './state.ts';
+import { doubtAboutExits, doubtAboutRun, inventedCauseOf } from './stuck-doubts.ts';
 import { guessOfUnresolvedType } from './unresolved-types.ts';
 import { MAX_WAITING } from './waiting-runs.ts';
 import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from './waiting-states.ts';
@@ -25,8 +26,12 @@ import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn
 const MAX_STATES = 200;
 /** After this many steps for one `invoke`, no further search begins. */
 const MAX_STEPS = 4_000;
+/** A state without an actor that has ended may be meant as an end, so it is only a warning. */
+const DEAD_END = 'Add a transition for this case.';
 /** How many doubtful runs of one `invoke` are passed over for one without a doubt. */
 const MAX_DOUBTS = 4;
+
+export const UNDECIDED_STATES = 'States that are taken to have a way out';
 
 /** A run that ends in a stuck state. With a doubt, it is only a warning. */
 interface StuckRun {
@@ -48,22 +53,38 @@ export function findStuckStates(
   );
   const failures: AppFailure[] = [];
   const warnings: AppWarning[] = [];
-  all.sort((a, b) => Number(!!a.doubt) - Number(!!b.doubt));
+  const rankOf = ({ doubt }: StuckRun) => (doubt === DEAD_END ? 2 : Number(!!doubt));
+  all.sort((a, b) => rankOf(a) - rankOf(b));
   for (const { violation, run, doubt } of distinctByValue(all, (each) => String(each.violation.place))) {
     const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
-    if (doubt) warnings.push({ kind: 'stuck', message: `${violation.message} ${doubt}`, ...reportOf(run) });
+    if (doubt)
+      warnings.push({
+        kind: 'stuck',
+        property: NO_STUCK_STATES,
+        message: `${violation.message} ${doubt}`,
+        ...reportOf(run),
+      });
     else failures.push({ ...violation, ...explanation, ...reportOf(run) });
   }
   return { failures, warnings };
 }
 
 function violationOf({ node, invoke }: Wait): MachineViolation {
-  const actor = typeof invoke.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
-  const message = `Nothing leaves the state ${node.id} after its actor${actor} has ended.`;
+  const actor = typeof invoke?.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
+  const cause = invoke ? `after its actor${actor} has ended` : 'after this run, because no guard of its exits can pass';
+  const message = `Nothing leaves the state ${node.id} ${cause}.`;
   return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
 }
 
-/** Judges the states in which one `invoke` has ended. */
+/** Whether a step takes a guarded exit. The state may be active again at its end. */
+const takesExit = ({ members }: AppTransition, { wait, actor }: WaitingState): boolean =>
+  !wait.invoke &&
+  members
+    .flatMap(({ result }) => result?.transitions ?? [])
+    .map((each) => each.actor === actor.path && chartIndexOf(wait.node.machine).transitions.get(each.transition))
+    .some((each) => each && each.source.state.id === wait.owner.id && each.transition.targets.length > 0);
+
+/** Judges the states of one wait. */
 class StuckSearch {
   readonly #app: App;
   readonly #wait: Wait;
@@ -83,13 +104,13 @@ class StuckSearch {
       const result = mustStop ? 'unknown' : this.#search(state).result;
       isDecided &&= result === 'found';
       const found = result === 'stuck' && this.#confirm(state);
-      if (found && !(found.doubt && this.#wait.mustLeave)) return found;
+      if (found && (!found.doubt || found.doubt === DEAD_END || !this.#wait.mustLeave)) return found;
       if (found && doubtful.push(found) === MAX_DOUBTS) break;
     }
-    const { node } = this.#wait;
-    const title = 'States that are taken to have a way out after their actor has ended';
-    if (!isDecided && !doubtful[0]) assumptions.add('bounds', title, node.id, { state: node, keys: [] });
-    return doubtful[0];
+    const { node, invoke } = this.#wait;
+    const warning = invoke && doubtful[0];
+    if (!isDecided && !warning) assumptions.add('bounds', UNDECIDED_STATES, node.id, { state: node, keys: [] });
+    return warning;
   }
 
   #waitingIn(state: AppState): WaitingState | undefined {
@@ -107,7 +128,7 @@ class StuckSearch {
     const goal: Goal = {
       violation: violationOf(this.#wait),
       helpful: AIDED,
-      isProgress: (taken) => !waitingStatesIn(taken.state).some(isSame),
+      isProgress: (taken) => !waitingStatesIn(taken.state).some(isSame) || takesExit(taken, waiting),
     };
     const coverage = new AppCoverage();
     const result = app.offRecord(() => searchWayOut(app, state, goal, MAX_STATES, this.#ways), coverage);
@@ -139,6 +160,8 @@ class StuckSearch {
       guessOfSender(app, suspect, run);
     if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };
     const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
-    return { violation, run, doubt };
+    if (doubt || this.#wait.invoke) return { violation, run, doubt };
+    const isFree = (other: TakenRun) => this.#search(lastOf(other).state).result !== 'stuck';
+    return inventedCauseOf(app, run, isFree) ? undefined : { violation, run, doubt: DEAD_END };
   }
 }

@@ -5,7 +5,7 @@ import type { MachineViolation } from '../properties/property.ts';
 import { eventTitle } from '../targets/titles.ts';
 import { distinctByValue } from '../values/identity.ts';
 import type { App } from './app.ts';
-import { noteAssumptions } from './assumed.ts';
+import { noteAssumptions, SKIPPED } from './assumed.ts';
 import { gapOfClosedGuards } from './closed-guards.ts';
 import { confirmSuspect, followSteps, lastOf, reportOf, type TakenRun, withTimes } from './confirm.ts';
 import { CHANCE_GAP, CLOCK_GAP, counted, describeAssumption } from './describe.ts';
@@ -20,9 +20,10 @@ import type { AppFailure, AppResult, AppWarning } from './result.ts';
 import { returnedActionsOf } from './returned-actions.ts';
 import { errorAtEndOf, examineError } from './run-error.ts';
 import { type SearchOutcome, type Suspect, violationKey } from './search.ts';
+import { warningsOfSkippedErrors } from './skipped-errors.ts';
 import { noteStandIns } from './stand-ins.ts';
 import { actorsIn } from './state.ts';
-import { findStuckStates } from './stuck.ts';
+import { findStuckStates, UNDECIDED_STATES } from './stuck.ts';
 import { startsOf } from './transition.ts';
 import { noteUnresolvedTypes } from './unresolved-types.ts';
 import { NO_STUCK_STATES } from './waiting-states.ts';
@@ -58,7 +59,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const names = propertyNamesOf(app);
   const distinct = distinctCauses(app, [...suspects.values()]);
   const stuck = findStuckStates(app, repeated);
-  const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct)];
+  const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct), ...warningsOfSkippedErrors(app)];
   noteLoading(app);
   noteUnresolvedTypes(app);
   const failures = distinct
@@ -77,18 +78,20 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const hasSenders = app.senders.size > 0 || !!repeated?.senders.size;
   const success = endsEarly || hasSenders || extent?.isComplete === false ? 'passed' : 'holds';
   const general = [...app.gaps, ...gapsOf(app, extent), ...gapsOfDelays(app, extent)];
-  const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app, success === 'holds');
+  const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app);
   if (closed) general.push(closed);
   const assumptions = app.assumptions.list();
   const gaps = [...general, ...undecided.values()];
+  const properties = names.map((name): AppResult['properties'][number] => {
+    const verdict = isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : success;
+    const caveat = verdict === success && caveatOf(app, assumptions, name);
+    return { name, verdict, ...(caveat && { caveat }) };
+  });
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : success,
     failures,
     warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings],
-    properties: names.map((name) => ({
-      name,
-      verdict: isViolated(name) ? 'violated' : general.length > 0 || undecided.has(name) ? 'unknown' : success,
-    })),
+    properties: markBroken(properties, warnings),
     states,
     steps,
     ...(runs !== undefined && { runs }),
@@ -101,6 +104,24 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     gaps,
     ...app.coverage.chart.summary(app.machines),
   };
+}
+
+/** Marks the properties that the run of a warning breaks. */
+export const markBroken = (properties: AppResult['properties'], warnings: AppResult['warnings']) =>
+  properties.map((each) =>
+    warnings.some(({ property }) => property === each.name) ? { ...each, isBrokenInWarning: true as const } : each,
+  );
+
+/** Says what was not looked at for a property. */
+function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name: string): string | undefined {
+  const count = (title: string, noun: string) =>
+    assumptions.flatMap(({ text, places }) => (text === title ? counted(places.length, noun) : []));
+  const skipped = [...count(SKIPPED.actions, 'action'), ...count(SKIPPED.actors, 'actor')];
+  const [undecided] = count(UNDECIDED_STATES, 'state');
+  if (name === NO_ERRORS && skipped.length > 0) return `${skipped.join(' and ')} did not run`;
+  if (name === NO_STUCK_STATES && undecided) return `a way out of ${undecided} is only assumed`;
+  const isIdle = [NO_STOPPED_RECEIVERS, NO_DEADLOCK].includes(name) && !coverage.used.has(name);
+  return isIdle ? 'no run needed this rule' : undefined;
 }
 
 /** Says why a result fails the option `strict`. Undefined if it does not. */
@@ -147,6 +168,7 @@ function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly App
   const guessed = suspects.filter(({ guess }) => guess);
   return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
     kind: 'guess',
+    property: violation.property,
     message: `"${violation.property}" is violated with ${guess?.text}. ${violation.message}`,
     ...(guess?.cases && { cases: guess.cases }),
     ...(guess?.firstEvents && { firstEvents: guess.firstEvents }),

@@ -117,6 +117,7 @@ function finish(
   if (step) state.run = { parent: before.run, step };
   if (!isFatal && !app.options.ignore?.includes('stuck')) app.coverage.waiting.add(state, app);
   const taken = { step, timing, state, members, violations, isFatal };
+  if (!app.options.ignore?.includes('error')) app.coverage.missingReads.add(taken);
   app.onStep?.(before, taken);
   return taken;
 }

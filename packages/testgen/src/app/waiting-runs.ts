@@ -7,7 +7,7 @@ export const MAX_WAITING = 1_000;
 /** An action that creates its child's machine makes a new `invoke` in every step. */
 const MAX_INVOKES = 200;
 
-/** Collects the reached states in which a machine waits for an actor that has ended. */
+/** Collects the reached states in which a machine may be stuck. */
 export class WaitingRuns {
   readonly byWait = new Map<Wait, Map<string, AppState>>();
 

@@ -1,4 +1,5 @@
-// Finds the states that still wait although their actor has ended. It reads only the chart and the running actors.
+// Finds the states that may be stuck: their actor has ended, or all of their exits have guards.
+// It reads only the chart and the running actors.
 import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
 import type { AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import { stateNodesOf } from '../code/machine-parts.ts';
@@ -8,17 +9,17 @@ import type { AppState } from './state.ts';
 
 export const NO_STUCK_STATES = 'No state is stuck';
 
-/** A state that the end of an invoked actor may be meant to leave. */
+/** A state that the end of an invoked actor may be meant to leave, or that only guarded transitions leave. */
 export interface Wait {
   readonly node: AnyStateNode;
-  /** The state with the `invoke`: `node` or its parent. */
+  /** The state with the `invoke` or the exits: `node` or its parent. */
   readonly owner: AnyStateNode;
-  readonly invoke: AnyStateNode['invoke'][number];
+  readonly invoke?: AnyStateNode['invoke'][number];
   /** Whether the chart shows that the machine must not stay. Otherwise the state may be a view that loads its data. */
   readonly mustLeave: boolean;
 }
 
-/** An active state whose actor has ended. */
+/** An active state that waits. */
 export interface WaitingState {
   readonly wait: Wait;
   readonly member: AppMember;
@@ -41,7 +42,7 @@ const resultEventsOf = (id: string) => [`xstate.done.actor.${id}`, `xstate.error
  * substates, or a handler without a target. It is a warning if only some `onDone` have a target, or if a state without
  * other work has one elsewhere. Any other state may stay, such as a last one that only sends a report.
  */
-function waitOf(owner: AnyStateNode, invoke: Wait['invoke']): Wait | undefined {
+function waitOf(owner: AnyStateNode, invoke: NonNullable<Wait['invoke']>): Wait | undefined {
   const [done = [], error = []] = resultEventsOf(invoke.id).map((type) => owner.transitions.get(type));
   const inner = [...done, ...error].flatMap(({ target = [] }) =>
     target.filter(({ parent }) => isWithin(parent, owner)),
@@ -57,7 +58,17 @@ function waitOf(owner: AnyStateNode, invoke: Wait['invoke']): Wait | undefined {
   return mayLeave ? { node, owner, invoke, mustLeave } : undefined;
 }
 
-const waitsOf = memoizeWeak((owner: AnyStateNode) => owner.invoke.flatMap((invoke) => waitOf(owner, invoke) ?? []));
+/** A state without exits of its own is an intended end. Those of a final state belong to its parent. */
+function waitForGuardsOf(node: AnyStateNode): Wait | undefined {
+  const owner = node.type === 'final' ? node.parent : node.type === 'atomic' && node;
+  if (!owner || !transitionsOf(owner).some((each) => mayExit(each, owner))) return undefined;
+  const wait = { node, owner, mustLeave: true };
+  return exitsOf(wait).every(({ guard }) => guard) ? wait : undefined;
+}
+
+const waitsOf = memoizeWeak((owner: AnyStateNode) =>
+  [...owner.invoke.map((invoke) => waitOf(owner, invoke)), waitForGuardsOf(owner)].flatMap((wait) => wait ?? []),
+);
 
 const waitsAmong = memoizeWeak((active: readonly AnyStateNode[]) =>
   active.flatMap(waitsOf).filter(({ node }) => active.includes(node)),
@@ -71,8 +82,8 @@ export function waitingStatesIn({ worlds }: AppState): readonly WaitingState[] {
       for (const wait of actor.kind === 'machine' ? waitsAmong(activeStates(actor.snapshot)) : []) {
         const isPending = ({ ref, kind }: PureActorState) =>
           parentOf(ref) === actor.ref &&
-          (ref.id === wait.invoke.id || (kind === 'promise' && wait.owner.invoke.some(({ id }) => id === ref.id)));
-        if (!actors.some(isPending)) found.push({ wait, member, actor });
+          (ref.id === wait.invoke?.id || (kind === 'promise' && wait.owner.invoke.some(({ id }) => id === ref.id)));
+        if (!wait.invoke || !actors.some(isPending)) found.push({ wait, member, actor });
       }
   }
   return found;
@@ -93,8 +104,12 @@ function mayExit({ source, target = [], reenter }: AnyTransitionDefinition, node
 /** Lists the transitions that may still leave a waiting state, whatever their guards say. */
 export const exitsOf = memoizeWeak(({ node, invoke }: Wait): readonly AnyTransitionDefinition[] => {
   const all = stateNodesOf(node.machine.root);
-  const unfinished = node.parent?.type === 'compound' ? all.filter((each) => isWithin(node.parent, each)) : [];
-  const impossible = [...resultEventsOf(invoke.id), ...unfinished.map(({ id }) => `xstate.done.state.${id}`)];
+  const unfinished =
+    node.parent?.type === 'compound' && node.type !== 'final' ? all.filter((each) => isWithin(node.parent, each)) : [];
+  const impossible = [
+    ...(invoke ? resultEventsOf(invoke.id) : []),
+    ...unfinished.map(({ id }) => `xstate.done.state.${id}`),
+  ];
   const canBeActive = (other: AnyStateNode) => {
     const common = commonAncestorOf(node, [other]);
     return common === node || common === other || common.type === 'parallel';

@@ -8,9 +8,11 @@ import type { AppOptions } from '../app/options.ts';
 import { withDecidingStep } from '../app/passing.ts';
 import type { AppFailure, AppResult, AppWarning } from '../app/result.ts';
 import { returnedActionsOf } from '../app/returned-actions.ts';
+import { markBroken } from '../app/summary.ts';
 import { searchApp } from '../check/check.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
 import { blameOf } from './blame.ts';
+import { type Omission, omissionsOf } from './omissions.ts';
 import { partOfPlace, placeOfRun } from './place.ts';
 import { findRaisedEvents } from './raised-event.ts';
 import { PromiseSamples } from './warnings.ts';
@@ -19,6 +21,7 @@ import { PromiseSamples } from './warnings.ts';
 export interface AppFindings extends AppResult {
   readonly failures: readonly (AppFailure & SourceLine)[];
   readonly warnings: readonly (AppWarning & SourceLine)[];
+  readonly omissions: readonly Omission[];
 }
 
 /** Like `searchMachine`, for a machine that was loaded from a module. Adds warnings, and the place of each finding. */
@@ -40,6 +43,7 @@ export async function searchLoadedMachine(
     const part = partOfPlace(place, app.roots);
     return part && locate(part);
   });
+  const omissions = omissionsOf(app, result, locate);
   const onTry = () => options.onProgress?.(result.states);
   const failures = result.failures.map((found) => {
     const failure = withDecidingStep(machine, options, found, onTry);
@@ -61,5 +65,6 @@ export async function searchLoadedMachine(
     ...locate(part ?? placeOfRun(run)),
     ...reportOf(run),
   }));
-  return { ...result, assumptions, failures, warnings: [...guesses, ...races] };
+  const properties = markBroken(result.properties, guesses);
+  return { ...result, assumptions, properties, failures, warnings: [...guesses, ...races], omissions };
 }

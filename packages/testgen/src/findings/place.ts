@@ -31,7 +31,7 @@ export function placeOfRun(
 ): ChartPart | SourceLine | undefined {
   const waits = violation?.kind === 'stuck' ? waitingStatesIn(lastOf(run).state).map(({ wait }) => wait) : [];
   const wait = waits.find(({ node }) => violation?.message.includes(` ${node.id} `));
-  if (wait) return { state: wait.owner, keys: ['invoke', wait.owner.invoke.indexOf(wait.invoke)] };
+  if (wait) return { state: wait.owner, keys: wait.invoke ? ['invoke', wait.owner.invoke.indexOf(wait.invoke)] : [] };
   // A fake, a fault or a deadline can end a run without a step of a machine.
   const index = run.findLastIndex(({ members }) => members.length > 0);
   const { members } = run[index] ?? lastOf(run);

@@ -36,7 +36,8 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
       added.splice(added.indexOf(failure), 1);
       const guess = `if ${type}, which the machine's own code sends, also comes from outside; list the outside events in "outside"`;
       const { property, message, input, steps, story } = failure;
-      return { kind: 'guess', message: `"${property}" is violated ${guess}. ${message}`, input, steps, story };
+      const text = `"${property}" is violated ${guess}. ${message}`;
+      return { kind: 'guess', property, message: text, input, steps, story };
     });
   } catch (error) {
     // A property may throw in a state that the app cannot reach. That must not change the verdict.

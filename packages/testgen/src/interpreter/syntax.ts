@@ -33,6 +33,28 @@ export function hoistedIn(node: AnyNode): readonly AnyNode[] {
   return isFunctionNode(node) || node.type.includes('Expression') ? [] : astChildren(node).flatMap(hoistedIn);
 }
 
+/** Returns the parts of a node that are evaluated whenever it is, unless their error is caught. */
+function certainPartsOf(node: AnyNode): readonly AnyNode[] {
+  if (/Function|Class|Chain|Try|While|For|Switch|Labeled|AssignmentPattern/.test(node.type)) return [];
+  const parts = astChildren(node);
+  if ('test' in node || ('operator' in node && /^(&&|\|\||\?\?)/.test(node.operator))) return parts.slice(0, 1);
+  const last = node.type === 'BlockStatement' ? parts.findIndex(mayReturn) : -1;
+  return last < 0 ? parts : parts.slice(0, last + 1);
+}
+
+const mayReturn = (node: AnyNode): boolean =>
+  node.type === 'ReturnStatement' || (!isFunctionNode(node) && astChildren(node).some(mayReturn));
+
+/** Returns the nodes that each call of a function evaluates, each with whether the function reads a member of it. */
+export const certainIn = memoizeWeak((fn: Callable): ReadonlyMap<AnyNode, boolean> => {
+  const syntax = parseFunction(internFunction(fn));
+  const first = syntax && !syntax.async && !syntax.generator ? [...syntax.params, syntax.body] : [];
+  const found = new Map<AnyNode, boolean>(first.map((node) => [node, false]));
+  for (const [node] of found)
+    for (const part of certainPartsOf(node)) found.set(part, node.type === 'MemberExpression' && node.object === part);
+  return found;
+});
+
 /** Returns the expressions whose value a function ignores, including the target of a statement such as `count++`. */
 export const discardedIn = memoizeWeak((fn: Callable): ReadonlySet<AnyNode> => {
   const syntax = parseFunction(internFunction(fn));

@@ -180,26 +180,43 @@ const changingCallsAmong = memoizeWeak((calls: readonly RecordedCall[]) => [
   ...new Map(calls.filter(mayChangeReceiver).map((call) => [call.callee, call])).values(),
 ]);
 
-/** Returns the fields of a context that a function would change in place. It is not run. */
-export function fieldsChangedIn(
-  context: unknown,
-  fn: Callable,
-  args: Arguments,
-  countsAbort: boolean,
-): readonly string[] {
-  const invocations = withMethodCalls([summaryOf(fn), args]);
-  const written = invocations.flatMap(([{ changes }, given]) =>
-    [...changes.keys()].flatMap(({ parent, key }) => parent?.resolve(given).map((owner) => ({ owner, key })) ?? []),
-  );
-  const called = invocations.flatMap(([{ calls }, given]) =>
-    changingCallsAmong(calls)
+/** Whether an object is a client, a socket or the like: it has hidden state or callbacks, or is a sample of one. */
+export const isLive = memoizeWeak((value: object): boolean => {
+  if (value instanceof AbortController) return true;
+  if (isPlain(value) || isChangeable(value)) return isPlainObject(value) && partsOf(value).some(isStub);
+  const hides = (part: object) => !isChangeable(part) && (hiddenPartsOf(part) || !isOrdinary(part));
+  return [...objectsIn(value)].some((part) => hides(part) || partsOf(part).some(isCallable));
+});
+
+const isOrdinary = (value: object) => Object.prototype.toString.call(value) === '[object Object]';
+const dataIn = memoizeWeak((value: object) => objectsWithin(value, isLive));
+
+export interface FieldChange {
+  readonly field: string;
+  /** The key that changes somewhere within the field. Undefined if the field itself does. */
+  readonly key?: string;
+  /** Whether the change is within a live object, such as a client. That is an assumption, and no gap. */
+  readonly isLive?: boolean;
+}
+
+/** Lists the fields of a context that a function would change in place. It is not run. */
+export function changesIn(context: unknown, fn: Callable, args: Arguments, countsAbort: boolean) {
+  const changes = withMethodCalls([summaryOf(fn), args]).flatMap(([{ changes, calls }, given]) => [
+    ...[...changes.keys()].flatMap(({ parent, key }) => parent?.resolve(given).map((owner) => ({ owner, key })) ?? []),
+    ...changingCallsAmong(calls)
       .filter((call) => countsAbort || call.callee?.key !== 'abort')
-      .flatMap((call) => receiversOf(call, given).filter(isChangeable)),
-  );
-  const own = written
-    .filter(({ owner }) => owner === context)
-    .map(({ key }) => (typeof key === 'string' ? key : ANY_FIELD));
-  return [...own, ...fieldsHolding([...written.map(({ owner }) => owner), ...called].filter(isData), context)];
+      .flatMap((call) => receiversOf(call, given).filter(isChangeable))
+      .map((owner) => ({ owner, key: ANY_FIELD })),
+  ]);
+  return changes.flatMap(({ owner, key: step }): FieldChange | readonly FieldChange[] => {
+    const key = typeof step === 'string' ? step : ANY_FIELD;
+    if (!isData(owner)) return [];
+    if (owner === context) return { field: key };
+    // The getters and methods of a class, or of a list, can read any key.
+    const inner = isPlainObject(owner) ? key : ANY_FIELD;
+    const isWithinLive = (field: string) => isLive(owner) || !dataIn(asRecord(context)[field] as object).has(owner);
+    return fieldsHolding([owner], context).map((field) => ({ field, key: inner, isLive: isWithinLive(field) }));
+  });
 }
 
 /** Returns the fields of a context whose objects a function would hand to code that was not followed. */

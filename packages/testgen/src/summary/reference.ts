@@ -142,10 +142,11 @@ export function partsOf(value: object): readonly unknown[] {
   return [...fields, ...(privateFieldsOf(value) ?? [])];
 }
 
-/** Returns a value and all objects within it, except those within actors. */
-export function objectsWithin(root: unknown): ReadonlySet<object> {
+/** Returns a value and all objects within it, except those within actors and opaque objects. */
+export function objectsWithin(root: unknown, isOpaque?: (value: object) => boolean): ReadonlySet<object> {
   const found = new Set<object>(isObject(root) ? [root] : []);
   for (const value of found)
-    if (!isActorOrSystem(value)) for (const part of partsOf(value)) if (isObject(part)) found.add(part);
+    if (!isActorOrSystem(value) && !isOpaque?.(value))
+      for (const part of partsOf(value)) if (isObject(part)) found.add(part);
   return found;
 }

@@ -39,6 +39,19 @@ export const fieldsChangedBy = memoizeWeak((fn: Callable): readonly string[] => 
   return [...new Set(changed.map(({ path: [, , field] }) => (typeof field === 'string' ? field : ANY_FIELD)))];
 });
 
+/** Whether a function may read a key of an object in a context field: by its name, or by a use of the whole object. */
+export function mayReadKey(fn: Callable, field: string, key: string): boolean {
+  const { reads, calls, converted } = summaryOf(fn);
+  const computed = [...reads.keys()].filter((each) => typeof each.key !== 'string');
+  const wholes = [...computed, ...converted, ...calls.flatMap(({ passed, callee }) => passed.concat(callee ?? []))];
+  return (
+    [...reads.keys()].some((each) => each.key === key) ||
+    wholes.some(
+      ({ origin, path, name }) => origin === 'argument' && (path.includes(field) || /^0(\.context)?$/.test(name)),
+    )
+  );
+}
+
 /** Lists the longest paths that a function reads from outer variables and globals, except helpers and pure globals. */
 export const outerReadsOf = memoizeWeak((fn: Callable): readonly Reference[] => {
   const { reads, changes, calls } = summaryOf(fn);

@@ -14,7 +14,7 @@ import type { Fact } from '../interpreter/facts.ts';
 import { Interpreter, type NodeOf } from '../interpreter/interpreter.ts';
 import { EACH, type Key } from '../interpreter/place.ts';
 import { BuiltIn, Closure, type Scope, Site } from '../interpreter/scope.ts';
-import { discardedIn } from '../interpreter/syntax.ts';
+import { certainIn, discardedIn } from '../interpreter/syntax.ts';
 import {
   Cell,
   either,
@@ -82,6 +82,7 @@ export class UsageInterpreter extends Interpreter {
   run(fn: Callable, args: readonly Value[], receiver: Value, laterArgs = args.map(() => this.#unknown.value)): Value {
     const usage = this.effects;
     usage.calls = [];
+    usage.needed = [];
     usage.comparisons = [];
     const call = this.callAt(this.site, args, receiver);
     const result = this.#follow(fn, call) ?? callForeign(usage, call);
@@ -215,6 +216,7 @@ export class UsageInterpreter extends Interpreter {
     this.#expressions++;
     const value = this.resultOfNode(node, scope);
     if (!discardedIn(scope.owner).has(node)) this.effects.noteRead(value);
+    if (certainIn(this.effects.fn).get(node)) this.effects.needed.push(value);
     for (const form of value.forms) {
       if (form instanceof Closure && !this.#closures.has(form)) this.#closures.set(form, false);
       if (REJECT.forms.has(form)) this.effects.rejections++;
@@ -298,6 +300,7 @@ export class UsageInterpreter extends Interpreter {
 
   protected override bind(target: AnyNode, value: Value, scope: Scope, isAssignment = false): void {
     const outer = this.#outer(target, scope);
+    if (target.type === 'ObjectPattern' && certainIn(this.effects.fn).has(target)) this.effects.needed.push(value);
     if (outer) this.effects.noteChange(outer, value);
     else super.bind(target, value, scope, isAssignment);
   }

@@ -91,19 +91,21 @@ export class Usage extends FunctionEffects {
   readonly idCalls = new Set<string>();
   readonly traits = new Set<Trait>();
   calls: RecordedCall[] = [];
+  /** The values that its own code reads a member of in each call, so that it throws if one is null or undefined. */
+  needed: Value[] = [];
   comparisons: (readonly [own: Value, other: Value, isOrdered: boolean])[] = [];
   position: Position;
   mayThrow = false;
   /** Counts the ways in which the executors of promises may reject. */
   rejections = 0;
-  readonly #fn: Callable;
+  readonly fn: Callable;
   /** The changes that a helper may make to its own object instead, with the call that leads there. */
   readonly #doubtful = new Map<Reference, string>();
   readonly #thrown = new Cell();
 
   constructor(fn: Callable, args: Value) {
     super(args);
-    this.#fn = fn;
+    this.fn = fn;
     this.position = { fn, title: fn.name, isDiscarded: false, isDeferred: false };
   }
 
@@ -196,7 +198,7 @@ export class Usage extends FunctionEffects {
 
   noteChange(target: Reference, value: Value, mayBeLocal = false): void {
     const isFirst = !this.changes.has(target);
-    if (!mayBeLocal || this.position.fn === this.#fn) this.#doubtful.delete(target);
+    if (!mayBeLocal || this.position.fn === this.fn) this.#doubtful.delete(target);
     else if (isFirst) this.#doubtful.set(target, this.position.title);
     entryOf(this.changes, target, () => new Set<Callable>()).add(this.position.fn);
     if (target.origin !== 'argument')

@@ -20,10 +20,9 @@ import { type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { mutationsAsAssigns, skipListener } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
-import { actionTitle, fieldsChangedIn, fieldsEscapingFrom, sendingOf } from '../summary/actions.ts';
+import { actionTitle, changesIn, fieldsEscapingFrom, sendingOf } from '../summary/actions.ts';
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { outerStateOf } from '../summary/outer-state.ts';
-import { fieldsChangedBy } from '../summary/summary.ts';
 import { constantsComparedBy, mayRegister, membersUsedBy } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
@@ -32,7 +31,7 @@ import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { type OpenState, StateKeys } from './key.ts';
-import { RepeatedQuestion, withCountedReads } from './skipped-code.ts';
+import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
 
@@ -59,15 +58,6 @@ interface ModelOptions {
   readonly firstEvents?: readonly string[] | undefined;
 }
 
-/** A change of a context field by an action or actor that was not run. */
-interface SkippedChange {
-  readonly machine: AnyStateMachine;
-  readonly name: string;
-  readonly code: Callable;
-  readonly field: string;
-  count: number;
-}
-
 /** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
 export const drawnFor = (drawn: number, { draw = 0 }: ModelInput): number => drawn + draw * 1_000_003;
 
@@ -79,7 +69,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly wholeApp: WholeAppOptions | undefined;
   hasGuardStubs: boolean;
   /** Whether a context field of a machine can influence a verdict. */
-  decides: (machine: AnyStateMachine, field: string) => boolean = () => true;
+  decides: (machine: AnyStateMachine, field: string, key?: string) => boolean = () => true;
   /** Receives the guards and `enqueueActions` calls of an app's steps. */
   onDecision: WholeAppOptions['onDecision'];
   /** Receives the events that the machines of an app process. `sample` is the original of an untouched copy. */
@@ -92,6 +82,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly actionsRun = new Set<Callable>();
   /** The custom actions that were not run, one for each source text. */
   readonly actionsSkipped = new Map<Callable, Callable>();
+  /** The calls of them in the latest step. */
+  skippedCalls: (readonly [action: Callable, args: readonly unknown[]])[] = [];
   /** The custom actions that seemed to change only the context, but have a receiver with methods of its own. */
   readonly assignmentsSkipped = new Set<Callable>();
   readonly #onSkip = (action: Callable, args: readonly unknown[]) => {
@@ -101,7 +93,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   #skippedSends = 0;
   readonly #escapeQuestion = new RepeatedQuestion();
   readonly #escapes: SkippedChange[] = [];
-  readonly #skippedChanges: SkippedChange[] = [];
+  readonly skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
   readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
@@ -158,6 +150,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   #noteAction(action: Callable, args: readonly unknown[]): void {
     this.actionsSkipped.set(internFunction(action), action);
+    this.skippedCalls.push([action, args]);
     const [context, self] = ['context', 'self'].map((key) => tryReadProperty(args[0], key));
     this.#noteSkipped(`action "${actionTitle(action.name)}"`, action, args, tryReadProperty(self, 'logic'), context);
   }
@@ -175,26 +168,22 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   #noteSkipped(name: string, code: Callable, args: readonly unknown[], machine: unknown, context: unknown): void {
     // A run under XState has a wrapped machine, and only repeats the model's steps.
     if (!isMachine(machine)) return;
-    const note = (all: SkippedChange[], field: string) => {
-      const known = all.find((each) => each.machine === machine && each.name === name && each.field === field);
-      if (known) known.count++;
-      else all.push({ machine, name, code, field, count: 1 });
-    };
     // Most machines only pass a signal on.
     const countsAbort = ['aborted', 'throwIfAborted'].some((member) => membersUsedBy(this.machine).has(member));
-    for (const field of [...fieldsChangedBy(code), ...fieldsChangedIn(context, code, args, countsAbort)])
-      note(this.#skippedChanges, field);
+    for (const change of changesIn(context, code, args, countsAbort))
+      countChange(this.skippedChanges, { machine, name, code, ...change });
     const escaping = this.#escapeQuestion.about(code, () => fieldsEscapingFrom(context, code, args));
-    for (const field of escaping ?? []) note(this.#escapes, field);
+    for (const field of escaping ?? []) countChange(this.#escapes, { machine, name, code, field });
   }
 
   get #decidingChanges(): readonly SkippedChange[] {
-    return this.#skippedChanges.filter(({ machine, field }) => this.decides(machine, field));
+    return this.skippedChanges.filter(({ machine, field, key }) => this.decides(machine, field, key));
   }
 
-  /** The deciding fields that skipped code would pass to code that was not followed. */
+  /** The deciding fields that skipped code would pass to unfollowed code, or change within a live object. */
   get decidingEscapes(): readonly SkippedChange[] {
-    return this.#escapes.filter(({ machine, field }) => this.decides(machine, field));
+    const live = this.skippedChanges.filter(({ isLive }) => isLive);
+    return [...this.#escapes, ...live].filter(({ machine, field, key }) => this.decides(machine, field, key));
   }
 
   /** How often code was not run that sends to an actor, or changes a field that decides. */
@@ -208,7 +197,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       (name) =>
         `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
     );
-    const changes = this.#decidingChanges.map(
+    const ofData = this.#decidingChanges.filter(({ isLive }) => !isLive);
+    const changes = ofData.map(
       ({ name, field }) =>
         `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
     );
@@ -268,6 +258,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
+    this.skippedCalls = [];
     try {
       const result = skipListener.during(this.#onSkip, () => this.#run(before, input));
       if (this.wholeApp) this.#noteActors(result);

@@ -1,7 +1,24 @@
+import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
+import type { FieldChange } from '../summary/actions.ts';
 import { Reference } from '../summary/reference.ts';
 import { internFunction } from '../values/refs.ts';
 import { addOverhead, OVERHEAD } from './work.ts';
+
+/** A change of a context field by an action or actor that was not run. */
+export interface SkippedChange extends FieldChange {
+  readonly machine: AnyStateMachine;
+  readonly name: string;
+  readonly code: Callable;
+  count: number;
+}
+
+export function countChange(all: SkippedChange[], change: Omit<SkippedChange, 'count'>): void {
+  const parts = ['machine', 'name', 'field', 'key', 'isLive'] as const;
+  const known = all.find((each) => parts.every((part) => each[part] === change[part]));
+  if (known) known.count++;
+  else all.push({ ...change, count: 1 });
+}
 
 /** The values that one question may read on average. The app's own code rarely needs more. */
 const USUAL_READS = 200;

@@ -107,7 +107,7 @@ it.each([
   }
   expect(await reportOf(actionOf(code), isChanged, new Store())).toContain('not run: act');
   const machine = machineWith(actionOf(code), isChanged, new Store());
-  expect((await searchMachine(machine)).warnings).toEqual([]);
+  expect((await searchMachine(machine, { ignore: ['stuck'] })).warnings).toEqual([]);
   const { tests } = generateTests(machine);
   for (const test of tests) await play(machineAdapter(machine), test);
   expect(effect).not.toHaveBeenCalled();
@@ -146,7 +146,7 @@ it('warns of an effect in a method and in params', async () => {
     assign({ log: () => new Repository().save() }),
     { type: 'provided later', params: () => new Repository().save() },
   ]) {
-    const { warnings } = await searchMachine(machineWith(action, isChanged, new Repository()));
+    const { warnings } = await searchMachine(machineWith(action, isChanged, new Repository()), { ignore: ['stuck'] });
     expect(warnings).toMatchObject([{ kind: 'effect' }]);
   }
 });

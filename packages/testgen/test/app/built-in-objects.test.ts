@@ -43,12 +43,72 @@ describe('a skipped action that changes a built-in object', () => {
     [() => new Date(0), ({ context }) => +context.it > 0, ({ context }) => context.it.setFullYear(2020)],
     [() => new FormData(), ({ context }) => context.it.has('a'), append],
     [() => new URLSearchParams(), ({ context }) => context.it.has('a'), append],
-    [() => new AbortController(), ({ context }) => context.it.signal.aborted, abort],
   ])('is a gap (%#)', async (...parts) => expect(await outcomeOf(...parts)).toMatch(GAP));
+
+  it('is an assumption if it aborts a signal that a guard reads', async () => {
+    const machine = machineWith(
+      () => new AbortController(),
+      ({ context }) => context.it.signal.aborted,
+      abort,
+    );
+    const { verdict, bounds } = await searchMachine(machine, { properties });
+    expect([verdict, ...bounds].join(' ')).toMatch(/^holds .*taken not to change it/);
+  });
 
   it('is no gap if the machine never reads the signal that it aborts', async () => {
     const guard: Code = ({ context }) => !context.it.signal;
     expect(await outcomeOf(() => new AbortController(), guard, abort)).toBe('holds');
+  });
+});
+
+describe('a skipped action that changes a field within the context', () => {
+  class Client extends EventTarget {
+    isBusy = false;
+    connect() {
+      this.isBusy = true;
+      void fetch('/');
+    }
+  }
+  class Sound {
+    #volume = 0;
+    isBusy = false;
+    play = () => this.#volume;
+  }
+  class Row {
+    isBusy = false;
+  }
+  const isBusy: Code = ({ context }) => context.it.isBusy;
+  const set: Code = ({ context }) => {
+    context.it.isBusy = true;
+    void fetch('/');
+  };
+
+  it.each<[() => unknown, Code]>([
+    [() => new Client(), ({ context }) => context.it.connect()],
+    [() => new Sound(), set],
+  ])('is an assumption within a live object (%#)', async (create, action) => {
+    const { verdict, bounds } = await searchMachine(machineWith(create, isBusy, action), { properties });
+    expect([verdict, ...bounds].join(' ')).toMatch(/^holds .*taken not to change it/);
+  });
+
+  it('causes no violation within a live object', async () => {
+    const ends: AppProperty = { name: 'p', kind: 'eventually', holds: ({ value }) => value === 'b' };
+    const machine = machineWith(() => new Sound(), isBusy, set);
+    expect((await searchMachine(machine, { properties: [ends] })).verdict).toBe('unknown');
+  });
+
+  it.each([() => new Row(), () => ({ isBusy: false, client: new Client() })])('is a gap in data (%#)', async (create) =>
+    expect(await outcomeOf(create, isBusy, set)).toMatch(GAP),
+  );
+
+  it('is a gap if a guard uses the whole object', async () => {
+    const guard: Code = ({ context }) => Object.values(context.it).some(Boolean);
+    expect(await outcomeOf(() => ({ isBusy: false }), guard, set)).toMatch(GAP);
+  });
+
+  it('is no gap if guards read other fields', async () => {
+    const guard: Code = ({ context }) => context.it?.isOpen;
+    expect(await outcomeOf(() => ({ isOpen: false, isBusy: false }), guard, set)).toBe('holds');
   });
 });
 

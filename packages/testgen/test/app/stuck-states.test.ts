@@ -92,6 +92,56 @@ it.each<[string, object]>([
   expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'holds', warnings });
 });
 
+const is = (role: string) => ({ guard: ({ context }: Args) => context.role === role, target: 'door' });
+const enter = (role: unknown) => ({ target: 'routing', actions: assign({ role } as never) });
+const routed = (routing: object, on: object = { ADMIN: enter('admin'), GUEST: enter('guest') }, root = {}) => ({
+  initial: 'door',
+  states: { door: { on }, routing: { id: 'routing', ...routing } },
+  ...root,
+});
+
+it.each<[string, object]>([
+  ['eventless exits', routed({ always: is('admin') })],
+  ['an exit on an event', routed({ on: { GO: is('admin'), NOTE: store } })],
+  ['a timer', routed({ after: { 5: is('admin') } })],
+  ['a callback', routed({ invoke: { src: fromCallback(() => {}) }, always: is('admin') })],
+  ['a final substate', routed({ initial: 'end', states: { end: { type: 'final' } }, onDone: is('admin') })],
+])('warns of a dead end with %s', async (_, config) => {
+  const { verdict, warnings, properties } = await searchMachine(machineOf(config));
+  expect(verdict).toBe('holds');
+  expect(warnings).toMatchObject([{ kind: 'stuck', property: 'No state is stuck' }]);
+  expect(warnings[0]?.steps[0]).toMatchObject({ send: { type: 'GUEST' } });
+  expect(properties.filter((each) => each.isBrokenInWarning)).toMatchObject([{ name: 'No state is stuck', verdict }]);
+});
+
+it.each<[string, object, boolean?]>([
+  ['no exit', routed({ on: { NOTE: store } })],
+  ['an exit of the root', routed({ always: is('admin') }, undefined, { on: { RESET: '.door' } })],
+  [
+    'an event that opens the guard',
+    routed({ always: is('admin'), on: { UP: { actions: assign({ role: 'admin' }) } } }),
+  ],
+  ['an exit that enters again', routed({ on: { AGAIN: { guard: hasTries, target: 'routing', reenter: true } } })],
+  ['a guard that reads the page', routed({ on: { GO: { guard: () => page.isOnline, target: 'door' } } }), true],
+  [
+    'a payload that no sample has',
+    routed({ on: { GO: { guard: ({ event }: Args) => btoa(event.code) === 'c2VzYW1l', target: 'door' } } }),
+    true,
+  ],
+  [
+    'a guard that reads a live object',
+    routed({ on: { GO: { guard: ({ context }: Args) => context.signal.aborted, target: 'door' } } }, undefined, {
+      context: { signal: new AbortController().signal },
+    }),
+    true,
+  ],
+  ['an invented value', routed({ on: { GO: is('admin') } }, { AS: enter(({ event }: Args) => event.role) }), true],
+])('finds no dead end with %s', async (_, config, isAssumed) => {
+  const { warnings, properties } = await searchMachine(machineOf(config));
+  expect(warnings).toEqual([]);
+  expect(properties.at(-1)?.caveat).toBe(isAssumed && 'a way out of 1 state is only assumed');
+});
+
 it('finds a stuck state in a search that is cut off', async () => {
   const ADD = { guard: ({ context }: Args) => context.tries >= 0, actions: count };
   const { failures } = await searchMachine(machineOf(chart({}, { on: { ADD } })), { maxStates: 20 });

@@ -315,6 +315,17 @@ describe('a guard that no value passes', () => {
     ]);
   });
 
+  it('does not count if it depends on no sample', async () => {
+    const START = { guard: ({ context }: Context) => context.hasWizard, target: 'one' };
+    const states = {
+      home: { on: { START, HELP: { target: 'home', reenter: true } } },
+      one: { on: { NEXT: 'two' } },
+      two: {},
+    };
+    const machine = create({ context: { hasWizard: false }, initial: 'home', states });
+    expect(await checkMachine(machine)).toMatchObject({ verdict: 'holds', warnings: [] });
+  });
+
   it('does not count if the given cases are meant to fail it', async () => {
     const options = { properties: never('used'), cases: { events: { ENTER: [{ code: 'wrong' }] } } };
     expect((await searchMachine(voucher({}), options)).verdict).toBe('holds');

@@ -12,7 +12,6 @@ import {
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
-import { type Omission, omissionsOf } from './omissions.ts';
 
 /** The options that a replay needs too, and those that only concern the search. */
 const SETTINGS = ['crashes', 'drops', 'maxEvents', 'outside', 'waits', 'draws'] as const;
@@ -41,7 +40,6 @@ export interface AppReport extends AppFindings {
   readonly machine: string;
   readonly module: string;
   readonly failures: readonly (AppFindings['failures'][number] & { readonly replay: string | null })[];
-  readonly omissions: readonly Omission[];
   /** Why the option `strict` fails a check that has no violation. */
   readonly strictFailure?: string;
   /** Whether the user has given properties. */
@@ -99,7 +97,6 @@ export async function checkAppSource(
     module,
     ...result,
     failures,
-    omissions: omissionsOf(result, source),
     ...(strictFailure && { strictFailure }),
     hasRules,
     casesFile: source.casesFile,

@@ -4,8 +4,10 @@ import { Output } from '@synod/terminal/output';
 import {
   App,
   type AppTransition,
+  countBrokenRules,
   countReached,
   describeAssumption,
+  describeRule,
   followSteps,
   withoutInternalIds,
 } from '@synod/testgen/internal';
@@ -32,6 +34,9 @@ export async function checkForPage(
     const run = followSteps(app, input, steps);
     return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, values, property) };
   };
+  const warningOf = (text = '') => ({ kind: 'warning' as const, title: 'Warning', detail: withoutInternalIds(text) });
+  // A guard that hides states is named in their findings.
+  const guards = report.omissions.filter(({ kind }) => kind === 'untaken');
   const findings: MachineFinding[] = [
     ...report.failures.map((failure, at) => ({
       kind: 'violation' as const,
@@ -39,12 +44,8 @@ export async function checkForPage(
       detail: withoutInternalIds(detailOf(shown.failures[at] as typeof failure)),
       ...placed(failure, failure.property),
     })),
-    ...report.warnings.map((warning, at) => ({
-      kind: 'warning' as const,
-      title: 'Warning',
-      detail: withoutInternalIds(shown.warnings[at]?.message ?? ''),
-      ...placed(warning),
-    })),
+    ...report.warnings.map((warning, at) => ({ ...warningOf(shown.warnings[at]?.message), ...placed(warning) })),
+    ...guards.map(({ message, file, line }) => ({ ...warningOf(message), file: resolve(file), line, places: [] })),
     ...unreachedOf(app, source, report),
   ];
   return {
@@ -55,7 +56,8 @@ export async function checkForPage(
     untaken: report.untaken.map(withoutInternalIds),
     untakenCount: report.reached.transitions.total - report.reached.transitions.reached,
     strictFailure: report.strictFailure,
-    rules: report.properties.map(({ name }) => name),
+    rules: report.properties.map(describeRule),
+    brokenRules: countBrokenRules(report.properties),
     assumptions: report.assumptions.map((each) => withoutInternalIds(describeAssumption(each, SHOWN_PLACES))),
     gaps: report.gaps.map(withoutInternalIds),
     findings,

@@ -1,0 +1,42 @@
+import type { App } from '../app/app.ts';
+import { closedGuardsOf } from '../app/closed-guards.ts';
+import type { AppResult } from '../app/result.ts';
+import { stateNodesOf } from '../code/machine-parts.ts';
+import type { ChartPart, SourceLine } from '../load/chart-source.ts';
+import { partNamedIn } from './place.ts';
+import { listNames } from './probe.ts';
+
+/** A gap, states that no run has reached, or a guard that no run has passed and that hides no state. */
+export interface Omission extends SourceLine {
+  readonly kind: 'gap' | 'unreached' | 'untaken';
+  readonly message: string;
+  /** The entry of `untaken` that has the guard. */
+  readonly transition?: string;
+}
+
+/** Locates what a check has not covered. A search that has ended early says nothing about the rest of the chart. */
+export function omissionsOf(
+  app: App,
+  result: AppResult,
+  locate: (part?: ChartPart) => SourceLine,
+): readonly Omission[] {
+  if (result.verdict === 'violated') return [];
+  const gaps = result.gaps.map((gap): Omission => ({ kind: 'gap', message: `No verdict: ${gap}`, ...locate() }));
+  const { maxEvents, seeds, signal, strict } = app.options;
+  const isBounded = (result.depth ?? maxEvents ?? seeds ?? app.budget.exceeded) !== undefined || signal?.aborted;
+  // The option `strict` fails on unreached states within any bounds.
+  if (isBounded && !strict) return gaps;
+  const left = new Set(app.coverage.chart.unreachedIn(app.machines));
+  const closed = closedGuardsOf(app).filter(({ neverPasses }) => neverPasses);
+  const guards = closed.map(({ machine, ref, title, hidden }): Omission => {
+    const states = [...left].filter((each) => hidden.includes(each.state) && left.delete(each));
+    const behind = states.length > 0 ? `, or reached ${listNames(states.map((each) => each.title))} behind it` : '';
+    const message = `No run passed the guard of "${title}"${behind}.`;
+    return { kind: behind ? 'unreached' : 'untaken', message, transition: title, ...locate(partNamedIn(ref, machine)) };
+  });
+  const states = [...left].map(({ machine, id, title }): Omission => {
+    const state = stateNodesOf(machine.root).find((each) => each.id === id) ?? machine.root;
+    return { kind: 'unreached', message: `No run reached the state ${title}.`, ...locate({ state, keys: [] }) };
+  });
+  return [...gaps, ...guards, ...states];
+}
