@@ -225,23 +225,26 @@ describe('synod check --write-cases --from', () => {
     return lines.join('\n');
   }
 
-  it.each(Object.entries({ savedPage, trace }))('takes distinct values without secrets from a %s', async (_, record) => {
-    const { synod, path, read } = project({ 'login.mjs': LOGIN, 'page.mjs': PAGE });
-    const load = (name: string) => import(/* @vite-ignore */ pathToFileURL(path(name)).href);
-    writeFileSync(path('run'), await record((await load('login.mjs')).login));
-    const { code, text } = await synod('check', 'login.mjs', '--write-cases', '--from', 'run');
-    expect(code, text).toBe(0);
-    expect(read('login.synod-cases.mjs')).not.toMatch(/hunter22|987|abcdefgh|\(secret\)/);
-    const hidden = { password: expect.any(String), cvv: expect.any(Number) };
-    expect((await load('login.synod-cases.mjs')).cases).toEqual({
-      inputs: [{ site: 'https://ann:stand-in-text@example.com/' }],
-      events: { LOGIN: ['Bob', NAME].map((name) => ({ name, ...hidden })) },
-      actors: { ask: { fail: [new Error('No Bob')], done: [{ since: new Date(5), token: expect.any(String) }] } },
-    });
-    const other = await synod('check', 'page.mjs', '--write-cases', '--from', 'run');
-    expect(other).toMatchObject({ code: 2, text: expect.stringMatching(/RECORDING_UNFIT/) });
-    expect(existsSync(path('page.synod-cases.mjs'))).toBe(false);
-  });
+  it.each(Object.entries({ savedPage, trace }))(
+    'takes distinct values without secrets from a %s',
+    async (_, record) => {
+      const { synod, path, read } = project({ 'login.mjs': LOGIN, 'page.mjs': PAGE });
+      const load = (name: string) => import(/* @vite-ignore */ pathToFileURL(path(name)).href);
+      writeFileSync(path('run'), await record((await load('login.mjs')).login));
+      const { code, text } = await synod('check', 'login.mjs', '--write-cases', '--from', 'run');
+      expect(code, text).toBe(0);
+      expect(read('login.synod-cases.mjs')).not.toMatch(/hunter22|987|abcdefgh|\(secret\)/);
+      const hidden = { password: expect.any(String), cvv: expect.any(Number) };
+      expect((await load('login.synod-cases.mjs')).cases).toEqual({
+        inputs: [{ site: 'https://ann:stand-in-text@example.com/' }],
+        events: { LOGIN: ['Bob', NAME].map((name) => ({ name, ...hidden })) },
+        actors: { ask: { fail: [new Error('No Bob')], done: [{ since: new Date(5), token: expect.any(String) }] } },
+      });
+      const other = await synod('check', 'page.mjs', '--write-cases', '--from', 'run');
+      expect(other).toMatchObject({ code: 2, text: expect.stringMatching(/RECORDING_UNFIT/) });
+      expect(existsSync(path('page.synod-cases.mjs'))).toBe(false);
+    },
+  );
 
   it('refuses a file without a run, and --from alone', async () => {
     const { synod } = project({ 'page.mjs': PAGE });

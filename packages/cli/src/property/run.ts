@@ -35,7 +35,8 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
   const seed = options.seed ?? randomInt(LARGEST_SEED);
   const source = await loadPropertySource(machine, seed, options);
   warnOfEffects(source, output);
-  for (const note of [...describeLoading(source.subjects.module), ...notesOnCases(source)]) output.remark(forTerminal(note));
+  for (const note of [...describeLoading(source.subjects.module), ...notesOnCases(source)])
+    output.remark(forTerminal(note));
   const { length, real = false, errors, path, adapter, deadline } = options;
   const runs = options.runs ?? (adapter === undefined ? 100 : defaultAdapterRuns(source.subject, options.clients));
   output.remark(`${forTerminal(source.subject.machine.id)}: ${runs} runs of at most ${length} steps, seed ${seed}`);
