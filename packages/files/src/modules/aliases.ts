@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '@synod/statechart/internal';
-import { isFile, packageFolderOf } from './environment.ts';
+import { parseJson } from '../text/json.ts';
+import { isFile, packageFolderOf, readConfig } from './environment.ts';
 import { isInFolder, isViteConfig, projectsFor, settingsOf, type ViteConfig } from './vitest-projects.ts';
 
 export type AliasRunner = 'vitest' | 'jest';
@@ -29,7 +29,7 @@ const readings = new Map<string, Reading>();
 export const forgetAliases = (): void => readings.clear();
 
 const filesIn = (folder: string, names: readonly string[]) => names.map((name) => join(folder, name)).filter(isFile);
-const mentions = (path: string, pattern: RegExp) => isFile(path) && pattern.test(readFileSync(path, 'utf8'));
+const mentions = (path: string, pattern: RegExp) => isFile(path) && pattern.test(readConfig(path));
 
 /** Returns the nearest configurations of Vitest, Vite and Jest in a file's package. */
 function ownConfigsOf(file: string): readonly string[] {
@@ -55,6 +55,7 @@ export async function readAliases(file: string, load: (file: string) => Promise<
   const folder = configs[0] && dirname(configs[0]);
   if (!folder || readings.has(dirname(file))) return false;
   const read = async (path: string) => {
+    if (path.endsWith('.json')) return parseJson(readConfig(path), 'It', 'FILE_UNREADABLE');
     const module = Object(await load(path));
     return settingsOf(module.default ?? module);
   };

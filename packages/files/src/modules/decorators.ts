@@ -1,9 +1,9 @@
 // The Babel of jiti compiles only experimental decorators. The project's TypeScript compiles the standard ones.
-import { readFileSync } from 'node:fs';
 import { createRequire, SourceMap } from 'node:module';
 import { unlessThrown } from '@synod/statechart/internal';
 import { findTsconfig } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
+import { readConfig } from './environment.ts';
 import { tsProjectOf } from './tsconfig.ts';
 
 interface TypeScript {
@@ -23,7 +23,7 @@ export function usesStandardDecorators(file: string): boolean {
 /** Reads `experimentalDecorators` as `tsc` does if a file of `extends` is missing: from the other files. */
 function settingIn(path: string, seen: readonly string[] = []): boolean | undefined {
   if (seen.includes(path)) return undefined;
-  const { compilerOptions, extends: bases = [] } = parse(readFileSync(path, 'utf8')) ?? {};
+  const { compilerOptions, extends: bases = [] } = parse(readConfig(path)) ?? {};
   const inherited = [bases]
     .flat()
     .map((base) => unlessThrown(() => settingIn(createRequire(path).resolve(base), [...seen, path])));

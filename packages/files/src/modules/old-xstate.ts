@@ -1,9 +1,8 @@
 // Synod cannot run the machines of XState 5.0 to 5.18, so the modules of such an app get Synod's XState.
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { unlessThrown } from '@synod/statechart/internal';
-import { packageFolderOf } from './environment.ts';
+import { packageFolderOf, readConfig } from './environment.ts';
 
 const FIRST_SUPPORTED_MINOR = 19;
 
@@ -12,7 +11,7 @@ const ownRequire = createRequire(import.meta.url);
 /** Skips the manifests without a name, which a package may have for its subpaths. */
 function manifestOf(file: string): { readonly name?: string; readonly version?: string } {
   const folder = packageFolderOf(dirname(file));
-  const manifest = unlessThrown(() => JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))) ?? {};
+  const manifest = unlessThrown(() => JSON.parse(readConfig(join(folder, 'package.json')))) ?? {};
   return manifest.name || dirname(folder) === folder ? manifest : manifestOf(folder);
 }
 

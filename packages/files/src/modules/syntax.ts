@@ -1,5 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { readConfig } from './environment.ts';
 import { tsProjectOf } from './tsconfig.ts';
 
 /** The syntax that the project's `tsc` accepts in one file. */
@@ -51,7 +52,7 @@ export const isEsModule = (file: string): boolean =>
 
 function isInModulePackage(folder: string): boolean {
   try {
-    return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')).type === 'module';
+    return JSON.parse(readConfig(join(folder, 'package.json'))).type === 'module';
   } catch {
     return dirname(folder) !== folder && isInModulePackage(dirname(folder));
   }

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { unlessThrown } from '@synod/statechart/internal';
@@ -11,6 +10,7 @@ import {
   type TsConfigResult,
 } from 'get-tsconfig';
 import { parse } from 'jsonc-parser';
+import { readConfig } from './environment.ts';
 
 /** The TypeScript project settings that affect a file's imports. */
 export interface TsProject {
@@ -31,6 +31,8 @@ class ConfigCache extends Map<string, unknown> {
     const [, sought, read] = /^existsSync:(.*\.json)$|^readFileSync:(.*):utf8$/.exec(key) ?? [];
     const path = sought ?? read;
     if (path !== undefined) this.paths.add(resolve(path));
+    // The library would read each file as UTF-8.
+    if (read !== undefined && !this.has(key)) this.set(key, readConfig(read));
     return super.get(key);
   }
 }
@@ -86,7 +88,7 @@ function tsconfigOf(file: string): TsConfigResult | undefined {
 function ownPathsOf(file: string): TsConfigResult | undefined {
   const path = findTsconfig(file) ?? findTsconfig(file, 'jsconfig.json');
   if (path === undefined) return undefined;
-  const own = parse(readFileSync(path, 'utf8')).compilerOptions;
+  const own = parse(readConfig(path)).compilerOptions;
   if (own.baseUrl === undefined && own.paths === undefined) return undefined;
   // The matcher needs a `baseUrl`, which must not resolve other imports.
   const base = own.baseUrl === undefined && { baseUrl: '.', paths: { '*': [], ...own.paths } };

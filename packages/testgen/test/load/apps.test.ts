@@ -12,7 +12,7 @@ const fixtures = fileURLToPath(new URL('./fixtures/.apps', import.meta.url));
 
 /** Writes an app's files, loads its machine, and returns the initial context. */
 async function contextOf(
-  files: Readonly<Record<string, string>>,
+  files: Readonly<Record<string, string | Uint8Array>>,
   entry = Object.keys(files)[0] ?? '',
 ): Promise<unknown> {
   mkdirSync(fixtures, { recursive: true });
@@ -63,6 +63,38 @@ it('imports relative to baseUrl resolve, also from JavaScript with JSX', async (
     'tsconfig.json': '{ "compilerOptions": { "baseUrl": "." } }',
   };
   expect(await contextOf(files)).toEqual({ value: 3 });
+});
+
+const withMark = (text: string) => `\ufeff${text}`;
+const utf16 = (text: string) => Buffer.from(withMark(text), 'utf16le');
+const PATHS = '{ /* aliases */ "compilerOptions": { "paths": { "@/*": ["./app/*"], }, }, }';
+const MAPPER = '{ "moduleNameMapper": { "^@/(.*)$": "<rootDir>/app/$1" } }';
+
+it.each([
+  ['a tsconfig with a byte order mark', { 'tsconfig.json': withMark(PATHS) }],
+  ['a tsconfig in UTF-16', { 'tsconfig.json': utf16(PATHS) }],
+  [
+    'a base in big-endian UTF-16',
+    { 'tsconfig.json': '{ "extends": "./base.json" }', 'base.json': utf16(PATHS).swap16() },
+  ],
+  [
+    'a tsconfig in UTF-16 whose base is missing',
+    { 'tsconfig.json': utf16(PATHS.replace('{', '{ "extends": "./gone",')) },
+  ],
+  ['a jest.config.json with a comment', { 'jest.config.json': `// aliases\n${MAPPER}` }],
+  ['a jest.config.json with a byte order mark', { 'jest.config.json': withMark(MAPPER) }],
+  ['a package.json with a byte order mark', { 'package.json': withMark(`{ "jest": ${MAPPER} }`) }],
+])('imports follow the aliases of %s', async (_, config) => {
+  const files = {
+    'app/pages/machine.ts': `import { LIMIT } from '@/limit';\n${machine('LIMIT')}`,
+    'app/limit.ts': 'export const LIMIT = 3;',
+  };
+  expect(await contextOf({ ...files, ...config })).toEqual({ value: 3 });
+});
+
+it('the first variable of a .env file may follow a byte order mark', async () => {
+  const files = { 'machine.ts': machine('import.meta.env.VITE_LIMIT'), 'package.json': '{}' };
+  expect(await contextOf({ ...files, '.env': withMark('VITE_LIMIT=3') })).toEqual({ value: '3' });
 });
 
 it("Node's own modules load in a project with baseUrl", async () => {
