@@ -77,6 +77,27 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
     expect(await run(folder, ['check', target, '--complete'])).toMatchObject({ code: 3 });
   });
 
+  it('keeps the names and messages of the user, and has titles for the ids of XState', async () => {
+    const message = 'Cart#items[0] of (machine) is missing in 2.csv.gz';
+    const { out } = await check(
+      moduleOf(`{ initial: 'in review', states: { 'in review': { invoke: { src: fromPromise(async () => 1),
+        onDone: { actions: assign(() => { throw new Error('${message}'); }) } } } } }`),
+      '--lines',
+    );
+    const event = '"the actor of in review done"';
+    expect(out).toContain(`of the transition ${event} of in review threw on ${event} in in review: ${message};`);
+  });
+
+  it('writes ten annotations of a severity, and counts the others', async () => {
+    const states = Array.from({ length: 14 }, (_, at) => `old${at}: { type: 'final' }`).join();
+    const folder = appFolder({
+      'a.mjs': moduleOf(`{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: { type: 'final' }, ${states} } }`),
+    });
+    const { out } = await run(folder, ['check', target], { GITHUB_ACTIONS: 'true' });
+    expect(out.match(/^::warning /gm)).toHaveLength(10);
+    expect(out).toMatch(/^::notice title=Synod::4 more findings /m);
+  });
+
   it('annotates a workflow with paths from its workspace, and keeps JSON valid', async () => {
     const root = appFolder({ 'my,app/a.mjs': THROWS });
     const env = { GITHUB_ACTIONS: 'true', GITHUB_WORKSPACE: root };

@@ -72,6 +72,7 @@ export {
   evaluatorsOn,
   type MachineEvaluator,
 } from './open/evaluators.ts';
+export { machineLabel } from './open/failures.ts';
 export {
   assignmentOf,
   contextFactoryOf,
@@ -111,6 +112,16 @@ export {
 } from './open/rebuild.ts';
 export { silenced } from './open/silenced.ts';
 export { firstSnapshot, type StartingPoint } from './open/starting-point.ts';
+export {
+  actorLabel,
+  actorTitle,
+  chartError,
+  eventTitle,
+  type PartNames,
+  pathTitle,
+  stateTitle,
+  titleOfError,
+} from './open/titles.ts';
 export { guardOperatorOf } from './operator-of.ts';
 export { packageOfStandIn, packageStandIn } from './package-stand-in.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';

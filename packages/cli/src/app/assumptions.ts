@@ -1,6 +1,6 @@
 import { countWithNoun } from '@synod/terminal/output';
 import type { AppResult } from '@synod/testgen';
-import { describeAssumption, withoutInternalIds } from '@synod/testgen/internal';
+import { describeAssumption } from '@synod/testgen/internal';
 
 type Assumption = AppResult['assumptions'][number];
 
@@ -27,7 +27,7 @@ const SHORT_FORMS = new Map<string, (count: (noun: string) => string) => string>
   ['Context that decides nothing, and was left out', (count) => `${count('irrelevant field')} of context left out.`],
 ]);
 
-const rowOf = (kind: string, text: string): string => `  ${kind.padEnd(7)} ${withoutInternalIds(text)}`;
+const rowOf = (kind: string, text: string): string => `  ${kind.padEnd(7)} ${text}`;
 
 /** Formats each assumption on its own line, with all its places. */
 export const listAssumptions = (all: readonly Assumption[]): readonly string[] =>

@@ -5,9 +5,9 @@ import { stripVTControlCharacters } from 'node:util';
 import { joinEscaped } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
 import { forTerminal } from '@synod/terminal/escape';
-import { type Output, withSlashes } from '@synod/terminal/output';
+import { countWithNoun, type Output, withSlashes } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
-import { describeAppFailure, describeStory, withoutInternalIds } from '@synod/testgen/internal';
+import { describeAppFailure, describeStory } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 
 /** A finding at a line of a file. An error is one that makes the command fail. */
@@ -44,7 +44,7 @@ export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: 
       }),
     ),
     ...omissions.map(({ kind, ...rest }): Diagnostic => ({ severity: severities[kind], ...rest })),
-  ].map((each) => ({ ...each, message: withoutInternalIds(each.message) }));
+  ];
 }
 
 const editorLineOf = ({ file, line, severity, message }: Diagnostic): string =>
@@ -56,6 +56,19 @@ function annotationOf({ file, line, severity, message, details = [] }: Diagnosti
   const path = forTerminal(withSlashes(relative(real(process.env.GITHUB_WORKSPACE ?? '.'), real(file))));
   const text = joinEscaped([message, ...(hasRun ? details : [])]).replaceAll(/[%\n]/g, encodeURIComponent);
   return `::${severity} file=${path.replaceAll(/[%:,]/g, encodeURIComponent)},line=${line},title=Synod::${text}\n`;
+}
+
+/** GitHub keeps this many errors, and this many warnings, of one step. */
+const MAX_ANNOTATIONS = 10;
+
+/** Formats the first findings of each severity, and a notice that counts the others. */
+function annotationsOf(all: readonly Diagnostic[], hasRuns: boolean): string {
+  // A finding with a run comes first, so that the other errors of a folder displace no violation.
+  const sorted = all.toSorted((a, b) => Number(!a.details) - Number(!b.details));
+  const first = (severity: string) => sorted.filter((each) => each.severity === severity).slice(0, MAX_ANNOTATIONS);
+  const shown = [...first('error'), ...first('warning')];
+  const rest = `::notice title=Synod::${countWithNoun(all.length - shown.length, 'more finding')} in the log; GitHub shows at most ${MAX_ANNOTATIONS} errors and ${MAX_ANNOTATIONS} warnings.\n`;
+  return shown.map((each) => annotationOf(each, hasRuns)).join('') + (shown.length < all.length ? rest : '');
 }
 
 interface PrintedReport {
@@ -74,7 +87,7 @@ export function printReport(
   // Several machines can share a child, and so its findings.
   const distinct = new Map(diagnostics.map((each) => [editorLineOf(each), each]));
   if (process.env.GITHUB_ACTIONS === 'true') {
-    const commands = [...distinct.values()].map((each) => annotationOf(each, flags.trace !== false)).join('');
+    const commands = annotationsOf([...distinct.values()], flags.trace !== false);
     // The runner reads both streams. These are the only commands that must not be escaped.
     if (output.isJson || flags.lines) process.stderr.write(commands);
     else writeOut(Buffer.from(commands));

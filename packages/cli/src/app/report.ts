@@ -11,7 +11,6 @@ import {
   describeRule,
   describeStory,
   describeUnreached,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
@@ -28,7 +27,7 @@ const NO_RULE = [
   RULE_EXAMPLE,
 ];
 
-export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps.map(withoutInternalIds));
+export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps);
 
 function describeAssumptions({ runs, states, steps, assumptions }: AppResult, isFull = false): readonly string[] {
   const size = [
@@ -54,7 +53,7 @@ export const describeProblems = (report: AppReport, flags: AppCommandOptions): r
   ...describeFindings(report, flags),
   ...describeGaps(report),
   // After a violation, the search may have ended before it could reach a state.
-  ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)).map(withoutInternalIds))),
+  ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)))),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
 ];
 
@@ -117,7 +116,7 @@ function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOp
       ];
     }),
     ...warningsOf(report).flatMap((warning) => [
-      `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(withoutInternalIds(warning.message))}`,
+      `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(warning.message)}`,
       placeLine(warning),
       ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
     ]),

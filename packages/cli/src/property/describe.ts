@@ -1,3 +1,4 @@
+import { stateTitle } from '@synod/statechart/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { failureLine, formatCount, paint, successLine } from '@synod/terminal/output';
 import type { ExploreResult } from '@synod/testgen';
@@ -14,7 +15,6 @@ import {
   type PropertyRun,
   type SavedRun,
   whyUnknown,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 
 const out = process.stdout;
@@ -31,7 +31,7 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
   const head = `seed ${seed}: ${formatCount(runs)} run${runs === 1 ? '' : 's'}, ${formatCount(steps)} steps, ${formatCount(worlds)} distinct worlds in ${wallSeconds.toFixed(2)} s${cut}.`;
   const timers = new Set(lostTimers.map(titleOfTimer));
   const remarks = [
-    ...notes.map(withoutInternalIds),
+    ...notes,
     ...Object.entries(undecided).map(
       ([name, of]) =>
         `${name}: undecided in ${formatCount(of)} of ${formatCount(runs)} runs, which were cut off too early.`,
@@ -60,7 +60,7 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...(unseen.length > 0 ? [`never reached: ${forTerminal(unseen).join(', ')}`] : []),
     ...(failures.length > 0
       ? []
-      : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(withoutInternalIds(unknown))}`]),
+      : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(unknown)}`]),
     ...failures.flatMap(linesOf),
   ].join('\n');
 }
@@ -71,7 +71,7 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
  */
 const titleOfTimer = (timer: string): string =>
   timer
-    .replace(/xstate\.after\.([^.]+)\.(.+)$/, (_, delay, state) => `after ${delay} in ${withoutInternalIds(state)}`)
+    .replace(/xstate\.after\.([^.]+)\.(.+)$/, (_, delay, state) => `after ${delay} in ${stateTitle(state)}`)
     .replaceAll(/[^/]+(?=\/|: )/g, actorTitle);
 
 function linesOf(failure: PropertyFailure): readonly string[] {
@@ -86,10 +86,8 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
   const { broken, sameFailure, differsAt, race } = replayed;
   // The message numbers the commands of the history that is drawn.
   const { message } = (race && sameFailure && broken) || file.broken;
-  const failure = forTerminal(`${file.broken.property} (${file.broken.kind}): ${withoutInternalIds(message)}`);
-  const now = broken
-    ? forTerminal(`${broken.property} is violated: ${withoutInternalIds(broken.message)}`)
-    : 'no property is violated';
+  const failure = forTerminal(`${file.broken.property} (${file.broken.kind}): ${message}`);
+  const now = broken ? forTerminal(`${broken.property} is violated: ${broken.message}`) : 'no property is violated';
   return [
     paint(
       'bold',

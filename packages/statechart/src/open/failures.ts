@@ -7,6 +7,7 @@ import { MAX_MICROSTEPS } from '../step.ts';
 import { MissingImplementation } from './missing.ts';
 import type { PureActorState } from './open-world.ts';
 import type { ChartLocation } from './places.ts';
+import { chartError, IDS, type PartNames, pathTitle } from './titles.ts';
 
 /** If actors process more events than this without time passing, they are assumed to loop forever. */
 export const MAX_EVENTS_PER_INSTANT = 2_000;
@@ -30,38 +31,47 @@ export interface ErrorCircumstances {
   readonly place: ChartLocation | undefined;
 }
 
-/** Lists the most recent distinct transitions, earliest first. */
-const recentTransitions = (taken: readonly { readonly transition: TransitionRef }[]): string =>
-  [...new Set(taken.slice(-6).map(({ transition }) => transition))].join(', ') || 'none, only ignored events';
+type Taken = readonly { readonly transition: TransitionRef }[];
+type MachinePlace = Pick<ErrorCircumstances, 'machine' | 'path'>;
 
-export const microstepLoopError = (who: string, taken: readonly { readonly transition: TransitionRef }[]): SynodError =>
-  new SynodError(
+/** Lists the most recent distinct transitions, earliest first. */
+const recentTransitions = (taken: Taken, names: PartNames): string =>
+  [...new Set(taken.slice(-6).map(({ transition }) => names.transition(transition)))].join(', ') ||
+  'none, only ignored events';
+
+export const microstepLoopError = (who: MachinePlace, taken: Taken): SynodError =>
+  chartError(
     'MACHINE_LOOPS',
-    `${who} took ${MAX_MICROSTEPS} microsteps for one event without settling; last transitions: ${recentTransitions(taken)}. Look for "always" transitions or raised events that form a loop.`,
+    (names) =>
+      `${machineLabel(who, names)} took ${MAX_MICROSTEPS} microsteps for one event without settling; last transitions: ${recentTransitions(taken, names)}. Look for "always" transitions or raised events that form a loop.`,
   );
 
-export const eventLoopError = (who: string, taken: readonly { readonly transition: TransitionRef }[]): SynodError =>
-  new SynodError(
+export const eventLoopError = (who: MachinePlace, taken: Taken): SynodError =>
+  chartError(
     'MACHINE_LOOPS',
-    `${who} and its actors processed ${MAX_EVENTS_PER_INSTANT} events without any time passing; last transitions: ${recentTransitions(taken)}. Look for actors that reply to each other endlessly, or for a loop with a delay of 0.`,
+    (names) =>
+      `${machineLabel(who, names)} and its actors processed ${MAX_EVENTS_PER_INSTANT} events without any time passing; last transitions: ${recentTransitions(taken, names)}. Look for actors that reply to each other endlessly, or for a loop with a delay of 0.`,
   );
 
 export const systemIdTakenError = (id: string, holder: string, other: string): SynodError =>
-  new SynodError(
+  chartError(
     'SYSTEM_ID_TAKEN',
-    `The actors ${holder} and ${other} both use the system id "${id}"; give each its own.`,
+    (names) =>
+      `The actors ${(names === IDS ? [holder, other] : [holder, other].map(pathTitle)).join(' and ')} both use the system id "${id}"; give each its own.`,
   );
 
 export const notAnActorError = (who: string, type: string): SynodError =>
-  new SynodError(
+  chartError(
     'ACTION_THREW',
-    `${who} sends "${type}" to a value that is not an actor; give sendTo an actor or the id of a child.`,
+    (names) =>
+      `${names.state(who)} sends "${type}" to a value that is not an actor; give sendTo an actor or the id of a child.`,
   );
 
 export const delayInvalidError = (who: string, id: string, delay: number): SynodError =>
-  new SynodError(
+  chartError(
     'DELAY_INVALID',
-    `${who} sets the timer "${id}" to an invalid delay of ${delay}; return a finite number of milliseconds for every event and context.`,
+    (names) =>
+      `${names.state(who)} sets the timer "${names.event(id)}" to an invalid delay of ${delay}; return a finite number of milliseconds for every event and context.`,
   );
 
 /** Whether the machine's own code threw the error, in which case XState would pass it to the parent. */
@@ -69,78 +79,83 @@ export const isUserCodeError = ({ code }: SynodError): boolean =>
   code === 'GUARD_THREW' || code === 'ACTION_THREW' || code === 'CONTEXT_THREW';
 
 /** Converts a machine's error to a coded error that names its place in the chart. */
-export function toLocatedError(error: unknown, circumstances: ErrorCircumstances): SynodError {
+export function toLocatedError(error: unknown, at: ErrorCircumstances): SynodError {
   if (error instanceof AssertionError) throw error;
   // A deadline throws within the action that sets its timer, as under `createActor`.
   if (isSynodError(error) && error.code !== 'DELAY_INVALID') return error;
-  const { guard, event, state } = circumstances;
-  const on = event === undefined ? 'at the start' : `on "${event.type}" in ${stateOf(state)}`;
+  const { guard, place } = at;
   const message = describeError(error);
-  if (guard) return guardFailure(guard, circumstances, on);
-  if (error instanceof MissingImplementation) {
-    const { place } = circumstances;
-    return missing(error.what, error.part, circumstances, place ? `for ${place.of} ${on}` : on);
-  }
+  if (guard) return guardFailure(guard, at);
+  if (error instanceof MissingImplementation) return missing(error, at, place?.of);
+  const options = { cause: error };
   if (message.startsWith('Infinite loop detected'))
-    return new SynodError('MACHINE_LOOPS', `${machineLabel(circumstances)} ${on}: ${firstSentence(message)}.`, {
-      cause: error,
-    });
-  const where = placeOf(circumstances);
+    return chartError(
+      'MACHINE_LOOPS',
+      (names) => `${machineLabel(at, names)} ${timeOf(at, names)}: ${firstSentence(message)}.`,
+      options,
+    );
   const target = /^Unable to send event to actor '([^']*)'/.exec(message)?.[1];
-  if (target !== undefined) return noActor(target, where, on, error);
-  const isContext = circumstances.place?.what === 'context';
-  return new SynodError(
+  if (target !== undefined) return noActor(target, at, error);
+  const isContext = place?.what === 'context';
+  return chartError(
     isContext ? 'CONTEXT_THREW' : 'ACTION_THREW',
-    `${where} threw ${on}: ${message}; it must not throw for any possible ${isContext ? 'input' : 'event and context'}.`,
-    { cause: error, details: { place: where } },
+    (names) =>
+      `${placeOf(at, names)} threw ${timeOf(at, names)}: ${message}; it must not throw for any possible ${isContext ? 'input' : 'event and context'}.`,
+    { ...options, details: { place: placeOf(at, IDS) } },
   );
 }
 
-function guardFailure(
-  { transition, condition, error }: ThrownGuardError,
-  circumstances: ErrorCircumstances,
-  on: string,
-): SynodError {
-  if (error instanceof MissingImplementation)
-    return missing(error.what, error.part, circumstances, `for ${transition} ${on}`);
+function guardFailure({ transition, condition, error }: ThrownGuardError, at: ErrorCircumstances): SynodError {
+  if (error instanceof MissingImplementation) return missing(error, at, (names) => names.transition(transition));
   // An inline function is named after its property, `guard`.
   const guard = condition === '' || condition === 'guard' ? 'The guard' : `The guard "${condition}"`;
-  const place = `${guard} of ${transition}`;
-  const text = `${place} threw ${on}: ${describeError(error)}; it must return true or false for every possible event and context.`;
-  return new SynodError('GUARD_THREW', text, { cause: error, details: { place } });
+  const describe = (names: PartNames) =>
+    `${guard} of ${names.transition(transition)} threw ${timeOf(at, names)}: ${describeError(error)}; it must return true or false for every possible event and context.`;
+  return chartError('GUARD_THREW', describe, { cause: error, details: { place: `${guard} of ${transition}` } });
 }
 
-function missing(what: string, part: string, circumstances: ErrorCircumstances, on: string): SynodError {
+function missing({ what, part }: MissingImplementation, at: ErrorCircumstances, of?: ChartLocation['of']): SynodError {
   const name = packageOfStandInText(part);
-  const text = name
-    ? `takes a ${what} from the package ${name}, which Node cannot load. It is needed ${on}; give the tests a mock of the package, with an alias.`
-    : `has no implementation of the ${what} "${part}", needed ${on}; pass it to setup() or machine.provide().`;
-  return new SynodError('IMPLEMENTATION_MISSING', `${machineLabel(circumstances)} ${text}`);
+  return chartError('IMPLEMENTATION_MISSING', (names) => {
+    const on = `${of ? `for ${of(names)} ` : ''}${timeOf(at, names)}`;
+    const text = name
+      ? `takes a ${what} from the package ${name}, which Node cannot load. It is needed ${on}; give the tests a mock of the package, with an alias.`
+      : `has no implementation of the ${what} "${part}", needed ${on}; pass it to setup() or machine.provide().`;
+    return `${machineLabel(at, names)} ${text}`;
+  });
 }
 
-const noActor = (target: string, where: string, on: string, cause: unknown): SynodError =>
-  new SynodError(
+const noActor = (target: string, at: ErrorCircumstances, cause: unknown): SynodError =>
+  chartError(
     'ACTOR_MISSING',
-    `${where} sends an event to the actor "${target}" ${on}, but no actor with that id is running; start it first, or send only in states in which it runs.`,
+    (names) =>
+      `${placeOf(at, names)} sends an event to the actor "${target}" ${timeOf(at, names)}, but no actor with that id is running; start it first, or send only in states in which it runs.`,
     { cause },
   );
 
-const machineLabel = ({ machine, path }: ErrorCircumstances): string =>
-  path === '' ? machine : `${machine} (actor "${path}")`;
+/** Formats a machine's id, plus its path if it is a child. */
+export const machineLabel = ({ machine, path }: MachinePlace, names: PartNames): string =>
+  `${names.state(machine)}${path && ` (${names.actor(path)})`}`;
 
-function placeOf(circumstances: ErrorCircumstances): string {
-  const { place } = circumstances;
+/** A report leaves out the value of a machine that has no states. */
+function timeOf({ event, state }: ErrorCircumstances, names: PartNames): string {
+  const where = names !== IDS && stateOf(state) === '{}' ? '' : ` in ${stateOf(state)}`;
+  return event === undefined ? 'at the start' : `on "${names.event(event.type)}"${where}`;
+}
+
+function placeOf(at: ErrorCircumstances, names: PartNames): string {
+  const { place } = at;
   switch (place?.what) {
     case undefined:
-      return machineLabel(circumstances);
+      return machineLabel(at, names);
     case 'context':
-      return `The context of ${machineLabel(circumstances)}`;
+      return `The context of ${machineLabel(at, names)}`;
     case 'actors':
-      return `An actor that ${place.of} invokes, or its input,`;
+      return `An actor that ${place.of(names)} invokes, or its input,`;
     case 'output':
-      return `The output of ${place.of}`;
+      return `The output of ${place.of(names)}`;
     case 'action':
-      return `The action "${place.action}" of ${place.of}`;
+      return `The action "${place.action}" of ${place.of(names)}`;
   }
 }
 

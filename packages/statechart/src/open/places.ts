@@ -1,13 +1,14 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { implementationName as nameOf, transitionRefs } from '../chart.ts';
+import type { PartNames } from './titles.ts';
 
 /** The part of a chart that is executing, for error messages. */
 export interface ChartLocation {
   readonly what: 'context' | 'action' | 'actors' | 'output';
   /** The action's name. */
   readonly action?: string;
-  /** The part of the chart, such as `the entry of shop.paying` or a transition's name. */
-  readonly of: string;
+  /** Names the part of the chart, such as `the entry of shop.paying` or a transition. */
+  of(names: PartNames): string;
 }
 
 // The parts of XState's state nodes that are changed here (5.33).
@@ -45,24 +46,26 @@ export function trackChartLocations(copy: AnyStateMachine, at: (place: ChartLoca
         return [snapshot, undefined, undefined];
       },
     });
-  const marked = (actions: readonly unknown[], of: string): readonly unknown[] =>
+  const marked = (actions: readonly unknown[], of: ChartLocation['of']): readonly unknown[] =>
     actions.flatMap((action) => [marker({ what: 'action', action: nameOf(action), of }), action]);
   const visit = (node: Node): void => {
-    node.entry = marked(node.entry, `the entry of ${node.id}`);
-    if (node.invoke.length > 0) node.entry = [...node.entry, marker({ what: 'actors', of: node.id })];
-    node.exit = marked(node.exit, `the exit of ${node.id}`);
+    const of = (names: PartNames) => names.state(node.id);
+    const part = (name: string) => (names: PartNames) => `the ${name} of ${of(names)}`;
+    node.entry = marked(node.entry, part('entry'));
+    if (node.invoke.length > 0) node.entry = [...node.entry, marker({ what: 'actors', of })];
+    node.exit = marked(node.exit, part('exit'));
     for (const each of [...[...node.transitions.values()].flat(), ...(node.always ?? [])])
-      each.actions = marked(each.actions, refOf(each));
+      each.actions = marked(each.actions, (names) => names.transition(refOf(each)));
     if (node.type === 'compound' && node.initial)
-      node.initial.actions = marked(node.initial.actions, `the initial transition of ${node.id}`);
-    node.output = tracked(node.output, { what: 'output', of: node.id }, at);
+      node.initial.actions = marked(node.initial.actions, part('initial transition'));
+    node.output = tracked(node.output, { what: 'output', of }, at);
     for (const child of Object.values(node.states)) visit(child);
   };
   visit(copy.root as unknown as Node);
   const { config } = copy as unknown as { config: { readonly context?: unknown } };
   (copy as { config: unknown }).config = {
     ...config,
-    context: tracked(config.context, { what: 'context', of: copy.id }, at),
+    context: tracked(config.context, { what: 'context', of: (names) => names.state(copy.id) }, at),
   };
 }
 

@@ -69,7 +69,7 @@ export class PureStepRecorder {
   }
 
   microstep(ref: PureActorRef, definitions: readonly object[], internedTransitions: InternedTransitions): void {
-    if (++this.#microsteps > MAX_MICROSTEPS) throw microstepLoopError(machineLabelOf(ref), this.transitions);
+    if (++this.#microsteps > MAX_MICROSTEPS) throw microstepLoopError(machinePlaceOf(ref), this.transitions);
     for (const definition of definitions) {
       this.#transitions ??= [];
       this.#transitions.push(internedTransitions.of(this.#path, definition));
@@ -146,8 +146,7 @@ export class PureStepRecorder {
   }
 }
 
-/** Formats a machine's id, plus its path if it is a child. */
-export function machineLabelOf(ref: PureActorRef): string {
-  const path = pathOf(ref);
-  return `${(ref.logic as AnyStateMachine).id}${path && ` (actor "${path}")`}`;
-}
+export const machinePlaceOf = (ref: PureActorRef) => ({
+  machine: (ref.logic as AnyStateMachine).id,
+  path: pathOf(ref),
+});

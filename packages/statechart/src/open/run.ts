@@ -10,7 +10,7 @@ import { eventLoopError, handlesErrorOf, isUserCodeError, MAX_EVENTS_PER_INSTANT
 import { dueEventOf } from './hosted.ts';
 import type { ActorTreeState, PureActorRef, PureActorState, PureStepInput, PureStepResult } from './open-world.ts';
 import type { InternedOutcomes } from './outcomes.ts';
-import { machineLabelOf, PureStepRecorder } from './record.ts';
+import { machinePlaceOf, PureStepRecorder } from './record.ts';
 import { createRootRef, type SharedStepState } from './shared-state.ts';
 import { silenced } from './silenced.ts';
 import { firstSnapshot, type StartingPoint } from './starting-point.ts';
@@ -247,7 +247,7 @@ export class StepExecution implements ActionHost {
     const actor = this.draft.get(ref);
     if (actor?.snapshot.status !== 'active') return;
     if (++this.#events > MAX_EVENTS_PER_INSTANT)
-      throw eventLoopError(machineLabelOf(this.draft.root.ref), this.#record.transitions);
+      throw eventLoopError(machinePlaceOf(this.draft.root.ref), this.#record.transitions);
     const { logic } = this.#shared.instrumented(ref.logic as AnyStateMachine);
     const scope = this.#shared.scopeOf(ref);
     const before = actor.snapshot as AnyMachineSnapshot;

@@ -1,4 +1,4 @@
-import type { PureActorState } from '@synod/statechart/internal';
+import { type PureActorState, pathTitle } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { type LiteralFields, literalFieldsOf, objectFieldsOf } from '../code/literal-fields.ts';
 import { tryReadProperty } from '../code/term.ts';
@@ -6,7 +6,6 @@ import { withFieldValues } from '../payloads/compose.ts';
 import { allowsValue } from '../payloads/space.ts';
 import { sendOrdersOf } from '../summary/send-order.ts';
 import type { SendOrder } from '../summary/send-usage.ts';
-import { actorTitle } from '../targets/titles.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type AppMember, indexOfActor } from './member.ts';
@@ -57,8 +56,8 @@ export const sendsAfter = ({ sends, worlds }: AppState, members: readonly Member
 export function assumptionOf(member: AppMember, actor: PureActorState, type: string): string {
   const once = [...ordersOf(member, actor)].flatMap(([each, order]) => (mayFollow(order, each) ? [] : each));
   return once.includes(type)
-    ? `The code of ${actorTitle(actor.path)} sends at most once for each start: ${once.sort().join(', ')}.`
-    : `The check assumes that ${actorTitle(actor.path)} can go on sending${once.length > 0 ? ' the events that its code may repeat' : ''}.`;
+    ? `The code of ${pathTitle(actor.path)} sends at most once for each start: ${once.sort().join(', ')}.`
+    : `The check assumes that ${pathTitle(actor.path)} can go on sending${once.length > 0 ? ' the events that its code may repeat' : ''}.`;
 }
 
 const literalsOf = memoizeWeak(

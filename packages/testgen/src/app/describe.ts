@@ -1,12 +1,13 @@
 import { basename } from 'node:path';
 import { redactValue, SECRET_PLACEHOLDER, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { truncateText } from '@synod/protocol/internal/trace';
+import { stateTitle } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { statesIn } from '../properties/state-names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { describeStep, type OutsideStep } from '../steps/words.ts';
-import { actorTitle, eventTitle, withoutInternalIds } from '../targets/titles.ts';
+import { actorTitle, eventTitle } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
 import { valueText } from '../values/cycles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
@@ -129,7 +130,7 @@ function tellChanges(
   before: AppState | undefined,
   showPath: PathTitle,
 ): readonly string[] {
-  const titleOf = (path: string) => showPath(path) || member.name || withoutInternalIds(member.machine.id);
+  const titleOf = (path: string) => showPath(path) || member.name || stateTitle(member.machine.id);
   const events = (result?.sent ?? []).map(
     ({ path, event, isStopped }) =>
       `${titleOf(path)} ${isStopped ? 'has stopped, and misses' : 'gets'} ${showEvent(event)}`,
@@ -185,7 +186,7 @@ export function describeAssumption({ text, places }: AppAssumption, most = Infin
 export function describeAppFailure(failure: AppFailure): readonly string[] {
   const { property, message, steps, story, seed, deciding } = failure;
   const lines = [
-    `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${withoutInternalIds(message)}`,
+    `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
     ...describeStory(story),
     ...describePropertyExplanation(property, failure),
   ];
@@ -235,7 +236,7 @@ export const countReached = ({ reached: { states, transitions } }: AppResult): s
 /** Names the parts of the charts that no run has reached. */
 export const describeUnreached = ({ unreached, unreachedTitles, untaken }: AppResult): readonly string[] => [
   ...(unreached.length > 0
-    ? [`States not reached: ${(unreachedTitles?.map(({ title }) => title) ?? unreached).join(', ')}.`]
+    ? [`States not reached: ${(unreachedTitles?.map(({ title }) => title) ?? unreached).map(stateTitle).join(', ')}.`]
     : []),
   ...(untaken.length > 0 ? [`Transitions not taken: ${untaken.join('; ')}.`] : []),
 ];

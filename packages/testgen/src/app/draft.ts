@@ -7,13 +7,14 @@ import {
   type PureActorState,
   type PureStepResult,
   pathOf,
+  pathTitle,
+  stateTitle,
   toEmitEffect,
   VirtualEnvironment,
 } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { MachineViolation } from '../properties/property.ts';
 import { withoutCaller } from '../steps/step.ts';
-import { actorTitle } from '../targets/titles.ts';
 import { valueText } from '../values/cycles.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
 import type { App } from './app.ts';
@@ -189,7 +190,7 @@ export class AppDraft {
       if (event.type !== received) this.#app.noteSent(from, event.type, path);
       this.#app.coverage.used.add(NO_STOPPED_RECEIVERS);
       if (!isStopped) continue;
-      const message = `"${event.type}" is sent to ${actorTitle(path) || from.machine.id}, which has stopped.`;
+      const message = `"${event.type}" is sent to ${pathTitle(path) || stateTitle(from.machine.id)}, which has stopped.`;
       this.violations.push({ property: NO_STOPPED_RECEIVERS, kind: 'stopped', message, place: event.type });
     }
     for (const effect of emitted.map(({ event }) => toEmitEffect(event))) {

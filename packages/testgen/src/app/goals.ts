@@ -1,9 +1,9 @@
-import { activeStates, type PureActorState, parentOf } from '@synod/statechart/internal';
+import { activeStates, type PureActorState, parentOf, pathTitle, stateTitle } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { sentEventTypesOf } from '../payloads/sent-events.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { StepCause } from '../steps/app-step.ts';
-import { actorTitle, eventTitle } from '../targets/titles.ts';
+import { eventTitle } from '../targets/titles.ts';
 import type { App } from './app.ts';
 import { type AppMember, activeActorsOf } from './member.ts';
 import type { AppState, AppTransition, MemberStep } from './state.ts';
@@ -73,7 +73,7 @@ function deadlockOf({ worlds }: AppState): Goal | undefined {
     );
   }
   if (cycle.length === 0) return undefined;
-  const titleOf = ({ member, actor }: Waiter) => actorTitle(actor.path) || member.name || member.machine.id;
+  const titleOf = ({ member, actor }: Waiter) => pathTitle(actor.path) || member.name || stateTitle(member.machine.id);
   const waits = cycle.map((one) => {
     const type = cycle.map((other) => awaitedFrom(one, other)).find(Boolean) as string;
     return `${titleOf(one)} waits for "${eventTitle(type)}"`;

@@ -1,4 +1,4 @@
-import { isMachine } from '@synod/statechart/internal';
+import { isMachine, stateTitle } from '@synod/statechart/internal';
 import { asRecord } from '../values/as-record.ts';
 import { structuralKey } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
@@ -45,7 +45,7 @@ function* decidingFieldsOf({ main, relevance }: App, state: AppState): Generator
     const { logic } = ref;
     if (!isMachine(logic)) continue;
     for (const [name, value] of Object.entries(asRecord(relevance.keptPartOf(logic, snapshot.context))))
-      yield [logic === main.machine ? name : `${logic.id}: ${name}`, value];
+      yield [logic === main.machine ? name : `${stateTitle(logic.id)}: ${name}`, value];
   }
 }
 

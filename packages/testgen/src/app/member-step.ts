@@ -1,9 +1,8 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, pathTitle } from '@synod/statechart/internal';
 import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
-import { actorTitle } from '../targets/titles.ts';
 import { displayValueOnOneLine } from '../values/literal.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from './member.ts';
 import type { MemberStep } from './state.ts';
@@ -15,8 +14,8 @@ export function takeMemberStep(member: AppMember, before: MemberStep['world'], i
     if (world.status !== 'error') return { member, input, world, result, skipped: member.skippedCalls };
     const place = input.action.kind === 'fail' ? input.action.path : '';
     const src = before && activeActorsOf(before).find(({ path }) => path === place)?.src;
-    const isUnnamed = actorTitle(place) !== place && src?.startsWith('xstate.') === false;
-    const advice = place && ` of ${isUnnamed ? src : actorTitle(place)}; add onError`;
+    const isUnnamed = pathTitle(place) !== place && src?.startsWith('xstate.') === false;
+    const advice = place && ` of ${isUnnamed ? src : pathTitle(place)}; add onError`;
     const error = isPlainObject(world.error) ? displayValueOnOneLine(world.error) : `"${describeError(world.error)}"`;
     const message = `Nobody handles the error ${error}${advice}.`;
     const failure = { property: NO_ERRORS, kind: 'error', message, place: place.replaceAll(/#\d+/g, '') } as const;
@@ -26,6 +25,6 @@ export function takeMemberStep(member: AppMember, before: MemberStep['world'], i
     if (!MACHINE_ERRORS.test(error.code) || missingGlobalAdvice(error) !== undefined) throw error;
     const failure = { place: error.code, ...violationOfError(error) };
     // The other errors come from XState.
-    return { member, input, failure, thrown: error.code.endsWith('_THREW') ? thrown : undefined };
+    return { member, input, failure, error, thrown: error.code.endsWith('_THREW') ? thrown : undefined };
   }
 }

@@ -1,4 +1,4 @@
-import { activeStates, invocationsOf, type PureActorRef, pathOf } from '@synod/statechart/internal';
+import { activeStates, invocationsOf, type PureActorRef, pathOf, stateTitle } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import {
   chartIndexOf,
@@ -9,7 +9,7 @@ import {
   selfAndAncestors,
   substatesOf,
 } from '../targets/chart-index.ts';
-import { actorTitle, transitionTitle, withoutInternalIds } from '../targets/titles.ts';
+import { actorTitle, transitionTitle } from '../targets/titles.ts';
 import { asRecord } from '../values/as-record.ts';
 import { entryOf } from '../values/memoize.ts';
 import type { LazySubjectState } from '../world/world.ts';
@@ -74,7 +74,7 @@ export class ChartReach {
       return [...chartIndexOf(machine).states.values()]
         .filter(({ state, parent }) => !entered.has(state.id) && (!parent || entered.has(parent.state.id)))
         .filter(({ state }) => state.kind !== 'history')
-        .map((state) => ({ machine, state, id: state.state.id, title: stateTitle(state, child) }));
+        .map((state) => ({ machine, state, id: state.state.id, title: titleInChild(state, child) }));
     });
   }
 
@@ -128,9 +128,9 @@ function nameOfChild(child: AnyStateMachine, machines: readonly AnyStateMachine[
   return named.find(([, logic]) => asRecord(logic).config === child.config)?.[0];
 }
 
-function stateTitle({ state, parent }: IndexedState, child: string | undefined): string {
+function titleInChild({ state, parent }: IndexedState, child: string | undefined): string {
   if (child === undefined) return state.id;
-  return parent ? `${withoutInternalIds(state.id)} in ${child}` : child;
+  return parent ? `${stateTitle(state.id)} in ${child}` : child;
 }
 
 /** Returns the descendants of a state that can be active. */

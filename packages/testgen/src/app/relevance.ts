@@ -1,4 +1,4 @@
-import { isMachine, machineAndDescendants, type PureActorRef, parentOf } from '@synod/statechart/internal';
+import { isMachine, machineAndDescendants, type PureActorRef, parentOf, stateTitle } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { ANY_FIELD } from '../code/source.ts';
 import { Allowance, MAX_JOINED_ITEMS } from '../interpreter/allowance.ts';
@@ -82,7 +82,7 @@ export class Relevance {
     const paths = [...this.#projections].flatMap(([machine, projection]) =>
       projection
         .leftOutOf((this.#flows.get(machine) as MachineFlow).shape)
-        .map((path) => (machine === this.#main ? path : `${machine.id}: ${path}`)),
+        .map((path) => (machine === this.#main ? path : `${stateTitle(machine.id)}: ${path}`)),
     );
     return [...new Set(paths)];
   }

@@ -1,6 +1,6 @@
 import { missingGlobalAdvice } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
-import { VirtualEnvironment } from '@synod/statechart/internal';
+import { titleOfError, VirtualEnvironment } from '@synod/statechart/internal';
 import { type RunNode, StateSearch, stepsTo } from '../explore/search.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { classifyStateGrowth } from '../search/growth.ts';
@@ -107,7 +107,7 @@ export function tryAppStep(
   } catch (error) {
     if (!isSynodError(error) || /^(PROPERTY_|CHECK_OPTIONS|CONTEXT_MUTATED)/.test(error.code)) throw error;
     const advice = missingGlobalAdvice(error);
-    const gap = `A step was left out: ${error.message}`;
+    const gap = `A step was left out: ${titleOfError(error)}`;
     if (!advice) app.gaps.add(gap);
     // The advice names the global, so each global gets one gap.
     else if (![...app.gaps].some((each) => each.endsWith(advice))) app.gaps.add(`${gap} ${advice}`);

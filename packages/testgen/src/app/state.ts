@@ -82,6 +82,8 @@ export interface MemberStep {
   readonly failure?: MachineViolation | undefined;
   /** Whether the failure is an actor's rejection without `onError`. */
   readonly isUnhandled?: boolean;
+  /** The error that the model has thrown. Its message has the ids of the chart. */
+  readonly error?: Error;
   /** The error of the machine's own code. */
   readonly thrown?: unknown;
 }

@@ -1,4 +1,5 @@
 // Decides whether anything can leave the waiting states that a search has reached. It works after any kind of search.
+import { stateTitle } from '@synod/statechart/internal';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { stepsTo } from '../explore/search.ts';
 import { explainProperty } from '../properties/explain.ts';
@@ -72,7 +73,7 @@ export function findStuckStates(
 function violationOf({ node, invoke }: Wait): MachineViolation {
   const actor = typeof invoke?.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
   const cause = invoke ? `after its actor${actor} has ended` : 'after this run, because no guard of its exits can pass';
-  const message = `Nothing leaves the state ${node.id} ${cause}.`;
+  const message = `Nothing leaves the state ${stateTitle(node.id)} ${cause}.`;
   return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
 }
 
@@ -109,7 +110,8 @@ class StuckSearch {
     }
     const { node, invoke } = this.#wait;
     const warning = invoke && doubtful[0];
-    if (!isDecided && !warning) assumptions.add('bounds', UNDECIDED_STATES, node.id, { state: node, keys: [] });
+    if (!isDecided && !warning)
+      assumptions.add('bounds', UNDECIDED_STATES, stateTitle(node.id), { state: node, keys: [] });
     return warning;
   }
 

@@ -9,7 +9,6 @@ import { withDecidingStep } from '../app/passing.ts';
 import type { AppResult } from '../app/result.ts';
 import { strictFailureOf, summarise } from '../app/summary.ts';
 import { settleGuesses } from '../app/without-guesses.ts';
-import { withoutInternalIds } from '../targets/titles.ts';
 import { searchCompletely } from './complete.ts';
 import { noteExtent } from './extent.ts';
 import { DEFAULT_WORK, searchInStages } from './stages.ts';
@@ -63,7 +62,7 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
   options: AppOptions<ContextFrom<TMachine>, TShared> = {},
 ): Promise<AppResult> {
   const result = await searchMachine(machine, options);
-  const warnings = result.warnings.map(({ message }) => `Warning: ${withoutInternalIds(message)}`);
+  const warnings = result.warnings.map(({ message }) => `Warning: ${message}`);
   if (result.verdict === 'violated') throw new Error(joinEscaped(result.failures.flatMap(describeAppFailure)));
   if (result.verdict === 'unknown')
     throw new SynodError(

@@ -1,5 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { isMachine } from '@synod/statechart/internal';
+import { isMachine, stateTitle } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
 import { type AppState, actorsIn } from '../app/state.ts';
 import { comparisonsOfMachines, FAR, type NumberComparison, readersOf } from '../code/comparisons.ts';
@@ -66,7 +66,7 @@ export class Quantities {
       const { logic } = ref;
       if (kind === 'transition') this.#measure(sizes, snapshot.context, `the state of ${src ?? 'a reducer'}`, []);
       if (!isMachine(logic)) continue;
-      const name = logic.config === main.machine.config ? 'context' : `${logic.id}: context`;
+      const name = logic.config === main.machine.config ? 'context' : `${stateTitle(logic.id)}: context`;
       this.#measure(sizes, relevance.keptPartOf(logic, snapshot.context), name, []);
     }
     this.#measure(sizes, state.shared, 'shared', []);

@@ -1,3 +1,4 @@
+import { stateTitle } from '@synod/statechart/internal';
 import type { App } from '../app/app.ts';
 import { closedGuardsOf } from '../app/closed-guards.ts';
 import type { AppResult } from '../app/result.ts';
@@ -30,13 +31,18 @@ export function omissionsOf(
   const closed = closedGuardsOf(app).filter(({ neverPasses }) => neverPasses);
   const guards = closed.map(({ machine, ref, title, hidden }): Omission => {
     const states = [...left].filter((each) => hidden.includes(each.state) && left.delete(each));
-    const behind = states.length > 0 ? `, or reached ${listNames(states.map((each) => each.title))} behind it` : '';
+    const behind =
+      states.length > 0 ? `, or reached ${listNames(states.map((each) => stateTitle(each.title)))} behind it` : '';
     const message = `No run passed the guard of "${title}"${behind}.`;
     return { kind: behind ? 'unreached' : 'untaken', message, transition: title, ...locate(partNamedIn(ref, machine)) };
   });
   const states = [...left].map(({ machine, id, title }): Omission => {
     const state = stateNodesOf(machine.root).find((each) => each.id === id) ?? machine.root;
-    return { kind: 'unreached', message: `No run reached the state ${title}.`, ...locate({ state, keys: [] }) };
+    return {
+      kind: 'unreached',
+      message: `No run reached the state ${stateTitle(title)}.`,
+      ...locate({ state, keys: [] }),
+    };
   });
   return [...gaps, ...guards, ...states];
 }

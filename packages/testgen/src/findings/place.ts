@@ -8,6 +8,7 @@ import {
   type PureActorState,
   type PureStepResult,
   parentOf,
+  stateTitle,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AssumedPlace } from '../app/assumptions.ts';
@@ -30,7 +31,7 @@ export function placeOfRun(
   violation?: MachineViolation | AppWarning,
 ): ChartPart | SourceLine | undefined {
   const waits = violation?.kind === 'stuck' ? waitingStatesIn(lastOf(run).state).map(({ wait }) => wait) : [];
-  const wait = waits.find(({ node }) => violation?.message.includes(` ${node.id} `));
+  const wait = waits.find(({ node }) => violation?.message.includes(` ${stateTitle(node.id)} `));
   if (wait) return { state: wait.owner, keys: wait.invoke ? ['invoke', wait.owner.invoke.indexOf(wait.invoke)] : [] };
   // A fake, a fault or a deadline can end a run without a step of a machine.
   const index = run.findLastIndex(({ members }) => members.length > 0);
@@ -45,7 +46,7 @@ export function placeOfRun(
   const promise = last && 'effect' in last ? last.effect : step.isUnhandled && path;
   const state = innermostState(machineAt(path) ?? machineAt(''));
   if (promise) return invocationAt(actors, promise) ?? state;
-  if (step.failure) return throwingCode(step) ?? partNamedIn(step.failure.message, step.member.machine) ?? state;
+  if (step.failure) return throwingCode(step) ?? partNamedIn(step.error?.message ?? '', step.member.machine) ?? state;
   if (STUCK.includes(violation?.kind ?? '')) return innermostState(machineAt(''));
   const [first, ...others] = movesOf(run, index, ({ transitions }) => transitions);
   if (!first || others.every(({ transition }) => transition === first.transition)) return first?.part ?? state;

@@ -1,12 +1,15 @@
-import type { AnyEventObject, AnyStateMachine, EventFromLogic, InputFrom } from 'xstate';
+import type { AnyEventObject } from 'xstate';
 import type { PayloadOptions, ValueSource } from './options.ts';
 
 /** The cases of a machine, or of a function that returns one, with the types of its input and its events. */
-export type MachineCases<T = unknown> = T extends AnyStateMachine
-  ? TypedCases<InputFrom<T>, EventsOf<T>>
+export type MachineCases<T = unknown> = T extends MachineShape
+  ? TypedCases<Parameters<T['getInitialSnapshot']>[1], EventsOf<T>>
   : T extends (...args: never) => infer TMachine
     ? MachineCases<TMachine>
     : PayloadOptions;
+
+/** A machine may come from another copy of XState, and `tsc` cannot compare the whole types of two copies. */
+type MachineShape = Record<'getInitialSnapshot' | 'provide' | 'transition', (...args: never) => unknown>;
 
 interface TypedCases<TInput, TEvent extends AnyEventObject> extends Omit<PayloadOptions, 'inputs' | 'events'> {
   readonly inputs?: SourceOf<TInput>;
@@ -17,11 +20,14 @@ interface TypedCases<TInput, TEvent extends AnyEventObject> extends Omit<Payload
 type SourceOf<T> = readonly Sample<T>[] | Exclude<ValueSource, readonly unknown[]>;
 
 /** The events of a machine and of its descendants. Actors without types may take any. */
-type EventsOf<T, TActors = ActorsOf<T>> = T extends AnyStateMachine
-  ? EventFromLogic<T> | (string extends keyof TActors ? AnyEventObject : EventsOfEach<TActors[keyof TActors]>)
+type EventsOf<T> = T extends MachineShape
+  ? Extract<Parameters<T['transition']>[1], AnyEventObject> | EventsOfActors<Parameters<T['provide']>[0]>
   : never;
-type EventsOfEach<T> = T extends AnyStateMachine ? EventsOf<T> : never;
-type ActorsOf<T> = T extends AnyStateMachine ? NonNullable<Parameters<T['provide']>[0]['actors']> : never;
+type EventsOfActors<T> = T extends { actors?: infer TActors }
+  ? string extends keyof NonNullable<TActors>
+    ? AnyEventObject
+    : EventsOf<NonNullable<TActors>[keyof NonNullable<TActors>]>
+  : never;
 
 /** An untyped event stands only for the types that no machine declares. */
 type PayloadOf<TEvent extends AnyEventObject, TType> = string extends TType

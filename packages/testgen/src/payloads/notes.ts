@@ -1,4 +1,4 @@
-import { invocationsOf, machineAndDescendants } from '@synod/statechart/internal';
+import { actorTitle, invocationsOf, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { inferEventModel, inferInputModel, type PayloadModel } from './infer/model.ts';
@@ -31,7 +31,7 @@ export function inferenceNotes(machine: AnyStateMachine, options: PayloadOptions
       const { event, at } = ACTOR_RESULT_EVENTS[kind];
       const model = inferEventModel(machine, `${event}${id}`, at, undefined);
       const type = kind === 'done' ? (types?.actors.get(id) ?? types?.actors.get(src))?.done : types && ERROR_SHAPE;
-      add(`The ${at[0]} of "${id}"`, model, `actors["${id}"].${kind}`, type);
+      add(`The ${at[0]} of "${actorTitle(id)}"`, model, `actors["${id}"].${kind}`, type);
     }
   return [...new Set([...(types?.notes ?? []), ...notes])];
 }

@@ -1,3 +1,4 @@
+import { actorLabel } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
 import type { ActorView } from '../steps/subject.ts';
@@ -126,7 +127,7 @@ export class PayloadSlots {
   #actor(kind: ActorValueKind, { path, src }: ActorView): PayloadSlot | undefined {
     const id = path.split('/').at(-1) ?? path;
     const names = [path, id, src];
-    const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of actor "${id}"`;
+    const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of ${actorLabel(id)}`;
     const [source, schema] = [this.#options, this.#schemas].map(({ actors }) => entryForActor(actors, names, kind));
     const given = classifyValueSource(source, schema, what);
     const isGiven = source !== undefined || schema !== undefined;

@@ -1,4 +1,5 @@
 import type { SynodError } from '@synod/protocol';
+import { titleOfError } from '@synod/statechart/internal';
 import type { MachineViolation } from './property.ts';
 
 export const NO_ERRORS = 'No errors are thrown';
@@ -7,7 +8,12 @@ export const NO_ERRORS = 'No errors are thrown';
 export const MACHINE_ERRORS = /_THREW$|^(MACHINE_LOOPS|ACTOR_MISSING|SYSTEM_ID_TAKEN)$/;
 
 /** The errors of XState itself have no place in the chart, so their codes tell them apart. */
-export const violationOfError = ({ code, message, details: { place = code } }: SynodError): MachineViolation =>
-  code === 'MACHINE_LOOPS'
-    ? { property: 'No endless loops', kind: 'loop', message }
-    : { property: NO_ERRORS, kind: 'error', message, place: String(place) };
+export const violationOfError = (error: SynodError): MachineViolation =>
+  error.code === 'MACHINE_LOOPS'
+    ? { property: 'No endless loops', kind: 'loop', message: titleOfError(error) }
+    : {
+        property: NO_ERRORS,
+        kind: 'error',
+        message: titleOfError(error),
+        place: String(error.details.place ?? error.code),
+      };

@@ -2,7 +2,7 @@ import { describeRace, whyUndecided } from '../concurrent/describe.ts';
 import { describeWithTitles } from '../play/play.ts';
 import { describePropertyExplanation } from '../properties/explain.ts';
 import { shownRun } from '../steps/shown-run.ts';
-import { actorTitle, withoutInternalIds } from '../targets/titles.ts';
+import { actorTitle } from '../targets/titles.ts';
 import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { displayValue } from '../values/literal.ts';
 import type { ExploreResult, PropertyFailure } from './explored.ts';
@@ -31,7 +31,7 @@ export function describeSteps({ input, steps }: Pick<PropertyFailure, 'input' | 
 export function describeFailure(given: PropertyFailure): readonly string[] {
   const failure = shownRun(given);
   // The message of an assertion often has a diff. A bar marks its lines, so that none looks like a line of the report.
-  const [message, ...more] = withoutInternalIds(failure.message).split(/\r?\n/);
+  const [message, ...more] = failure.message.split(/\r?\n/);
   return [
     `${failure.kind === 'adapter' ? 'The system differs from its model' : `${failure.property} (${failure.kind}) is violated`} after ${failure.steps.length} step${failure.steps.length === 1 ? '' : 's'}${failure.race ? ` and ${failure.race.commands.length} concurrent commands` : ''}: ${message}`,
     ...more.map((line) => `  | ${line}`),
@@ -42,7 +42,7 @@ export function describeFailure(given: PropertyFailure): readonly string[] {
 }
 
 export const describeWarnings = ({ warnings = [] }: ExploreResult): readonly string[] =>
-  warnings.map((each) => `Warning: ${withoutInternalIds(each)}`);
+  warnings.map((each) => `Warning: ${each}`);
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
 export function whyUnknown(explored: ExploreResult): string | undefined {

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, pathTitle, titleOfError } from '@synod/statechart/internal';
 import { MACHINE_ERRORS, NO_ERRORS, violationOfError } from '../properties/errors.ts';
 import { explainProperty, type RunEnd } from '../properties/explain.ts';
 import { evaluateProperty, MachinePropertyMonitor } from '../properties/monitor.ts';
@@ -15,7 +15,6 @@ import { MachineView } from '../properties/view.ts';
 import { stimulusForProperties, toTestStep } from '../steps/step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestStep } from '../steps/test-case.ts';
-import { actorTitle } from '../targets/titles.ts';
 import type { CoverageTracker } from '../targets/tracker.ts';
 import { modelOf, toPureStepInput } from '../world/subject.ts';
 import { isInTurn, type LazySubjectState } from '../world/world.ts';
@@ -227,7 +226,7 @@ export class PropertyWalk {
     } catch (error) {
       const code = isSynodError(error) ? error.code : '';
       if (code === 'NOT_DETERMINISTIC') {
-        this.#settings.record?.skipped.add((error as SynodError).message);
+        this.#settings.record?.skipped.add(titleOfError(error as SynodError));
         return undefined;
       }
       const loop = code === 'MACHINE_LOOPS';
@@ -284,7 +283,7 @@ function unhandled({ error }: SubjectState, stimulus: Stimulus, before: SubjectS
   const what = `The machine stops with the unhandled error "${describeError(error)}"`;
   if (!('fail' in stimulus))
     return { property: NO_ERRORS, kind: 'error', message: `${what} in ${JSON.stringify(before.value)}.` };
-  const message = `${what} of ${actorTitle(stimulus.fail)}; handle it with onError.`;
+  const message = `${what} of ${pathTitle(stimulus.fail)}; handle it with onError.`;
   return { property: NO_ERRORS, kind: 'error', message, place: stimulus.fail };
 }
 

@@ -1,5 +1,7 @@
-import type { ChartTransition } from '@synod/statechart/internal';
+import { actorTitle, type ChartTransition, eventTitle, stateTitle } from '@synod/statechart/internal';
 import { type ChartIndex, type IndexedState, type IndexedTransition, relativeStateName } from './chart-index.ts';
+
+export { actorTitle, eventTitle };
 
 /** Formats a transition's trigger: `SUBMIT`, `pay done`, `after 1000 ms`. */
 export function triggerTitle({ kind, event }: ChartTransition): string {
@@ -8,29 +10,13 @@ export function triggerTitle({ kind, event }: ChartTransition): string {
   return eventTitle(event);
 }
 
-/** Formats an event type, shortening XState's built-in types. */
-export function eventTitle(type: string): string {
-  const after = /^xstate\.after\.(.+?)\.[^.]*/.exec(type);
-  if (after) return `after ${after[1]}`;
-  const actor = /^xstate\.(done|error|snapshot)\.actor\.(.+)$/.exec(type);
-  if (actor) return `${actorTitle(actor[2] ?? '')} ${actor[1] === 'error' ? 'failed' : actor[1]}`;
-  const state = /^xstate\.done\.state\.(.+)$/.exec(type);
-  if (state) return `${state[1]?.split('.').slice(1).join('.') || state[1]} done`;
-  const snapshot = /^xstate\.snapshot\.(.+)$/.exec(type);
-  if (snapshot) return `${actorTitle(snapshot[1] ?? '')} snapshot`;
-  return type === '*' ? 'any event' : type;
-}
-
-/** Formats an actor id. The generated id `0.checkout.paying` becomes `the actor of paying`. */
-export function actorTitle(id: string): string {
-  const unnamed = /^(\d+)\.(?:.*\.)?([^.]+)$/.exec(id);
-  return unnamed ? `the actor of ${unnamed[2]}` : id;
-}
-
 /** A generated actor id in prose, up to the key of its state: `0.checkout.open.` of `0.checkout.open.paying`. */
 const ACTOR_PREFIX = /(?<=^|[ /]|(?<!\[)")(\d\.[A-Za-z(][\w ()-]*\.([\w-]+\.)*(?=\w)|0\.(?=[A-Za-z(]))/g;
 
-/** Rewrites the ids that XState and the charts generate. A key of `cases` stays, because the user must write it. */
+/**
+ * Rewrites the generated ids in the names and notes of generated tests, which must stay as earlier releases wrote them.
+ * It cannot tell an id from a user's text, so a finding is built from titles instead.
+ */
 export const withoutInternalIds = (text: string): string =>
   text
     .replaceAll(/([^\s"#]+)#([^\s"]+?)\[\d+\]/g, (_, state, event) => `the transition "${event}" of ${state}`)
@@ -46,7 +32,7 @@ export function transitionTitle(index: ChartIndex, { transition, source }: Index
   const cause = `${transition.kind === 'event' ? 'on ' : ''}${trigger}${transition.guard === undefined ? '' : ` when ${transition.guard}`}`;
   const targets = index.targetsOf(transition.ref);
   const change = targets.length === 0 ? ' stays' : ` → ${targets.map(targetTitle).join(' + ')}`;
-  return `${relativeStateName(source)}${change} ${cause}`;
+  return `${stateTitle(relativeStateName(source))}${change} ${cause}`;
 }
 
 export function titleOfRef(index: ChartIndex, ref: string): string {
@@ -57,5 +43,5 @@ export function titleOfRef(index: ChartIndex, ref: string): string {
 function targetTitle(target: IndexedState): string {
   return target.state.kind === 'history' && target.parent
     ? `${relativeStateName(target.parent)} as it was`
-    : relativeStateName(target);
+    : stateTitle(relativeStateName(target));
 }

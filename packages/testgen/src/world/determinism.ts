@@ -1,6 +1,6 @@
-import { SynodError } from '@synod/protocol';
+import type { SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import type { ActorTreeState } from '@synod/statechart/internal';
+import { type ActorTreeState, chartError, machineLabel, type PartNames } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import { functionsByUse } from '../summary/outer-state.ts';
@@ -12,8 +12,8 @@ import { maskNondeterminism } from './twin.ts';
 import type { LazySubjectState, LazySubjectStep } from './world.ts';
 
 /** Describes a step for error messages, by its last transitions or as the start. */
-const placeOf = ({ transitions }: SubjectStep): string => {
-  const refs = [...new Set(transitions.map(({ transition }) => transition))];
+const placeOf = ({ transitions }: SubjectStep, names: PartNames): string => {
+  const refs = [...new Set(transitions.map(({ transition }) => names.transition(transition)))];
   return refs.length === 0 ? 'at the start' : `on ${refs.slice(-4).join(', ')}`;
 };
 
@@ -110,14 +110,13 @@ const isSame = (a: LazySubjectStep, b: LazySubjectStep, { byValue }: StateKeys):
   byValue.of(a.world.open) === byValue.of(b.world.open) && valueText(a.seen) === valueText(b.seen);
 
 function notDeterministic(machine: AnyStateMachine, once: SubjectStep, again: SubjectStep): SynodError {
-  const part = differenceOf(once, again);
-  return new SynodError(
-    'NOT_DETERMINISTIC',
-    `${machine.id} is not deterministic: the same step gives two results ${placeOf(once)}${part && `, in ${part}`}. It depends on something outside the machine, such as a counter of its module; keep that in the context, or pass it in the event or the input.`,
-  );
+  return chartError('NOT_DETERMINISTIC', (names) => {
+    const part = differenceOf(once, again, names);
+    return `${names.state(machine.id)} is not deterministic: the same step gives two results ${placeOf(once, names)}${part && `, in ${part}`}. It depends on something outside the machine, such as a counter of its module; keep that in the context, or pass it in the event or the input.`;
+  });
 }
 
-function differenceOf(once: SubjectStep, again: SubjectStep): string {
+function differenceOf(once: SubjectStep, again: SubjectStep, { event }: PartNames): string {
   for (const actor of once.world.actors) {
     const other = again.world.actors.find(({ path }) => path === actor.path);
     const field = other && fieldOf(actor, other);
@@ -125,7 +124,7 @@ function differenceOf(once: SubjectStep, again: SubjectStep): string {
       return actor.path === '' ? `"${field}" of its context` : `"${field}" of the context of "${actor.path}"`;
   }
   const timer = once.world.timers.find(({ dueMs }, at) => dueMs !== again.world.timers[at]?.dueMs);
-  if (timer) return `the delay of "${timer.id}"`;
+  if (timer) return `the delay of "${event(timer.id)}"`;
   const names = ['state', 'output', 'actions', 'emitted', 'told', 'actors'] as const;
   const name = names.find((each) => valueText(once.seen[each]) !== valueText(again.seen[each]));
   return name === undefined ? '' : `the ${name}`;
@@ -143,10 +142,10 @@ function assertKept(machine: AnyStateMachine, before: ActorTreeState, keys: Stat
     if (kind !== 'machine' || context === undefined || keys.values.isKept(context)) continue;
     const fields = Object.entries(context).filter(([, value]) => !keys.values.isKept(value));
     const name = fields[0] ? `"${fields[0][0]}" of the context` : 'the context';
-    const place = taken.transitions.length > 0 ? placeOf(taken) : 'in a guard';
-    throw new SynodError(
+    throw chartError(
       'CONTEXT_MUTATED',
-      `${machine.id}${path && ` (actor "${path}")`} mutates ${name} ${place}; return a new value from assign() instead, so that earlier states do not change.`,
+      (names) =>
+        `${machineLabel({ machine: machine.id, path }, names)} mutates ${name} ${taken.transitions.length > 0 ? placeOf(taken, names) : 'in a guard'}; return a new value from assign() instead, so that earlier states do not change.`,
     );
   }
 }

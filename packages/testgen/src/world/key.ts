@@ -6,6 +6,7 @@ import {
   isRunning,
   type PureActorRef,
   type PureActorState,
+  type PureStepResult,
 } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
@@ -30,6 +31,9 @@ interface KeyOptions {
 
 /** The state of a machine, with the first events of the cases that its run has yet to take. */
 export type OpenState = ActorTreeState & { readonly due?: readonly string[] };
+
+export const withDue = (result: PureStepResult, due: OpenState['due']): PureStepResult =>
+  due ? { ...result, world: { ...result.world, due } as OpenState } : result;
 
 const NO_HISTORY: AnyMachineSnapshot['historyValue'] = {};
 

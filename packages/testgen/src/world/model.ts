@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import {
   ActorStandIn,
+  actorLabel,
   callerOf,
   checkSupported,
   createPureMachine,
@@ -30,7 +31,7 @@ import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
-import { type OpenState, StateKeys } from './key.ts';
+import { StateKeys, withDue } from './key.ts';
 import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -95,7 +96,6 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly #escapes: SkippedChange[] = [];
   readonly skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
-  readonly #original: AnyStateMachine;
   readonly #pure: PureMachine;
   readonly #keys: StateKeys;
   readonly #repeats: DeterminismCheck;
@@ -106,7 +106,6 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     this.machine = machine;
     this.options = options;
     this.hosted = hosted;
-    this.#original = original;
     this.wholeApp = appId === undefined ? undefined : this.#appOptions(appId);
     this.hasGuardStubs = !hosted && machineAndDescendants(machine).some((each) => withGuardStubs(each) !== each);
     const prepare = (each: AnyStateMachine) => {
@@ -161,7 +160,13 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       const code = codeOfLogic(logic);
       if (!isCallable(code)) continue;
       for (const { ref, snapshot } of world.actors.values())
-        this.#noteSkipped(`actor "${id}"`, code, [{ input: options.input }], ref.logic, snapshot.context);
+        this.#noteSkipped(
+          actorLabel(id).replace(/^the /, ''),
+          code,
+          [{ input: options.input }],
+          ref.logic,
+          snapshot.context,
+        );
     }
   }
 
@@ -202,7 +207,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
       ({ name, field }) =>
         `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
     );
-    const variables = outerStateOf(this.#original).map(
+    const variables = outerStateOf(this.options.original ?? this.machine).map(
       (name) => `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
     );
     const classes = [...this.#repeats.privateFields.changed].map(
@@ -250,7 +255,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   prepare({ action }: TInput): ModelInput['action'] {
     if (this.hosted) return action;
     addOverheadOfPayloads(Object.values(action));
-    const copy = withErrorClasses(this.#original, deepCopy(action));
+    const copy = withErrorClasses(this.options.original ?? this.machine, deepCopy(action));
     if ('event' in copy && 'event' in action && copy.event !== action.event)
       this.#sent = { copy: copy.event, sample: action.event };
     const by = action.kind === 'send' ? callerOf(action.event) : undefined;
@@ -283,6 +288,3 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     return withDue(result, open.due?.length ? open.due.slice(1) : undefined);
   }
 }
-
-const withDue = (result: PureStepResult, due: OpenState['due']): PureStepResult =>
-  due ? { ...result, world: { ...result.world, due } as OpenState } : result;

@@ -8,7 +8,6 @@ import {
   searchLoadedMachine,
   shownAppRun,
   strictFailureOf,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
@@ -127,10 +126,7 @@ export async function withDomForSearch<T extends AppResult>(
 
 export const loadingNotesOf = ({ ignoresCases, notes, payloads, subjects }: AppSource): readonly string[] => [
   ...notes.filter(
-    (note) =>
-      ![...(payloads as PayloadSource).notes.map(withoutInternalIds), ...describeLoading(subjects.module)].includes(
-        note,
-      ),
+    (note) => ![...(payloads as PayloadSource).notes, ...describeLoading(subjects.module)].includes(note),
   ),
   ...(ignoresCases
     ? ['The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.']

@@ -14,7 +14,6 @@ import {
   type Payloads,
   type ReachabilityGoal,
   type TestSubject,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
@@ -98,7 +97,7 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
       ...notesOnCases({ casesFile, subjects }),
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
       ...describeLoading(file),
-      ...payloads.notes.map(withoutInternalIds),
+      ...payloads.notes,
     ],
   };
 }

@@ -9,7 +9,6 @@ import {
   describeAssumption,
   describeRule,
   followSteps,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { type AppReport, checkAppSource, shownReport } from '../check/app.ts';
 import type { AppSource } from '../load/app-source.ts';
@@ -34,14 +33,14 @@ export async function checkForPage(
     const run = followSteps(app, input, steps);
     return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, values, property) };
   };
-  const warningOf = (text = '') => ({ kind: 'warning' as const, title: 'Warning', detail: withoutInternalIds(text) });
+  const warningOf = (text = '') => ({ kind: 'warning' as const, title: 'Warning', detail: text });
   // A guard that hides states is named in their findings.
   const guards = report.omissions.filter(({ kind }) => kind === 'untaken');
   const findings: MachineFinding[] = [
     ...report.failures.map((failure, at) => ({
       kind: 'violation' as const,
       title: `“${failure.property}” is violated.`,
-      detail: withoutInternalIds(detailOf(shown.failures[at] as typeof failure)),
+      detail: detailOf(shown.failures[at] as typeof failure),
       ...placed(failure, failure.property),
     })),
     ...report.warnings.map((warning, at) => ({ ...warningOf(shown.warnings[at]?.message), ...placed(warning) })),
@@ -53,13 +52,13 @@ export async function checkForPage(
     states: report.states,
     reached: countReached(report),
     reachedStates: reachedStatesOf(app, report),
-    untaken: report.untaken.map(withoutInternalIds),
+    untaken: report.untaken,
     untakenCount: report.reached.transitions.total - report.reached.transitions.reached,
     strictFailure: report.strictFailure,
     rules: report.properties.map(describeRule),
     brokenRules: countBrokenRules(report.properties),
-    assumptions: report.assumptions.map((each) => withoutInternalIds(describeAssumption(each, SHOWN_PLACES))),
-    gaps: report.gaps.map(withoutInternalIds),
+    assumptions: report.assumptions.map((each) => describeAssumption(each, SHOWN_PLACES)),
+    gaps: report.gaps,
     findings,
   };
 }

@@ -7,7 +7,7 @@ import type {
   StepSample,
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
-import { describeError, unlessThrown } from '@synod/statechart/internal';
+import { describeError, titleOfError, unlessThrown } from '@synod/statechart/internal';
 import { App, type AppState, type AppTransition, actionTitle, startApp, takeAppStep } from '@synod/testgen/internal';
 import { type AppSource, loadAppSource } from '../load/app-source.ts';
 import { loadMachineSource } from '../load/machine-source.ts';
@@ -110,7 +110,7 @@ export class PlayedMachine {
         last = this.#take(last, played);
       } catch (error) {
         if (isRuleError(error)) throw error;
-        const summary = this.#values.message(isSynodError(error) ? error.message : describeError(error));
+        const summary = this.#values.message(isSynodError(error) ? titleOfError(error) : describeError(error));
         return { ...unfit, outcome: 'unfit', summary };
       }
       run.push(last);

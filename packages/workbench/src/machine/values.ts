@@ -17,7 +17,6 @@ import {
   valuesOfState,
   withActorPaths,
   withCaseSecrets,
-  withoutInternalIds,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import type { Choice } from './choices.ts';
@@ -74,7 +73,7 @@ export class PageValues {
   }
 
   message(text: string): string {
-    return withoutInternalIds(this.#copies.quotation(this.#credentials.message(text)));
+    return this.#copies.quotation(this.#credentials.message(text));
   }
 
   /** Returns undefined if JSON cannot hold the value. */
