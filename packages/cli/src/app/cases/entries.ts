@@ -26,7 +26,7 @@ export interface CasesEntry {
   readonly values: readonly unknown[];
   /** Why the entry is only a comment. */
   readonly reason?: string | undefined;
-  /** Whether recorded values have stand-ins for their secrets, or for parts that were not recorded. */
+  /** Whether recorded values have stand-ins for their secrets, or for parts that were not recorded. Unset if inferred. */
   readonly hasStandIns?: boolean;
 }
 
@@ -56,7 +56,12 @@ export function usedEntriesOf(app: App, { warnings }: AppResult): readonly Cases
   const doubted = warnings.map(({ cases }) => cases);
   const entryOf = (path: readonly string[], key: string, values: readonly unknown[], own?: string | false) => {
     const isLong = values.length > MAX_VALUES || values.some((each) => literal(each).text.length > MAX_LENGTH);
-    const reasons = [doubted.includes(key) && DOUBTFUL, own, whyUnwritable(values), isLong && 'it tries more of them'];
+    const reasons = [
+      doubted.includes(key) && DOUBTFUL,
+      own,
+      whyUnwritable(values),
+      isLong && 'they are too many or too long to list',
+    ];
     return { path, values, reason: reasons.find((each) => typeof each === 'string') };
   };
   const { tried, space } = chosenInput(app);

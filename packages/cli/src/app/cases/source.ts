@@ -4,9 +4,6 @@ import { isIdentifier, sourceOf, stringLiteral } from '@synod/protocol/internal/
 import { literal, type MachineImport } from '@synod/testgen/internal';
 import { type CasesEntry, MAX_LENGTH } from './entries.ts';
 
-/** How many values an entry shows that is only a comment. */
-const EXAMPLES = 3;
-
 const HEADER = [
   '// Example values for synod check, sim, generate and property. Replace them with values that your app produces.',
   '// A payload with a list gets exactly those values. For any other, Synod infers values.',
@@ -58,7 +55,9 @@ function linesOf(entries: readonly CasesEntry[], depth: number): readonly string
 
 function linesOfEntry(key: string, { path, values, reason, hasStandIns }: CasesEntry): readonly string[] {
   const texts = values.map((each) => literal(each, { before: 2 * path.length + 5 }).text);
-  const shown = reason === undefined ? texts : texts.filter(({ length }) => length <= MAX_LENGTH).slice(0, EXAMPLES);
+  // Of inferred values that stay a comment, one is enough to show their form.
+  const example = texts.find(({ length }) => length <= MAX_LENGTH) ?? texts[0] ?? '';
+  const shown = reason === undefined || hasStandIns !== undefined ? texts : [example];
   const flat = `${key}: [${shown.join()}],`;
   const isFlat = shown.length <= 1 && !flat.includes('\n') && flat.length <= 100;
   const lines = isFlat ? [flat] : [`${key}: [`, ...indented(shown.flatMap((each) => `${each},`.split('\n'))), '],'];
