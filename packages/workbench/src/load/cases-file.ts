@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join, parse, relative } from 'node:path';
+import { isEsModule } from '@synod/files/internal/modules';
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
@@ -10,10 +11,10 @@ export interface CasesFile {
   readonly exists: boolean;
 }
 
-/** Lists the paths that a file of cases may have: `order.synod-cases.ts`, or with a name `order.cart.synod-cases.ts`. */
+/** Lists the paths that a file of cases may have, such as `order.synod-cases.ts` or `order.cart.synod-cases.ts`. */
 export function casesPathsOf(module: string, machine?: string): readonly string[] {
   const { dir, name, ext } = parse(module);
-  const own = `.${/^\.[cm]/.test(ext) ? 'm' : ''}${/^\.[cm]?ts/.test(ext) ? 'ts' : 'js'}`;
+  const own = /^\.[cm]?ts/.test(ext) ? '.ts' : /^\.jsx?$/.test(ext) && isEsModule(module) ? '.js' : '.mjs';
   const stem = machine === undefined ? name : `${name}.${machine}`;
   return [...new Set([own, ...EXTENSIONS])].map((each) => join(dir, `${stem}.synod-cases${each}`));
 }

@@ -26,7 +26,7 @@ export interface CasesEntry {
   readonly values: readonly unknown[];
   /** Why the entry is only a comment. */
   readonly reason?: string | undefined;
-  /** Whether recorded values have stand-ins for their secrets, or for parts that were not recorded. Unset if inferred. */
+  /** Whether recorded values have stand-ins for secrets or missing parts. Unset for inferred values. */
   readonly hasStandIns?: boolean;
 }
 
