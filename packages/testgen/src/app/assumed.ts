@@ -19,7 +19,7 @@ import { DEFAULT_RUN_LENGTH } from './random-runs.ts';
 import { noteStandIns } from './stand-ins.ts';
 import { inventedPayloadOf, titleOfActor } from './step-payload.ts';
 
-export const SKIPPED = { actions: 'Custom actions that were not run', actors: 'Actors that were not run' };
+export const SKIPPED = { actions: 'Custom actions that were not run', actors: 'Actors that were not run', samples: 'Guessed samples on which code throws were left out; give cases for' };
 
 /** Records the assumptions that only a finished search shows. */
 export function noteAssumptions(app: App): void {
@@ -58,7 +58,7 @@ function noteValues(app: App): void {
     for (const name of [...Object.keys({ ...(inputs && { 'the input': inputs }), ...events }), ...given])
       assumptions.add('values', 'Given cases stand for all values of', actorTitle(name));
     for (const name of payloads.slots.namesWithSamplesLeftOut())
-      assumptions.add('values', 'Guessed samples on which code throws were left out; give cases for', name);
+      assumptions.add('values', SKIPPED.samples, name);
     if (!callers) continue;
     const who = callers.isGiven ? counted(callers.known.length, 'given caller') : 'callers inferred from the code';
     assumptions.add('values', `Callers: each outside event comes from ${who}, and without a caller.`);

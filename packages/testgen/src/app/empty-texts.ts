@@ -5,7 +5,7 @@ import { valueText } from '../values/cycles.ts';
 import { mapFields } from '../values/map-fields.ts';
 import type { App } from './app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from './confirm.ts';
-import { guessOfValue, type InventedSource, inventedValuesOf } from './invented-values.ts';
+import { guessOfValue, type InventedSource, inventedValuesOf, undescribedStepsOf } from './invented-values.ts';
 import { partAt, partsIn } from './parts.ts';
 import { type Guess, type Suspect, violationKey } from './search.ts';
 
@@ -21,16 +21,30 @@ export function withoutEmptyTexts(value: unknown): unknown {
 /** This repair applies to all values, and not only to those of one key of the cases. */
 export const fillEmptyTexts = (value: unknown): readonly unknown[] => [withoutEmptyTexts(value)];
 
-/**
- * Finds the invented empty texts without which a run keeps its rule. One is no guess if a guard of its step asks for it,
- * or if it comes from outside and breaks a rule that a missing value would keep.
- */
-export function emptyTextIn(app: App, { violation, isStuck }: Suspect, run: TakenRun): Guess | undefined {
+const hasViolation = (run: TakenRun, { violation }: Suspect): boolean =>
+  run.some(({ violations }) => violations.some((each) => violationKey(each) === violationKey(violation)));
+
+/** Fills the invented empty texts in the steps of a suspect, if it needs none of them. A reader would blame them. */
+export function withoutNeedlessEmptyTexts(app: App, suspect: Suspect): Suspect {
+  if (suspect.isStuck || suspect.seed !== undefined) return suspect;
+  const run = followSteps(app, suspect.input, suspect.steps);
   const steps = [...stepsOf(run)];
-  const violates = (other: TakenRun) =>
-    other.some(({ violations }) => violations.some((each) => violationKey(each) === violationKey(violation)));
+  for (const { index, step, field, value } of undescribedStepsOf(app, run))
+    if (withoutEmptyTexts(value) !== value) steps[index] = { ...step, [field]: withoutEmptyTexts(value) };
+  const again = followSteps(app, suspect.input, steps);
+  const isSame = again.length === run.length && hasViolation(again.slice(-1), suspect);
+  return isSame && !hasViolation(again.slice(0, -1), suspect) ? { ...suspect, steps } : suspect;
+}
+
+/**
+ * Finds the invented empty texts without which a run keeps its rule. One is no guess if a guard of its step asks for
+ * it, or if it comes from outside and breaks a rule that a missing value would keep.
+ */
+export function emptyTextIn(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {
+  const steps = [...stepsOf(run)];
+  const violates = (other: TakenRun) => hasViolation(other, suspect);
   // The end of a run does not show that a goal is missed.
-  const canTry = !isStuck && violates(run);
+  const canTry = !suspect.isStuck && violates(run);
   const isExpected = ({ field, index = -1, runWith }: InventedSource, { replace }: Part) => {
     const takenIn = (each: TakenRun) => valueText(each[index + 1]?.members.map(({ result }) => result?.transitions));
     if (takenIn(runWith(replace(SPARE_TEXT))) !== takenIn(run)) return true;

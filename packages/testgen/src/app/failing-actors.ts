@@ -39,7 +39,7 @@ function isPlainRejection(step: AppStep, { kind, ref }: PureActorState): boolean
   return kind !== 'promise' || isSqlActor(ref.logic) || !isCallable(code) || !hasOnlyOwnErrors(code);
 }
 
-/** Whether such a failure is no guess, because the code calls `fetch` or creates an `Error` itself. A library's errors are unknown. */
+/** Whether such a failure is no guess, because the code calls `fetch` or creates an `Error` itself. */
 export function isCertainRejection(step: AppStep, actor: PureActorState): boolean {
   if (!isPlainRejection(step, actor)) return false;
   const code = codeOfLogic(actor.ref.logic);

@@ -12,7 +12,7 @@ import { emptyTextIn } from './empty-texts.ts';
 import { guessOfFirstEvent } from './first-events.ts';
 import { doubtfulValuesOf, guessOfValue, undescribedStepsOf } from './invented-values.ts';
 import { guessOfStandIn } from './package-stand-ins.ts';
-import { refusalIn } from './refusals.ts';
+import { refusalIn, unknownKeyIn } from './refusals.ts';
 import { replacementIn } from './replacements.ts';
 import type { AppFailure } from './result.ts';
 import { examineError, type RunError } from './run-error.ts';
@@ -44,7 +44,9 @@ function guessOfError(app: App, suspect: Suspect, run: TakenRun): Guess | undefi
   const ofSetUp = unsetVariableIn(error) ?? guessOfFirstEvent(error) ?? missingServiceIn(app, suspect, run);
   if (ofSetUp) return ofSetUp;
   const guess =
-    replacementIn(error) ??
+    replacementIn(error, 'last') ??
+    unknownKeyIn(error) ??
+    replacementIn(error, 'earlier') ??
     refusalIn(error) ??
     unfitValueIn(error) ??
     chosenGuardIn(run) ??

@@ -131,6 +131,10 @@ export function isInvented({ app, run, isDeliberate }: RunError, source: Invente
   const earlier = field === 'input' ? [] : run.slice(0, run.findIndex((each) => each.state === state) + 1);
   const mayBeKey = !uses || uses.comparedWith.length > 0;
   if (mayBeKey && earlier.some((each) => keysIn(each.state).has(value))) return false;
+  // Another text would only cut the tie between a new item and the later step that names it.
+  const [next, ...later] = run.slice(earlier.length);
+  const isNewKey = typeof value === 'string' && next && keysIn(next.state).has(value);
+  if (isNewKey && later.some(({ step }) => partsIn(step).some((each) => each.value === value))) return false;
   if (isUntyped(shape, part)) return true;
   if (Array.isArray(value)) return value.length === 0 && (field === 'send' || field === 'input');
   return ['string', 'number', 'boolean'].includes(typeof value);

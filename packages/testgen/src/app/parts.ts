@@ -56,7 +56,7 @@ export const keysIn = memoizeWeak((state: AppState): ReadonlySet<unknown> => {
   return new Set([...actors.flatMap(({ snapshot }) => heldKeysOf(snapshot.context)), ...ids]);
 });
 
-/** Says whether the guards of an event check the range of a part, and with which paths of the context code compares it. */
+/** Says whether an event's guards check the range of a part, and with which parts of the context it is compared. */
 export function usesOf(app: App, type: string | undefined, { path }: Part) {
   const isPart = (form: unknown) => form instanceof Reference && [`0.event${path}`, `1${path}`].includes(form.name);
   const comparisons = app.rootsAndSpawned

@@ -26,20 +26,27 @@ const WRONG_FORMAT =
 
 export function refusalIn(error: RunError): Guess | undefined {
   for (const source of doubtfulValuesOf(error).filter(({ field }) => field !== 'error')) {
-    const leaves = partsIn(source.value)
-      .filter((part) => !isPlain(part.value) && isInvented(error, source, part))
-      .slice(0, MAX_LEAVES);
-    const key = leaves.find((part) => findsNothing(error, source, part));
-    if (key) return guessOfValue(source, [key.path], (given, at) => withKnownKey(error.run, key.path, given, at));
-    if (isRefusedByLibrary(error, source) || (error.isDeliberate && isRefusedByCode(error, source, leaves)))
+    if (isRefusedByLibrary(error, source) || (error.isDeliberate && isRefusedByCode(error, source)))
       return guessOfValue(source, []);
   }
   return undefined;
 }
 
+const leavesOf = (error: RunError, source: InventedSource): readonly Part[] =>
+  partsIn(source.value)
+    .filter((part) => !isPlain(part.value) && isInvented(error, source, part))
+    .slice(0, MAX_LEAVES);
+
+/** Finds a part of the last step's value that names nothing. */
+export function unknownKeyIn(error: RunError): Guess | undefined {
+  const source = doubtfulValuesOf(error).find(({ isLast, field }) => isLast && field !== 'error');
+  const key = source && leavesOf(error, source).find((part) => findsNothing(error, source, part));
+  return key && guessOfValue(source, [key.path], (given, at) => withKnownKey(error.run, key.path, given, at));
+}
+
 /** Whether the throwing code has just looked something up with a part, or has searched an empty collection for it. */
-function findsNothing({ app, message, read }: RunError, { isLast, type, state }: InventedSource, part: Part): boolean {
-  if (!isLast || read?.unsetField || !/undefined|not found|no actor/i.test(message)) return false;
+function findsNothing({ app, message, read }: RunError, { type, state }: InventedSource, part: Part): boolean {
+  if (read?.unsetField || !/undefined|not found|no actor/i.test(message)) return false;
   if (read?.isPayload && read.value != null && read.value === part.value) return true;
   const args = contextsOf(state).map((context) => [{ context }]);
   return usesOf(app, type, part).comparedWith.some((other) =>
@@ -67,15 +74,15 @@ function isRefusedByLibrary(error: RunError, source: InventedSource): boolean {
   return (isForeign && !error.isDeliberate) || parts.slice(0, MAX_LEAVES).some(changesError);
 }
 
-/** Whether the user's code has tested one of the `leaves` before it threw, or has validated it. */
-function isRefusedByCode(error: RunError, source: InventedSource, leaves: readonly Part[]): boolean {
+/** Whether the user's code has tested a part before it threw, or has validated it. */
+function isRefusedByCode(error: RunError, source: InventedSource): boolean {
   const { app, run, read } = error;
   if (read?.isPayload) {
     const part = partsIn(source.value).find(({ value }) => structuralKey(value) === structuralKey(read.value));
     return source.isLast && (!part || isInvented(error, source, part));
   }
   const first = errorAtEndOf(run);
-  return leaves.some(({ value, replace }) => {
+  return leavesOf(error, source).some(({ value, replace }) => {
     const again = source.runWith(replace(typeof value === 'string' ? 1 : 'a'));
     if (!keepsRoute(run, again)) return false;
     // The same code has another complaint about a value of another type, as a schema does.

@@ -1,4 +1,4 @@
-// Looks for another value in place of an invented one, with which a run takes the same transitions and gets past its error.
+// Looks for a value in place of an invented one, with which a run takes the same transitions and gets past its error.
 
 import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
 import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
@@ -38,10 +38,10 @@ const MAX_KEYS = 60;
 /** Keys are tried for this many parts of a value. */
 const MAX_KEYED_PARTS = 8;
 
-/** Tries the cheap kinds of replacement first, because each kind has a limited amount of work. */
-export function replacementIn(error: RunError): Guess | undefined {
+/** Tries the value of the last step, or else the earlier ones. Each kind of replacement has its own limit on work. */
+export function replacementIn(error: RunError, steps: 'last' | 'earlier'): Guess | undefined {
   for (const find of [formatIn, sampleIn, danglingIdIn, untypedPartIn, keyIn])
-    for (const source of doubtfulValuesOf(error)) {
+    for (const source of doubtfulValuesOf(error).filter(({ isLast }) => isLast === (steps === 'last'))) {
       const guess = find(error, source);
       if (guess) return guess;
     }
@@ -49,8 +49,8 @@ export function replacementIn(error: RunError): Guess | undefined {
 }
 
 /**
- * Whether the run gets past its error with another value. If code has failed on an unset field of the context, the value
- * must set that field. Otherwise it has only led around a real fault.
+ * Whether the run gets past its error with another value. If code has failed on an unset field of the context, the
+ * value must set that field. Otherwise it has only led around a real fault.
  */
 function passesWith(error: RunError, source: InventedSource, value: unknown, mayThrowAnother = false): boolean {
   const again = source.runWith(value);

@@ -118,7 +118,11 @@ function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name
     assumptions.flatMap(({ text, places }) => (text === title ? counted(places.length, noun) : []));
   const skipped = [...count(SKIPPED.actions, 'action'), ...count(SKIPPED.actors, 'actor')];
   const [undecided] = count(UNDECIDED_STATES, 'state');
-  if (name === NO_ERRORS && skipped.length > 0) return `${skipped.join(' and ')} did not run`;
+  const unseen = [
+    ...(skipped.length > 0 ? [`${skipped.join(' and ')} did not run`] : []),
+    ...count(SKIPPED.samples, 'payload').map((payloads) => `samples of ${payloads} throw, and were left out`),
+  ];
+  if (name === NO_ERRORS) return unseen.join('; ') || undefined;
   if (name === NO_STUCK_STATES && undecided) return `a way out of ${undecided} is only assumed`;
   const isIdle = [NO_STOPPED_RECEIVERS, NO_DEADLOCK].includes(name) && !coverage.used.has(name);
   return isIdle ? 'no run needed this rule' : undefined;

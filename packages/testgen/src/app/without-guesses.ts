@@ -2,7 +2,7 @@ import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
 import { App } from './app.ts';
-import { fillEmptyTexts } from './empty-texts.ts';
+import { fillEmptyTexts, withoutNeedlessEmptyTexts } from './empty-texts.ts';
 import { guessOf } from './guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
 import { isInStages } from './limits.ts';
@@ -36,7 +36,8 @@ export async function settleGuesses(
       // A run can be stuck only because a value was left out.
       if (known ? !known.guess : from !== app && suspect.isStuck) return [];
       const guess = from.offRecord(() => guessOf(from, suspect));
-      if (!known || !guess) suspects.set(key, { ...suspect, guess });
+      if (!guess) suspects.set(key, from.offRecord(() => withoutNeedlessEmptyTexts(from, suspect)));
+      else if (!known) suspects.set(key, { ...suspect, guess });
       return guess ?? [];
     });
   let open = add(app, found);

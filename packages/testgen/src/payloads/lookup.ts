@@ -38,7 +38,7 @@ export const collectionKeys = (value: unknown): readonly unknown[] => {
 
 const MAX_HELD_DEPTH = 4;
 
-/** Lists what may identify an item of a context: the keys of its collections, and the texts and numbers in their items. */
+/** Lists what may identify an item of a context: the keys of its collections, and their items' texts and numbers. */
 export function heldKeysOf(value: unknown, depth = 0): readonly unknown[] {
   if (typeof value === 'number' || typeof value === 'string') return depth > 1 && value !== '' ? [value] : [];
   if (depth === MAX_HELD_DEPTH || !(isPlain(value) || value instanceof Map || value instanceof Set)) return [];

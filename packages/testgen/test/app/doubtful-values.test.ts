@@ -117,3 +117,14 @@ describe('an event before the one that fills the context', () => {
     expect((await searchMachine(page(), { cases: { firstEvents: [] } })).verdict).toBe('violated');
   });
 });
+
+it('does not blame the id of a new item for a crash after that item is removed', async () => {
+  const players = (code: string) => assign({ players: compile(`({ context: { players }, event }) => ${code}`) });
+  const REMOVE = { actions: players('players.filter((each) => each.id !== event.id)') };
+  const MOVE = { actions: assign({ last: ({ context }: Args) => context.players[0].id }) };
+  const lobby = { on: { JOIN: { target: 'game', actions: players('[...players, { id: event.id }]') } } };
+  const states = { lobby, game: { on: { REMOVE, MOVE } } };
+  const machine = createMachine({ context: { players: [] }, initial: 'lobby', states } as never);
+  const cases = typed({ JOIN: objectOf({ id: 'string' }), REMOVE: objectOf({ id: 'string' }) });
+  expect(await outcomeOf(machine, { cases })).toBe('violated');
+});

@@ -95,7 +95,8 @@ it.each<[string, object, object]>([
     typed(withId(UNKNOWN_SHAPE)),
   ],
 ])('says that it left out a guessed %s that throws', async (what, handlers, cases) => {
-  const { verdict, bounds } = await searchMachine(loader(handlers), { cases });
+  const { verdict, bounds, properties } = await searchMachine(loader(handlers), { cases });
+  expect(properties[0]?.caveat).toContain('samples of 1 payload throw, and were left out');
   expect([verdict, leftOut(bounds)]).toEqual(['holds', [expect.stringContaining(`the ${what} of actor "load"`)]]);
 });
 
