@@ -11,7 +11,8 @@ import { strictFailureOf, summarise } from '../app/summary.ts';
 import { settleGuesses } from '../app/without-guesses.ts';
 import { searchCompletely } from './complete.ts';
 import { noteExtent } from './extent.ts';
-import { DEFAULT_WORK, searchInStages } from './stages.ts';
+import { searchInStages } from './stages.ts';
+import { CheckProgress, DEFAULT_WORK } from './work.ts';
 
 const ONLY_PASSED =
   'No run has a violation, but the search could not cover all runs. Set "allowPassed" to accept that, or bound the runs with "maxEvents".';
@@ -39,7 +40,7 @@ export async function searchMachine<TMachine extends AnyStateMachine, TShared>(
 export async function searchApp(app: App, work = DEFAULT_WORK): Promise<AppResult> {
   if (!isInStages(app.options))
     return summarise(app, await settleGuesses(app, await searchCompletely(app), searchCompletely));
-  const progress = { work, spent: 0, isPartial: false };
+  const progress = new CheckProgress(work);
   const first = await searchInStages(app, progress);
   let last = first;
   const settled = await settleGuesses(app, first, async (other) => {

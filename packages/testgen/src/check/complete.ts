@@ -9,19 +9,17 @@ import { startsOf } from '../app/transition.ts';
 import { noteUncontrolled } from '../app/uncontrolled.ts';
 import { tryOtherValues } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
-import { Budget } from '../world/work.ts';
+import { CheckProgress } from './work.ts';
 
 /** In a default check, only a counter that is compared with a large number justifies longer runs. */
 const FIRST_STAGE_DEPTH = 1_000;
-/** The units of work for each search for values in the first stage of a default check. */
-const FIRST_STAGE_VALUES = 100_000;
 
 /** Takes all runs within the limits of the options, or the random runs of `seeds`. */
-export async function searchCompletely(app: App): Promise<SearchOutcome> {
+export async function searchCompletely(app: App, check = new CheckProgress()): Promise<SearchOutcome> {
   const { seeds } = app.options;
   app.relevance.update();
   for (;;) {
-    const outcome = await (seeds ? takeRandomRuns(app, seeds) : takeAllRuns(app));
+    const outcome = await (seeds ? takeRandomRuns(app, seeds) : takeAllRuns(app, check));
     app.updateKeys();
     if (!app.isStale) noteUncontrolled(app);
     if (!app.isStale) return outcome;
@@ -41,7 +39,7 @@ export async function repeat(app: App, outcome: SearchOutcome, work: () => boole
 
 const limitOf = ({ budget }: App) => (budget.exceeded === 'time' ? 'maxSeconds' : 'maxStates');
 
-async function takeAllRuns(app: App): Promise<SearchOutcome> {
+async function takeAllRuns(app: App, check: CheckProgress): Promise<SearchOutcome> {
   const { maxStates = DEFAULT_MAX_STATES, maxDepth = isInStages(app.options) ? FIRST_STAGE_DEPTH : Infinity } =
     app.options;
   const { states, work } = AFTER_VIOLATION;
@@ -74,17 +72,11 @@ async function takeAllRuns(app: App): Promise<SearchOutcome> {
   }
   if (search.depth !== undefined) app.addCutOff(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);
-  await searchValues(app, search);
+  const trials = tryOtherValues(app, search.suspects, search.depth === undefined);
+  if (!app.budget.countsOverhead || app.budget.exceeded) await runPaced(trials);
+  else
+    await check.withWork(app, 'completeValues', () => runPaced({ next: () => app.budget.charge(() => trials.next()) }));
   return search;
-}
-
-async function searchValues(app: App, { suspects, depth }: AppSearch): Promise<void> {
-  const { budget } = app;
-  const trials = tryOtherValues(app, suspects, depth === undefined);
-  if (!budget.countsOverhead || budget.exceeded) return runPaced(trials);
-  app.budget = new Budget({ work: FIRST_STAGE_VALUES, countsOverhead: true });
-  await runPaced({ next: () => app.budget.charge(() => trials.next()) });
-  app.budget = budget;
 }
 
 function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number): string {

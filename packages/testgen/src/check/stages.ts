@@ -17,27 +17,9 @@ import { ChartSearch } from './chart-search.ts';
 import { repeat, searchCompletely, settleDoubts } from './complete.ts';
 import { Quantities, type Sizes } from './quantities.ts';
 import { type CompleteModel, SmallModel } from './small-model.ts';
+import type { CheckProgress } from './work.ts';
 
-/** The units of work for each stage, and for all stages of all searches of one check. */
-export const DEFAULT_WORK = {
-  complete: 30_000,
-  chart: 180_000,
-  values: 40_000,
-  model: 120_000,
-  random: 60_000,
-  all: 320_000,
-};
-/** A stage gets this part of its work, even if the check has used up all of its own. */
-const LEAST_SHARE = 1 / 4;
 const MAX_RUNS = 1_000;
-
-/** The state that the searches of one check share. The check searches again whenever it leaves out a guess. */
-export interface CheckProgress {
-  readonly work: typeof DEFAULT_WORK;
-  spent: number;
-  /** Whether a search was not complete. The verdict can then no longer be `holds`. */
-  isPartial: boolean;
-}
 
 export interface StagedOutcome extends SearchOutcome {
   /** Undefined if the search has covered all runs. */
@@ -83,19 +65,20 @@ class Stages {
   async run(): Promise<StagedOutcome> {
     const [app, quantities] = [this.#app, this.#quantities];
     app.waits = app.options.waits;
-    const first = await this.#withWork('complete', () => searchCompletely(app));
+    const first = await this.#check.withWork(app, 'complete', () => searchCompletely(app, this.#check));
     this.#include(first);
     if (this.#isStopped) return first;
     const lacksRuns = app.dropCutOffs() || app.pinsReadings || needsPauses(app) || needsDraws(app);
-    if (!lacksRuns && !(await this.#withWork('values', () => this.#canFillForm()))) return first;
+    if (!lacksRuns && !(await this.#check.withWork(app, 'values', () => this.#canFillForm()))) return first;
     app.undecided.clear();
     app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
-    await this.#withWork('chart', () => this.#searchChart(chart));
-    const model = this.#goesOn() ? await this.#withWork('model', () => this.#searchModel(chart)) : undefined;
+    await this.#check.withWork(app, 'chart', () => this.#searchChart(chart));
+    const model = this.#goesOn() ? await this.#check.withWork(app, 'model', () => this.#searchModel(chart)) : undefined;
     const isComplete =
       model !== undefined && !needsDraws(app) && !samplesTime(app) && this.#undecidedBuiltIns.length === 0;
-    const runs = isComplete || !this.#goesOn() ? 0 : await this.#withWork('random', () => this.#takeRuns(chart));
+    const runs =
+      isComplete || !this.#goesOn() ? 0 : await this.#check.withWork(app, 'random', () => this.#takeRuns(chart));
     if (!isComplete) await this.#settleStuckRuns();
     app.dropCutOffs();
     this.#assumeUndecided();
@@ -152,19 +135,6 @@ class Stages {
     return [...this.#outcome.suspects.values()].every(isGuessed);
   }
 
-  async #withWork<T>(name: keyof typeof DEFAULT_WORK, stage: () => Promise<T>): Promise<T> {
-    const { work: limits, spent, isPartial } = this.#check;
-    const left = isPartial && name === 'complete' ? 0 : limits.all - spent;
-    const work = Math.max(LEAST_SHARE * limits[name], Math.min(limits[name], left));
-    const budget = new Budget({ work, countsOverhead: true });
-    const outer = this.#app.budget;
-    this.#app.budget = budget;
-    const result = await stage();
-    this.#app.budget = outer;
-    this.#check.spent += budget.spent;
-    return result;
-  }
-
   #include({ suspects, states }: SearchOutcome): void {
     const outcome = this.#outcome;
     outcome.states = Math.max(outcome.states, states);
@@ -210,7 +180,9 @@ class Stages {
     const app = this.#app;
     const trials = tryOtherValues(app, this.#outcome.suspects, forAllGuards);
     const charged = { next: () => app.budget.charge(() => trials.next()) };
-    return this.#withWork('values', () => runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)));
+    return this.#check.withWork(app, 'values', () =>
+      runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)),
+    );
   }
 
   async #searchChart(chart: ChartSearch): Promise<void> {
@@ -247,7 +219,7 @@ class Stages {
       app.updateKeys();
       // A model without bounds has every way out, however long it is.
       if (counts && complete?.bounds.size === 0) app.undecided.clear();
-      if (counts) await this.#withWork('values', () => settleDoubts(app, search));
+      if (counts) await this.#check.withWork(app, 'values', () => settleDoubts(app, search));
       this.#include(search);
       if (counts) await this.#tryOtherValues(true);
       if (!this.#refresh()) return counts && !app.dropCutOffs() ? complete : undefined;

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { compileModule, importedFile, isLibrary } from '@synod/files/internal/modules';
 import { type AnyNode, type Program, parse } from 'acorn';
 import { astChildren, isFunctionNode, propertyKeyName } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 
 /** A name that a module imports. `file` is undefined for installed and missing modules. */
 export interface ImportedName {
@@ -47,6 +48,8 @@ export class ModuleSyntax {
   readonly exports = new Map<string, AnyNode>();
   readonly #parents = new Map<AnyNode, AnyNode>();
   readonly #declarations = new Map<string, AnyNode[]>();
+  /** The file of each specifier. To resolve a missing package takes hundreds of calls to the file system. */
+  readonly #files = new Map<string, string | undefined>();
 
   /** Returns undefined if the module cannot be read or parsed. */
   static of(file: string, source?: string): ModuleSyntax | undefined {
@@ -112,8 +115,10 @@ export class ModuleSyntax {
   }
 
   #resolve(specifier: string): string | undefined {
-    const file = specifier.startsWith('file:') ? fileURLToPath(specifier) : importedFile(specifier, this.file);
-    return file && !isLibrary(file) ? file : undefined;
+    return entryOf(this.#files, specifier, () => {
+      const file = specifier.startsWith('file:') ? fileURLToPath(specifier) : importedFile(specifier, this.file);
+      return file && !isLibrary(file) ? file : undefined;
+    });
   }
 
   #visit(node: AnyNode): void {

@@ -4,7 +4,7 @@ import { type AnyStateMachine, assign, createActor, createMachine } from 'xstate
 import { App } from '../../src/app/app.ts';
 import type { AppOptions } from '../../src/app/options.ts';
 import { searchApp } from '../../src/check/check.ts';
-import { DEFAULT_WORK } from '../../src/check/stages.ts';
+import { DEFAULT_WORK } from '../../src/check/work.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;

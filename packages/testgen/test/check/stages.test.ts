@@ -4,7 +4,7 @@ import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 
 import { App } from '../../src/app/app.ts';
 import type { AppProperty } from '../../src/app/options.ts';
 import { checkMachine, searchApp, searchMachine } from '../../src/check/check.ts';
-import { DEFAULT_WORK } from '../../src/check/stages.ts';
+import { DEFAULT_WORK } from '../../src/check/work.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each machine has its own context
 type Context = Record<string, any>;

@@ -1,0 +1,59 @@
+/** @module-tag slow */
+import fs from 'node:fs';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
+import { App } from '../../src/app/app.ts';
+import { searchInStages } from '../../src/check/stages.ts';
+import { CheckProgress, DEFAULT_WORK } from '../../src/check/work.ts';
+import { ModuleSyntax } from '../../src/load/module-syntax.ts';
+import { WORK } from '../../src/world/work.ts';
+
+/** Returns the steps and the counted work of a check whose two states are soon searched, unlike its values. */
+async function searchLock(work: typeof DEFAULT_WORK) {
+  const digest = (code: unknown) => [...String(code)].reduce((sum, each) => sum * 31 + each.charCodeAt(0), 7);
+  const lock = createMachine({
+    initial: 'shut',
+    states: {
+      shut: { on: { TRY: { guard: ({ event }) => digest(event.code) % 2 === 0.5, target: 'open' } } },
+      open: {},
+    },
+  });
+  const [app, check] = [new App(lock, {}), new CheckProgress(work)];
+  const take = vi.spyOn(app.main, 'take');
+  await searchInStages(app, check);
+  return { steps: take.mock.calls.length, spent: check.spent };
+}
+
+it('counts the steps of the search for values after a complete search', async () => {
+  const { steps, spent } = await searchLock(DEFAULT_WORK);
+  expect(steps).toBeGreaterThan(250);
+  expect(spent).toBeGreaterThan(steps * WORK.step);
+});
+
+it('gives that search only the work that the check has left', async () => {
+  const { steps } = await searchLock({
+    ...DEFAULT_WORK,
+    completeValues: 400,
+    values: 0,
+    chart: 0,
+    model: 0,
+    random: 0,
+    all: 0,
+  });
+  expect(steps).toBeLessThan(100 / WORK.step);
+});
+
+it('resolves an import once, however often code uses it', () => {
+  const countLookups = (uses: number) => {
+    const source = `import { f } from 'a-missing-package';${'f();'.repeat(uses)}`;
+    const syntax = ModuleSyntax.of(`${import.meta.dirname}/uses-${uses}.ts`, source) as ModuleSyntax;
+    stat.mockClear();
+    expect(syntax.nodes.filter((node) => syntax.importOf(node)?.name === 'f').length).toBeGreaterThanOrEqual(uses);
+    return stat.mock.calls.length;
+  };
+  const stat = vi.spyOn(fs, 'statSync');
+  onTestFinished(() => stat.mockRestore());
+  const once = countLookups(1);
+  expect(once).toBeGreaterThan(0);
+  expect(countLookups(20)).toBeLessThanOrEqual(once);
+});
