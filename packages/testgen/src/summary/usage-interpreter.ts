@@ -32,6 +32,7 @@ import {
 } from '../interpreter/value.ts';
 import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
+import { isStub } from '../values/returns.ts';
 import {
   callByName,
   callEach,
@@ -187,7 +188,17 @@ export class UsageInterpreter extends Interpreter {
     if (!syntax) return undefined;
     this.functions.add(fn);
     const itself = this.site.at(fn).keep(fn, () => new Reference('outer', fn.name, () => fn));
-    return this.effects.at({ fn }, () => this.callFunction(syntax, fn, itself, call));
+    return this.effects.at({ fn }, () =>
+      isStub(fn) ? this.#callStub(itself, call) : this.callFunction(syntax, fn, itself, call),
+    );
+  }
+
+  /** A stub stands for unknown code, and reads only its first argument. Its own code takes a second to interpret. */
+  #callStub(stub: Reference, call: Call): Value {
+    const { value } = stub.at('result');
+    callForeign(this.effects, { ...call, args: call.args.slice(0, 1), receiver: NOTHING });
+    this.effects.noteRead(value);
+    return value;
   }
 
   /** A recursive call adds its arguments to those of the call in progress, and shares its result. */

@@ -5,7 +5,11 @@ import { createMachine } from 'xstate';
 import { App } from '../../src/app/app.ts';
 import { searchInStages } from '../../src/check/stages.ts';
 import { CheckProgress, DEFAULT_WORK } from '../../src/check/work.ts';
+import { Allowance } from '../../src/interpreter/allowance.ts';
 import { ModuleSyntax } from '../../src/load/module-syntax.ts';
+import { canReject, showsRejection } from '../../src/summary/rejections.ts';
+import { summaryOf } from '../../src/summary/summary.ts';
+import { returns } from '../../src/values/returns.ts';
 import { WORK } from '../../src/world/work.ts';
 
 /** Returns the steps and the counted work of a check whose two states are soon searched, unlike its values. */
@@ -56,4 +60,19 @@ it('resolves an import once, however often code uses it', () => {
   const once = countLookups(1);
   expect(once).toBeGreaterThan(0);
   expect(countLookups(20)).toBeLessThanOrEqual(once);
+});
+
+it('does not interpret the code of a stub', () => {
+  const api = { load: returns({ id: 1 }) };
+  const spend = vi.spyOn(Allowance, 'spend');
+  onTestFinished(() => spend.mockRestore());
+  const { calls } = summaryOf(async ({ input }: { input: string }) => api.load(input));
+  expect(calls).toMatchObject([{ kind: 'foreign', title: 'api.load' }]);
+  expect(spend.mock.calls.reduce((sum, [items]) => sum + items, 0)).toBeLessThan(1_000);
+});
+
+it('takes a promise that awaits a stub as one that may reject, without showing it', () => {
+  const api = { load: returns({ id: 1 }) };
+  const load = async () => (await api.load()) as unknown;
+  expect([canReject(load), showsRejection(load, undefined)]).toEqual([true, false]);
 });
