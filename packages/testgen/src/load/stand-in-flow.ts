@@ -1,6 +1,7 @@
 import type { ModuleRecord } from '@synod/files/internal/modules';
 import type { AnyNode } from 'acorn';
 import { astChildren, isFunctionNode } from '../code/source.ts';
+import { entryOf } from '../values/memoize.ts';
 import { calleeOf, dottedNameOf, ModuleSyntax } from './module-syntax.ts';
 
 /** How far code is followed: not into functions, into the function or the methods that it is, or into all. */
@@ -15,6 +16,7 @@ type Visit = readonly [syntax: ModuleSyntax, node: AnyNode, use: Use];
 export class StandInFlow {
   readonly #records: ReadonlyMap<string, ModuleRecord>;
   readonly #modules: ReadonlyMap<string, ModuleSyntax | undefined>;
+  readonly #found = new Map<string, string | undefined>();
 
   /** The first of the `records` is that of the machine's module. */
   constructor(records: ReadonlyMap<string, ModuleRecord>) {
@@ -26,7 +28,10 @@ export class StandInFlow {
   ofExport(name: string, use: Use): string | undefined {
     const [syntax] = this.#modules.values();
     const [root = ''] = name.split('.');
-    return syntax && this.#follow([...this.#exported(syntax.file, root, use), ...definitionsOf(syntax, root, use)]);
+    if (!syntax) return undefined;
+    return entryOf(this.#found, `${use} ${root}`, () =>
+      this.#follow([...this.#exported(syntax.file, root, use), ...definitionsOf(syntax, root, use)]),
+    );
   }
 
   /** Returns the stand-in behind a variable that a function reads. Its module is not known, so all are searched. */
@@ -36,12 +41,10 @@ export class StandInFlow {
       return text === `${name}.${member}` || (text === name && syntax.importOf(node)?.name !== '*');
     };
     const modules = [...this.#modules.values()].filter((each) => each !== undefined);
-    return this.#follow(
-      modules
-        .filter((syntax) => syntax.declarationOf(name))
-        .flatMap((syntax) =>
-          syntax.nodes.filter((node) => isRead(syntax, node)).map((node): Visit => [syntax, node, use]),
-        ),
+    const visitsIn = (syntax: ModuleSyntax) =>
+      syntax.nodes.filter((node) => isRead(syntax, node)).map((node): Visit => [syntax, node, use]);
+    return entryOf(this.#found, `${use} ${name}.${member}`, () =>
+      this.#follow(modules.filter((syntax) => syntax.declarationOf(name)).flatMap(visitsIn)),
     );
   }
 
