@@ -25,7 +25,20 @@ import {
 } from './options.ts';
 import { OutsideEvents } from './outside.ts';
 import { Relevance } from './relevance.ts';
+import { SearchTime } from './search-time.ts';
 import type { AppState, AppTransition } from './state.ts';
+
+/** How the creator of an app follows or changes its searches. */
+export interface AppHooks {
+  /** Is told of each state that the search expands. */
+  readonly visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
+  /** Is told of each start and each step. */
+  onStep?(before: AppState, taken: AppTransition): void;
+  /** Replaces the steps that the search takes for one actor or timer. */
+  restrict?(state: AppState, steps: readonly AppStep[]): readonly AppStep[];
+  /** Gives the search more steps than those that it has listed. */
+  extend?(state: AppState, listed: readonly AppStep[]): readonly AppStep[];
+}
 
 /** The machines and settings of a check, and what its steps have revealed about them. */
 export class App {
@@ -37,41 +50,22 @@ export class App {
   readonly inputs = new Map<AppMember, readonly unknown[]>();
   /** The checked machine, or those of `deploy`. */
   readonly roots: readonly AnyStateMachine[];
-  budget: Budget;
-  /** The pauses to try: those of the options, or those that the check has found. */
-  waits: readonly number[] | undefined;
+  readonly hooks: AppHooks;
+  readonly time: SearchTime;
   readonly maxValues: number;
   readonly main: AppMember;
   readonly limits: AppState['left'];
   readonly relevance: Relevance;
-  coverage = new AppCoverage();
   /** The gaps that concern only one property, by its name. */
   readonly undecided = new Map<string, string>();
-  gaps = new Set<string>();
   /** The actors whose events are assumed, by the keys of `senders.ts`. With any, the verdict cannot be `holds`. */
   readonly senders = new Set<string>();
   readonly assumptions = new Assumptions();
-  /**
-   * Set when the app sends an event that was already sent from outside, or when a value is added,
-   * so that the search must start again.
-   */
-  isStale = false;
-  /** Set in the first of those cases. No run so far counts then. */
-  hasImpossibleRuns = false;
-  /** Whether a step that reads the clock happens at exactly the time that it has read, and not at any later one. */
-  pinsReadings = false;
-  /** Set within `offRecord`, which discards gaps. */
-  isOffRecord = false;
-  /** Is told of each state that the search expands. */
-  visited?: { add(state: AppState, stepsTo: () => readonly AppStep[]): void; clear(): void };
-  /** Is told of each start and each step. */
-  onStep: ((before: AppState, taken: AppTransition) => void) | undefined;
-  /** Replaces the steps that the search takes for one actor or timer. */
-  restrict?: (state: AppState, steps: readonly AppStep[]) => readonly AppStep[];
-  /** Gives the search more steps than those that it has listed. */
-  extend?: (state: AppState, listed: readonly AppStep[]) => readonly AppStep[];
-  /** How often further values have been looked for. */
-  valueRounds = 0;
+  #budget: Budget;
+  /** Where the steps leave their coverage and their gaps. */
+  #record = { coverage: new AppCoverage(), gaps: new Set<string>(), isOffRecord: false };
+  #isStale = false;
+  #hasImpossibleRuns = false;
   readonly #cutOffs = new Set<string>();
   readonly #descriptors: readonly string[];
   readonly #values = new ValueInterner();
@@ -82,15 +76,16 @@ export class App {
   );
 
   /** @throws SynodError `CHECK_OPTIONS`, `PROPERTY_INVALID`, or an error of `createPayloads`. */
-  constructor(machine: AnyStateMachine, options: AppOptions, budget?: Budget) {
+  constructor(machine: AnyStateMachine, options: AppOptions, hooks: AppHooks = {}, budget?: Budget) {
     checkSupported(machine);
     validateAppOptions(options);
     const { deploy, maxEvents = Infinity, crashes = deploy ? 1 : 0, drops = deploy ? 1 : 0 } = options;
     this.machine = machine;
     this.options = options;
     this.properties = validateProperties(options.properties ?? []);
-    this.budget = budget ?? budgetOf(options);
-    this.waits = options.waits;
+    this.hooks = hooks;
+    this.#budget = budget ?? budgetOf(options);
+    this.time = new SearchTime(options.waits);
     this.maxValues = options.maxValues ?? 3;
     this.limits = { events: maxEvents, crashes, drops };
     this.roots = deploy?.map((place) => place.machine ?? machine) ?? [machine];
@@ -109,6 +104,53 @@ export class App {
     const unknown = options.outside?.find((type) => !this.handles(type));
     if (unknown !== undefined)
       throw appOptionsError(`"outside" lists the event "${unknown}", which no machine handles`);
+  }
+
+  get budget(): Budget {
+    return this.#budget;
+  }
+
+  get coverage(): AppCoverage {
+    return this.#record.coverage;
+  }
+
+  get gaps(): Set<string> {
+    return this.#record.gaps;
+  }
+
+  /** True within `offRecord`, which discards gaps. */
+  get isOffRecord(): boolean {
+    return this.#record.isOffRecord;
+  }
+
+  /** Whether the search must start again, because the keys, the values or the outside events have changed. */
+  get isStale(): boolean {
+    return this.#isStale;
+  }
+
+  /** Whether the app has sent an event that was already sent from outside. No run so far counts then. */
+  get hasImpossibleRuns(): boolean {
+    return this.#hasImpossibleRuns;
+  }
+
+  markStale(): void {
+    this.#isStale = true;
+  }
+
+  /** Lets the searches go on with the runs so far. Returns whether the app was stale. */
+  refresh(): boolean {
+    const wasStale = this.#isStale;
+    this.#isStale = false;
+    return wasStale;
+  }
+
+  /** Charges the work to another budget, until the returned function is called. */
+  useBudget(budget: Budget): () => void {
+    const outer = this.#budget;
+    this.#budget = budget;
+    return () => {
+      this.#budget = outer;
+    };
   }
 
   /** The machines of the app and their children, each once. The checked machine is first. */
@@ -135,8 +177,7 @@ export class App {
   /** Records an event that the app has sent, because source code does not show computed types. */
   noteSent(to: AppMember, type: string, path: string): void {
     if (!to.outside.markInternal(type, path)) return;
-    this.isStale = true;
-    this.hasImpossibleRuns = true;
+    this.#isStale = this.#hasImpossibleRuns = true;
   }
 
   /**
@@ -145,7 +186,7 @@ export class App {
    */
   updateKeys(): boolean {
     const hasChanged = this.relevance.update();
-    this.isStale ||= hasChanged;
+    this.#isStale ||= hasChanged;
     return hasChanged;
   }
 
@@ -162,22 +203,21 @@ export class App {
 
   /** Discards the results of runs that had an impossible outside event. */
   forgetRuns(): void {
-    this.isStale = false;
-    this.hasImpossibleRuns = false;
-    this.coverage = new AppCoverage();
+    this.#isStale = this.#hasImpossibleRuns = false;
+    this.#record.coverage = new AppCoverage();
     this.undecided.clear();
     this.gaps.clear();
-    this.visited?.clear();
+    this.hooks.visited?.clear();
   }
 
   /** Takes steps that lie beyond the bounds, and so stay out of the report. Their coverage goes to `own`. */
   offRecord<T>(takeSteps: () => T, own = new AppCoverage()): T {
-    const { coverage, gaps, visited, isOffRecord } = this;
-    Object.assign(this, { coverage: own, gaps: new Set(), visited: undefined, isOffRecord: true });
+    const record = this.#record;
+    this.#record = { coverage: own, gaps: new Set(), isOffRecord: true };
     try {
       return takeSteps();
     } finally {
-      Object.assign(this, { coverage, gaps, visited, isOffRecord });
+      this.#record = record;
     }
   }
 

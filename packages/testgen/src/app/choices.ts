@@ -41,7 +41,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
     if (member && (member.hasGuardStubs || app.options.draws))
       placed = placed.flatMap((step) => variantsOf(app, state, member, step));
-    if (member && app.restrict) placed = app.restrict(state, placed);
+    if (member && app.hooks.restrict) placed = app.hooks.restrict(state, placed);
     choices.set(`${member?.name} ${name} ${nth}`, placed);
   };
   const [due] = state.due;
@@ -75,8 +75,8 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     for (const crash of new Set([...state.worlds.keys()].map(({ node }) => node))) add(`crash ${crash}`, [{ crash }]);
   for (const restart of state.down) add(`restart ${restart}`, [{ restart }]);
   for (const { name } of state.awaited.keys()) add(`overdue ${name}`, [{ overdue: name }]);
-  for (const wait of app.waits ?? []) add(`wait ${wait}`, [{ wait }]);
-  if (app.extend) add('further', app.extend(state, [...choices.values()].flat()));
+  for (const wait of app.time.waits ?? []) add(`wait ${wait}`, [{ wait }]);
+  if (app.hooks.extend) add('further', app.hooks.extend(state, [...choices.values()].flat()));
   return choices;
 }
 
@@ -108,7 +108,7 @@ function* unhandledEvents(
     for (const actor of actors) {
       const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
       const steps = unhandledStepsOf({ app, state, member, world, actor }).map((step) => placeStep(step, member, nth));
-      for (const step of app.restrict?.(state, steps) ?? steps) yield [member, step];
+      for (const step of app.hooks.restrict?.(state, steps) ?? steps) yield [member, step];
     }
   }
 }

@@ -54,7 +54,7 @@ function findWayOut(app: App, state: AppState, goal: Goal, maxStates: number, wa
     app.offRecord(() => searchWayOut(app, state, goal, maxStates, ways, keyOf));
   const result = search();
   // The keys leave out the time unless the user has given pauses. The way out may be to wait.
-  const mayNeedTime = result === 'unknown' && app.waits !== app.options.waits;
+  const mayNeedTime = result === 'unknown' && app.time.waits !== app.options.waits;
   return mayNeedTime ? search((each) => `${each.zone.nowMs} ${app.keyOf(each)}`) : result;
 }
 

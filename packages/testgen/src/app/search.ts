@@ -170,7 +170,7 @@ export class AppSearch {
     const node = this.#search.queue.pop() as SearchNode;
     const state = node.state as AppState;
     node.state = undefined;
-    if (!this.#causes) this.#app.visited?.add(state, () => stepsTo(node));
+    if (!this.#causes && !this.#app.isOffRecord) this.#app.hooks.visited?.add(state, () => stepsTo(node));
     for (const steps of appChoices(this.#app, state).values())
       for (const step of distinctSamples(this.#app, state, steps)) this.#take(node, state, step);
     if (!this.#causes) for (const taken of violatingIgnoredEvents(this.#app, state)) this.#add(taken, node);

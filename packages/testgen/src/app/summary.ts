@@ -199,10 +199,10 @@ function finishesAtStart(app: App): boolean {
 }
 
 function* gapsOf(app: App, extent?: Extent): Generator<string> {
-  const { coverage, options, members, relevance, waits } = app;
+  const { coverage, options, members, relevance, time } = app;
   if (coverage.steps === 0 && !finishesAtStart(app))
     yield 'No step was possible; list the events that come from outside in "outside".';
-  if (coverage.readsClock && relevance.needsClock && !waits) yield CLOCK_GAP;
+  if (coverage.readsClock && relevance.needsClock && !time.waits) yield CLOCK_GAP;
   if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent) yield CHANCE_GAP;
   if (coverage.isNondeterministic)
     yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';

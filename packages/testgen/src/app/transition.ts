@@ -80,7 +80,7 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   if (isEventStep(step)) draft.spend('events');
   if (state.due.length > 0) draft.state.due = state.due.slice(1);
   plan.apply?.(draft);
-  if (app.pinsReadings && VirtualEnvironment.clockReads > draft.clockReads)
+  if (app.time.pinsReadings && VirtualEnvironment.clockReads > draft.clockReads)
     draft.state.zone = draft.state.zone.atEarliest();
   return finish(app, state, draft, plan.step ?? step, timing);
 }
@@ -118,7 +118,7 @@ function finish(
   if (!isFatal && !app.options.ignore?.includes('stuck')) app.coverage.waiting.add(state, app);
   const taken = { step, timing, state, members, violations, isFatal };
   if (!app.options.ignore?.includes('error')) app.coverage.missingReads.add(taken);
-  app.onStep?.(before, taken);
+  app.hooks.onStep?.(before, taken);
   return taken;
 }
 

@@ -29,18 +29,28 @@ const MAX_ROUNDS = 6;
 /** The most keys of `cases` to suggest for one condition. */
 const MAX_KEYS = 2;
 
+/** How often one stage has looked for further values. */
+export interface ValueRounds {
+  used: number;
+}
+
 /**
  * Looks for values that give guards the outcomes which the samples did not. If it adds one, it marks the app as stale.
  * Otherwise it records the missing outcomes as assumptions, and withdraws the stuck runs that another value might
  * continue.
  */
-export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComplete: boolean): Generator<void> {
+export function* tryOtherValues(
+  app: App,
+  suspects: Map<string, Suspect>,
+  isComplete: boolean,
+  rounds: ValueRounds,
+): Generator<void> {
   if (app.isStale || app.updateKeys()) return;
-  const mayAdd = ++app.valueRounds <= MAX_ROUNDS && !app.budget.exceeded && !app.options.signal?.aborted;
+  const mayAdd = ++rounds.used <= MAX_ROUNDS && !app.budget.exceeded && !app.options.signal?.aborted;
   const missing = isComplete ? yield* settleOutcomes(app, app.coverage, mayAdd) : [];
   const needsDelays = isComplete || [...suspects.values()].some(({ isStuck }) => isStuck);
   if (needsDelays && !app.isStale && addDelayValues(app, mayAdd)) {
-    if (mayAdd) app.isStale = true;
+    if (mayAdd) app.markStale();
     else app.addCutOff('A delay depends on samples, and not all orders of its timer were tried; give cases.');
   }
   for (const [key, { isStuck, input, steps, violation }] of suspects) {
@@ -66,7 +76,7 @@ export function* tryOtherValues(app: App, suspects: Map<string, Suspect>, isComp
   if (app.isStale) return;
   if (isComplete) app.coverage.missingOutcomes = missing;
   // A search without guesses takes some added values out again.
-  if (missing.some(({ isCutOff }) => isCutOff) && !app.restrict)
+  if (missing.some(({ isCutOff }) => isCutOff) && !app.hooks.restrict)
     app.addCutOff('The search for other values was cut off.');
 }
 
@@ -180,7 +190,7 @@ function addValues(app: App, payloads: readonly ChosenPayload[], found: ValueSea
     if (!isUntried([payload, value])) continue;
     payload.add(value);
     for (const each of payloads) if (placeOf(each) === placeOf(payload)) each.tried.unshift(value);
-    app.isStale = true;
+    app.markStale();
   }
 }
 

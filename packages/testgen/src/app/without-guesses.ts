@@ -1,7 +1,7 @@
 import { valueText } from '../values/cycles.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { Budget } from '../world/work.ts';
-import { App } from './app.ts';
+import { App, type AppHooks } from './app.ts';
 import { fillEmptyTexts, withoutNeedlessEmptyTexts } from './empty-texts.ts';
 import { guessOf } from './guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from './invented-values.ts';
@@ -36,7 +36,11 @@ export async function settleGuesses(
       // A run can be stuck only because a value was left out.
       if (known ? !known.guess : from !== app && suspect.isStuck) return [];
       const guess = from.offRecord(() => guessOf(from, suspect));
-      if (!guess) suspects.set(key, from.offRecord(() => withoutNeedlessEmptyTexts(from, suspect)));
+      if (!guess)
+        suspects.set(
+          key,
+          from.offRecord(() => withoutNeedlessEmptyTexts(from, suspect)),
+        );
       else if (!known) suspects.set(key, { ...suspect, guess });
       return guess ?? [];
     });
@@ -47,13 +51,13 @@ export async function settleGuesses(
   for (let count = 0; count < MAX_SEARCHES && open.some(isNew); count++) {
     for (const guess of open) avoided.set(keyOf(guess.choice ?? guess.text), guess);
     passed.clear();
-    const other = appWithout(app, avoided, passed);
+    const { other, allowAll } = appWithout(app, avoided, passed);
     const outcome = await search(other);
     open = add(other, outcome.suspects);
     covered = outcome.depth === undefined ? depth : Math.min(outcome.depth, depth ?? Infinity);
     gaps = [...other.gaps];
     // A value that was left out may be the way out of a state.
-    delete other.restrict;
+    allowAll();
     repeated = other;
     app.coverage.include(other.coverage, app.machines);
     // The verdict is known, and a default check must not take much longer.
@@ -88,12 +92,13 @@ export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
  * Returns an app without the `avoided` guesses. A choice stays if it is the last of its event or result.
  * Adds to `passed` the keys of `cases` that still have a value after the repairs.
  */
-function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: Set<string>): App {
+function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: Set<string>) {
   const { machine, budget } = original;
   const { firstEvents } = [...avoided.values()].find((each) => each.firstEvents) ?? {};
   const options = { ...original.options, ...(firstEvents && { cases: { ...original.options.cases, firstEvents } }) };
+  const hooks: AppHooks = {};
   const limitsWork = options.maxSeconds === undefined && !options.seeds;
-  const app = new App(machine, options, limitsWork ? new Budget({ work: budget.spent + SPARE_WORK }) : budget);
+  const app = new App(machine, options, hooks, limitsWork ? new Budget({ work: budget.spent + SPARE_WORK }) : budget);
   const repaired = (cases: string, value: unknown, state: AppState) => {
     let values: readonly unknown[] = [value];
     for (const { repair, cases: key } of avoided.values())
@@ -108,7 +113,7 @@ function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: 
   const kept = inputs.filter((input) => !avoided.has(keyOf({ input })));
   app.inputs.set(app.main, kept.length > 0 ? kept : inputs);
   const exclusions = [...avoided.values()].flatMap(({ excludes }) => excludes ?? []);
-  app.restrict = (state, all) => {
+  hooks.restrict = (state, all) => {
     const steps = all.flatMap((step) => {
       if (exclusions.some((excludes) => excludes(app, state, step))) return [];
       const invented = undescribedValueOf(app, state, step);
@@ -120,5 +125,5 @@ function appWithout(original: App, avoided: ReadonlyMap<string, Guess>, passed: 
     const left = new Set(names.filter((_, at) => isKept[at]));
     return steps.filter((_, at) => isKept[at] || !left.has(names[at]));
   };
-  return app;
+  return { other: app, allowAll: () => delete hooks.restrict };
 }

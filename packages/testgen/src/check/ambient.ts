@@ -32,9 +32,9 @@ export const needsDraws = ({ coverage, relevance, options }: App): boolean =>
  * That is so if readings of the clock mix with timers, or if some transition may need another time.
  */
 export function samplesTime(app: App): boolean {
-  const { coverage, machines, pinsReadings } = app;
+  const { coverage, machines, time } = app;
   const hasUntaken = machines.some((machine) => coverage.chart.untakenIn(machine).length > 0);
-  return pinsReadings || (needsPauses(app) && (coverage.hasTimers || hasUntaken));
+  return time.pinsReadings || (needsPauses(app) && (coverage.hasTimers || hasUntaken));
 }
 
 /** Whether a run needs a step to happen later than the time that the step has read, as from a delay until a date. */
@@ -49,9 +49,7 @@ export function restsOnEarlyReading(app: App, { violation, input, steps, isStuck
 export function addPauses(app: App, pauses: readonly number[]): void {
   // A step just before a timer is the one that races with it.
   const beforeTimers = [...app.coverage.firstDelays.values()].filter((ms) => ms > 1).map((ms) => ms - 1);
-  app.waits = [...new Set([...(app.waits ?? USUAL_PAUSES), ...beforeTimers.slice(0, MAX_TIMERS), ...pauses])].sort(
-    (a, b) => a - b,
-  );
+  app.time.addWaits([...(app.time.waits ? [] : USUAL_PAUSES), ...beforeTimers.slice(0, MAX_TIMERS), ...pauses]);
 }
 
 const courseOf = ({ members, violations }: AppTransition): string =>

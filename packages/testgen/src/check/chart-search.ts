@@ -108,7 +108,7 @@ export class ChartSearch {
     const app = this.#app;
     const { state } = visit;
     const conditions = this.conditions;
-    if (!this.visits.has(visit)) app.visited?.add(state, () => stepsTo(visit));
+    if (!this.visits.has(visit) && !app.isOffRecord) app.hooks.visited?.add(state, () => stepsTo(visit));
     this.visits.add(visit);
     const next = this.#stepsIn(state).flatMap((step) => this.#take(visit, step) ?? []);
     // A guard has got one condition further here. The next condition may need one more step, as in a form.

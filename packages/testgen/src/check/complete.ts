@@ -7,7 +7,7 @@ import { RandomAppRuns } from '../app/random-runs.ts';
 import { AppSearch, type SearchOutcome } from '../app/search.ts';
 import { startsOf } from '../app/transition.ts';
 import { noteUncontrolled } from '../app/uncontrolled.ts';
-import { tryOtherValues } from '../app/untried.ts';
+import { tryOtherValues, type ValueRounds } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
 import { CheckProgress } from './work.ts';
 
@@ -17,9 +17,10 @@ const FIRST_STAGE_DEPTH = 1_000;
 /** Takes all runs within the limits of the options, or the random runs of `seeds`. */
 export async function searchCompletely(app: App, check = new CheckProgress()): Promise<SearchOutcome> {
   const { seeds } = app.options;
+  const rounds: ValueRounds = { used: 0 };
   app.relevance.update();
   for (;;) {
-    const outcome = await (seeds ? takeRandomRuns(app, seeds) : takeAllRuns(app, check));
+    const outcome = await (seeds ? takeRandomRuns(app, seeds, rounds) : takeAllRuns(app, check, rounds));
     app.updateKeys();
     if (!app.isStale) noteUncontrolled(app);
     if (!app.isStale) return outcome;
@@ -39,7 +40,7 @@ export async function repeat(app: App, outcome: SearchOutcome, work: () => boole
 
 const limitOf = ({ budget }: App) => (budget.exceeded === 'time' ? 'maxSeconds' : 'maxStates');
 
-async function takeAllRuns(app: App, check: CheckProgress): Promise<SearchOutcome> {
+async function takeAllRuns(app: App, check: CheckProgress, rounds: ValueRounds): Promise<SearchOutcome> {
   const { maxStates = DEFAULT_MAX_STATES, maxDepth = isInStages(app.options) ? FIRST_STAGE_DEPTH : Infinity } =
     app.options;
   const { states, work } = AFTER_VIOLATION;
@@ -72,7 +73,7 @@ async function takeAllRuns(app: App, check: CheckProgress): Promise<SearchOutcom
   }
   if (search.depth !== undefined) app.addCutOff(describeCutOff(app, search, search.depth));
   else await settleDoubts(app, search);
-  const trials = tryOtherValues(app, search.suspects, search.depth === undefined);
+  const trials = tryOtherValues(app, search.suspects, search.depth === undefined, rounds);
   if (!app.budget.countsOverhead || app.budget.exceeded) await runPaced(trials);
   else
     await check.withWork(app, 'completeValues', () => runPaced({ next: () => app.budget.charge(() => trials.next()) }));
@@ -97,7 +98,11 @@ export async function settleDoubts(app: App, search: AppSearch): Promise<void> {
   if (!done) app.addCutOff(`The search for stuck states was cut off. Lower maxEvents, or raise ${limitOf(app)}.`);
 }
 
-async function takeRandomRuns(app: App, { from, to }: NonNullable<AppOptions['seeds']>): Promise<SearchOutcome> {
+async function takeRandomRuns(
+  app: App,
+  { from, to }: NonNullable<AppOptions['seeds']>,
+  rounds: ValueRounds,
+): Promise<SearchOutcome> {
   const random = new RandomAppRuns(app);
   await repeat(app, random, () => {
     if (from + random.runs > to || app.budget.exceeded) return false;
@@ -105,6 +110,6 @@ async function takeRandomRuns(app: App, { from, to }: NonNullable<AppOptions['se
     return true;
   });
   if (from + random.runs <= to) app.gaps.add(`The runs were cut off before seed ${from + random.runs}.`);
-  await runPaced(tryOtherValues(app, random.suspects, false));
+  await runPaced(tryOtherValues(app, random.suspects, false, rounds));
   return random;
 }

@@ -40,7 +40,7 @@ export function editsOf(app: App, state: AppState, step: AppStep) {
     const steps = events
       .filter((each) => allowsValue(slot, each) && keepsKinds(slot, each, receiver?.snapshot.context))
       .map((each) => ({ ...step, send: each as EventObject }));
-    return app.restrict?.(state, steps) ?? steps;
+    return app.hooks.restrict?.(state, steps) ?? steps;
   };
   const fixed = ['.type', ...computedKeys.map(({ key }) => `.${key.join('.')}`)];
   const parts = leavesOf(event, new Set()).filter(({ path }) => !fixed.includes(path));

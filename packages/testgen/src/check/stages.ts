@@ -8,7 +8,7 @@ import { lookaheadOf } from '../app/lookahead.ts';
 import { RandomAppRuns } from '../app/random-runs.ts';
 import type { SearchOutcome, Suspect } from '../app/search.ts';
 import { noteUncontrolled } from '../app/uncontrolled.ts';
-import { tryOtherValues } from '../app/untried.ts';
+import { tryOtherValues, type ValueRounds } from '../app/untried.ts';
 import { runPaced } from '../explore/pace.ts';
 import { stepsTo } from '../explore/search.ts';
 import { Budget } from '../world/work.ts';
@@ -36,9 +36,10 @@ export async function searchInStages(app: App, check: CheckProgress): Promise<St
   const { isPartial } = check;
   for (;;) {
     const outcome = await new Stages(app, check).run();
-    const mustPin = !app.pinsReadings && [...outcome.suspects.values()].some((each) => restsOnEarlyReading(app, each));
+    const mustPin =
+      !app.time.pinsReadings && [...outcome.suspects.values()].some((each) => restsOnEarlyReading(app, each));
     if (!app.hasImpossibleRuns && !mustPin) return outcome;
-    app.pinsReadings ||= mustPin;
+    if (mustPin) app.time.pinReadings();
     check.isPartial = isPartial;
     app.forgetRuns();
   }
@@ -54,6 +55,7 @@ class Stages {
   readonly #app: App;
   readonly #check: CheckProgress;
   readonly #quantities: Quantities;
+  readonly #rounds: ValueRounds = { used: 0 };
   readonly #outcome = { suspects: new Map<string, Suspect>(), states: 0 };
 
   constructor(app: App, check: CheckProgress) {
@@ -64,14 +66,13 @@ class Stages {
 
   async run(): Promise<StagedOutcome> {
     const [app, quantities] = [this.#app, this.#quantities];
-    app.waits = app.options.waits;
+    app.time.resetWaits();
     const first = await this.#check.withWork(app, 'complete', () => searchCompletely(app, this.#check));
     this.#include(first);
     if (this.#isStopped) return first;
-    const lacksRuns = app.dropCutOffs() || app.pinsReadings || needsPauses(app) || needsDraws(app);
+    const lacksRuns = app.dropCutOffs() || app.time.pinsReadings || needsPauses(app) || needsDraws(app);
     if (!lacksRuns && !(await this.#check.withWork(app, 'values', () => this.#canFillForm()))) return first;
     app.undecided.clear();
-    app.valueRounds = 0;
     const chart = new ChartSearch(app, quantities, this.#outcome.suspects);
     await this.#check.withWork(app, 'chart', () => this.#searchChart(chart));
     const model = this.#goesOn() ? await this.#check.withWork(app, 'model', () => this.#searchModel(chart)) : undefined;
@@ -157,28 +158,26 @@ class Stages {
     const app = this.#app;
     const { suspects } = this.#outcome;
     app.updateKeys();
-    if (needsPauses(app) && !app.waits) {
+    if (needsPauses(app) && !app.time.waits) {
       addPauses(app, []);
-      app.isStale = true;
+      app.markStale();
     }
-    if (!app.isStale || app.hasImpossibleRuns) return false;
-    app.isStale = false;
-    const { budget } = app;
+    if (app.hasImpossibleRuns || !app.refresh()) return false;
     const decide = lookaheadOf(app, suspects);
-    app.budget = new Budget({});
+    const restore = app.useBudget(new Budget({}));
     for (const [key, { violation, input, steps }] of [...suspects].filter(([, { isStuck }]) => isStuck)) {
       suspects.delete(key);
       const { state } = lastOf(followSteps(app, input, steps));
       const goal = goalOf(app, state, violation.property);
       if (goal) decide(state, goal, () => steps);
     }
-    app.budget = budget;
+    restore();
     return true;
   }
 
   #tryOtherValues(forAllGuards: boolean): Promise<void> {
     const app = this.#app;
-    const trials = tryOtherValues(app, this.#outcome.suspects, forAllGuards);
+    const trials = tryOtherValues(app, this.#outcome.suspects, forAllGuards, this.#rounds);
     const charged = { next: () => app.budget.charge(() => trials.next()) };
     return this.#check.withWork(app, 'values', () =>
       runPaced(charged, () => app.options.onProgress?.(this.#outcome.states)),

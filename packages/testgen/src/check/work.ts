@@ -31,10 +31,9 @@ export class CheckProgress {
     const left = this.isPartial && name === 'complete' ? 0 : this.#limits.all - this.spent;
     const work = Math.max(LEAST_SHARE * this.#limits[name], Math.min(this.#limits[name], left));
     const budget = new Budget({ work, countsOverhead: true });
-    const outer = app.budget;
-    app.budget = budget;
+    const restore = app.useBudget(budget);
     const result = await stage();
-    app.budget = outer;
+    restore();
     this.spent += budget.spent;
     return result;
   }

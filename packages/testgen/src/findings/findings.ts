@@ -30,9 +30,8 @@ export async function searchLoadedMachine(
   { module, name }: { readonly module: string; readonly name: string },
   options: AppOptions,
 ): Promise<AppFindings> {
-  const app = new App(machine, options);
   const samples = new PromiseSamples();
-  app.visited = samples;
+  const app = new App(machine, options, { visited: samples });
   const result = await searchApp(app);
   const source = new ChartSource(module, name);
   const locate = (place: ChartPart | SourceLine = { state: machine.root, keys: [] }): SourceLine => {

@@ -24,6 +24,7 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
       new App(
         machine,
         { ...options, outside, maxStates: LIMITS.states },
+        {},
         new Budget({ ...LIMITS, countsOverhead: isInStages(options) }),
       ),
     );

@@ -1,4 +1,4 @@
-import type { App } from '../app/app.ts';
+import type { App, AppHooks } from '../app/app.ts';
 import { followSteps, lastOf } from '../app/confirm.ts';
 import { omittedSteps } from '../app/playable.ts';
 import { AppSearch, tryAppStep } from '../app/search.ts';
@@ -30,21 +30,26 @@ export class Exploration {
   readonly prefix: readonly AppStep[];
   isInFirstSearch = true;
   isOver = false;
+  #isAside = false;
   readonly #work: Generator<void>;
   /** For each input, the results of the runs that were repeated with it. */
   readonly #repeated = new Map<string, Map<AppState['run'], Visit | undefined>>();
 
   /** From the `start`, it also goes on from each state of `run`, whose values a search may never find. */
-  constructor(app: App, { input, steps }: GivenRun, from: 'start' | 'end') {
+  constructor(createApp: (hooks: AppHooks) => App, { input, steps }: GivenRun, from: 'start' | 'end') {
+    const app: App = createApp({
+      extend: (state, listed) => omittedSteps(app, state, listed),
+      onStep: (before, taken) => {
+        if (!this.#isAside) this.arrivals.add(before, taken);
+      },
+    });
     this.app = app;
     this.prefix = from === 'end' ? steps : [];
-    app.extend = (state, listed) => omittedSteps(app, state, listed);
-    app.budget = new Budget({ work: WORK.all, countsOverhead: true });
+    app.useBudget(new Budget({ work: WORK.all, countsOverhead: true }));
     // A guard that the run has opened may have to be opened again.
     const run = this.aside(() => followSteps(app, input, steps));
     const given = from === 'end' ? [{ ...lastOf(run), step: undefined, members: [] }] : run;
     for (const [at, taken] of given.entries()) this.arrivals.add(given[at - 1]?.state, taken);
-    app.onStep = (before, taken) => this.arrivals.add(before, taken);
     const starts = () => (from === 'end' ? given : [...run.slice(0, 1), ...startsOf(app)]);
     this.#work = this.#search(starts, given);
   }
@@ -60,12 +65,12 @@ export class Exploration {
 
   /** Takes steps that are no part of the exploration. */
   aside<T>(takeSteps: () => T): T {
-    const { onStep } = this.app;
-    this.app.onStep = undefined;
+    const wasAside = this.#isAside;
+    this.#isAside = true;
     try {
       return this.app.offRecord(takeSteps);
     } finally {
-      this.app.onStep = onStep;
+      this.#isAside = wasAside;
     }
   }
 
@@ -86,8 +91,7 @@ export class Exploration {
         if (!app.isStale && conditions < chart.conditions) {
           conditions = chart.conditions;
           // Only the work limits the rounds, because each page of a long form can need one.
-          app.valueRounds = 0;
-          yield* tryOtherValues(app, new Map(), true);
+          yield* tryOtherValues(app, new Map(), true, { used: 0 });
         }
         if (!this.#refresh()) break;
         chart.revisit();
@@ -132,8 +136,6 @@ export class Exploration {
   /** Adopts new keys and values. Returns whether there were any. */
   #refresh(): boolean {
     this.app.updateKeys();
-    const { isStale } = this.app;
-    this.app.isStale = false;
-    return isStale;
+    return this.app.refresh();
   }
 }

@@ -1,5 +1,5 @@
 import { withPatchedGlobals } from '@synod/statechart/internal';
-import type { App } from '../app/app.ts';
+import type { App, AppHooks } from '../app/app.ts';
 import { extendRun, followSteps, lastOf, type TakenRun } from '../app/confirm.ts';
 import { isOffered } from '../check/position.ts';
 import { minimiseSteps } from '../explore/minimise.ts';
@@ -35,11 +35,11 @@ export class RouteSearch {
   /** The preferred one is first. */
   readonly #explorations: readonly Exploration[];
 
-  constructor(createApp: () => App, given: GivenRun) {
+  constructor(createApp: (hooks: AppHooks) => App, given: GivenRun) {
     const origins =
       given.steps.length > 0 || given.input !== undefined ? (['end', 'start'] as const) : (['start'] as const);
     this.#given = given;
-    this.#explorations = origins.map((from) => new Exploration(createApp(), given, from));
+    this.#explorations = origins.map((from) => new Exploration(createApp, given, from));
   }
 
   /** Whether the last step of a run ends in a state or passes through it. */

@@ -73,7 +73,7 @@ export class PageRoutes {
     const given = { input: run[0]?.state.input, steps: run.flatMap(({ step }) => step ?? []) };
     return {
       run,
-      search: new RouteSearch(() => new App(machine, { ...options, ignore: ['stuck', 'deadlock'] }), given),
+      search: new RouteSearch((hooks) => new App(machine, { ...options, ignore: ['stuck', 'deadlock'] }, hooks), given),
     };
   }
 
