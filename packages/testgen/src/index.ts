@@ -1,5 +1,5 @@
-export type { AppOptions, AppProperty, PromiseFake } from './app/options.ts';
-export type { AppResult } from './app/result.ts';
+export type { AppOptions, AppProperty, PromiseFake } from './app/model/options.ts';
+export type { AppResult } from './app/model/result.ts';
 export { checkMachine, searchMachine } from './check/check.ts';
 export { generateClusterTests } from './cluster/generate.ts';
 export { writeClusterTests } from './cluster/write.ts';

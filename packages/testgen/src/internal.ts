@@ -1,9 +1,13 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
-export { App } from './app/app.ts';
-export { allChoices } from './app/choices.ts';
-export { followSteps, withTimes } from './app/confirm.ts';
+export { App } from './app/model/app.ts';
+export type { AppSnapshot } from './app/model/options.ts';
+export type { AppFailure, AppRun } from './app/model/result.ts';
+export { type AppState, type AppTransition, actorsIn } from './app/model/state.ts';
+export { inspectRun, replayRun } from './app/report/replay.ts';
+export { propertyNamesOf, strictFailureOf } from './app/report/summary.ts';
+export { followSteps, withTimes } from './app/search/confirm.ts';
 export {
   contextsOf,
   countBrokenRules,
@@ -15,15 +19,12 @@ export {
   describeStory,
   describeUnreached,
   differingFields,
-} from './app/describe.ts';
-export { effectNotesOf } from './app/effects.ts';
-export type { AppSnapshot } from './app/options.ts';
-export { playableSteps } from './app/playable.ts';
-export { DEFAULT_RUN_LENGTH } from './app/random-runs.ts';
-export { inspectRun, replayRun } from './app/replay.ts';
-export type { AppFailure, AppRun } from './app/result.ts';
-export { chosenInput } from './app/sampled.ts';
-export { type AppState, type AppTransition, actorsIn } from './app/state.ts';
+} from './app/search/describe.ts';
+export { DEFAULT_RUN_LENGTH } from './app/search/random-runs.ts';
+export { chosenInput } from './app/solve/sampled.ts';
+export { allChoices } from './app/steps/choices.ts';
+export { effectNotesOf } from './app/steps/effects.ts';
+export { playableSteps } from './app/steps/playable.ts';
 export {
   casesKeyOf,
   nameOfActor,
@@ -31,9 +32,8 @@ export {
   payloadOfStep,
   type StepPayload,
   titleOfActor,
-} from './app/step-payload.ts';
-export { propertyNamesOf, strictFailureOf } from './app/summary.ts';
-export { startApp, takeAppStep } from './app/transition.ts';
+} from './app/steps/step-payload.ts';
+export { startApp, takeAppStep } from './app/steps/transition.ts';
 export { searchApp } from './check/check.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';

@@ -3,7 +3,7 @@
 import { callerOf } from '@synod/statechart/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, raise } from 'xstate';
-import type { AppProperty } from '../src/app/options.ts';
+import type { AppProperty } from '../src/app/model/options.ts';
 import { searchMachine } from '../src/check/check.ts';
 import { generateTests } from '../src/generate/generate.ts';
 import { createPayloads } from '../src/payloads/create.ts';

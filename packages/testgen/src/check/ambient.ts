@@ -1,10 +1,10 @@
 import { type DecisionCall, functionsOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import type { App } from '../app/app.ts';
-import { followSteps, lastOf, withTimes } from '../app/confirm.ts';
-import { contextsOf } from '../app/describe.ts';
-import { type Suspect, tryAppStep, violationKey } from '../app/search.ts';
-import type { AppState, AppTransition } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import type { AppState, AppTransition } from '../app/model/state.ts';
+import { followSteps, lastOf, withTimes } from '../app/search/confirm.ts';
+import { contextsOf } from '../app/search/describe.ts';
+import { type Suspect, tryAppStep, violationKey } from '../app/search/search.ts';
 import { atStart } from '../payloads/contexts.ts';
 import { traceDecision } from '../payloads/decisions/trace.ts';
 import { hintsIn } from '../payloads/vary.ts';

@@ -1,13 +1,13 @@
-import type { App } from '../app/app.ts';
-import { counted } from '../app/describe.ts';
-import { AFTER_VIOLATION, DEFAULT_MAX_STATES, isInStages } from '../app/limits.ts';
-import { lookaheadOf } from '../app/lookahead.ts';
-import type { AppOptions } from '../app/options.ts';
-import { RandomAppRuns } from '../app/random-runs.ts';
-import { AppSearch, type SearchOutcome } from '../app/search.ts';
-import { startsOf } from '../app/transition.ts';
-import { noteUncontrolled } from '../app/uncontrolled.ts';
-import { tryOtherValues, type ValueRounds } from '../app/untried.ts';
+import type { App } from '../app/model/app.ts';
+import { AFTER_VIOLATION, DEFAULT_MAX_STATES, isInStages } from '../app/model/limits.ts';
+import type { AppOptions } from '../app/model/options.ts';
+import { counted } from '../app/search/describe.ts';
+import { lookaheadOf } from '../app/search/lookahead.ts';
+import { RandomAppRuns } from '../app/search/random-runs.ts';
+import { AppSearch, type SearchOutcome } from '../app/search/search.ts';
+import { tryOtherValues, type ValueRounds } from '../app/solve/untried.ts';
+import { startsOf } from '../app/steps/transition.ts';
+import { noteUncontrolled } from '../app/steps/uncontrolled.ts';
 import { runPaced } from '../explore/pace.ts';
 import { CheckProgress } from './work.ts';
 

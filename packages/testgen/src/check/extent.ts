@@ -1,7 +1,7 @@
 import { truncateText } from '@synod/protocol/internal/trace';
-import type { App } from '../app/app.ts';
-import type { AssumedPlace } from '../app/assumptions.ts';
-import { counted } from '../app/describe.ts';
+import type { App } from '../app/model/app.ts';
+import type { AssumedPlace } from '../app/model/assumptions.ts';
+import { counted } from '../app/search/describe.ts';
 import type { Quantity } from './quantities.ts';
 import type { StagedOutcome } from './stages.ts';
 

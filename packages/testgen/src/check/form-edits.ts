@@ -1,7 +1,7 @@
 import type { EventObject } from 'xstate';
-import type { App } from '../app/app.ts';
-import type { AppState } from '../app/state.ts';
-import { inventedPayloadOf } from '../app/step-payload.ts';
+import type { App } from '../app/model/app.ts';
+import type { AppState } from '../app/model/state.ts';
+import { inventedPayloadOf } from '../app/steps/step-payload.ts';
 import { decodeFieldPath, encodeFieldPath } from '../code/term.ts';
 import { keepsKinds, withPartAt } from '../payloads/computed-keys.ts';
 import { FORMATS } from '../payloads/defaults.ts';

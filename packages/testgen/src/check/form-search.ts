@@ -1,9 +1,9 @@
 import type { Decision, DecisionCall } from '@synod/statechart/internal';
-import type { App } from '../app/app.ts';
-import { allChoices } from '../app/choices.ts';
-import { AppCoverage } from '../app/coverage.ts';
-import { tryAppStep } from '../app/search.ts';
-import { type AppState, actorsIn } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import { AppCoverage } from '../app/model/coverage.ts';
+import { type AppState, actorsIn } from '../app/model/state.ts';
+import { tryAppStep } from '../app/search/search.ts';
+import { allChoices } from '../app/steps/choices.ts';
 import { decodeFieldPath, tryReadProperty } from '../code/term.ts';
 import { type GuardProgress, isCloser, progressOf } from '../payloads/decisions/progress.ts';
 import { lastFieldName, stringsForName } from '../payloads/names.ts';

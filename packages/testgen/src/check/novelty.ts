@@ -1,6 +1,6 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { activeStates } from '@synod/statechart/internal';
-import type { AppState, AppTransition } from '../app/state.ts';
+import type { AppState, AppTransition } from '../app/model/state.ts';
 import { entryOf } from '../values/memoize.ts';
 import { addWork, WORK } from '../world/work.ts';
 import { itemsOf, type Quantities } from './quantities.ts';

@@ -1,6 +1,6 @@
-import type { App } from '../app/app.ts';
-import { appChoices } from '../app/choices.ts';
-import { type AppState, actorsIn } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import { type AppState, actorsIn } from '../app/model/state.ts';
+import { appChoices } from '../app/steps/choices.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { isMachine, stateTitle } from '@synod/statechart/internal';
-import type { App } from '../app/app.ts';
-import { type AppState, actorsIn } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import { type AppState, actorsIn } from '../app/model/state.ts';
 import { comparisonsOfMachines, FAR, type NumberComparison, readersOf } from '../code/comparisons.ts';
 import { predicatesOf } from '../payloads/callers/analyse.ts';
 import { entryOf } from '../values/memoize.ts';
@@ -51,7 +51,7 @@ export class Quantities {
   }
 
   sizesOf(state: AppState): Sizes {
-    const { relevance, main, waits } = this.#app;
+    const { relevance, main, time } = this.#app;
     const worlds = [...state.worlds.values()];
     const actors = actorsIn(state);
     const sizes = new Map([
@@ -60,7 +60,7 @@ export class Quantities {
       [MESSAGES, state.messages.length],
       [CALLS, state.calls.length],
     ]);
-    if (waits?.length) sizes.set(FIRED_TIMERS, state.past.timers).set(PAUSES, state.past.pauses);
+    if (time.waits?.length) sizes.set(FIRED_TIMERS, state.past.timers).set(PAUSES, state.past.pauses);
     if (relevance.needsRandom) sizes.set(DRAWS, state.past.draws);
     for (const { ref, snapshot, kind, src } of actors) {
       const { logic } = ref;

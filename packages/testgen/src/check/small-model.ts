@@ -1,8 +1,8 @@
-import type { App } from '../app/app.ts';
-import { ChartReach } from '../app/reach.ts';
-import { AppSearch, type SearchScope } from '../app/search.ts';
-import type { AppState, AppTransition } from '../app/state.ts';
-import { startsOf } from '../app/transition.ts';
+import type { App } from '../app/model/app.ts';
+import { ChartReach } from '../app/model/reach.ts';
+import type { AppState, AppTransition } from '../app/model/state.ts';
+import { AppSearch, type SearchScope } from '../app/search/search.ts';
+import { startsOf } from '../app/steps/transition.ts';
 import { entryOf } from '../values/memoize.ts';
 import { addWork, WORK } from '../world/work.ts';
 import { PAUSES, type Quantities, type Quantity, type Sizes } from './quantities.ts';
@@ -98,7 +98,7 @@ export class SmallModel implements SearchScope {
   }
 
   keyOf(state: AppState): string {
-    const { waits, relevance } = this.#app;
+    const [{ relevance }, { waits }] = [this.#app, this.#app.time];
     const { timers, pauses, draws } = state.past;
     const time = waits?.length ? `${state.zone.nowMs},${timers},${pauses}` : '';
     return `${time}|${relevance.needsRandom ? draws : ''}|${this.#app.keyOf(state)}`;

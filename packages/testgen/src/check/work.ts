@@ -1,4 +1,4 @@
-import type { App } from '../app/app.ts';
+import type { App } from '../app/model/app.ts';
 import { Budget } from '../world/work.ts';
 
 /** The units of work for each stage, and for all stages of all searches of one check. */

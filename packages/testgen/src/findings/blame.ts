@@ -8,11 +8,11 @@ import {
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateNode, StateValue } from 'xstate';
-import type { App } from '../app/app.ts';
-import { lastOf, type TakenRun } from '../app/confirm.ts';
-import { differingFields } from '../app/describe.ts';
-import { judgeStep } from '../app/properties.ts';
-import type { AppFailure } from '../app/result.ts';
+import type { App } from '../app/model/app.ts';
+import type { AppFailure } from '../app/model/result.ts';
+import { lastOf, type TakenRun } from '../app/search/confirm.ts';
+import { differingFields } from '../app/search/describe.ts';
+import { judgeStep } from '../app/steps/properties.ts';
 import type { ChartPart } from '../load/chart-source.ts';
 import { asRecord } from '../values/as-record.ts';
 import { LazySubjectState } from '../world/world.ts';

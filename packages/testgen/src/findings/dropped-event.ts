@@ -1,7 +1,7 @@
 import { activeStates, fitsDescriptor } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
-import type { TakenRun } from '../app/confirm.ts';
-import { isSameValue } from '../app/describe.ts';
+import type { TakenRun } from '../app/search/confirm.ts';
+import { isSameValue } from '../app/search/describe.ts';
 import { wordsOf } from '../payloads/names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';

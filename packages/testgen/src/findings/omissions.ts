@@ -1,7 +1,7 @@
 import { stateTitle } from '@synod/statechart/internal';
-import type { App } from '../app/app.ts';
-import { closedGuardsOf } from '../app/closed-guards.ts';
-import type { AppResult } from '../app/result.ts';
+import type { App } from '../app/model/app.ts';
+import type { AppResult } from '../app/model/result.ts';
+import { closedGuardsOf } from '../app/report/closed-guards.ts';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import { partNamedIn } from './place.ts';

@@ -11,12 +11,12 @@ import {
   stateTitle,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
-import type { AssumedPlace } from '../app/assumptions.ts';
-import { lastOf, type TakenRun } from '../app/confirm.ts';
-import type { AppMember } from '../app/member.ts';
-import type { AppWarning } from '../app/result.ts';
-import type { MemberStep } from '../app/state.ts';
-import { waitingStatesIn } from '../app/waiting-states.ts';
+import type { AssumedPlace } from '../app/model/assumptions.ts';
+import type { AppMember } from '../app/model/member.ts';
+import type { AppWarning } from '../app/model/result.ts';
+import type { MemberStep } from '../app/model/state.ts';
+import { waitingStatesIn } from '../app/model/waiting-states.ts';
+import { lastOf, type TakenRun } from '../app/search/confirm.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -5,12 +5,12 @@ import {
   type PureStepResult,
   parentOf,
 } from '@synod/statechart/internal';
-import type { App } from '../app/app.ts';
-import { allChoices } from '../app/choices.ts';
-import { lastOf, type TakenRun } from '../app/confirm.ts';
-import { type AppMember, activeActorsOf } from '../app/member.ts';
-import { tryAppStep } from '../app/search.ts';
-import type { AppState } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import { type AppMember, activeActorsOf } from '../app/model/member.ts';
+import type { AppState } from '../app/model/state.ts';
+import { lastOf, type TakenRun } from '../app/search/confirm.ts';
+import { tryAppStep } from '../app/search/search.ts';
+import { allChoices } from '../app/steps/choices.ts';
 import type { ChartPart } from '../load/chart-source.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { actorTitle } from '../targets/titles.ts';

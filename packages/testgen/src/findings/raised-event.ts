@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
-import { App } from '../app/app.ts';
-import { isInStages } from '../app/limits.ts';
-import type { AppResult, AppWarning } from '../app/result.ts';
+import { App } from '../app/model/app.ts';
+import { isInStages } from '../app/model/limits.ts';
+import type { AppResult, AppWarning } from '../app/model/result.ts';
 import { searchApp } from '../check/check.ts';
 import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { Budget } from '../world/work.ts';

@@ -1,7 +1,7 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { unlessThrown } from '@synod/statechart/internal';
-import { lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
-import { differingFields, isSameValue } from '../app/describe.ts';
+import { lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
+import { differingFields, isSameValue } from '../app/search/describe.ts';
 import { codeOfLogic } from '../code/actor-code.ts';
 import { isCallable } from '../code/source.ts';
 import { atStart } from '../payloads/contexts.ts';

@@ -1,9 +1,9 @@
 import { isSynodError } from '@synod/protocol';
-import type { App } from '../app/app.ts';
-import { followSteps, lastOf, withTimes } from '../app/confirm.ts';
-import { type AppMember, activeActorsOf, parentIn } from '../app/member.ts';
-import { repeatsUnderXState } from '../app/real-run.ts';
-import type { AppState } from '../app/state.ts';
+import type { App } from '../app/model/app.ts';
+import { type AppMember, activeActorsOf, parentIn } from '../app/model/member.ts';
+import type { AppState } from '../app/model/state.ts';
+import { followSteps, lastOf, withTimes } from '../app/search/confirm.ts';
+import { repeatsUnderXState } from '../app/search/real-run.ts';
 import type { ChartPart } from '../load/chart-source.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';

@@ -1,18 +1,18 @@
 // Applies the analysis of guesses in `synod check` to the runs of `synod property`.
 
 import { pathOf, unlessThrown } from '@synod/statechart/internal';
-import { App } from '../app/app.ts';
-import { canSendNow } from '../app/callbacks.ts';
-import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/confirm.ts';
-import { withoutEmptyTexts } from '../app/empty-texts.ts';
-import { canFail } from '../app/failing-actors.ts';
-import { guessOf } from '../app/guesses.ts';
-import { hasUndescribedInput, undescribedValueOf } from '../app/invented-values.ts';
-import { activeActorsOf } from '../app/member.ts';
-import type { AppOptions } from '../app/options.ts';
-import type { AppState } from '../app/state.ts';
-import { titleOfActor } from '../app/step-payload.ts';
-import { startApp } from '../app/transition.ts';
+import { withoutEmptyTexts } from '../app/guesses/empty-texts.ts';
+import { guessOf } from '../app/guesses/guesses.ts';
+import { hasUndescribedInput, undescribedValueOf } from '../app/guesses/invented-values.ts';
+import { App } from '../app/model/app.ts';
+import { activeActorsOf } from '../app/model/member.ts';
+import type { AppOptions } from '../app/model/options.ts';
+import type { AppState } from '../app/model/state.ts';
+import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
+import { canSendNow } from '../app/steps/callbacks.ts';
+import { canFail } from '../app/steps/failing-actors.ts';
+import { titleOfActor } from '../app/steps/step-payload.ts';
+import { startApp } from '../app/steps/transition.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { describeStimulus } from '../play/play.ts';

@@ -1,7 +1,7 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import type { AnyStateMachine } from 'xstate';
-import type { RunInspector } from '../app/real-run.ts';
+import type { RunInspector } from '../app/search/real-run.ts';
 import { replayRace } from '../concurrent/replay.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import { findMismatch } from '../conformance/system.ts';

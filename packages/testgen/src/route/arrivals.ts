@@ -1,7 +1,7 @@
 import { activeStates, isMachine, type PureActorRef, pathOf } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { refAt } from '../app/reach.ts';
-import type { AppState, AppTransition, MemberStep } from '../app/state.ts';
+import { refAt } from '../app/model/reach.ts';
+import type { AppState, AppTransition, MemberStep } from '../app/model/state.ts';
 import { chartIndexOf, defaultEntryStates, idsOf, selfAndAncestors } from '../targets/chart-index.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 

@@ -1,10 +1,10 @@
-import type { App, AppHooks } from '../app/app.ts';
-import { followSteps, lastOf } from '../app/confirm.ts';
-import { omittedSteps } from '../app/playable.ts';
-import { AppSearch, tryAppStep } from '../app/search.ts';
-import type { AppState, AppTransition } from '../app/state.ts';
-import { startsOf } from '../app/transition.ts';
-import { tryOtherValues } from '../app/untried.ts';
+import type { App, AppHooks } from '../app/model/app.ts';
+import type { AppState, AppTransition } from '../app/model/state.ts';
+import { followSteps, lastOf } from '../app/search/confirm.ts';
+import { AppSearch, tryAppStep } from '../app/search/search.ts';
+import { tryOtherValues } from '../app/solve/untried.ts';
+import { omittedSteps } from '../app/steps/playable.ts';
+import { startsOf } from '../app/steps/transition.ts';
 import { ChartSearch, type Visit } from '../check/chart-search.ts';
 import { isOffered } from '../check/position.ts';
 import { Quantities } from '../check/quantities.ts';

@@ -1,6 +1,6 @@
 import { withPatchedGlobals } from '@synod/statechart/internal';
-import type { App, AppHooks } from '../app/app.ts';
-import { extendRun, followSteps, lastOf, type TakenRun } from '../app/confirm.ts';
+import type { App, AppHooks } from '../app/model/app.ts';
+import { extendRun, followSteps, lastOf, type TakenRun } from '../app/search/confirm.ts';
 import { isOffered } from '../check/position.ts';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { stepsTo } from '../explore/search.ts';

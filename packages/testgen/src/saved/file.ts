@@ -3,7 +3,7 @@ import { describeIssues } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import { parseJson } from '@synod/trace/internal';
 import * as v from 'valibot';
-import type { AppOptions } from '../app/options.ts';
+import type { AppOptions } from '../app/model/options.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import { APP_STEP_SCHEMA, type AppStep } from '../steps/app-step.ts';
 import { type FailedRace, MAX_CLIENTS } from '../steps/race.ts';

@@ -1,13 +1,13 @@
 // The steps of `check` and `sim` lack the contexts, which may recognise a credential. So these functions take the run.
 
 import type { AnyStateMachine } from 'xstate';
-import { App } from '../app/app.ts';
-import { followSteps } from '../app/confirm.ts';
-import { contextsOf } from '../app/describe.ts';
-import { activeActorsOf } from '../app/member.ts';
-import type { AppOptions } from '../app/options.ts';
-import type { AppRun } from '../app/result.ts';
-import type { AppState } from '../app/state.ts';
+import { App } from '../app/model/app.ts';
+import { activeActorsOf } from '../app/model/member.ts';
+import type { AppOptions } from '../app/model/options.ts';
+import type { AppRun } from '../app/model/result.ts';
+import type { AppState } from '../app/model/state.ts';
+import { followSteps } from '../app/search/confirm.ts';
+import { contextsOf } from '../app/search/describe.ts';
 import { type ReportedRun, secretsOfRun, shownRun } from '../steps/shown-run.ts';
 import { CaseCredentials } from '../values/case-credentials.ts';
 import { withActorPaths } from '../values/refs.ts';

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { isIdentifier, stringLiteral } from '@synod/protocol/internal/values';
-import type { AppOptions } from '../app/options.ts';
+import type { AppOptions } from '../app/model/options.ts';
 import { recordModelRun } from '../conformance/suite.ts';
 import type { PropertyRun } from '../random/replay.ts';
 import { stimulusOfStep } from '../steps/step.ts';

@@ -12,7 +12,7 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
-import type { AppRun } from '../../src/app/result.ts';
+import type { AppRun } from '../../src/app/model/result.ts';
 import {
   type AppOptions,
   type AppProperty,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import type { AppSnapshot } from '../../src/app/options.ts';
+import type { AppSnapshot } from '../../src/app/model/options.ts';
 import { searchMachine } from '../../src/check/check.ts';
 
 it('does not count the missed deadline of one property as a step of another', async () => {

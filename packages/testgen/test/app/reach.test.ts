@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { describeUnreached } from '../../src/app/describe.ts';
+import { describeUnreached } from '../../src/app/search/describe.ts';
 import { searchMachine } from '../../src/index.ts';
 
 it('an unreached state names its child machine', async () => {

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise } from 'xstate';
-import type { AppOptions } from '../../src/app/options.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
 import { searchMachine } from '../../src/check/check.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose

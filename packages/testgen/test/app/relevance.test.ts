@@ -3,8 +3,8 @@
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, sendTo } from 'xstate';
-import type { AppOptions } from '../../src/app/options.ts';
-import { replayRun } from '../../src/app/replay.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
+import { replayRun } from '../../src/app/report/replay.ts';
 import { searchMachine } from '../../src/check/check.ts';
 
 type Code = (context: any, event: any) => unknown;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, fromCallback, fromPromise } from 'xstate';
-import type { AppRun } from '../../src/app/result.ts';
+import type { AppRun } from '../../src/app/model/result.ts';
 import { type AppProperty, checkRun, searchMachine } from '../../src/index.ts';
 
 const set = (field: string, next: (old: number) => number) => ({

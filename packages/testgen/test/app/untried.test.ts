@@ -18,8 +18,8 @@ import {
   sendParent,
   sendTo,
 } from 'xstate';
-import type { AppOptions } from '../../src/app/options.ts';
-import { ValueSearch } from '../../src/app/value-search.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
+import { ValueSearch } from '../../src/app/solve/value-search.ts';
 import { searchMachine } from '../../src/check/check.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
 import { realTime } from '../../src/values/real-time.ts';

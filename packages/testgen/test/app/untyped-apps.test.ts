@@ -2,11 +2,11 @@
 
 import { afterEach, expect, it, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
-import { App } from '../../src/app/app.ts';
-import { appChoices } from '../../src/app/choices.ts';
-import { describeReach } from '../../src/app/describe.ts';
-import type { AppOptions } from '../../src/app/options.ts';
-import { startApp } from '../../src/app/transition.ts';
+import { App } from '../../src/app/model/app.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
+import { describeReach } from '../../src/app/search/describe.ts';
+import { appChoices } from '../../src/app/steps/choices.ts';
+import { startApp } from '../../src/app/steps/transition.ts';
 import { searchMachine } from '../../src/check/check.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
-import { App } from '../../src/app/app.ts';
-import type { AppProperty } from '../../src/app/options.ts';
+import { App } from '../../src/app/model/app.ts';
+import type { AppProperty } from '../../src/app/model/options.ts';
 import { checkMachine, searchApp, searchMachine } from '../../src/check/check.ts';
 import { DEFAULT_WORK } from '../../src/check/work.ts';
 

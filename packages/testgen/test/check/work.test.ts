@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
-import { App } from '../../src/app/app.ts';
+import { App } from '../../src/app/model/app.ts';
 import { searchInStages } from '../../src/check/stages.ts';
 import { CheckProgress, DEFAULT_WORK } from '../../src/check/work.ts';
 import { Allowance } from '../../src/interpreter/allowance.ts';

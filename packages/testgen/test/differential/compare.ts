@@ -1,5 +1,5 @@
-import { App } from '../../src/app/app.ts';
-import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/options.ts';
+import { App } from '../../src/app/model/app.ts';
+import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/model/options.ts';
 import { searchApp } from '../../src/check/check.ts';
 import type { MachineProperty } from '../../src/properties/property.ts';
 import { explore } from '../../src/random/explore.ts';

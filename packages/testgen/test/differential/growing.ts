@@ -1,7 +1,7 @@
 // Random machines whose counter and list have no end. XState alone searches them within the printed bounds.
 import { streamOf } from '@synod/protocol';
 import { type AnyMachineSnapshot, assign, createMachine, getInitialSnapshot, getNextSnapshot } from 'xstate';
-import { App } from '../../src/app/app.ts';
+import { App } from '../../src/app/model/app.ts';
 import { searchApp } from '../../src/check/check.ts';
 import { LITTLE_WORK } from './compare.ts';
 

@@ -1,4 +1,4 @@
-import type { AppProperty, AppSnapshot } from '../../src/app/options.ts';
+import type { AppProperty, AppSnapshot } from '../../src/app/model/options.ts';
 import type { Subject } from './machine.ts';
 import type { Condition, Rule } from './rules.ts';
 

@@ -5,8 +5,8 @@ import { devNull } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
-import { describeAppFailure } from '../../src/app/describe.ts';
-import type { AppOptions } from '../../src/app/options.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
+import { describeAppFailure } from '../../src/app/search/describe.ts';
 import { checkMachine } from '../../src/check/check.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { appFolder } from '@synod/test-support/app-folder';
 import { expect, it } from 'vitest';
-import type { AppProperty } from '../../src/app/options.ts';
+import type { AppProperty } from '../../src/app/model/options.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 import { loadMachine } from '../../src/load/machine.ts';
 

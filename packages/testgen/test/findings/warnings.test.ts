@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, spawnChild } from 'xstate';
-import type { AppOptions } from '../../src/app/options.ts';
+import type { AppOptions } from '../../src/app/model/options.ts';
 import { searchMachine } from '../../src/check/check.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 

@@ -1,8 +1,8 @@
 import { streamOf } from '@synod/protocol';
 import type { AnyStateMachine } from 'xstate';
-import { App } from '../../../src/app/app.ts';
-import type { AppOptions, AppProperty, AppSnapshot, DeployedMachine } from '../../../src/app/options.ts';
-import type { AppFailure } from '../../../src/app/result.ts';
+import { App } from '../../../src/app/model/app.ts';
+import type { AppOptions, AppProperty, AppSnapshot, DeployedMachine } from '../../../src/app/model/options.ts';
+import type { AppFailure } from '../../../src/app/model/result.ts';
 import { searchApp } from '../../../src/check/check.ts';
 import { propertyOf } from '../properties.ts';
 import { advance, type Condition, type Move, movesOf, type Progress, type Random, type Rule } from '../rules.ts';

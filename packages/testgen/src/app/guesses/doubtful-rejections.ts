@@ -1,0 +1,53 @@
+// Decides whether a missing `onError` is a violation or a guess.
+import { isMachine, isSqlActor } from '@synod/statechart/internal';
+import { codeOfLogic } from '../../code/actor-code.ts';
+import { isCallable } from '../../code/source.ts';
+import type { AppStep } from '../../steps/app-step.ts';
+import { throwsAtOnce } from '../../summary/actions.ts';
+import { showsRejection } from '../../summary/rejections.ts';
+import type { App } from '../model/app.ts';
+import type { AppState } from '../model/state.ts';
+import { lastOf, type TakenRun } from '../search/confirm.ts';
+import type { Guess } from '../search/search.ts';
+import { hasErrorHandler } from '../steps/failing-actors.ts';
+import { titleOfActor } from '../steps/step-payload.ts';
+import { type InventedValue, undescribedValueOf } from './invented-values.ts';
+
+/** Returns a guess if nothing shows that the promise which fails at the end of a run can do so. */
+export function doubtfulRejectionIn(app: App, run: TakenRun): Guess | undefined {
+  const [{ step }, before] = [lastOf(run), run.at(-2)];
+  const rejection = step && before && undeclaredRejectionOf(app, before.state, step);
+  const doubt = rejection && doubtAbout(rejection);
+  if (!rejection || !doubt) return undefined;
+  const { actor, cases } = rejection;
+  return {
+    text: `a failure of ${titleOfActor(actor)}, ${doubt}; give its errors, or [] for none, as the cases ${cases}`,
+    cases,
+    isAssumed: true,
+    excludes: (other, state, choice) => {
+      const same = undeclaredRejectionOf(other, state, choice);
+      return same?.cases === cases && codeOf(same) === codeOf(rejection);
+    },
+  };
+}
+
+/** Cases, a schema, a fake and a handler each declare that a promise can reject. */
+function undeclaredRejectionOf(app: App, state: AppState, step: AppStep): InventedValue | undefined {
+  const invented = 'fail' in step ? undescribedValueOf(app, state, step) : undefined;
+  const world = invented && state.worlds.get(invented.member);
+  if (!world || invented.actor.kind !== 'promise' || hasErrorHandler(invented.actor, world)) return undefined;
+  return state.calls.some(({ ref }) => ref === invented.actor.ref) ? undefined : invented;
+}
+
+const codeOf = ({ actor }: InventedValue): unknown => codeOfLogic(actor.ref.logic);
+
+function doubtAbout(rejection: InventedValue): string | undefined {
+  const { actor, receiver } = rejection;
+  const [code, machine] = [codeOf(rejection), receiver?.ref.logic];
+  if (!isCallable(code)) return undefined;
+  const isReplaceable = isMachine(machine) && Object.hasOwn(machine.implementations.actors, actor.src ?? '');
+  if (isReplaceable && throwsAtOnce(code)) return 'whose code is a placeholder for provide';
+  return isSqlActor(actor.ref.logic) || showsRejection(code, actor.ref.options.input)
+    ? undefined
+    : 'which its code does not show';
+}

@@ -1,0 +1,142 @@
+import {
+  functionsOf,
+  invocationsOf,
+  machineAndDescendants,
+  parentOf,
+  usedGuardNamesOf,
+} from '@synod/statechart/internal';
+import { distance } from 'fastest-levenshtein';
+import type { AnyStateMachine } from 'xstate';
+import { actionTitle } from '../../summary/actions.ts';
+import { actorTitle } from '../../targets/titles.ts';
+import { asRecord } from '../../values/as-record.ts';
+import { noteStandIns } from '../guesses/stand-ins.ts';
+import type { App } from '../model/app.ts';
+import { activeActorsOf } from '../model/member.ts';
+import { counted } from '../search/describe.ts';
+import { DEFAULT_RUN_LENGTH } from '../search/random-runs.ts';
+import { allChoices } from '../steps/choices.ts';
+import { runningFunctionsOf } from '../steps/effects.ts';
+import { inventedPayloadOf, titleOfActor } from '../steps/step-payload.ts';
+
+export const SKIPPED = {
+  actions: 'Custom actions that were not run',
+  actors: 'Actors that were not run',
+  samples: 'Guessed samples on which code throws were left out; give cases for',
+};
+
+/** Records the assumptions that only a finished search shows. */
+export function noteAssumptions(app: App): void {
+  noteEvents(app);
+  noteValues(app);
+  noteCode(app);
+  noteStandIns(app, app.assumptions);
+  noteBounds(app);
+  noteMissingImplementations(app);
+}
+
+function noteEvents({ members, assumptions }: App): void {
+  const all = [...members.values()].map(({ outside }) => outside);
+  const offered = all.flatMap((each) => each.offered).sort();
+  if (offered.length === 0) assumptions.add('events', 'Outside events: none.');
+  for (const type of offered) assumptions.add('events', 'Outside events', type);
+  for (const type of all.flatMap(({ withheld }) => [...withheld]).sort())
+    if (!offered.includes(type)) assumptions.add('events', 'Not sent from outside', type);
+}
+
+function noteValues(app: App): void {
+  const { members, assumptions, main, inputs, coverage } = app;
+  for (const { text, decision } of coverage.missingOutcomes)
+    assumptions.add('values', 'No sample makes', text, decision);
+  const addSampled = (name: string) => assumptions.add('values', 'Only samples were tried for', name);
+  if (!main.payloads.options?.inputs && inputs.get(main)?.some((each) => each !== undefined)) addSampled('the input');
+  for (const state of coverage.landmarks)
+    for (const step of app.offRecord(() => allChoices(app, state))) {
+      const invented = inventedPayloadOf(app, state, step);
+      if (invented && !invented.slot.isEvent) addSampled('the results and errors of actors');
+      else if (invented && Object.keys(invented.value as object).length > 1) addSampled(invented.type);
+    }
+  for (const { callers, payloads } of members.values()) {
+    const { inputs, events, actors } = payloads.options ?? {};
+    const given = Object.entries(actors ?? {}).flatMap(([name, lists]) => (Object.keys(lists).length > 0 ? name : []));
+    for (const name of [...Object.keys({ ...(inputs && { 'the input': inputs }), ...events }), ...given])
+      assumptions.add('values', 'Given cases stand for all values of', actorTitle(name));
+    for (const name of payloads.slots.namesWithSamplesLeftOut()) assumptions.add('values', SKIPPED.samples, name);
+    if (!callers) continue;
+    const who = callers.isGiven ? counted(callers.known.length, 'given caller') : 'callers inferred from the code';
+    assumptions.add('values', `Callers: each outside event comes from ${who}, and without a caller.`);
+  }
+}
+
+function noteCode(app: App): void {
+  const { coverage, assumptions } = app;
+  const skipped = [...app.members.values()].flatMap(({ actionsSkipped }) => [...actionsSkipped.values()]);
+  for (const name of [...coverage.skippedActions].sort()) {
+    const actions = skipped.filter((action) => actionTitle(action.name) === name);
+    for (const action of actions.length > 0 ? actions : [undefined])
+      assumptions.add('code', SKIPPED.actions, name, action);
+  }
+  for (const { worlds } of coverage.landmarks)
+    for (const actor of [...worlds.values()].flatMap(activeActorsOf))
+      if (actor.kind !== 'machine' && actor.kind !== 'transition')
+        assumptions.add('code', SKIPPED.actors, titleOfActor(actor), actor.ref);
+  if (runningFunctionsOf(app).length > 0) assumptions.add('code', 'Guards and assign really ran, many times.');
+}
+
+function noteBounds({ options, limits, coverage, assumptions, relevance, time }: App): void {
+  const { waits } = time;
+  const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH, draws } = options;
+  const add = (text: string) => assumptions.add('bounds', text);
+  if (maxEvents !== undefined) add(`A run has at most ${counted(maxEvents, 'event')} from outside or from callbacks.`);
+  if (options.seeds) add(`A run has at most ${counted(maxDepth, 'step')}.`);
+  if (options.deploy) {
+    const faults = `${counted(limits.crashes, 'crash', 'crashes')} and ${counted(limits.drops, 'dropped message')}`;
+    add(`Faults: at most ${faults}; messages ${options.reorder ? 'may change' : 'keep'} their order.`);
+  }
+  if (waits) add(`Pauses for code that reads the clock: ${waits.map((ms) => `${ms} ms`).join(', ') || 'none'}.`);
+  if (draws) add(`Random numbers: ${counted(draws, 'sequence')} for each step that draws.`);
+  if (options.lateMs) add(`Timers fire up to ${options.lateMs} ms late.`);
+  else if (coverage.hasTimers) add('Timers fire on time; "lateMs" lets them be late.');
+  for (const part of relevance.leftOut)
+    assumptions.add('bounds', 'Context that decides nothing, and was left out', part);
+}
+
+/** Whether two names differ only by case, and by one letter or a swap of two. */
+function isMisspelling(one: string, other: string): boolean {
+  const [a, b] = [one.toLowerCase(), other.toLowerCase()];
+  return distance(a, b) <= ([...a].sort().join() === [...b].sort().join() ? 2 : 1);
+}
+
+/** Lists the named actors that a machine invokes, or has spawned in some run. */
+function usedActorNamesOf({ coverage }: App, machine: AnyStateMachine): ReadonlySet<string> {
+  const spawned = coverage.sampleActors.filter(
+    ({ ref }) => asRecord(asRecord(parentOf(ref)).logic).config === machine.config,
+  );
+  const sources: unknown[] = [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src);
+  return new Set(sources.filter((src): src is string => typeof src === 'string' && !src.startsWith('xstate.')));
+}
+
+/** Records the actors and guards without an implementation as assumptions, and as gaps if their names seem misspelt. */
+function noteMissingImplementations(app: App): void {
+  for (const machine of new Set(app.roots.flatMap(machineAndDescendants)))
+    for (const kind of ['actor', 'guard'] as const) {
+      const given = machine.implementations[`${kind}s`];
+      const used = kind === 'actor' ? usedActorNamesOf(app, machine) : usedGuardNamesOf(machine);
+      const missing = [...used].filter((name) => !given[name]).sort();
+      if (missing.length === 0) continue;
+      app.assumptions.add(
+        'code',
+        `The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`,
+      );
+      // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
+      const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));
+      const unused = Object.keys(given).filter((name) => !used.has(name) && !quoted.includes(name));
+      for (const name of missing) {
+        const meant = unused.find((each) => isMisspelling(name, each));
+        if (meant)
+          app.gaps.add(
+            `The ${kind} "${name}" has no implementation, and "${meant}" is never used; correct the name, or provide the ${kind}.`,
+          );
+      }
+    }
+}

@@ -1,0 +1,169 @@
+// Decides whether anything can leave the waiting states that a search has reached. It works after any kind of search.
+import { stateTitle } from '@synod/statechart/internal';
+import { minimiseSteps } from '../../explore/minimise.ts';
+import { stepsTo } from '../../explore/search.ts';
+import { explainProperty } from '../../properties/explain.ts';
+import type { MachineViolation } from '../../properties/property.ts';
+import { chartIndexOf } from '../../targets/chart-index.ts';
+import { distinctByValue } from '../../values/identity.ts';
+import { guessOfStandIn } from '../guesses/package-stand-ins.ts';
+import { guessOfSender } from '../guesses/sender-guesses.ts';
+import { guessOfService } from '../guesses/services.ts';
+import { guessOfUnresolvedType } from '../guesses/unresolved-types.ts';
+import type { App } from '../model/app.ts';
+import { AppCoverage } from '../model/coverage.ts';
+import type { AppFailure, AppWarning } from '../model/result.ts';
+import type { AppState, AppTransition } from '../model/state.ts';
+import { MAX_WAITING } from '../model/waiting-runs.ts';
+import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from '../model/waiting-states.ts';
+import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from '../search/confirm.ts';
+import { AIDED, type Goal } from '../search/goals.ts';
+import { noWays, searchWayOut } from '../search/lookahead.ts';
+import { repeatsUnderXState } from '../search/real-run.ts';
+import { runEndOf } from '../steps/properties.ts';
+import { doubtAboutExits, doubtAboutRun, inventedCauseOf } from './stuck-doubts.ts';
+
+/** How many states are searched for a way out of one state. */
+const MAX_STATES = 200;
+/** After this many steps for one `invoke`, no further search begins. */
+const MAX_STEPS = 4_000;
+/** A state without an actor that has ended may be meant as an end, so it is only a warning. */
+const DEAD_END = 'Add a transition for this case.';
+/** How many doubtful runs of one `invoke` are passed over for one without a doubt. */
+const MAX_DOUBTS = 4;
+
+export const UNDECIDED_STATES = 'States that are taken to have a way out';
+
+/** A run that ends in a stuck state. With a doubt, it is only a warning. */
+interface StuckRun {
+  readonly violation: MachineViolation;
+  readonly run: TakenRun;
+  readonly doubt: string | undefined;
+}
+
+/** Reports each stuck state once. What stays undecided becomes an assumption, and never a gap. */
+export function findStuckStates(
+  app: App,
+  repeated?: App,
+): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
+  const all = (repeated ? [app, repeated] : [app]).flatMap((each) =>
+    [...each.coverage.waiting.byWait].flatMap(
+      ([wait, states]) =>
+        each.offRecord(() => new StuckSearch(each, wait).among([...states.values()], app.assumptions)) ?? [],
+    ),
+  );
+  const failures: AppFailure[] = [];
+  const warnings: AppWarning[] = [];
+  const rankOf = ({ doubt }: StuckRun) => (doubt === DEAD_END ? 2 : Number(!!doubt));
+  all.sort((a, b) => rankOf(a) - rankOf(b));
+  for (const { violation, run, doubt } of distinctByValue(all, (each) => String(each.violation.place))) {
+    const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
+    if (doubt)
+      warnings.push({
+        kind: 'stuck',
+        property: NO_STUCK_STATES,
+        message: `${violation.message} ${doubt}`,
+        ...reportOf(run),
+      });
+    else failures.push({ ...violation, ...explanation, ...reportOf(run) });
+  }
+  return { failures, warnings };
+}
+
+function violationOf({ node, invoke }: Wait): MachineViolation {
+  const actor = typeof invoke?.src === 'string' && !invoke.src.startsWith('xstate.') ? ` "${invoke.src}"` : '';
+  const cause = invoke ? `after its actor${actor} has ended` : 'after this run, because no guard of its exits can pass';
+  const message = `Nothing leaves the state ${stateTitle(node.id)} ${cause}.`;
+  return { property: NO_STUCK_STATES, kind: 'stuck', message, place: node.id };
+}
+
+/** Whether a step takes a guarded exit. The state may be active again at its end. */
+const takesExit = ({ members }: AppTransition, { wait, actor }: WaitingState): boolean =>
+  !wait.invoke &&
+  members
+    .flatMap(({ result }) => result?.transitions ?? [])
+    .map((each) => each.actor === actor.path && chartIndexOf(wait.node.machine).transitions.get(each.transition))
+    .some((each) => each && each.source.state.id === wait.owner.id && each.transition.targets.length > 0);
+
+/** Judges the states of one wait. */
+class StuckSearch {
+  readonly #app: App;
+  readonly #wait: Wait;
+  #ways = noWays();
+  #steps = 0;
+
+  constructor(app: App, wait: Wait) {
+    this.#app = app;
+    this.#wait = wait;
+  }
+
+  among(states: readonly AppState[], assumptions: App['assumptions']): StuckRun | undefined {
+    const doubtful: StuckRun[] = [];
+    let isDecided = states.length < MAX_WAITING;
+    for (const state of states) {
+      const mustStop = this.#steps > MAX_STEPS || this.#app.options.signal?.aborted;
+      const result = mustStop ? 'unknown' : this.#search(state).result;
+      isDecided &&= result === 'found';
+      const found = result === 'stuck' && this.#confirm(state);
+      if (found && (!found.doubt || found.doubt === DEAD_END || !this.#wait.mustLeave)) return found;
+      if (found && doubtful.push(found) === MAX_DOUBTS) break;
+    }
+    const { node, invoke } = this.#wait;
+    const warning = invoke && doubtful[0];
+    if (!isDecided && !warning)
+      assumptions.add('bounds', UNDECIDED_STATES, stateTitle(node.id), { state: node, keys: [] });
+    return warning;
+  }
+
+  #waitingIn(state: AppState): WaitingState | undefined {
+    return waitingStatesIn(state).find(({ wait }) => wait === this.#wait);
+  }
+
+  /** Looks for a way out. The result has no `coverage` if the chart alone decides. */
+  #search(state: AppState): { result: ReturnType<typeof searchWayOut>; coverage?: AppCoverage } {
+    const [app, waiting] = [this.#app, this.#waitingIn(state)];
+    if (!waiting) return { result: 'found' };
+    // A parent can stop a child, and a region can reach its final state.
+    const needsExit = waiting.actor.path === '' && this.#wait.node.parent?.type === 'compound';
+    if (needsExit && exitsOf(this.#wait).length === 0) return { result: 'stuck' };
+    const isSame = ({ wait, actor }: WaitingState) => wait === this.#wait && actor.ref === waiting.actor.ref;
+    const goal: Goal = {
+      violation: violationOf(this.#wait),
+      helpful: AIDED,
+      isProgress: (taken) => !waitingStatesIn(taken.state).some(isSame) || takesExit(taken, waiting),
+    };
+    const coverage = new AppCoverage();
+    const result = app.offRecord(() => searchWayOut(app, state, goal, MAX_STATES, this.#ways), coverage);
+    this.#steps += coverage.steps;
+    // The search may have shown that the keys leave out a field that decides.
+    if (result !== 'stuck' || !app.relevance.update()) return { result, coverage };
+    this.#ways = noWays();
+    return this.#search(state);
+  }
+
+  /** Shortens the run to a stuck state, and repeats it under XState. */
+  #confirm({ input, run: taken }: AppState): StuckRun | undefined {
+    const app = this.#app;
+    const steps = minimiseSteps(stepsTo(taken), (fewer) => {
+      const { state, isFatal } = lastOf(followSteps(app, input, fewer));
+      return !isFatal && this.#steps <= MAX_STEPS && this.#search(state).result === 'stuck';
+    });
+    const run = withTimes(app, followSteps(app, input, steps));
+    const { state, isFatal } = lastOf(run);
+    const [waiting, { result, coverage }] = [this.#waitingIn(state), this.#search(state)];
+    this.#steps += steps.length ** 2;
+    if (isFatal || !waiting || result !== 'stuck' || !repeatsUnderXState(run)) return undefined;
+    const violation = violationOf(this.#wait);
+    const suspect = { violation, input, steps, isStuck: true };
+    const guess =
+      guessOfStandIn(app, suspect, run) ??
+      guessOfUnresolvedType(app, suspect, run) ??
+      guessOfService(app, suspect, run) ??
+      guessOfSender(app, suspect, run);
+    if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };
+    const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
+    if (doubt || this.#wait.invoke) return { violation, run, doubt };
+    const isFree = (other: TakenRun) => this.#search(lastOf(other).state).result !== 'stuck';
+    return inventedCauseOf(app, run, isFree) ? undefined : { violation, run, doubt: DEAD_END };
+  }
+}
