@@ -13,6 +13,7 @@ import { narrowPlan, READERS } from './narrow-plan.ts';
 import { type Edge, Oracle } from './oracle.ts';
 import { PAYLOADS } from './payloads.ts';
 import { FEATURES, OPTIONS, type Plan, randomPlan, sourceOf } from './plan.ts';
+import { compareNames, randomNames } from './names.ts';
 import { RULES } from './rules.ts';
 import { compareSpellings, ROLES, randomSpellings } from './spellings.ts';
 
@@ -65,7 +66,7 @@ it('check, sim and property agree with real runs of random machines', { tags: 'e
       460141349,
     ],
     runs: 24,
-    share: 0.3,
+    share: 0.25,
     required: [
       ...FEATURES,
       ...OPTIONS,
@@ -154,6 +155,17 @@ it('check gives equivalent spellings of a function the same verdict', () =>
     rare: [],
     planOf: randomSpellings,
     compare: compareSpellings,
+  }));
+
+it('check gives the same verdict after the fields are renamed', () =>
+  runCampaign({
+    seeds: [],
+    runs: 20,
+    share: 0.05,
+    required: ['holds', 'violated', 'guess'],
+    rare: [],
+    planOf: randomNames,
+    compare: compareNames,
   }));
 
 it('check and sim agree with the runtime on random deployments', () =>

@@ -32,13 +32,14 @@ export function firstEventOf({ app, run, read, message }: RunError): FirstEvent 
   const leaves = (state: AppState) => nodesIn(start).filter((node) => !nodesIn(state).includes(node));
   for (const { step, state, isFatal } of starts) {
     if (isFatal || !step || !('send' in step) || step.to) continue;
+    const { type } = step.send;
+    if (stepsOf(run).some((each) => 'send' in each && each.send.type === type)) continue;
     const paths = read?.unsetField
       ? [read.unsetField]
       : Object.keys(asRecord(snapshotIn(state)?.context)).map((key) => [key]);
     const path = paths.find((each) => isSet(state, each) && !run.some((taken) => isSet(taken.state, each)));
     const again = path && followSteps(app, start.input, [step, ...stepsOf(run)]);
     if (!again || failureOf(again) === failureOf(run) || (!read?.unsetField && again.length <= run.length)) continue;
-    const { type } = step.send;
     const left = leaves(state);
     const targets = stateNodesOf(left[0]?.machine.root ?? app.machine.root)
       .flatMap(({ transitions, always = [] }) => [...transitions.values(), always].flat())

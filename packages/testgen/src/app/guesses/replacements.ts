@@ -142,11 +142,16 @@ function untypedPartIn(error: RunError, source: InventedSource): Guess | undefin
   const outermost = partsIn(value).filter(({ path }) => path.split('.').length <= (type === undefined ? 1 : 2));
   const machines = error.app.rootsAndSpawned;
   const filled = Object.fromEntries(machines.flatMap((each) => [...membersUsedBy(each)]).map((key) => [key, {}]));
+  const absent = source.isLast || error.isWrongKind ? [undefined] : [];
   for (const part of [...outermost.filter((each) => isUntyped(shape, each)), ...fields]) {
     if (part.path === '.type' && type !== undefined) continue;
     const passes = (other: unknown, isFurther: boolean) => passesWith(error, source, part.replace(other), isFurther);
     const others =
-      part.path !== '' ? [{}, [], { type: 'an event' }] : type === undefined && field !== 'input' ? samples : [];
+      part.path !== ''
+        ? [{}, [], { type: 'an event' }, ...absent]
+        : type === undefined && field !== 'input'
+          ? samples
+          : [];
     // Another error may only mean that the first value was the better one, unless the new value adds to it.
     const adds = part.value == null || isPlainObject(part.value);
     const isCause =
