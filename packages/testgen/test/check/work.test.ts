@@ -1,8 +1,9 @@
 /** @module-tag slow */
 import fs from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine } from 'xstate';
 import { App } from '../../src/app/model/app.ts';
+import { findStuckStates } from '../../src/app/report/stuck.ts';
 import { searchInStages } from '../../src/check/stages.ts';
 import { CheckProgress, DEFAULT_WORK } from '../../src/check/work.ts';
 import { Allowance } from '../../src/interpreter/allowance.ts';
@@ -75,4 +76,23 @@ it('takes a promise that awaits a stub as one that may reject, without showing i
   const api = { load: returns({ id: 1 }) };
   const load = async () => (await api.load()) as unknown;
   expect([canReject(load), showsRejection(load, undefined)]).toEqual([true, false]);
+});
+
+it('shares a fixed amount of work among the states that only guards leave', async () => {
+  const room = {
+    on: {
+      UP: { actions: assign({ n: ({ context }) => context.n + 1 }) },
+      LEAVE: { guard: ({ context }: { context: { n: number } }) => context.n ** 2 === 2, target: 'hall' },
+    },
+  };
+  const names = Array.from({ length: 30 }, (_, at) => `room${at}`);
+  const states = Object.fromEntries(names.map((name) => [name, room]));
+  const hall = { on: Object.fromEntries(names.map((name) => [name, name])) };
+  const app = new App(createMachine({ context: { n: 0 }, initial: 'hall', states: { hall, ...states } } as never), {});
+  await searchInStages(app, new CheckProgress({ ...DEFAULT_WORK, all: 0, chart: 8_000, model: 0, random: 0 }));
+  const take = vi.spyOn(app.main, 'take');
+  expect(findStuckStates(app).warnings).toEqual([]);
+  const steps = take.mock.calls.length;
+  expect(steps).toBeGreaterThan(10_000);
+  expect(steps).toBeLessThan(40_000);
 });

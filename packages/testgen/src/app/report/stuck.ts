@@ -6,12 +6,14 @@ import { explainProperty } from '../../properties/explain.ts';
 import type { MachineViolation } from '../../properties/property.ts';
 import { chartIndexOf } from '../../targets/chart-index.ts';
 import { distinctByValue } from '../../values/identity.ts';
+import { Budget } from '../../world/work.ts';
 import { guessOfStandIn } from '../guesses/package-stand-ins.ts';
 import { guessOfSender } from '../guesses/sender-guesses.ts';
 import { guessOfService } from '../guesses/services.ts';
 import { guessOfUnresolvedType } from '../guesses/unresolved-types.ts';
 import type { App } from '../model/app.ts';
 import { AppCoverage } from '../model/coverage.ts';
+import { isInStages } from '../model/limits.ts';
 import type { AppFailure, AppWarning } from '../model/result.ts';
 import type { AppState, AppTransition } from '../model/state.ts';
 import { MAX_WAITING } from '../model/waiting-runs.ts';
@@ -27,6 +29,8 @@ import { doubtAboutExits, doubtAboutRun, inventedCauseOf } from './stuck-doubts.
 const MAX_STATES = 200;
 /** After this many steps for one `invoke`, no further search begins. */
 const MAX_STEPS = 4_000;
+/** The units of work that a default check divides among the states that only guards leave. */
+const DEAD_END_WORK = 30_000;
 /** A state without an actor that has ended may be meant as an end, so it is only a warning. */
 const DEAD_END = 'Add a transition for this case.';
 /** How many doubtful runs of one `invoke` are passed over for one without a doubt. */
@@ -46,12 +50,19 @@ export function findStuckStates(
   app: App,
   repeated?: App,
 ): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
-  const all = (repeated ? [app, repeated] : [app]).flatMap((each) =>
-    [...each.coverage.waiting.byWait].flatMap(
-      ([wait, states]) =>
-        each.offRecord(() => new StuckSearch(each, wait).among([...states.values()], app.assumptions)) ?? [],
-    ),
+  const waits = (repeated ? [app, repeated] : [app]).flatMap((each) =>
+    [...each.coverage.waiting.byWait].map(([wait, states]) => ({ each, wait, states })),
   );
+  let left = isInStages(app.options) ? DEAD_END_WORK : Infinity;
+  const all = waits.flatMap(({ each, wait, states }, at) => {
+    const share = left / waits.slice(at).filter((other) => !other.wait.invoke).length;
+    const budget = new Budget({ work: wait.invoke ? Infinity : share, countsOverhead: true });
+    const found = each.offRecord(() =>
+      new StuckSearch(each, wait, budget).among([...states.values()], app.assumptions),
+    );
+    left -= budget.spent;
+    return found ?? [];
+  });
   const failures: AppFailure[] = [];
   const warnings: AppWarning[] = [];
   const rankOf = ({ doubt }: StuckRun) => (doubt === DEAD_END ? 2 : Number(!!doubt));
@@ -89,20 +100,22 @@ const takesExit = ({ members }: AppTransition, { wait, actor }: WaitingState): b
 class StuckSearch {
   readonly #app: App;
   readonly #wait: Wait;
+  readonly #budget: Budget;
   #ways = noWays();
   #steps = 0;
 
-  constructor(app: App, wait: Wait) {
+  constructor(app: App, wait: Wait, budget: Budget) {
     this.#app = app;
     this.#wait = wait;
+    this.#budget = budget;
   }
 
   among(states: readonly AppState[], assumptions: App['assumptions']): StuckRun | undefined {
     const doubtful: StuckRun[] = [];
     let isDecided = states.length < MAX_WAITING;
     for (const state of states) {
-      const mustStop = this.#steps > MAX_STEPS || this.#app.options.signal?.aborted;
-      const result = mustStop ? 'unknown' : this.#search(state).result;
+      const mustStop = this.#steps > MAX_STEPS || this.#budget.exceeded || this.#app.options.signal?.aborted;
+      const result = mustStop ? 'unknown' : this.#searchWithinBudget(state);
       isDecided &&= result === 'found';
       const found = result === 'stuck' && this.#confirm(state);
       if (found && (!found.doubt || found.doubt === DEAD_END || !this.#wait.mustLeave)) return found;
@@ -117,6 +130,13 @@ class StuckSearch {
 
   #waitingIn(state: AppState): WaitingState | undefined {
     return waitingStatesIn(state).find(({ wait }) => wait === this.#wait);
+  }
+
+  #searchWithinBudget(state: AppState) {
+    const restore = this.#app.useBudget(this.#budget);
+    const { result } = this.#budget.charge(() => this.#search(state));
+    restore();
+    return result;
   }
 
   /** Looks for a way out. The result has no `coverage` if the chart alone decides. */
