@@ -53,7 +53,15 @@ const FAKES: AppOptions = {
 };
 
 /** With so little work, even a small machine goes through all stages of a check. */
-export const LITTLE_WORK = { complete: 4, chart: 3_000, values: 20_000, model: 4_000, random: 600, all: 100_000 };
+export const LITTLE_WORK = {
+  complete: 4,
+  completeValues: 100_000,
+  chart: 3_000,
+  values: 20_000,
+  model: 4_000,
+  random: 600,
+  all: 100_000,
+};
 
 async function search(subject: Subject, options: AppOptions) {
   const { plan, machine } = subject;
