@@ -7,6 +7,7 @@ import { searchMachine } from '../../src/index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the types are given as shapes
 type Args = any;
+declare const missingSpeaker: Args;
 
 const objectOf = (fields: Record<string, string>) => ({
   kind: 'object',
@@ -127,4 +128,16 @@ it('does not blame the id of a new item for a crash after that item is removed',
   const machine = createMachine({ context: { players: [] }, initial: 'lobby', states } as never);
   const cases = typed({ JOIN: objectOf({ id: 'string' }), REMOVE: objectOf({ id: 'string' }) });
   expect(await outcomeOf(machine, { cases })).toBe('violated');
+});
+
+it('takes a text for a guess if the step with a key of its table has to be left out', async () => {
+  const CLASSES = [{ code: 'mage', deck: [1] }];
+  const choose = assign(({ event }: Args) => {
+    const { deck } = CLASSES.find(({ code }) => btoa(code) === btoa(event.name)) as Args;
+    return { deck, sound: missingSpeaker.id };
+  });
+  const machine = createMachine({ context: {}, on: { GO: { actions: choose } } } as never);
+  expect(
+    (await searchMachine(machine, { cases: typed({ GO: objectOf({ name: 'string' }) }) as never })).failures,
+  ).toEqual([]);
 });

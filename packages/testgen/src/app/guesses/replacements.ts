@@ -96,11 +96,20 @@ function keyIn(error: RunError, source: InventedSource): Guess | undefined {
     .filter((part) => ['string', 'number'].includes(typeof part.value) && isInvented(error, source, part))
     .slice(0, MAX_KEYED_PARTS)
     .flatMap((part) => [...keys].flatMap((other) => (typeof other === typeof part.value ? { part, other } : [])));
-  return firstPassing(error, source, changes);
+  // With a key of a table, a step that the check must leave out has got past the error too.
+  const isLeftOut = (part: Part, other: unknown) =>
+    source.isLast && !held.includes(other) && source.runWith(part.replace(other)).length < error.run.length;
+  return firstPassing(error, source, changes, isLeftOut);
 }
 
-function firstPassing(error: RunError, source: InventedSource, changes: readonly { part: Part; other: unknown }[]) {
-  const passes = (part: Part, other: unknown) => passesWith(error, source, part.replace(other));
+function firstPassing(
+  error: RunError,
+  source: InventedSource,
+  changes: readonly { part: Part; other: unknown }[],
+  passesToo?: (part: Part, other: unknown) => boolean,
+) {
+  const passes = (part: Part, other: unknown) =>
+    passesWith(error, source, part.replace(other)) || passesToo?.(part, other);
   // If any other text passes, the code has singled out this very text.
   const isNamed = (part: Part) =>
     !error.isDeliberate && typeof part.value === 'string' && part.value !== '' && passes(part, `${part.value}a`);
