@@ -90,15 +90,15 @@ function sampleIn(error: RunError, source: InventedSource): Guess | undefined {
 function keyIn(error: RunError, source: InventedSource): Guess | undefined {
   const machines = error.app.rootsAndSpawned.flatMap(machineAndDescendants);
   const handlers = machines.flatMap((machine) => functionsOn(machine, source.type ?? '')).map(({ fn }) => fn);
-  const held = [...keysIn(source.state)].slice(0, MAX_KEYS);
-  const keys = new Set([...held, ...[handlers, runningFunctionsOf(error.app)].flatMap(keysOfTables)]);
+  const ofTables: readonly unknown[] = [handlers, runningFunctionsOf(error.app)].flatMap(keysOfTables);
+  const keys = new Set([...[...keysIn(source.state)].slice(0, MAX_KEYS), ...ofTables]);
   const changes = partsIn(source.value)
     .filter((part) => ['string', 'number'].includes(typeof part.value) && isInvented(error, source, part))
     .slice(0, MAX_KEYED_PARTS)
     .flatMap((part) => [...keys].flatMap((other) => (typeof other === typeof part.value ? { part, other } : [])));
   // With a key of a table, a step that the check must leave out has got past the error too.
   const isLeftOut = (part: Part, other: unknown) =>
-    source.isLast && !held.includes(other) && source.runWith(part.replace(other)).length < error.run.length;
+    source.isLast && ofTables.includes(other) && source.runWith(part.replace(other)).length < error.run.length;
   return firstPassing(error, source, changes, isLeftOut);
 }
 
