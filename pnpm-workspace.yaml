@@ -18,6 +18,7 @@ allowBuilds:
 
 catalog:
   "@biomejs/biome": 2.6.8
+  "@dbos-inc/dbos-sdk": ~5.3.0
   "@grpc/grpc-js": ^1.14.7
   "@grpc/proto-loader": ^0.8.1
   "@hono/node-server": ^2.1.8

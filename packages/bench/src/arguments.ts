@@ -2,6 +2,7 @@ import { type ParseArgsConfig, parseArgs } from 'node:util';
 
 interface Option {
   readonly type: 'boolean' | 'string';
+  readonly multiple?: boolean;
   readonly default?: string | boolean;
   /** The option's usage text. Options without one are internal: the bench passes them to its child processes. */
   readonly about?: string;
@@ -52,7 +53,7 @@ export function readArguments<T extends Readonly<Record<string, Option>>>(
 function refuseUnfit(name: string, is: Option['is'], value: unknown): void {
   if (value === undefined || is === undefined) return;
   if (is === 'NUMBER' && !/^\d+(\.\d+)?$/.test(String(value))) throw new Error(`--${name} requires a number`);
-  if (typeof is === 'object' && !is.includes(String(value)))
+  if (typeof is === 'object' && ![value].flat().every((each) => is.includes(String(each))))
     throw new Error(`--${name} must be one of ${is.join(', ')}`);
 }
 

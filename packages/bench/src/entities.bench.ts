@@ -1,6 +1,7 @@
 import { startPostgresServer } from '@synod/cluster/postgres';
 import pg from 'pg';
 import { JSON_OPTION, parseArgumentsOrExit, wholeNumberOrExit } from './arguments.ts';
+import { measureBesideDbos, measureEntitySql } from './entities/apps/measure.ts';
 import { buildEarlier } from './entities/builds.ts';
 import { MANY_CLIENTS } from './entities/load.ts';
 import {
@@ -12,7 +13,6 @@ import {
   measureEntityThroughput,
 } from './entities/measure.ts';
 import { measureEntityPages } from './entities/pages/measure.ts';
-import { measureEntitySql } from './entities/sql/measure.ts';
 import { measureEntityStep } from './entities/step-cost.ts';
 import { measureEntitySubscribers } from './entities/subscribers.ts';
 import { BenchWorkspace } from './kv/site.ts';
@@ -21,6 +21,7 @@ import { type Columns, ROUND_COLUMNS, tableOf } from './rounds.ts';
 const STORES = ['postgres', 'local', 'replicated'] as const;
 const PARTS = {
   throughput: measureEntityThroughput,
+  dbos: measureBesideDbos,
   step: measureEntityStep,
   history: measureEntityHistory,
   failover: measureEntityFailover,
@@ -32,10 +33,18 @@ const PARTS = {
 };
 
 const COLUMNS: Columns = {
-  perSecond: ['steps/s'],
+  perSecond: ['per second'],
   ...ROUND_COLUMNS,
-  serverCpuUs: ['server µs/step'],
-  databaseCpuUs: ['database µs/step'],
+  serverCpuUs: ['server µs'],
+  databaseCpuUs: ['database µs'],
+  cpuOfOne: ['CPU time / one instance', 2],
+  trips: ['round trips', 2],
+  walKb: ['WAL kB', 2],
+  writes: ['writes of entities', 2],
+  cpuShare: ['CPU time / peer', 2],
+  walRatio: ['WAL / peer', 2],
+  plainPerSecond: ['per second without history'],
+  plainCpuUs: ['µs without history'],
   cpuRatio: ['ratio by CPU time', 2],
   longRatio: ['step after long / short history', 2],
   pageMs: ['page ms', 1],
@@ -63,18 +72,14 @@ const COLUMNS: Columns = {
   databaseMs: ['database CPU ms/s'],
   sentKb: ['sent kB/s', 1],
   cost: ['CPU time / polling', 2],
-  backlogPerSecond: ['backlog steps/s'],
-  backlogRatio: ['ratio of backlog', 2],
-  delayMs: ['commit to step ms', 1],
-  idleStatements: ['idle statements/s', 1],
 };
 
 const options = parseArgumentsOrExit({
   name: 'entities',
   about:
-    'Compares entities with hand-written code on PostgreSQL, with one durable step for each HTTP request. Also measures the CPU time of a step, history, failover, queries, start time, memory, live streams and lists, and commits with the SQL of an app.',
+    'Compares entities with DBOS and with hand-written code on PostgreSQL. Also measures the CPU time of a step, history, failover, queries, start time, memory, live streams and lists, and commits with the SQL of an app.',
   options: {
-    only: { type: 'string', is: Object.keys(PARTS), about: 'run only this part' },
+    only: { type: 'string', is: Object.keys(PARTS), multiple: true, about: 'run only this part; may be repeated' },
     store: { type: 'string', is: STORES, about: 'measure only this store; postgres includes the baseline' },
     instances: { type: 'string', is: ['1', '3'], about: 'measure throughput only with this many instances' },
     against: { type: 'string', is: 'NAME', about: 'a commit whose throughput and step are also measured' },
@@ -85,7 +90,8 @@ const options = parseArgumentsOrExit({
     subscribers: { type: 'string', default: '500,5000', about: 'open streams, on the local store' },
     pages: { type: 'string', is: 'NUMBER', default: '1000', about: 'open pages with a list each, on PostgreSQL' },
     records: { type: 'string', is: 'NUMBER', default: '100000', about: 'length of the long history' },
-    deposits: { type: 'string', is: 'NUMBER', default: '1000', about: 'events in each load of the part sql' },
+    orders: { type: 'string', is: 'NUMBER', default: '1000', about: 'size of a round of the parts dbos and sql' },
+    timers: { type: 'string', is: 'NUMBER', default: '5000', about: 'timers that are due at once' },
     rounds: { type: 'string', is: 'NUMBER', default: '3', about: 'rounds, of which the median is reported' },
     seconds: { type: 'string', is: 'NUMBER', default: '1.5', about: 'length of each load in a round' },
     'lease-ms': { type: 'string', is: 'NUMBER', default: '5000', about: 'the option leaseMs' },
@@ -103,13 +109,14 @@ const ascendingNumbers = (option: 'sizes' | 'subscribers', min: number): number[
     .sort((a, b) => a - b);
 
 const numbers = {
-  ids: wholeNumber('ids', options.ids, MANY_CLIENTS),
+  ids: wholeNumber('ids', options.ids, 3 * MANY_CLIENTS),
   sizes: ascendingNumbers('sizes', MANY_CLIENTS),
   subscribers: ascendingNumbers('subscribers', 1),
   listed: wholeNumber('listed', options.listed, MANY_CLIENTS),
   pages: wholeNumber('pages', options.pages, 1),
   records: wholeNumber('records', options.records, 1),
-  deposits: wholeNumber('deposits', options.deposits, 1),
+  orders: wholeNumber('orders', options.orders, 1),
+  timers: wholeNumber('timers', options.timers, 1),
   warmUp: wholeNumber('warm-up', options['warm-up'], 1),
   rounds: wholeNumber('rounds', options.rounds, 1),
   leaseMs: wholeNumber('lease-ms', options['lease-ms'], 100),
@@ -123,8 +130,9 @@ process.once('exit', () => workspace.clear());
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(130));
 
 const stores = STORES.filter((store) => store === (options.store ?? store));
+const parts = options.only ?? Object.keys(PARTS);
 const postgres =
-  stores.includes('postgres') && !['step', 'subscribers', 'sql'].includes(options.only ?? '')
+  stores.includes('postgres') && parts.some((part) => !['step', 'subscribers'].includes(part))
     ? await startPostgresServer()
     : undefined;
 const plan: EntitiesBenchPlan = {
@@ -139,7 +147,7 @@ const plan: EntitiesBenchPlan = {
 };
 const report: Record<string, unknown> = {};
 for (const [part, measure] of Object.entries(PARTS)) {
-  if (part !== (options.only ?? part)) continue;
+  if (!parts.includes(part)) continue;
   const rows = await measure(plan);
   report[part] = rows;
   if (!options.json)

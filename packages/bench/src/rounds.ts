@@ -34,6 +34,23 @@ export async function measureLoad(
 
 export type Round = Awaited<ReturnType<typeof measureLoad>>;
 
+/** The CPU time of the servers and the database for one request. */
+export const cpuOf = (round: Pick<Round, 'serverCpuUs' | 'databaseCpuUs'>) => round.serverCpuUs + round.databaseCpuUs;
+
+/** Measures each case once in each round, in alternating order. Returns the results of each case. */
+export async function takeTurns<Case, Result>(
+  cases: readonly Case[],
+  plan: { readonly rounds: number; progress(text: string): void },
+  measure: (each: Case) => Promise<Result>,
+): Promise<Result[][]> {
+  const turns = cases.map((each) => ({ each, results: [] as Result[] }));
+  for (let round = 1; round <= plan.rounds; round++) {
+    plan.progress(`round ${round} of ${plan.rounds}`);
+    for (const { each, results } of round % 2 ? turns : turns.toReversed()) results.push(await measure(each));
+  }
+  return turns.map(({ results }) => results);
+}
+
 export function medians<T extends Record<string, number>>(rounds: readonly T[]): T {
   const keys = Object.keys(rounds[0] as T);
   return Object.fromEntries(keys.map((key) => [key, median(rounds.map((round) => round[key] as number))])) as T;

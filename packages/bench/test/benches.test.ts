@@ -59,11 +59,11 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
   it('entities measures throughput against the baseline, failover time and start time', async ({ skip }) => {
     skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
     const small =
-      '--instances 1 --ids 64 --warm-up 64 --sizes 600 --listed 64 --records 200 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(
+      '--instances 1 --ids 192 --orders 16 --timers 20 --warm-up 64 --sizes 600 --listed 64 --records 200 --rounds 1 --seconds 0.05 --lease-ms 2000'.split(
         ' ',
       );
     const positive = expect.toSatisfy((value: number) => value > 0);
-    expect(await bench('entities', '--store', 'postgres', '--deposits', '20', '--pages', '5', ...small)).toMatchObject({
+    expect(await bench('entities', '--store', 'postgres', '--pages', '5', ...small)).toMatchObject({
       throughput: [64, 1].flatMap((clients) => [
         { store: 'baseline', clients, perSecond: positive, ratio: 1 },
         { store: 'batched', clients, perSecond: positive, ratio: positive },
@@ -72,16 +72,35 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
       step: [{ ratio: 1 }, { step: 'entities', ratio: positive }],
       history: [{ ratio: positive, longRatio: positive }],
       failover: [{ medianMs: positive }],
-      sql: ['send', 'actor'].flatMap((part) => [
-        { part, worker: 'outbox', ratio: 1, delayMs: positive, idleStatements: positive },
-        { part, worker: 'entities', ratio: positive, backlogRatio: positive, delayMs: positive },
+      dbos: ['order, 64 clients', 'order, one client', 'timer, 20 at once'].flatMap((work) => [
+        { work, app: 'DBOS', ratio: 1, trips: positive, walKb: positive },
+        { work, app: 'entities', ratio: positive, trips: positive, walRatio: positive, writes: positive },
       ]),
+      sql: ['by hand', 'by hand, prepared', 'fromSql', 'outbox', 'sqlSender'].map((app) => ({
+        app,
+        ratio: positive,
+        walKb: positive,
+      })),
       pages: ['polling', 'live'].flatMap((list) => [
         { list, p50Ms: positive, sentKb: positive },
         { list, runsPerSecond: 0 },
       ]),
       lists: [{ listRatio: positive }],
       scale: [{ stored: 600, pageMs: positive, exportMs: positive, startMs: positive, residentMb: positive }],
+    });
+  });
+
+  it('entities gives each instance its own clients, and prints ratios that follow from its rows', async ({ skip }) => {
+    skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
+    const small = '--store postgres --ids 192 --warm-up 64 --rounds 3 --seconds 0.1'.split(' ');
+    const report = await bench('entities', '--only', 'throughput', '--only', 'step', ...small);
+    expect(Object.keys(report)).toEqual(['throughput', 'step']);
+    const [baseline, , one, three] = report.throughput;
+    expect(three).toMatchObject({
+      instances: 3,
+      clients: 192,
+      ratio: three.perSecond / baseline.perSecond,
+      cpuOfOne: (three.serverCpuUs + three.databaseCpuUs) / (one.serverCpuUs + one.databaseCpuUs),
     });
   });
 

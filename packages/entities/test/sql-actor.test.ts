@@ -164,6 +164,30 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     expect(logs).toEqual(usesPool ? ['POSTGRES_WORK_OUTSIDE'] : []);
   });
 
+  test('looks for the use of a pool in the first 1,000 calls of each function', async () => {
+    let calls = 0;
+    const often: Work = async ({ client }) => void (await (++calls > 1_000 ? admin : client).query(ADD));
+    const rare: Work = async () => void (await admin.query(ADD));
+    const states = {
+      often: { invoke: { src: 'often', onDone: [{ guard: () => calls > 1_000, target: 'idle' }, 'again'] } },
+      again: { always: 'often' },
+      idle: { on: { NEXT: 'rare' } },
+      rare: { invoke: { src: 'rare', onDone: 'idle' } },
+    };
+    const actors = { often: fromSql(often), rare: fromSql(rare) };
+    const { job, logs } = await host(
+      createMachine({ initial: 'often', states } as never, { actors }),
+      postgresPool(server.url),
+    );
+    const untilIdle = () => job.waitFor(({ value }) => value === 'idle', { timeoutMs: 120_000 });
+    await job.create(undefined);
+    await untilIdle();
+    expect([calls, logs]).toEqual([1_001, []]);
+    await job.send({ type: 'NEXT' });
+    await untilIdle();
+    expect(logs).toEqual(['POSTGRES_WORK_OUTSIDE']);
+  });
+
   describe.for(lacksPgbouncer ? ['directly'] : ['directly', 'behind PgBouncer'])('%s', (way) => {
     const connect = async () => (way === 'directly' ? server.url : startPgbouncer(server));
 

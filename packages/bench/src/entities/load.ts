@@ -4,6 +4,17 @@ import { ORDER_EVENTS, ORDER_STATES } from './order.ts';
 
 export const MANY_CLIENTS = 64;
 
+/** Calls `work` this many times, from several clients. Returns the results. */
+export async function inParallel<T>(clients: number, times: number, work: (at: number) => Promise<T>): Promise<T[]> {
+  const results: T[] = [];
+  let next = 0;
+  const runClient = async () => {
+    while (next < times) results.push(await work(next++));
+  };
+  await Promise.all(Array.from({ length: clients }, runClient));
+  return results;
+}
+
 const BODIES = ORDER_EVENTS.map((type) => JSON.stringify({ type }));
 
 /** The clients of one deployment. A failed request, or an answer that shows a lost or repeated step, ends the bench. */

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
 import type pg from 'pg';
 import { max, median } from 'simple-statistics';
-import { measureLoad, medians, type Round } from '../rounds.ts';
+import { cpuOf, measureLoad, medians, type Round, takeTurns } from '../rounds.ts';
 import type { EarlierBuild } from './builds.ts';
 import { type DeploymentOptions, OrderDeployment } from './deployment.ts';
 import { MANY_CLIENTS, OrderLoad } from './load.ts';
@@ -20,8 +20,10 @@ export interface EntitiesBenchPlan extends DeploymentOptions {
   readonly records: number;
   /** The orders in the smaller store of the part `lists`. */
   readonly listed: number;
-  /** The events in each load of the part `sql`. */
-  readonly deposits: number;
+  /** The size of a round in the parts `dbos` and `sql`. */
+  readonly orders: number;
+  /** The timers that are due at once. */
+  readonly timers: number;
   /** The number of pages with a list each. */
   readonly pages: number;
   /** The steps with which each server is warmed up. */
@@ -40,16 +42,15 @@ const COPIES_PER_COMMIT = 512;
 /** The first rounds of lists build the index and warm up the code. */
 const WARM_LIST_ROUNDS = 5;
 
-function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan): Promise<Round> {
+async function measureRound(load: OrderLoad, clients: number, plan: EntitiesBenchPlan): Promise<Round> {
   const { servers, store } = load.deployment;
   const databases = plan.database && store !== 'local' && store !== 'replicated' ? [plan.database] : [];
+  // A process that has been idle starts slowly.
+  await load.run(clients, plan.seconds / 3);
   return measureLoad(servers, databases, () => load.run(clients, plan.seconds));
 }
 
-/**
- * All deployments stay up and take turns, in alternating order.
- * `ratio` is the median of each round's ratio to the baseline.
- */
+/** All deployments stay up and take turns. Each instance has its own 64 clients, or all share one. */
 export async function measureEntityThroughput(plan: EntitiesBenchPlan) {
   const loads: { readonly load: OrderLoad; readonly build: string | undefined }[] = [];
   for (const store of plan.database ? ([...HAND_WRITTEN, ...plan.stores] as const) : plan.stores) {
@@ -64,33 +65,28 @@ export async function measureEntityThroughput(plan: EntitiesBenchPlan) {
         plan.progress(`${store}: warming up the processes ${deployment.servers.map(({ pid }) => pid).join(', ')}`);
         const load = await new OrderLoad(deployment, plan.ids).createOrders();
         await plan.database?.query('ANALYZE');
-        await load.warmUp(MANY_CLIENTS, instances * plan.warmUp);
+        await load.warmUp(instances * MANY_CLIENTS, instances * plan.warmUp);
         await load.warmUp(1, plan.warmUp * ONE_CLIENT_SHARE);
         loads.push({ load, build: earlier?.name });
       }
     }
   }
-  const cases = [MANY_CLIENTS, 1].flatMap((clients) =>
-    loads.map((each) => ({ ...each, clients, rounds: [] as Round[] })),
+  const cases = [true, false].flatMap((isMany) =>
+    loads.map((each) => ({ ...each, clients: isMany ? each.load.deployment.instances * MANY_CLIENTS : 1 })),
   );
-  for (let round = 1; round <= plan.rounds; round++) {
-    plan.progress(`round ${round} of ${plan.rounds}`);
-    for (const { load, clients, rounds } of round % 2 ? cases : cases.toReversed())
-      rounds.push(await measureRound(load, clients, plan));
-  }
+  const rounds = await takeTurns(cases, plan, ({ load, clients }) => measureRound(load, clients, plan));
   await Promise.all(loads.map(({ load }) => load.deployment.stop()));
-  return cases.map(({ load, build, clients, rounds }) => {
+  const rows = cases.map(({ load, build, clients }, at) => {
     const { store, instances } = load.deployment;
-    const baseline = cases.find((each) => each.clients === clients && each.load.deployment.store === 'baseline');
-    const ratios = baseline?.rounds.map(({ perSecond }, at) => (rounds[at] as Round).perSecond / perSecond);
-    return {
-      store,
-      ...(plan.earlier && { build }),
-      instances,
-      clients,
-      ...medians(rounds),
-      ratio: ratios && median(ratios),
-    };
+    return { store, ...(plan.earlier && { build }), instances, clients, ...medians(rounds[at] as Round[]) };
+  });
+  return rows.map((row) => {
+    const peers = rows.filter(
+      ({ instances, clients }) => instances === 1 && clients === Math.min(row.clients, MANY_CLIENTS),
+    );
+    const baseline = peers.find(({ store }) => store === 'baseline');
+    const one = peers.find(({ store, build }) => store === row.store && build === row.build);
+    return { ...row, ratio: baseline && row.perSecond / baseline.perSecond, cpuOfOne: one && cpuOf(row) / cpuOf(one) };
   });
 }
 
@@ -103,17 +99,15 @@ export async function measureEntityHistory(plan: EntitiesBenchPlan) {
       const deployment = await new OrderDeployment(store, INSTANCES[store][0], { ...plan, hasHistory }).start();
       const load = await new OrderLoad(deployment, plan.ids).createOrders();
       await load.warmUp(MANY_CLIENTS, plan.warmUp);
-      return { deployment, load, rounds: [] as Round[] };
+      return load;
     };
     const [off, on] = [await start(false), await start(true)];
-    for (let round = 0; round < plan.rounds; round++)
-      for (const { load, rounds } of round % 2 ? [off, on] : [on, off])
-        rounds.push(await measureRound(load, MANY_CLIENTS, plan));
+    const rounds = await takeTurns([off, on], plan, (load) => measureRound(load, MANY_CLIENTS, plan));
+    const [plain, round] = rounds.map(medians) as [Round, Round];
     await off.deployment.stop();
-    const ratio = median(on.rounds.map(({ perSecond }, at) => perSecond / (off.rounds[at] as Round).perSecond));
     const longRatio = await on.deployment.probe<number>('history', plan.records);
-    const cpuOf = (rounds: Round[]) => median(rounds.map((round) => round.serverCpuUs + round.databaseCpuUs));
-    rows.push({ store, ...medians(on.rounds), ratio, cpuRatio: cpuOf(off.rounds) / cpuOf(on.rounds), longRatio });
+    const ratios = { ratio: round.perSecond / plain.perSecond, cpuRatio: cpuOf(plain) / cpuOf(round), longRatio };
+    rows.push({ store, ...round, plainPerSecond: plain.perSecond, plainCpuUs: cpuOf(plain), ...ratios });
     await on.deployment.stop();
   }
   return rows;
@@ -169,14 +163,13 @@ export async function measureEntityLists(plan: EntitiesBenchPlan) {
       await storeCopies(new OrderLoad(deployment, 0), stored);
       const measure = () => deployment.probe<number>('lists', stored);
       for (let round = 0; round < WARM_LIST_ROUNDS; round++) await measure();
-      return { deployment, measure, times: [] as number[] };
+      return { deployment, measure };
     };
     const [few, many] = [await start(plan.listed), await start(10 * plan.listed)];
-    for (let round = 0; round < plan.rounds; round++)
-      for (const { measure, times } of round % 2 ? [few, many] : [many, few]) times.push(await measure());
+    const times = await takeTurns([few, many], plan, ({ measure }) => measure());
     await Promise.all([few.deployment.stop(), many.deployment.stop()]);
-    const listRatio = median(many.times.map((ms, at) => ms / (few.times[at] as number)));
-    rows.push({ store, stored: plan.listed, listMs: median(few.times), tenfoldMs: median(many.times), listRatio });
+    const [listMs, tenfoldMs] = times.map((each) => median(each)) as [number, number];
+    rows.push({ store, stored: plan.listed, listMs, tenfoldMs, listRatio: tenfoldMs / listMs });
   }
   return rows;
 }

@@ -1,6 +1,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { median } from 'simple-statistics';
+import { takeTurns } from '../rounds.ts';
 import { CHECKOUT } from './builds.ts';
 import type { EntitiesBenchPlan } from './measure.ts';
 import type { StepWorkerConfig } from './step-worker.ts';
@@ -16,25 +17,18 @@ function startWorker(name: string, config: StepWorkerConfig) {
     child.send(steps);
     return answer();
   };
-  return { name, child, started: answer(), cpuUsOf, rounds: [] as number[] };
+  return { name, child, started: answer(), cpuUsOf };
 }
 
 /** Compares the CPU time of a step without HTTP or a disk. Each variant has a process, and they take turns. */
-export async function measureEntityStep({ ids, earlier, warmUp, rounds, progress }: EntitiesBenchPlan) {
+export async function measureEntityStep(plan: EntitiesBenchPlan) {
+  const { ids, earlier, warmUp } = plan;
   const own = { ids, checkout: CHECKOUT.href, isEntity: true };
-  const xstate = startWorker('XState with JSON', { ...own, isEntity: false });
-  const workers = [xstate, startWorker('entities', own)];
+  const workers = [startWorker('XState with JSON', { ...own, isEntity: false }), startWorker('entities', own)];
   if (earlier) workers.push(startWorker(`entities of ${earlier.name}`, { ...own, checkout: earlier.checkout.href }));
   await Promise.all(workers.map(({ started }) => started));
   for (const { cpuUsOf } of workers) await cpuUsOf(warmUp);
-  for (let round = 1; round <= rounds; round++) {
-    progress(`round ${round} of ${rounds}`);
-    for (const each of round % 2 ? workers : workers.toReversed()) each.rounds.push(await each.cpuUsOf(warmUp));
-  }
+  const times = (await takeTurns(workers, plan, ({ cpuUsOf }) => cpuUsOf(warmUp))).map((each) => median(each));
   for (const { child } of workers) child.disconnect();
-  return workers.map(({ name, rounds: times }) => ({
-    step: name,
-    serverCpuUs: median(times),
-    ratio: median(times.map((us, at) => us / (xstate.rounds[at] as number))),
-  }));
+  return times.map((us, at) => ({ step: workers[at]?.name, serverCpuUs: us, ratio: us / (times[0] as number) }));
 }

@@ -2,7 +2,7 @@
 
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { MANY_CLIENTS } from './load.ts';
+import { inParallel, MANY_CLIENTS } from './load.ts';
 
 export interface StepWorkerConfig {
   readonly checkout: string;
@@ -51,15 +51,8 @@ async function startEntities() {
     machine,
     idleMs: 3_600_000,
   });
-  const repeat = (times: number, request: (left: number) => Promise<unknown>) => {
-    let left = times;
-    const runClient = async () => {
-      while (left > 0) await request(--left);
-    };
-    return Promise.all(Array.from({ length: MANY_CLIENTS }, runClient));
-  };
-  await repeat(ids, (id) => orders.get(`${id}`).create());
-  return (steps: number) => repeat(steps, () => orders.get(`${randomId()}`).send({ type: 'ADD' }));
+  await inParallel(MANY_CLIENTS, ids, (id) => orders.get(`${id}`).create());
+  return (steps: number) => inParallel(MANY_CLIENTS, steps, () => orders.get(`${randomId()}`).send({ type: 'ADD' }));
 }
 
 const takeSteps = isEntity ? await startEntities() : startActors();
