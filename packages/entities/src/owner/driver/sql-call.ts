@@ -169,10 +169,10 @@ export class SqlCall {
     try {
       if (this.#overtaken.count >= MAX_OVERTAKEN) await this.#holdEarly(signal);
       const [before, begunAt] = [row.state, clock.now()];
+      const source = sqlFunctionOf(actor.logic) as NonNullable<ReturnType<typeof sqlFunctionOf>>;
       // A call may change its input in place.
-      const call = (client: unknown) =>
-        sqlFunctionOf(actor.logic)?.({ client, input: copyData(args.input), signal } as never);
-      const running = this.#context.run(() => transaction.run(call));
+      const call = (client: unknown) => source({ client, input: copyData(args.input), signal } as never);
+      const running = this.#context.run(() => transaction.run(call, source));
       const result = packResult(name, await unlessAborted(running, signal));
       this.#cancelTimers();
       await this.#holdMachine(signal);

@@ -34,7 +34,10 @@ export interface PostgresStoreOptions {
   readonly schema?: string;
   /** Milliseconds to wait for a connection, and then for a response before discarding the connection. Default 5,000. */
   readonly timeoutMs?: number;
-  /** The app's further pools. If `fromSql` uses one of them, or the store's, the host logs `POSTGRES_WORK_OUTSIDE`. */
+  /**
+   * The app's further pools. If a function of `fromSql` uses one of them, or the store's, within its first 1,000 calls
+   * in a process, the host logs `POSTGRES_WORK_OUTSIDE`.
+   */
   readonly otherPools?: readonly PostgresPool[];
 }
 

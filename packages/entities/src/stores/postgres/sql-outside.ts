@@ -1,6 +1,17 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { observeRequests, type PostgresPool } from '@synod/runtime/internal/postgres';
 
+/** Only this many calls of each function are watched, because that slows down all promises before Node 24. */
+const WATCHED_CALLS = 1_000;
+const callCounts = new WeakMap<object, number>();
+
+/** Counts a call of the function, and returns whether it is one of the first in this process. */
+export function watchesCall(source: object): boolean {
+  const count = (callCounts.get(source) ?? 0) + 1;
+  callCounts.set(source, count);
+  return count <= WATCHED_CALLS;
+}
+
 /** The running functions of `fromSql`, each as the callback that logs its use of a pool. */
 const running = new Set<() => void>();
 const current = new AsyncLocalStorage<() => void>();

@@ -12,7 +12,7 @@ import type { EntityWrite } from '../../contract/store.ts';
 import { encodeRow, JoinedBytes } from './columns.ts';
 import type { PostgresSet, StoredSet } from './set.ts';
 import { IN_FAILED_TRANSACTION, invalidSqlError, LentClient } from './sql-client.ts';
-import { noticingPools } from './sql-outside.ts';
+import { noticingPools, watchesCall } from './sql-outside.ts';
 
 /** The SQLSTATEs of a serialization failure and a deadlock. */
 const CONFLICTS: unknown[] = ['40001', '40P01'];
@@ -99,7 +99,8 @@ export class PostgresSqlTransaction implements SqlTransaction {
     [this.#session] = (await this.#query(beginSql(limitMs))) as Session[];
   }
 
-  run(work: (client: unknown) => unknown): Promise<unknown> {
+  run(work: (client: unknown) => unknown, source: object): Promise<unknown> {
+    if (!watchesCall(source)) return this.#lent.run(work);
     const { name, warn } = this.#set.options;
     const text = `A function of fromSql in the entities "${name}" used a pool instead of its client. Such a statement can run twice, and no rollback undoes it; run all statements on the client, also those of an ORM.`;
     return noticingPools(
