@@ -7,8 +7,9 @@ import type { Endpoint } from 'comlink';
 import type pg from 'pg';
 
 export interface App {
-  /** Ships once. It resolves when the last step is durable, unless the app has `drain`. */
+  /** Ships once. Its last step is durable when this call and `drain` have resolved. */
   order(id: string): Promise<unknown>;
+  /** Waits for the work that goes on in the background. */
   drain?(): Promise<unknown>;
   /** Stores a timer that calls the service once. */
   setTimer?(id: string, dueAt: number): Promise<unknown>;
@@ -21,7 +22,8 @@ export interface App {
 export const DAY_MS = 86_400_000;
 
 export const endpointOf = (other: ChildProcess | NodeJS.Process): Endpoint => ({
-  postMessage: (message) => other.send?.(message),
+  // Comlink also sends a message when the garbage collector has freed a proxy.
+  postMessage: (message) => other.connected && other.send?.(message),
   addEventListener: (_, listener) => other.on('message', (data) => (listener as (event: object) => void)({ data })),
   removeEventListener() {},
 });

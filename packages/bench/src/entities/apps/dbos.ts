@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { DBOS } from '@dbos-inc/dbos-sdk';
+import { DBOS, type WorkflowHandle } from '@dbos-inc/dbos-sdk';
 import { registerDataSource, registerTransaction } from '@dbos-inc/dbos-sdk/datasource';
 import pg from 'pg';
 import { type App, callService, DAY_MS, numberOf, service, ship } from './app.ts';
@@ -38,6 +38,7 @@ export async function startDbos(connectionString: string): Promise<App> {
   });
   DBOS.setConfig({ name: 'bench', systemDatabaseUrl: connectionString, enableOTLP: false, logLevel: 'error' });
   await DBOS.launch();
+  const reminders: WorkflowHandle<void>[] = [];
   return {
     async order(id) {
       const paid = once(service, id);
@@ -46,7 +47,8 @@ export async function startDbos(connectionString: string): Promise<App> {
       await DBOS.send(id, { approver: 'ann' }, 'approval', `approval-${id}`);
       await handle.getResult();
     },
-    setTimer: (id, dueAt) => DBOS.startWorkflow(reminder, { workflowID: id })(id, dueAt),
+    setTimer: async (id, dueAt) => reminders.push(await DBOS.startWorkflow(reminder, { workflowID: id })(id, dueAt)),
+    drain: () => Promise.all(reminders.splice(0).map((handle) => handle.getResult())),
     finished: () => numberOf(pool, `count(*) FROM dbos.workflow_status WHERE status = 'SUCCESS'`),
   };
 }

@@ -59,6 +59,8 @@ const commands = {
 
   /** Waits until the timers' last steps are stored. Returns how late each call was, in milliseconds. */
   async awaitTimers(ids: string[], dueAt: number) {
+    // Repeated counts would add to the CPU time of the database.
+    await app.drain?.();
     while (calledAt.size < orders + timers || (await app.finished()) < orders + timers) {
       if (Date.now() > dueAt + PATIENCE_MS) throw new Error(`${name}: a timer has not finished`);
       await setTimeout(50);
