@@ -58,12 +58,20 @@ export function cron<TContext extends MachineContext, TEvent extends EventObject
 const invalid = (why: string, cause?: unknown) =>
   new SynodError('DELAY_INVALID', `The cron schedule ${why}.`, { cause });
 
+/** Recent results. When a schedule falls due for many actors, they all ask for the same one. */
+const nextTimes = new Map<string, number>();
+const MAX_NEXT_TIMES = 1_000;
+
 function nextTime(expression: unknown, timezone: unknown, now: number): number {
   // The library would take a text with a colon as a date, and a missing zone as that of the computer.
   if (typeof expression !== 'string' || expression.includes(':'))
     throw invalid('needs an expression such as "0 3 * * *"');
   if (typeof timezone !== 'string' || timezone === '')
     throw invalid('needs a timeZone such as "Europe/Berlin" or "UTC"');
+  // A schedule has only whole seconds.
+  const key = `${expression}:${timezone}:${Math.floor(now / 1_000)}`;
+  const known = nextTimes.get(key);
+  if (known !== undefined) return known;
   let next: Date | null;
   try {
     // With this rule, a list of hours does not run twice when the clocks go back.
@@ -73,6 +81,8 @@ function nextTime(expression: unknown, timezone: unknown, now: number): number {
     throw invalid(`"${expression}" in "${timezone}" is invalid: ${describeError(cause).replace(/\.$/, '')}`, cause);
   }
   if (!next) throw invalid(`"${expression}" names no day that exists`);
+  if (nextTimes.size >= MAX_NEXT_TIMES) nextTimes.clear();
+  nextTimes.set(key, next.getTime());
   return next.getTime();
 }
 

@@ -31,6 +31,20 @@ function dailyRuns(timeZone: string, time: string, from: number): number[] {
 }
 
 describe('cron', () => {
+  it('gives each schedule, zone and second its own next time', () => {
+    const start = Date.UTC(2027, 0, 1);
+    const [utc, tokyo] = [cron('0 0 * * *', { timeZone: 'UTC' }), cron('0 0 * * *', { timeZone: 'Asia/Tokyo' })];
+    const hourly = cron('0 * * * *', { timeZone: 'UTC' });
+    const delays = [-1_000, -1, 0, 999].flatMap((ms) =>
+      [utc, tokyo, hourly].map((each) => nextAfter(each, start + ms)),
+    );
+    const [before, after] = [
+      [0, 15, 0],
+      [24, 15, 1],
+    ];
+    expect(delays.map((time) => (time - start) / HOUR)).toEqual([...before, ...before, ...after, ...after]);
+  });
+
   it.each([
     ['Europe/Berlin', '2027-03-28'],
     ['Europe/Berlin', '2027-10-31'],
