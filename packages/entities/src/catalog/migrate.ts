@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
-import type { EntityRow, EntitySummary } from '../contract/store.ts';
+import type { EntitySummary } from '../contract/store.ts';
 import { needsRefresh } from '../row/details.ts';
 import { isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -9,6 +9,14 @@ import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
 import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
+
+type Result = 'migrated' | 'failed' | undefined;
+
+/** Rethrows an error that does not concern one entity alone. */
+function failureOf(error: unknown): Result {
+  if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_UNREADABLE')) throw error;
+  return 'failed';
+}
 
 /** Asks the owners to store each entity that has an earlier version, or outdated details. */
 export async function migrateEntities(
@@ -19,43 +27,57 @@ export async function migrateEntities(
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
   const caller = by !== undefined && { by: packCaller(settings.name, by) };
-  let awaitingResume = 0;
-
-  async function migrateRow(rowId: string): Promise<'migrated' | 'failed' | undefined> {
-    const row = await table.load(rowId);
-    const state = stateIfReadable(row);
-    if (!row || state?.actor === null) return undefined;
-    const isCurrent = state && versionOf(state.actor) === settings.version;
-    let stored: EntityRow | undefined = row;
-    if (!isCurrent || isParkedAsUnfit(state) || needsRefresh(settings, table, row)) {
-      const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
-      if (!snapshot) return undefined;
-      if (!isCurrent && snapshot.error !== undefined) {
-        if (state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
-        return 'failed';
-      }
-      if (isCurrent || settings.fields) stored = await table.load(rowId);
-    }
-    if (settings.fields && stored?.details?.fields === null) return 'failed';
-    // An owner with other options than this instance may have found nothing to change.
-    return isCurrent && stored?.revision === row.revision ? undefined : 'migrated';
-  }
-
-  const migrate = async ({ id }: EntitySummary) => {
-    try {
-      const result = await migrateRow(id);
-      if (result) progress[result]++;
-    } catch (error) {
-      if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_UNREADABLE')) throw error;
-      progress.failed++;
-    }
-  };
   // The page size leaves room for the app's own requests.
   const limit = Math.ceil(Math.min(LOAD_PAGE, settings.maxActive / 2, settings.maxPending / 2));
+  let awaitingResume = 0;
+
+  async function askOwner(rowId: string): Promise<Result> {
+    const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
+    if (!snapshot) return undefined;
+    return snapshot.error === undefined ? 'migrated' : 'failed';
+  }
+
+  async function migrateRow({ id, status, details }: EntitySummary): Promise<Result> {
+    // The list shows that the owner must load the row, so this instance need not.
+    if (details && details.version < settings.version && status !== 'parked') return askOwner(id);
+    const row = await table.load(id);
+    const state = stateIfReadable(row);
+    if (!row || state?.actor === null) return undefined;
+    if (!state || versionOf(state.actor) !== settings.version) {
+      const result = await askOwner(id);
+      if (result === 'failed' && state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
+      return result;
+    }
+    const isStale = isParkedAsUnfit(state) || needsRefresh(settings, table, row);
+    if (isStale && !(await askOwner(id))) return undefined;
+    const stored = isStale ? await table.load(id) : row;
+    if (settings.fields && stored?.details?.fields === null) return 'failed';
+    // An owner with other options than this instance may have found nothing to change.
+    return stored?.revision === row.revision ? undefined : 'migrated';
+  }
+
+  /** `after` is the last id of the previous page. */
+  async function migratePage(page: readonly EntitySummary[], after: string | undefined): Promise<void> {
+    const results = await Promise.all(page.map((row) => migrateRow(row).catch(failureOf)));
+    const migrated = page.filter((_, at) => results[at] === 'migrated');
+    const lacking = settings.fields && migrated.length > 0 ? await countWithoutFields(migrated, after) : 0;
+    progress.checked += page.length;
+    progress.migrated += migrated.length - lacking;
+    progress.failed += results.filter((result) => result === 'failed').length + lacking;
+  }
+
+  /** Lists their page again, which is cheaper than loading them. New rows may have pushed some out of it. */
+  async function countWithoutFields(migrated: readonly EntitySummary[], after: string | undefined): Promise<number> {
+    const listed = new Map((await rows.list({ after, limit })).map((row) => [row.id, row]));
+    const stored = await Promise.all(migrated.map(({ id }) => listed.get(id) ?? table.load(id)));
+    return stored.filter((row) => row?.details?.fields === null).length;
+  }
+
+  let after: string | undefined;
   for await (const page of pagesOfRows(rows, {}, undefined, limit)) {
     signal?.throwIfAborted();
-    await Promise.all(page.map(migrate));
-    progress.checked += page.length;
+    await migratePage(page, after);
+    after = page.at(-1)?.id;
     await onProgress?.({ ...progress });
   }
   if (awaitingResume > 0)
