@@ -2,7 +2,7 @@
 
 import { deadline, dueAt } from '@synod/protocol';
 import { cron } from '@synod/protocol/cron';
-import { createSystem, type LogEntry } from '@synod/runtime';
+import { createSystem, type LogEntry, systemClock } from '@synod/runtime';
 import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
 import type pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -18,9 +18,9 @@ const IDS = [...Array(10).keys()].map(String);
 let server: PostgresServer;
 let admin: pg.Pool;
 
-async function start(machine: AnyStateMachine) {
+async function start(machine: AnyStateMachine, clock = systemClock) {
   const logs: LogEntry[] = [];
-  const system = await createSystem({ node: 'a', log: (entry) => logs.push(entry) });
+  const system = await createSystem({ node: 'a', clock, log: (entry) => logs.push(entry) });
   onTestFinished(() => system.shutdown());
   const store = postgresStore(postgresPool(server.url));
   const subs = await entities({ system, name: 'sub', machine, store, shards: 4, handOverMs: 0 });
@@ -146,6 +146,25 @@ describe.skipIf(lacksPostgres)('an overdue timer', { timeout: 90_000 }, () => {
     await subs.get('1').resume();
     await delivered();
     expect([await seenBy('1'), charges.length]).toEqual([['paid', 'CANCEL'], 1]);
+  });
+
+  it('of a burst shares its look into the inbox with others', async () => {
+    const due = Date.now() + 3_600_000;
+    let [offsetMs, fired] = [0, 0];
+    const machine = createMachine(
+      { after: { due: { actions: () => void fired++ } } },
+      { delays: { due: deadline(() => due) } },
+    );
+    const first = await start(machine);
+    await Promise.all(Array.from({ length: 1_000 }, (_, id) => first.subs.get(`${id}`).create()));
+    await first.system.shutdown();
+    const { subs } = await start(machine, { ...systemClock, wall: () => Date.now() + offsetMs });
+    const inbox = partsOfEntities.get(subs)?.owner.inbox as BatchedInbox;
+    const [looks, queries] = [vi.spyOn(inbox, 'load'), vi.spyOn(inbox.store, 'load')];
+    offsetMs = due - 500 - Date.now();
+    await expect.poll(() => fired, SLOWLY).toBe(1_000);
+    expect(looks.mock.calls.length).toBeGreaterThan(500);
+    expect(queries.mock.calls.length).toBeLessThan(looks.mock.calls.length / 5);
   });
 
   it('costs one look into an empty inbox, and a timer that is on time costs none', async () => {

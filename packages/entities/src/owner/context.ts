@@ -54,6 +54,9 @@ export interface EntityHost {
   readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
   readonly progress: HostProgress;
   serves(shard: number): boolean;
+  tokenOf(shard: number): number | undefined;
+  /** The time of day since which this instance has served a shard without a break. */
+  servedSince(shard: number): number;
   readonly changes: ChangeLog;
   readonly keptSweeper: { schedule(): void };
   readonly unfit: { add(rowId: string, label: string): void };

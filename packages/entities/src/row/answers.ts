@@ -2,7 +2,7 @@ import { stillHolds } from '../releases/rows.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
 import { applyPatch, createPatch, type Patch } from '../values/patch.ts';
 import { packBytes, unpackBytes } from '../values/values.ts';
-import type { EntityState, StoredAnswers } from './state.ts';
+import { type EntityState, MAX_REQUEST_AGE_MS, type StoredAnswers } from './state.ts';
 import { storedSnapshotOf } from './stored-snapshot.ts';
 
 // A request that is repeated after a lost answer or a failover must get the snapshot after its own event. So a row
@@ -44,7 +44,7 @@ export function answersAfter(
       ? kept
       : kept.filter((each) => each.keptUntil > now && callers.mayRepeat(each.caller, each.sequence));
   const record = state.callers.at(-1);
-  if (record?.revision !== state.revision) return earlier;
+  if (record?.revision !== state.revision || record.at < now - MAX_REQUEST_AGE_MS) return earlier;
   const [caller, sequence] = [record.caller, record.applied.at(-1) as number];
   const snapshot = callers.mayRepeat(caller, sequence) && storedSnapshotOf(state, record.outcome);
   return snapshot ? [{ caller, sequence, keptUntil: now + KEEP_MS, snapshot }, ...earlier] : earlier;

@@ -146,7 +146,9 @@ export class RealOwner {
   }
 
   #createServer(): EntityServer {
-    const settings = readEntitySettings({ system: this.#system, name: machine.id, machine, shards: 1 });
+    // In the models, only `owner.close` unloads an idle entity.
+    const options = { system: this.#system, name: machine.id, machine, shards: 1, idleMs: Infinity };
+    const settings = readEntitySettings(options);
     const peers = new Map();
     const server = new EntityServer({
       ...settings,

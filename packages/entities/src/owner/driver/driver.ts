@@ -44,6 +44,8 @@ export interface DriverListener {
   readonly firstOperation: EntityOperation | undefined;
   keepFirstRequest(): void;
   queueStop(): void;
+  /** All steps are stored and carried out. The chart is still in its step, so it must get no event. */
+  stepsEnded(): void;
   unload(failure: unknown): void;
 }
 
@@ -222,7 +224,7 @@ export class Driver implements WriteListener {
 
   #takeSteps(): ActivationEvent | undefined {
     this.isIdle = !this.#hasWork;
-    if (this.isIdle) return undefined;
+    if (this.isIdle) return void this.#listener.stepsEnded();
     if (this.row.hasWrites) return STEPPED;
     this.#seal();
     return { ...STEPPED, hasWrites: false };

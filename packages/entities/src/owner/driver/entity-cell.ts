@@ -18,6 +18,10 @@ export class EntityCell extends DrivenCell {
     this.#held = held;
   }
 
+  get hasQueuedEvents(): boolean {
+    return this.mailbox.length > 0;
+  }
+
   override dueTimers(isLate = false): Promise<void> | undefined {
     const due = super.dueTimers(isLate);
     return due && this.#held?.timers.size ? this.#held.released.then(() => this.dueTimers(true)) : due;

@@ -41,7 +41,7 @@ export class EntityMachine implements CellDriver {
   sqlCommit: Promise<unknown> | undefined;
   readonly #row: CachedRow;
   readonly #listener: MachineListener;
-  #cell: DrivenCell | undefined;
+  #cell: EntityCell | undefined;
   /** The steps of the next commit, and of the current one. After a step with effects, the machine waits. */
   #ready: RowStep[] | undefined;
   #committing: RowStep[] | undefined;
@@ -67,6 +67,10 @@ export class EntityMachine implements CellDriver {
 
   get isRunning(): boolean {
     return this.#cell?.hasEnded === false;
+  }
+
+  get hasQueuedEvents(): boolean {
+    return this.#cell?.hasQueuedEvents ?? false;
   }
 
   get isDown(): boolean {

@@ -4,7 +4,7 @@ import type { DueRow } from '../../contract/store.ts';
 import type { ShardServer } from '../../hosts/ownership.ts';
 import { type EntityBatch, type EntityResult, maxServedOf, type SettleBatch } from '../../requests/requests.ts';
 import { resultForAll } from '../../requests/results.ts';
-import { WAKE_SCAN_MS } from '../../row/retention.ts';
+import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';
 import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
@@ -20,7 +20,7 @@ import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
 import { UnfitTally } from './unfit-tally.ts';
-import { EntityWaker } from './waker.ts';
+import { EntityWaker, type WakeHold } from './waker.ts';
 
 /** How long the promises of an entity with overdue timers may hold back the rest of the backlog, in milliseconds. */
 const BACKLOG_HOLD_MS = 10_000;
@@ -35,6 +35,8 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #remains = new Map<string, Remains & { readonly shard: number }>();
   /** The fencing token of each shard that it serves. */
   readonly #tokens = new Map<number, number>();
+  /** The time of day at which it last began to serve each shard. */
+  readonly #acquiredAt = new Map<number, number>();
   readonly #active: ActiveEntities;
   readonly changes: ChangeLog;
   readonly waker: EntityWaker;
@@ -86,6 +88,10 @@ export class EntityServer implements ShardServer, EntityHost {
     return this.#tokens.has(shard);
   }
 
+  servedSince(shard: number): number {
+    return this.#acquiredAt.get(shard) ?? Infinity;
+  }
+
   handle(batch: EntityBatch, settle: SettleBatch): void {
     const { caller, requests, oldestOpen = 0 } = batch;
     if (requests.length === 0) return settle([]);
@@ -109,10 +115,15 @@ export class EntityServer implements ShardServer, EntityHost {
     });
   }
 
-  wake({ id, shard }: Pick<DueRow, 'id' | 'shard'>, revision = 0, isBacklog = false): Promise<unknown> | undefined {
+  wake({ id, shard }: Pick<DueRow, 'id' | 'shard'>, revision = 0, hold: WakeHold = 0): Promise<unknown> | undefined {
     if (!this.serves(shard) || (this.#stalled.has(id) && !this.#active.byRowId.has(id))) return Promise.resolve();
-    const queue = this.#active.byRowId.get(id) ?? this.#activate(id, shard, this.context.maxActive);
-    return queue?.wake(revision).then(() => (isBacklog ? this.#awaitPromises(queue) : undefined));
+    const loaded = this.#active.byRowId.get(id);
+    const queue = loaded ?? this.#activate(id, shard, this.context.maxActive);
+    if (!queue) return undefined;
+    const woken = queue.wake(revision);
+    if (hold === 'promises') return woken.then(() => this.#awaitPromises(queue));
+    // The timers of an entity that was in memory fire without the waker.
+    return loaded ? woken : woken.then(() => this.#awaitTime(hold));
   }
 
   revalidate(): void {
@@ -135,6 +146,7 @@ export class EntityServer implements ShardServer, EntityHost {
   acquire(shard: number, token: number): void {
     if ((this.#tokens.get(shard) ?? token) !== token) this.lose([shard]);
     this.#tokens.set(shard, token);
+    this.#acquiredAt.set(shard, this.context.wallTime());
     this.changes.addGap();
     this.#leaving.delete(shard);
     this.keptSweeper.schedule();
@@ -263,6 +275,12 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#remains.delete(id);
     this.#active.add(queue);
     return queue;
+  }
+
+  /** The wait is limited, because the time of day can jump. */
+  #awaitTime(time: number): Promise<void> | undefined {
+    const leftMs = Math.min(time - this.context.wallTime(), WAKE_AHEAD_MS);
+    return leftMs > 0 ? new Promise((resolve) => this.context.clock.setTimer(resolve, leftMs, true)) : undefined;
   }
 
   #awaitPromises({ machine }: EntityQueue): Promise<void> {

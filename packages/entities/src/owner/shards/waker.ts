@@ -17,13 +17,16 @@ const PAGE = 512;
 /** The most entities with overdue timers that are loading or running their promises. */
 const MAX_BACKLOG = 100;
 
+/** The most entities that are loaded for a timer that is on time, and have yet to store its step. */
+const MAX_FIRING = 256;
+
+/** What the slot of an entity waits for, besides its due steps: the end of its promises, or a time of day. */
+export type WakeHold = 'promises' | number;
+
 interface WakeTarget {
   readonly shards: readonly number[];
-  /**
-   * Returns undefined if there is no space for the entity.
-   * With `isBacklog`, the promise also waits for the entity's promises.
-   */
-  wake(row: DueRow, revision: number, isBacklog: boolean): Promise<unknown> | undefined;
+  /** Returns undefined if there is no space for the entity. */
+  wake(row: DueRow, revision: number, hold: WakeHold): Promise<unknown> | undefined;
 }
 
 /** One range of wake-up times. Each has its own scan, so that a backlog does not delay timers that are on time. */
@@ -51,7 +54,7 @@ export class EntityWaker {
   readonly #target: WakeTarget;
   readonly #unfinished = new Lane(PAGE);
   readonly #backlog = new Lane(MAX_BACKLOG);
-  readonly #timely = new Lane(PAGE);
+  readonly #timely = new Lane(MAX_FIRING);
   /** Expires the rows of keys and pages, which the lanes of timers skip. */
   readonly #sideRows: Lane;
   /** The latest `wakeAt` of a skipped row. */
@@ -124,7 +127,8 @@ export class EntityWaker {
       this.#unfinished.include(0);
       this.#timely.include(1);
     }
-    const overdue = Math.max(now - WAKE_AHEAD_MS, Math.min(now, this.#backlogUntil));
+    // Timers that only wait behind a burst are no backlog.
+    const overdue = Math.max(this.#timely.isScanning ? 0 : now - WAKE_AHEAD_MS, Math.min(now, this.#backlogUntil));
     if (this.#timely.from <= overdue) {
       this.#backlog.include(this.#timely.from);
       this.#timely.from = overdue + 1;
@@ -146,7 +150,13 @@ export class EntityWaker {
       lane.include(next);
       this.#scheduleNext();
     };
-    this.#scan(lane, from, until).then(ended, (error: unknown) => {
+    const scanned = (next: number) => {
+      ended(next);
+      // A scan that has waited for its slots has used up its lead.
+      const horizon = Math.ceil(this.#context.wallTime()) + WAKE_AHEAD_MS;
+      if (lane === this.#timely && horizon >= until + WAKE_SCAN_MS) this.#begin(lane, horizon);
+    };
+    this.#scan(lane, from, until).then(scanned, (error: unknown) => {
       if (!this.#isClosed) this.#context.warn('ENTITY_STORE_UNAVAILABLE', describeError(error));
       ended(from);
     });
@@ -171,7 +181,7 @@ export class EntityWaker {
       for (const row of rows) {
         if (this.#skips(lane, row)) continue;
         await lane.slots.acquire();
-        const woken = this.#target.wake(row, row.revision, lane === this.#backlog);
+        const woken = this.#target.wake(row, row.revision, lane === this.#backlog ? 'promises' : row.wakeAt);
         void Promise.resolve(woken).then(() => lane.slots.release());
         if (!woken) return row.wakeAt;
       }

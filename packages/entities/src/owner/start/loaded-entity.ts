@@ -140,7 +140,9 @@ export class LoadedEntity implements MachineListener {
     if (startUp.isOpening) await startUp.ended(instance);
     if (this.driver.isClosed) return;
     const { isBusy, attempts } = row.state;
-    const isUnfinished = isBusy || !!attempts?.deaths || firstTimerOf(row.state) < row.now;
+    // A timer that fell due under this owner cannot have ended an earlier one.
+    const isInherited = firstTimerOf(row.state) < Math.min(row.now, row.host.servedSince(row.location.shard));
+    const isUnfinished = isBusy || !!attempts?.deaths || isInherited;
     if (this.canRun && (isForMessage || (isUnfinished && !machine.isRunning))) {
       if (!this.#attempt || this.#attempt.isOver) this.#attempt = new Attempt(this, () => this.#listener.admitted());
       if (this.#attempt.isWaiting) return;

@@ -35,12 +35,15 @@ export class EntityQueue {
   readonly #driver: Driver;
   readonly #watchers: Watchers;
   readonly #turns: Turns;
+  /** Whether it stays for `idleMs`: it has had a request, or may have inherited answers that the store lacks. */
+  #isInUse: boolean;
   #cleanUpTimer: Timer | undefined;
   #delivery: OutboxDelivery | undefined;
   #onUnloaded: (() => void)[] | undefined;
 
   constructor(host: QueueHost, location: RowLocation, remains: Remains | undefined) {
     this.#host = host;
+    this.#isInUse = remains !== undefined;
     this.row = new CachedRow(host, location);
     this.#entity = new LoadedEntity(this.row, this);
     this.machine = this.#entity.machine;
@@ -85,6 +88,7 @@ export class EntityQueue {
   }
 
   request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
+    this.#isInUse = true;
     if (request.operation.type !== 'poll') return this.#enqueue(new QueuedWork(request, settle));
     const read = () => this.inTurn({ ...request, caller: '', operation: { type: 'watch' } });
     void this.#watchers
@@ -151,6 +155,11 @@ export class EntityQueue {
     if (!this.#driver.takesWork) return this.#driver.send({ type: 'QueueEmpty' });
     const isUnwanted = this.row.state.actor ? afterLoad?.request?.operation.isMigration : this.row.unsent === 0;
     if (isUnwanted && this.isIdleUntil(0)) this.close();
+    else this.#closeIfUnused();
+  }
+
+  stepsEnded(): void {
+    if (!this.#isInUse) void Promise.resolve().then(() => this.#closeIfUnused());
   }
 
   unload(failure: unknown): void {
@@ -186,6 +195,12 @@ export class EntityQueue {
       );
       this.#delivery.add(message, isLoaded);
     }
+  }
+
+  /** An entity that was loaded only for its own work leaves after that, unless it has more within `idleMs`. */
+  #closeIfUnused(): void {
+    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.#entity.machine.hasQueuedEvents) return;
+    if (this.isIdleUntil(this.row.now + Math.max(this.#host.context.idleMs, WAKE_AHEAD_MS))) this.close();
   }
 
   #enqueue(work: QueuedWork): void {
