@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 // Each stored field needs a decision on what a new version of the machine does with it. If a new field holds an app's
 // values or names, convert it in a migration, and report it in `checkUpgrade`. Then list it here.
 
-const FORMATS = ['../src/row/state.ts', '../../statechart/src/host/record.ts'];
+const FORMATS = ['../src/row/state.ts', '../src/row/scan.ts', '../../statechart/src/host/record.ts'];
 
 /** A migration converts or renames these fields, or their parts. */
 const MIGRATED = {
@@ -44,7 +44,8 @@ const BOOKKEEPING = {
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation droppedAfter
-    creation sameRevisions`,
+    creation sameRevisions scan`,
+  ScanRecord: 'code at reported',
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt pauseMs isWaiting arrived',
   OutboxMessage: 'key name id revision isOptional from alias by type',

@@ -1,16 +1,17 @@
 import { type ActorRecord, leafPathsOf } from '@synod/statechart/internal/host';
 import type { EntitySummary, RowGroup } from '../contract/store.ts';
-import type { OwnerContext } from '../owner/context.ts';
+import type { EntityHost } from '../owner/context.ts';
 import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
 import { firstTimerOf } from '../row/unfinished.ts';
 import { silentView } from '../row/view.ts';
 import { idOfRow } from '../values/ids.ts';
 import type { KindRows } from './kind-rows.ts';
-import { LOAD_PAGE, pagesOfRows } from './rows.ts';
+import { loadLastScan } from './last-scan.ts';
+import type { PacedLook } from './paced-look.ts';
 
-// Finds the sleeping entities of earlier versions whose new timers or invokes wait. It wakes and stores nothing.
+// Finds the sleeping entities of earlier versions whose new timers or invokes wait. It wakes and stores none of them.
 
-/** A report names this many rows. */
+/** A report names this many rows. A scan that finds more is not recorded. */
 const MAX_IDS = 1_000;
 
 export interface Sleepers {
@@ -36,15 +37,20 @@ function hasLateTimer(stored: EntityState, actor: ActorRecord): boolean {
   return firstTimerOf({ ...stored, actor }) < firstTimerOf(stored) || actor.timers.some(isNewDelay);
 }
 
-/** Loads each unfinished row of an earlier version that may gain work. `groups` are those of the census. */
+/**
+ * Loads each unfinished row of an earlier version that may gain work, unless the last scan has cleared it.
+ * `groups` are those of the census.
+ */
 export async function findSleepers(
-  context: OwnerContext,
+  host: EntityHost,
   { map, stored }: KindRows,
   groups: readonly RowGroup[],
-  isOutdated: () => boolean,
+  look: PacedLook,
 ): Promise<Sleepers> {
-  const { version, table, internals } = context;
+  const { context } = host;
+  const { version, table } = context;
   const found = noSleepers();
+  const failingIds: string[] = [];
   const mayWait = (row: EntitySummary | RowGroup) =>
     row.status !== 'done' && (row.details?.version ?? 0) < version && map.mayHaveWork(row);
 
@@ -54,7 +60,7 @@ export async function findSleepers(
     if (state.error !== null && !isParkedAsUnfit(state)) return;
     const { actor, hasEffects, mismatch } = silentView(context, idOfRow(rowId), state.actor, state.dropped);
     if (mismatch !== undefined) {
-      found.failing++;
+      if (found.failing++ < MAX_IDS) failingIds.push(rowId);
       found.failingId ??= idOfRow(rowId);
       return;
     }
@@ -66,11 +72,17 @@ export async function findSleepers(
   }
 
   if (!groups.some(mayWait)) return found;
-  for await (const page of pagesOfRows(stored, {}, undefined, LOAD_PAGE)) {
-    if (isOutdated()) break;
-    await Promise.all(page.filter(mayWait).map(async ({ id }) => judge(id, stateIfReadable(await table.load(id)))));
-    // A store in this process may answer without a turn of the event loop.
-    await new Promise<void>(internals.host.later);
+  const last = await loadLastScan(host);
+  const updatedAfter = groups.filter(mayWait).every(({ details }) => details) ? last.changedAfter : undefined;
+  let loads = 0;
+  for await (const page of look.pages(stored, { updatedAfter })) {
+    const rows = page.filter((row) => mayWait(row) && !last.hasCleared(row));
+    loads += rows.length;
+    await Promise.all(rows.map(async ({ id }) => judge(id, stateIfReadable(await table.load(id)))));
   }
+  const reported = found.failing + waitingIn(found);
+  // The record would save nothing if the next scan must load the same rows.
+  const isUseful = reported === 0 || (reported < loads && reported <= MAX_IDS);
+  if (isUseful && !look.isOutdated()) await last.replace([...found.ids, ...failingIds]);
   return found;
 }

@@ -6,6 +6,7 @@ import { withoutClients } from '../hosts/members.ts';
 import type { EntityHost, OwnerContext } from '../owner/context.ts';
 import { pauseAfter } from '../shared/pace.ts';
 import type { KindRows } from './kind-rows.ts';
+import { PacedLook } from './paced-look.ts';
 import { totalOf } from './rows.ts';
 import { type Sleepers, waitingIn } from './sleepers.ts';
 import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
@@ -110,9 +111,9 @@ export class StrandedMonitor {
 
   async #look(isOutdated: () => boolean): Promise<void> {
     const { clock, name } = this.#context;
-    const began = clock.now();
+    const look = new PacedLook(clock, isOutdated);
     try {
-      const found = this.#isReporter ? await findStranded(this.#context, this.#rows, isOutdated) : nothingStranded();
+      const found = this.#isReporter ? await findStranded(this.#host, this.#rows, look) : nothingStranded();
       if (isOutdated()) return;
       const isAny = this.#announce(found);
       if (isAny || this.#hasStored) await this.#store(isAny ? found : undefined);
@@ -122,7 +123,7 @@ export class StrandedMonitor {
       // A host that has lost its lease has logged the outage.
       if (!isOutdated() && this.#host.serves(0)) this.#context.warn('ENTITY_STORE_UNAVAILABLE', text);
     }
-    if (!isOutdated()) this.#schedule(pauseAfter(clock.now() - began, PACE));
+    if (!isOutdated()) this.#schedule(pauseAfter(look.workedMs, PACE));
   }
 
   /** Logs what has changed. Returns whether anything is stranded. */

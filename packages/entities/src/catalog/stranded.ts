@@ -2,12 +2,13 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { RowGroup } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
-import type { EntityPeer, OwnerContext } from '../owner/context.ts';
+import type { EntityHost, EntityPeer, OwnerContext } from '../owner/context.ts';
 import { currentMessage } from '../row/message-versions.ts';
 import { type OutboxMessage, stateIfReadable, versionOf } from '../row/state.ts';
 import { loadOutbox } from '../row/waiting.ts';
 import type { KindRows } from './kind-rows.ts';
-import { LOAD_PAGE, pagesOfRows } from './rows.ts';
+import type { PacedLook } from './paced-look.ts';
+import { LOAD_PAGE } from './rows.ts';
 import { findSleepers, noSleepers, type Sleepers } from './sleepers.ts';
 
 // Finds the entities and messages of a kind that no running host can handle. It wakes no entity.
@@ -44,12 +45,8 @@ export function runningVersionOf(table: OwnershipTable, otherwise: number): numb
   return members.length > 0 ? Math.max(...members.map(({ version }) => version)) : otherwise;
 }
 
-async function findEntities(
-  found: Stranded,
-  context: OwnerContext,
-  rows: KindRows,
-  isOutdated: () => boolean,
-): Promise<void> {
+async function findEntities(found: Stranded, host: EntityHost, rows: KindRows, look: PacedLook): Promise<void> {
+  const { context } = host;
   const { census, map, stored } = rows;
   const { version, table } = context;
   const ownership = context.ownership();
@@ -69,10 +66,10 @@ async function findEntities(
     add(group.details?.version ?? 0, group.count, group.status === 'done');
     if (judgesFit && group.status !== 'done' && map.fateOf(group).doubt === 'unfit') found.unfit.push(group);
   }
-  if (judgesFit) found.sleepers = await findSleepers(context, rows, groups, isOutdated);
+  if (judgesFit) found.sleepers = await findSleepers(host, rows, groups, look);
   if (!isRolledBack || groups.every(({ details }) => details)) return;
   // Only the data of a row without details tells its version.
-  for await (const page of pagesOfRows(stored, { lacks: [] }, undefined, LOAD_PAGE))
+  for await (const page of look.pages(stored, { lacks: [] }))
     for (const row of await Promise.all(page.map(({ id }) => table.load(id))))
       add(versionOf(stateIfReadable(row)?.actor ?? null), 1);
 }
@@ -113,13 +110,9 @@ export async function isAheadOfReceivers({ peers }: OwnerContext): Promise<boole
   return false;
 }
 
-export async function findStranded(
-  context: OwnerContext,
-  rows: KindRows,
-  isOutdated: () => boolean,
-): Promise<Stranded> {
+export async function findStranded(host: EntityHost, rows: KindRows, look: PacedLook): Promise<Stranded> {
   const found = nothingStranded();
-  await findEntities(found, context, rows, isOutdated);
-  await findMessages(found, context);
+  await findEntities(found, host, rows, look);
+  await findMessages(found, host.context);
   return found;
 }

@@ -7,6 +7,7 @@ import type { StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ReadableRange } from './readable.ts';
+import type { ScanRecord } from './scan.ts';
 import { firstTimerOf, type PromiseFailures } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
@@ -204,6 +205,7 @@ export interface EntityState {
   /** Set in a row that holds the `fields` of a `DroppedRecord`. */
   readonly droppedFields?: unknown;
   readonly kept?: KeptRecord;
+  readonly scan?: ScanRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }

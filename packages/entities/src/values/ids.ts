@@ -26,6 +26,9 @@ export const receiptRowId = (rowId: string, key: string): string => `${ESCAPE}k$
 /** The id of a row that holds unsent messages. */
 export const pageRowId = (unique: string): string => `${ESCAPE}m${unique}`;
 
+/** The id of the row that records the last scan for sleeping entities of earlier versions. It is in shard 0. */
+export const SCAN_ROW_ID = `${ESCAPE}s`;
+
 /** Begins the id of a row that holds a kept message. The rest is the key by which operators name the message. */
 export const KEPT_PREFIX = `${ESCAPE}d`;
 
@@ -43,7 +46,7 @@ export const resentKeyOf = (rowId: string): string => `r${rowId.slice(KEPT_PREFI
 export const rowIdOfMessage = (key: string, senderId: string): string =>
   key.startsWith('r') ? KEPT_PREFIX + key.slice(1) : rowIdOf(senderId);
 
-/** Whether a row holds a receipt or messages, and never an entity. */
+/** Whether a row holds a receipt, messages or a scan, and never an entity. */
 export const isSideRowId = (rowId: string): boolean => rowId[0] === ESCAPE && rowId[1] !== '0' && rowId[1] !== '1';
 
 export const shardOfRow = (rowId: string, shards: number): number => murmur3(rowId) % shards;

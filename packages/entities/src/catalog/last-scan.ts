@@ -1,0 +1,51 @@
+import { unlessThrown } from '@synod/statechart/internal';
+import type { EntitySummary } from '../contract/store.ts';
+import { type RowPlace, writeSideRow } from '../owner/commit/side-rows.ts';
+import type { EntityHost, OwnerContext } from '../owner/context.ts';
+import { ABSENT_ENTITY, MAX_REQUEST_AGE_MS, stateIfReadable } from '../row/state.ts';
+import { fingerprint, SCAN_ROW_ID } from '../values/ids.ts';
+
+// A row of the kind records the last scan for sleeping entities, so that no host restores an unchanged entity again.
+// Earlier releases ignore that row until it expires.
+
+const KEEP_MS = 365 * 86_400_000;
+
+export interface LastScan {
+  /** Set if it has cleared all rows with details that have not changed after this time. */
+  readonly changedAfter: number | undefined;
+  /** Whether it has found nothing wrong with a row as that is now. */
+  hasCleared(row: EntitySummary): boolean;
+  /** Records a complete scan that began with the load of this one. */
+  replace(reportedIds: readonly string[]): Promise<unknown>;
+}
+
+/** An app may correct its machine or a migration without a new version. Undefined if they have no form as text. */
+function fingerprintOfCode({ version, machine, migrate }: OwnerContext): string | undefined {
+  const code = [version, migrate, { ...machine.config, context: undefined }, machine.implementations];
+  const withSource = (_: string, value: unknown) => (typeof value === 'function' ? String(value) : value);
+  return unlessThrown(() => fingerprint(JSON.stringify(code, withSource)));
+}
+
+export async function loadLastScan(host: EntityHost): Promise<LastScan> {
+  const { context } = host;
+  const [code, at] = [fingerprintOfCode(context), Math.floor(context.wallTime())];
+  const location = { id: SCAN_ROW_ID, shard: 0, token: host.tokenOf(0) ?? 0 };
+  const place: RowPlace = { host, location, epoch: undefined };
+  const row = await context.table.load(SCAN_ROW_ID, { shard: 0, found: (_, { epoch }) => (place.epoch = epoch) });
+  const stored = stateIfReadable(row)?.scan;
+  const last = stored?.code === code ? stored : undefined;
+  const reported = new Set(last?.reported);
+  // A host of an earlier version may have written since, as during a rollback, and its clock may be behind.
+  const since = (last?.at ?? -Infinity) - MAX_REQUEST_AGE_MS;
+  return {
+    changedAfter: last && reported.size === 0 ? since : undefined,
+    hasCleared: ({ id, details }) => !!details && details.updatedAt <= since && !reported.has(fingerprint(id)),
+    async replace(reportedIds) {
+      if (!code) return;
+      const scan = { code, at, reported: reportedIds.map(fingerprint) };
+      const content = { ...ABSENT_ENTITY, expiresAt: at + KEEP_MS, scan };
+      // Without the record, as on a full disk, the next scan only takes longer.
+      await writeSideRow(place, SCAN_ROW_ID, content, (row?.revision ?? 0) + 1).catch(() => {});
+    },
+  };
+}
