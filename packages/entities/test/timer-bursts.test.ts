@@ -2,7 +2,7 @@
 
 import { deadline } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
 import { type EntitiesOptions, type EntityTable, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
@@ -148,15 +148,6 @@ describe('an entity that its timer has loaded', () => {
     expect([await active(), (await t.settle(plans.get('receiver').getSnapshot()))?.context.pings]).toEqual([1, 1]);
   });
 
-  it('first takes the events that its actions have sent it', async () => {
-    type Self = { self: { send(event: object): void } };
-    const calling = { exit: ({ self }: Self) => void Promise.resolve().then(() => self.send({ type: 'PING' })) };
-    const { t, plans, create, until, active } = await site({ calling });
-    await create(['1']);
-    await until(DUE + 500);
-    expect([await active(), (await t.settle(plans.get('1').getSnapshot()))?.context.pings]).toEqual([0, 1]);
-  });
-
   it.each([
     [9 * MINUTE, true],
     [DUE, false],
@@ -169,4 +160,12 @@ describe('an entity that its timer has loaded', () => {
     await until(due + 500);
     expect(writes().map(({ data }) => !!stateOfRow({ data } as never, '').answers)).toEqual([isKept, isKept]);
   });
+});
+
+it('keeps an entity in memory after an action, which may still send it an event', async () => {
+  const entry = ({ self }: { self: AnyActorRef }) => void t.sleep(1_000).then(() => self.send({ type: 'PING' }));
+  const { t, plans, create, until } = await site({ calling: { entry } });
+  await create(['a']);
+  await until(DUE + 2_000);
+  expect((await t.settle(plans.get('a').getSnapshot()))?.context.pings).toBe(1);
 });

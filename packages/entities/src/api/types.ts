@@ -95,7 +95,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
     | undefined;
   /** Milliseconds after which an entity in a final state is deleted. Default: never. */
   readonly keepDoneMs?: number | undefined;
-  /** Milliseconds without a request or step until an entity leaves memory. Default 60,000. */
+  /** Milliseconds without a request or step until an entity that was in use leaves memory. Default 60,000. */
   readonly idleMs?: number | undefined;
   /** Milliseconds until a request fails. It should cover a failover. Default 15,000. */
   readonly timeoutMs?: number | undefined;

@@ -9,6 +9,7 @@ import type { HeldTimers } from '../inbox/held-timers.ts';
 export class EntityCell extends DrivenCell {
   readonly #context: OwnerContext;
   readonly #held: HeldTimers | undefined;
+  #hasRunActions = false;
 
   constructor({ host, id }: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
     const { system, internals, name, machine, version, migrate } = host.context;
@@ -18,8 +19,14 @@ export class EntityCell extends DrivenCell {
     this.#held = held;
   }
 
-  get hasQueuedEvents(): boolean {
-    return this.mailbox.length > 0;
+  /** Whether an event is queued, or may still come from a custom action that has kept `self`. */
+  get mayGetEvents(): boolean {
+    return this.#hasRunActions || this.mailbox.length > 0;
+  }
+
+  override runEffects(step: ActorStep): ActorStep {
+    this.#hasRunActions ||= step.transaction.effects.some(({ kind }) => kind === 'action');
+    return super.runEffects(step);
   }
 
   override dueTimers(isLate = false): Promise<void> | undefined {

@@ -69,8 +69,8 @@ export class EntityMachine implements CellDriver {
     return this.#cell?.hasEnded === false;
   }
 
-  get hasQueuedEvents(): boolean {
-    return this.#cell?.hasQueuedEvents ?? false;
+  get mayGetEvents(): boolean {
+    return this.#cell?.mayGetEvents ?? false;
   }
 
   get isDown(): boolean {

@@ -199,7 +199,7 @@ export class EntityQueue {
 
   /** An entity that was loaded only for its own work leaves after that, unless it has more within `idleMs`. */
   #closeIfUnused(): void {
-    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.#entity.machine.hasQueuedEvents) return;
+    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.#entity.machine.mayGetEvents) return;
     if (this.isIdleUntil(this.row.now + Math.max(this.#host.context.idleMs, WAKE_AHEAD_MS))) this.close();
   }
 
