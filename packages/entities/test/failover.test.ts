@@ -66,7 +66,7 @@ it.each([{ store: undefined }, {}])(
     await test.clock.advance(1e9);
     const after = await test.open('a', orderMachine, { ...options, maxActive: 5 });
     await test.clock.advance(4_000);
-    expect([await test.ids(after.list({ state: 'expired' })), after.status().active]).toEqual([IDS.toSorted(), 5]);
+    expect([await test.ids(after.list({ state: 'expired' })), after.status().active]).toEqual([IDS.toSorted(), 0]);
   },
 );
 

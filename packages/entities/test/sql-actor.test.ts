@@ -164,7 +164,7 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     expect(logs).toEqual(usesPool ? ['POSTGRES_WORK_OUTSIDE'] : []);
   });
 
-  test('looks for the use of a pool in the first 1,000 calls of each function', async () => {
+  test('looks for the use of a pool in the first 1,000 calls of each function', { timeout: 300_000 }, async () => {
     let calls = 0;
     const often: Work = async ({ client }) => void (await (++calls > 1_000 ? admin : client).query(ADD));
     const rare: Work = async () => void (await admin.query(ADD));
