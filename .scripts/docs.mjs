@@ -9,9 +9,6 @@ import { specificationNames } from '../packages/workbench/dist/load/specificatio
 const { check } = parseArgs({ options: { check: { type: 'boolean', default: false } } }).values;
 const machines = new URL('../machines/', import.meta.url);
 
-/** A protocol with at most this many types of messages needs no table of them. */
-const FEW_MESSAGES = 4;
-
 const overview = await readFile(new URL('README.md', machines), 'utf8');
 
 let stale = 0;
@@ -23,23 +20,21 @@ for (const name of specificationNames()) {
     ...Object.entries(specification.charts ?? {}),
   ]);
   const messages = messageTable(await readFile(new URL('messages.ts', folder), 'utf8'));
-  const required = messages.split('\n').length - 2 > FEW_MESSAGES ? [/^chart /, /^messages$/] : [/^chart /];
-  checkListed(name, await write(new URL('README.md', folder), { ...all, messages }, required));
+  checkListed(name, await write(new URL('README.md', folder), { ...all, messages }));
 }
 if (check && stale > 0) process.exitCode = 1;
 
 /**
  * Fills each `<!-- generated: PART, … -->` block of a readme (with `--check`, reports that one is stale), and returns
- * the new text. A readme chooses its parts, but must have one for each pattern of `required`.
+ * the new text. A readme chooses its parts, but must have a chart.
  */
-async function write(readme, parts, required) {
+async function write(readme, parts) {
   const before = await readFile(readme, 'utf8').catch(() => {
     throw new Error(`${readme.pathname} is missing; machines/ADD-A-PROTOCOL.md says what belongs in it`);
   });
   const blocks = /(<!-- generated: ([^,]+), [^>]*-->)[\s\S]*?(<!-- \/generated -->)/g;
   const shown = [...before.matchAll(blocks)].map(([, , part]) => part);
-  const missing = required.find((pattern) => !shown.some((part) => pattern.test(part)));
-  if (missing) throw new Error(`${readme.pathname} has no place for a generated part that matches ${missing}`);
+  if (!shown.some((part) => part.startsWith('chart '))) throw new Error(`${readme.pathname} has no place for a chart`);
   const after = before.replace(blocks, (_, open, part, close) => {
     if (!parts[part]) throw new Error(`${readme.pathname}: "${part}" is none of ${Object.keys(parts).join(', ')}`);
     return `${open}\n${parts[part]}\n${close}`;

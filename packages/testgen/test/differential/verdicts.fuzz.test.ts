@@ -9,11 +9,11 @@ import { LAYOUTS, randomDeployment } from './deployed/plan.ts';
 import { NOISES, TEMPLATES } from './flows.ts';
 import { compareGrowth, randomGrowth } from './growing.ts';
 import { subjectOf } from './machine.ts';
+import { compareNames, randomNames } from './names.ts';
 import { narrowPlan, READERS } from './narrow-plan.ts';
 import { type Edge, Oracle } from './oracle.ts';
 import { PAYLOADS } from './payloads.ts';
 import { FEATURES, OPTIONS, type Plan, randomPlan, sourceOf } from './plan.ts';
-import { compareNames, randomNames } from './names.ts';
 import { RULES } from './rules.ts';
 import { compareSpellings, ROLES, randomSpellings } from './spellings.ts';
 
