@@ -150,15 +150,19 @@ export function rejectUnknownPayloads(
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
-  for (const type of Object.keys(events))
-    if (!descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) throw unknown(`event "${type}"`, handled);
+  const maySpawn = family.some(spawns);
+  for (const type of Object.keys(events)) {
+    if (descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) continue;
+    // A spawned machine that `actors` does not list may handle the event.
+    if (!maySpawn || misspeltName(type, handled)) throw unknown(`event "${type}"`, handled);
+  }
   const names = family.flatMap((member) => [
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),
     ...Object.keys(member.implementations.actors),
   ]);
   warnOfMisspeltKeys('cases.schemas.events', schemas?.events, descriptors);
   warnOfMisspeltKeys('cases.schemas.actors', schemas?.actors, names);
-  if (family.some(spawns)) {
+  if (maySpawn) {
     const ids = Object.entries(actors).filter(([id]) => !/\d$/.test(id));
     return warnOfMisspeltKeys('cases.actors', Object.fromEntries(ids), names);
   }

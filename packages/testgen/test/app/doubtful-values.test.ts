@@ -141,3 +141,13 @@ it('takes a text for a guess if the step with a key of its table has to be left 
     (await searchMachine(machine, { cases: typed({ GO: objectOf({ name: 'string' }) }) as never })).failures,
   ).toEqual([]);
 });
+
+it('takes cases for the event of a spawned machine that no "actors" lists, and still refuses a misspelt one', async () => {
+  const child = createMachine({ on: { PLACE: { actions: assign(({ event }: Args) => ({ x: event.at.x })) } } });
+  const context = ({ spawn }: Args) => ({ child: spawn(child, { id: 'child' }) });
+  const machine = createMachine({ context, on: { FINISH: {} } });
+  const outcomeWith = (events: object) => outcomeOf(machine, { cases: { events } });
+  expect(await outcomeWith({ PLACE: [{ at: { x: 1 } }] })).toBe('holds');
+  expect(await outcomeWith({ PLACE: [{ at: null }] })).toBe('violated');
+  await expect(outcomeWith({ FINSIH: [] })).rejects.toMatchObject({ code: 'PAYLOAD_UNKNOWN' });
+});
