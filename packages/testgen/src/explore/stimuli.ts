@@ -1,9 +1,10 @@
 import { sendStepsOf } from '../steps/step.ts';
-import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
+import type { ActorView, Payloads, PendingStimulus, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { distinctByValue, orderedKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { toPureStepInput } from '../world/subject.ts';
+import { dueEventOf } from '../world/world.ts';
 import { CHILD_FAILURE_EVENT_TYPE, type DirectChildEvents } from './direct.ts';
 
 /** Receives the number of values available for an event type, or for an actor result such as `done pay`. */
@@ -16,11 +17,19 @@ export function stimuliFor(
   limit: number,
   choice: string | PendingStimulus,
 ): readonly Stimulus[] {
-  if (typeof choice === 'string') return sendStepsOf(payloads, payloads.events(choice, world, limit), world);
+  const to = dueEventOf(world)?.path;
+  const child = to && world.actors.find(({ path }) => path === to);
+  if (typeof choice === 'string')
+    return child
+      ? sendsToChild(payloads, world, limit, child, choice)
+      : sendStepsOf(payloads, payloads.events(choice, world, limit), world);
   if (choice.kind === 'wait') return [{ wait: choice.ms }];
   const { kind, actor } = choice;
   return payloads.values(kind, actor, world, limit).map((value) => stimulusOf(kind, actor.path, value));
 }
+
+const sendsToChild = (payloads: Payloads, world: SubjectState, limit: number, child: ActorView, type: string) =>
+  sendStepsOf(payloads, payloads.events(type, world, limit, child), child).map((step) => ({ ...step, to: child.path }));
 
 /** Returns the stimuli that are possible in a state. */
 export function possibleStimuli(
@@ -76,9 +85,7 @@ export function directStimuliOf(
     const types = subject.accepts(world, to).filter((type) => wanted.has(type));
     const errors = wanted.has(CHILD_FAILURE_EVENT_TYPE) ? payloads.values('fail', actor, world, limit) : [];
     return withGuardVariants(subject, world, [
-      ...types
-        .flatMap((type) => sendStepsOf(payloads, payloads.events(type, world, limit, actor), actor))
-        .map((step) => ({ ...step, to })),
+      ...types.flatMap((type) => sendsToChild(payloads, world, limit, actor, type)),
       ...errors.map((error) => stimulusOf('fail', to, error)),
     ]);
   });

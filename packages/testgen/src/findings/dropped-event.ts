@@ -5,7 +5,7 @@ import { isSameValue } from '../app/search/describe.ts';
 import { wordsOf } from '../payloads/names.ts';
 import type { AppStep } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';
-import { typesTaken } from '../world/subject.ts';
+import { typesTaken } from '../world/unhandled.ts';
 import { listNames, type PromiseProbe, type Suspicion, transitionsOf } from './probe.ts';
 
 /** The names of events sent while a user types or picks. A page usually disables its commands, but not its inputs. */

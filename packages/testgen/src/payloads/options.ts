@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
 import {
   checkOptions,
+  contextFactoryOf,
   fitsDescriptor,
   functionsOf,
   invocationsOf,
@@ -36,7 +37,10 @@ export interface PayloadOptions {
   readonly inputs?: ValueSource;
   /** Payloads by event type, with or without their `type`. */
   readonly events?: Readonly<Record<string, ValueSource>>;
-  /** The types of the events with which every run begins, in this order. They may come again later. */
+  /**
+   * The types of the events with which every run begins, in this order. They may come again later.
+   * One that only a child machine handles comes as soon as such a child has started.
+   */
   readonly firstEvents?: readonly string[];
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
   readonly callers?: readonly unknown[];
@@ -146,12 +150,12 @@ export function rejectUnknownPayloads(
   machine: AnyStateMachine,
   { events = {}, actors = {}, schemas, firstEvents = [] }: PayloadOptions,
 ): void {
-  checkFirstEvents(machine, firstEvents, events);
+  checkFirstEvents(firstEvents, events);
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
   const maySpawn = family.some(spawns);
-  for (const type of Object.keys(events)) {
+  for (const type of [...Object.keys(events), ...firstEvents]) {
     if (descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) continue;
     // A spawned machine that `actors` does not list may handle the event.
     if (!maySpawn || misspeltName(type, handled)) throw unknown(`event "${type}"`, handled);
@@ -170,16 +174,12 @@ export function rejectUnknownPayloads(
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);
 }
 
-function checkFirstEvents(machine: AnyStateMachine, types: readonly string[], events: object): void {
-  if (!Array.isArray(types) || types.some((type) => typeof type !== 'string'))
+function checkFirstEvents(types: readonly string[], events: object): void {
+  if (!Array.isArray(types) || types.some((type) => typeof type !== 'string' || type.endsWith('*')))
     throw new SynodError('PAYLOAD_INVALID', '"firstEvents" must be a list of event types, such as ["INIT"].');
-  const handled = eventDescriptorsOf(machine).filter((each) => !each.startsWith('xstate.'));
-  for (const type of types) {
-    if (type.endsWith('*') || !handled.some((descriptor) => fitsDescriptor(type, descriptor)))
-      throw unknown(`the first event "${type}"`, handled);
+  for (const type of types)
     if ([type, 'length'].reduce(tryReadProperty, events) === 0)
       throw new SynodError('PAYLOAD_INVALID', `The first event "${type}" has an empty list of cases; give it one.`);
-  }
 }
 
 function warnOfMisspeltKeys(owner: string, given: object | undefined, known: readonly string[]): void {
@@ -191,7 +191,9 @@ function warnOfMisspeltKeys(owner: string, given: object | undefined, known: rea
 /** Whether a machine may spawn actors, by an action or within a function. */
 const spawns = (machine: AnyStateMachine): boolean =>
   allActionsOf(machine).some((action) => tryReadProperty(action, 'type') === 'xstate.spawnChild') ||
-  functionsOf(machine).some(({ fn }) => /spawn/.test(Function.prototype.toString.call(fn)));
+  [contextFactoryOf(machine), ...functionsOf(machine).map(({ fn }) => fn)].some(
+    (fn) => fn && /spawn/.test(Function.prototype.toString.call(fn)),
+  );
 
 const unknown = (what: string, known: readonly string[]): SynodError =>
   new SynodError(

@@ -6,13 +6,13 @@ import {
   isRunning,
   type PureActorRef,
   type PureActorState,
-  type PureStepResult,
 } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { hiddenPartsOf } from '../code/captured.ts';
 import { ValueInterner } from '../values/interner.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { type Selection, ValueKeys, WHOLE_VALUE } from '../values/value-keys.ts';
+import { type DueEvent, keyOfDueEvents } from './first-events.ts';
 import { maskedContextOf } from './masked.ts';
 
 /** Selects the part of a machine's context to include in a key. Undefined selects all of it. */
@@ -30,10 +30,7 @@ interface KeyOptions {
 }
 
 /** The state of a machine, with the first events of the cases that its run has yet to take. */
-export type OpenState = ActorTreeState & { readonly due?: readonly string[] };
-
-export const withDue = (result: PureStepResult, due: OpenState['due']): PureStepResult =>
-  due ? { ...result, world: { ...result.world, due } as OpenState } : result;
+export type OpenState = ActorTreeState & { readonly due?: readonly DueEvent[] };
 
 const NO_HISTORY: AnyMachineSnapshot['historyValue'] = {};
 
@@ -68,7 +65,7 @@ export class StateKeys {
   of(state: OpenState): string {
     const { actors, timers, due } = state;
     const included: PureActorState[] = [];
-    let text = due?.length ? `${due.length} due` : '';
+    let text = due ? keyOfDueEvents(due) : '';
     for (const actor of actors.values()) {
       const part = this.#actor(actor, actors);
       if (part !== '') included.push(actor);

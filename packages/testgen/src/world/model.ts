@@ -30,8 +30,9 @@ import { splitInput, withGuards } from '../values/guarded-input.ts';
 import { entryOf } from '../values/memoize.ts';
 import { internFunction } from '../values/refs.ts';
 import { DeterminismCheck } from './determinism.ts';
+import { canStillArrive, newDueEvents } from './first-events.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
-import { StateKeys, withDue } from './key.ts';
+import { type OpenState, StateKeys } from './key.ts';
 import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -55,7 +56,7 @@ interface ModelOptions {
   readonly constants?: readonly object[];
   /** As for `StateKeys`. */
   readonly reachesReplaced?: boolean;
-  /** The events with which each run begins, unless it has a starting point. `App` keeps its own list. */
+  /** As in the cases. They do not apply to a starting point. `App` keeps its own list. */
   readonly firstEvents?: readonly string[] | undefined;
 }
 
@@ -279,12 +280,20 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     const [action, now] = [this.prepare(input), input.atMs];
     if (action.kind === 'start') {
       const start = splitInput(action.input);
-      return withDue(this.#pure.start(start.input, now, start.from), start.from ? undefined : this.options.firstEvents);
+      const result = this.#pure.start(start.input, now, start.from);
+      return start.from ? result : this.#withDue(undefined, result);
     }
     const { open } = before as LazySubjectState;
     // With the same object, a step that changes nothing returns the same state, whose keys are known.
     const isSame = now === undefined || (now === open.now && !input.draw && !this.#repeats.hasTwins);
     const result = this.#pure.step(isSame ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
-    return withDue(result, open.due?.length ? open.due.slice(1) : undefined);
+    return this.#withDue(open, result);
+  }
+
+  #withDue(before: OpenState | undefined, result: PureStepResult): PureStepResult {
+    const { world } = result;
+    const all = [...(before?.due?.slice(1) ?? []), ...newDueEvents(this.options.firstEvents, before, world)];
+    if (all.length === 0 && !before?.due?.length) return result;
+    return { ...result, world: { ...world, due: all.filter((each) => canStillArrive(each, world)) } as OpenState };
   }
 }

@@ -14,9 +14,9 @@ import type { Payloads, PendingStimulus, SubjectState, TestSubject } from '../st
 import type { ActorPath, Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
-import { memoizeWeak } from '../values/memoize.ts';
 import { MachineModel } from './model.ts';
 import { runningDescendants } from './observe.ts';
+import { typesTaken } from './unhandled.ts';
 import { dueEventOf, isInTurn, type LazySubjectState } from './world.ts';
 
 /**
@@ -70,7 +70,7 @@ function subjectOf(model: MachineModel): TestSubject {
     },
     step: (world, stimulus) => {
       if (isInTurn(world, stimulus)) return model.take(world as LazySubjectState, inputOf(stimulus));
-      throw new SynodError('EVENT_INVALID', `The cases say that ${dueEventOf(world)} comes first.`);
+      throw new SynodError('EVENT_INVALID', `The cases say that ${dueEventOf(world)?.type} comes first.`);
     },
     ...(model.hasGuardStubs && variants),
     pending,
@@ -130,18 +130,12 @@ const isWatched = (open: ActorTreeState, path: ActorPath): boolean =>
 /** Returns the event descriptors of the active states in document order, except XState's own (`xstate.*`). */
 function accepts(world: SubjectState, actor: ActorPath = ''): readonly string[] {
   const { open } = world as LazySubjectState;
-  if (open.due?.length) return actor === '' ? open.due.slice(0, 1) : [];
+  const due = dueEventOf(world);
+  if (due) return actor === '' ? [due.type] : [];
   const snapshot =
     actor === '' ? snapshotOf(open) : runningDescendants(open).find(({ path }) => path === actor)?.snapshot;
   return snapshot ? typesTaken(activeStates(snapshot)) : [];
 }
-
-/** Memoised, because many snapshots share their list of active states. */
-export const typesTaken = memoizeWeak((states: ReturnType<typeof activeStates>): readonly string[] => {
-  const inOrder = [...states].sort((a, b) => a.order - b.order);
-  const types = inOrder.flatMap((node) => [...node.transitions.keys()]);
-  return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));
-});
 
 /** The charts of the machine and of those that it invokes, by path. */
 function chartsOf(machine: AnyStateMachine): ReadonlyMap<ActorPath, Chart> {

@@ -4,7 +4,6 @@ import { fitsDescriptor } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { flattenStates } from '../targets/chart-index.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { typesTaken } from './subject.ts';
 
 type States = ReturnType<typeof activeStates>;
 
@@ -12,6 +11,13 @@ type States = ReturnType<typeof activeStates>;
 export const eventDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
   const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
   return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
+});
+
+/** Memoised, because many snapshots share their list of active states. */
+export const typesTaken = memoizeWeak((states: States): readonly string[] => {
+  const inOrder = [...states].sort((a, b) => a.order - b.order);
+  const types = inOrder.flatMap((node) => [...node.transitions.keys()]);
+  return [...new Set(types)].filter((type) => !type.startsWith('xstate.'));
 });
 
 /** Returns the event descriptors of a machine for which none of its active states has a handler. */

@@ -11,18 +11,19 @@ import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { withActorPaths } from '../values/refs.ts';
+import { type DueEvent, isStepOf } from './first-events.ts';
 import type { OpenState, StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
 
-/** Returns the type of the event that must come next, if the run has not taken all its first events. */
-export const dueEventOf = (world: SubjectState): string | undefined =>
+/** Returns the first event that must come next. */
+export const dueEventOf = (world: SubjectState): DueEvent | undefined =>
   (world as Partial<LazySubjectState>).open?.due?.[0];
 
 /** Whether the first events allow a step. */
 export function isInTurn(world: SubjectState, step: Stimulus): boolean {
   const due = dueEventOf(world);
-  return due === undefined || ('send' in step && !step.to && step.send.type === due);
+  return due === undefined || isStepOf(due, step);
 }
 
 // These classes compute their fields lazily: most states that a search reaches are duplicates,

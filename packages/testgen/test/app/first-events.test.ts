@@ -1,10 +1,12 @@
 /** @module-tag slow */
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine, fromPromise } from 'xstate';
+import { assign, createMachine, fromPromise, setup, spawnChild } from 'xstate';
 import { searchMachine } from '../../src/check/check.ts';
 import { generateTests } from '../../src/generate/generate.ts';
 import { mutationScore } from '../../src/mutation/score.ts';
 import { createPayloads } from '../../src/payloads/create.ts';
+import { machineAdapter } from '../../src/play/machine-adapter.ts';
+import { play } from '../../src/play/play.ts';
 import { explore } from '../../src/random/explore.ts';
 import { COVERAGE_KINDS } from '../../src/targets/target.ts';
 
@@ -102,5 +104,74 @@ describe('firstEvents', () => {
     [{ firstEvents: ['INIT'], events: { INIT: [] } }, 'PAYLOAD_INVALID'],
   ])('refuses %o', (given, code) => {
     expect(() => createPayloads(page, given)).toThrow(expect.objectContaining({ code }));
+  });
+});
+
+describe('a first event that only a child handles', () => {
+  /** Its component sends MOUNT and SIZE when it appears. */
+  const sprite = createMachine({
+    types: { context: {} as { node?: { x: number }; size?: { width: number }; left: number } },
+    id: 'sprite',
+    context: { left: 0 },
+    initial: 'hidden',
+    on: { MOUNT: { actions: assign({ node: { x: 1 } }) }, SIZE: { actions: assign({ size: { width: 1 } }) } },
+    states: {
+      hidden: { after: { 100: 'moving' } },
+      moving: {
+        entry: assign({
+          left: ({ context }) => (context.node as { x: number }).x + (context.size as { width: number }).width,
+        }),
+      },
+    },
+  });
+  const stage = setup({ actors: { sprite } }).createMachine({
+    id: 'stage',
+    initial: 'empty',
+    states: {
+      empty: {
+        on: {
+          ADD: { target: 'full', actions: [spawnChild('sprite', { id: 'a' }), spawnChild('sprite', { id: 'b' })] },
+        },
+      },
+      full: { after: { 200: 'over' } },
+      over: {},
+    },
+  });
+  const both = { firstEvents: ['MOUNT', 'SIZE'] };
+  const sentIn = (steps: readonly object[]) =>
+    steps.slice(0, 5).map(({ send, to }: { send?: { type: string }; to?: string }) => `${send?.type} ${to ?? ''}`);
+  const BEGINNING = ['ADD ', 'MOUNT a', 'MOUNT b', 'SIZE a', 'SIZE b'];
+
+  it.each([
+    [undefined, 'MOUNT sets "node". If your app always sends it first, add firstEvents: ["MOUNT"] to the cases.'],
+    [['MOUNT'], 'SIZE sets "size". If your app always sends it first, add it to "firstEvents".'],
+  ])('is named by a finding, with the first events %j', async (given, note) => {
+    const { failures } = await searchMachine(stage, { cases: given ? { firstEvents: given } : {} });
+    expect(failures.flatMap(({ story }) => story.flat())).toContain(note);
+  });
+
+  it.each([{}, { seeds: { from: 1, to: 9 } }, { maxEvents: 1 }])(
+    'comes to each child in a check with %o',
+    async (options) => {
+      const result = await searchMachine(stage, { ...options, cases: both });
+      expect([result.failures, result.unreached]).toEqual([[], []]);
+    },
+  );
+
+  it('stays in the shrunk run of a property', async () => {
+    const neverOver = {
+      name: 'Never over',
+      kind: 'always',
+      holds: ({ value }: { value: unknown }) => value !== 'over',
+    } as const;
+    const { failures } = await explore(stage, { values: both, properties: [neverOver], runs: 20 });
+    expect(failures.map(({ steps }) => sentIn(steps))).toEqual([BEGINNING]);
+  });
+
+  it('is sent by generated tests', async () => {
+    const { tests, thrown } = generateTests(stage, { payloads: createPayloads(stage, both) });
+    expect(thrown).toEqual([]);
+    expect(tests.map(({ steps }) => sentIn(steps))).toContainEqual(BEGINNING);
+    for (const test of tests) await play(machineAdapter(stage), test);
   });
 });

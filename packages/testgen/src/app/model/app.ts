@@ -9,6 +9,7 @@ import { constantsComparedIn } from '../../summary/used.ts';
 import { ValueInterner } from '../../values/interner.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { ValueKeys } from '../../values/value-keys.ts';
+import { keyOfDueEvents } from '../../world/first-events.ts';
 import { eventDescriptorsOf } from '../../world/unhandled.ts';
 import type { Budget } from '../../world/work.ts';
 import { Assumptions } from './assumptions.ts';
@@ -232,7 +233,7 @@ export class App {
         expired.map((token) => tokens.indexOf(token)),
       );
     }
-    if (due.length > 0) parts.push(`d${due.length}`);
+    if (due.length > 0) parts.push(keyOfDueEvents(due));
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
     for (const { open } of worlds.values())

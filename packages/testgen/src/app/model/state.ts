@@ -4,6 +4,7 @@ import type { RunNode } from '../../explore/search.ts';
 import type { AwaitedProperties } from '../../properties/monitor.ts';
 import type { MachineViolation } from '../../properties/property.ts';
 import type { AppStep } from '../../steps/app-step.ts';
+import type { DueEvent } from '../../world/first-events.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import type { AppMember, MemberInput } from './member.ts';
 import type { PromiseFake } from './options.ts';
@@ -54,7 +55,7 @@ export interface AppState {
   /** The steps that have led here. They are no part of the state's key. */
   readonly run: RunNode<AppStep>;
   /** The first events of the cases that the run has yet to take. No other step is possible until then. */
-  readonly due: readonly { readonly member: AppMember; readonly type: string }[];
+  readonly due: readonly (DueEvent & { readonly member: AppMember })[];
   readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
   readonly calls: readonly FakeCall[];
   readonly sends: readonly CallbackSend[];

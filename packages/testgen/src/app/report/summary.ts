@@ -160,7 +160,7 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
       const run = followSteps(app, input, steps);
       const place = userPlaceOf(lastOf(run).members.find(({ failure }) => failure)?.thrown);
       const first = missedEventOf(app, violation, run);
-      if (first) return `${first.type} ${first.field}`;
+      if (first) return first.type;
       return place ? `${place} ${describeError(errorAtEndOf(run))}` : violationKey(violation);
     },
   );

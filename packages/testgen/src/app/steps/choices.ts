@@ -17,8 +17,7 @@ import { asRecord } from '../../values/as-record.ts';
 import { valueText } from '../../values/cycles.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { withActorPaths } from '../../values/refs.ts';
-import { typesTaken } from '../../world/subject.ts';
-import { eventDescriptorsOf, hasEventless, typesUnhandled } from '../../world/unhandled.ts';
+import { eventDescriptorsOf, hasEventless, typesTaken, typesUnhandled } from '../../world/unhandled.ts';
 import { addOverhead, OVERHEAD } from '../../world/work.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import type { App } from '../model/app.ts';
@@ -80,11 +79,18 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
   return choices;
 }
 
-function firstStepsOf(app: App, state: AppState, { member, type }: AppState['due'][number]): readonly AppStep[] {
+function firstStepsOf(
+  app: App,
+  state: AppState,
+  { member, ref, path, type }: AppState['due'][number],
+): readonly AppStep[] {
   const world = state.worlds.get(member);
-  const actor = world && activeActorsOf(world)[0];
+  const namesakes = world ? activeActorsOf(world).filter((each) => each.path === path) : [];
+  const actor = namesakes.find((each) => each.ref === ref);
+  if (!world || !actor) return [];
   app.assumptions.add('events', 'Events that come first in each run', type);
-  return actor ? sendStepsOf(member, eventsFor({ app, state, member, world, actor }, type, actor), actor.snapshot) : [];
+  const steps = sendStepsOf(member, eventsFor({ app, state, member, world, actor }, type, actor), actor.snapshot);
+  return steps.map((step) => placeStep({ ...step, ...(path && { to: path }) }, member, namesakes.indexOf(actor)));
 }
 
 export const allChoices = (app: App, state: AppState): readonly AppStep[] =>

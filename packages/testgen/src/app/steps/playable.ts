@@ -2,7 +2,7 @@ import { activeStates, type PureActorState } from '@synod/statechart/internal';
 import { ACTOR_RESULT_EVENTS } from '../../payloads/options.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { sendStepsOf } from '../../steps/step.ts';
-import { typesTaken } from '../../world/subject.ts';
+import { typesTaken } from '../../world/unhandled.ts';
 import type { App } from '../model/app.ts';
 import { activeActorsOf, parentIn } from '../model/member.ts';
 import type { AppState } from '../model/state.ts';

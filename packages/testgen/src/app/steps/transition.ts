@@ -5,6 +5,7 @@ import { type AppStep, isEventStep } from '../../steps/app-step.ts';
 import type { Stimulus } from '../../steps/test-case.ts';
 import { valueText } from '../../values/cycles.ts';
 import { withActorPaths } from '../../values/refs.ts';
+import { canStillArrive, isStepOf, newDueEvents } from '../../world/first-events.ts';
 import { toPureStepInput } from '../../world/subject.ts';
 import { addWork, WORK } from '../../world/work.ts';
 import type { App } from '../model/app.ts';
@@ -39,16 +40,13 @@ interface StepPlan {
 
 export function startApp(app: App, input: unknown): AppTransition {
   const empty = { worlds: new Map(), calls: [], sends: [], messages: [], down: [], expired: [], awaited: new Map() };
-  const due = [...app.inputs.keys()].flatMap((member) =>
-    (member.payloads.options?.firstEvents ?? []).map((type) => ({ member, type })),
-  );
   const state = {
     ...empty,
-    due,
+    due: [],
     zone: TimeZone.initial,
     input,
     shared: app.options.shared,
-    left: { ...app.limits, events: app.limits.events + due.length },
+    left: app.limits,
     run: { parent: undefined, step: undefined },
     past: NO_PAST,
   };
@@ -78,7 +76,6 @@ export function takeAppStep(app: App, state: AppState, step: AppStep): AppTransi
   if (!plan || !zone) return undefined;
   const draft = new AppDraft(app, { ...state, zone });
   if (isEventStep(step)) draft.spend('events');
-  if (state.due.length > 0) draft.state.due = state.due.slice(1);
   plan.apply?.(draft);
   if (app.time.pinsReadings && VirtualEnvironment.clockReads > draft.clockReads)
     draft.state.zone = draft.state.zone.atEarliest();
@@ -95,6 +92,10 @@ function finish(
   const { state, members, isFatal } = draft;
   const violations = draft.violations.filter(({ kind }) => !app.options.ignore?.includes(kind as 'error'));
   if (!isFatal) {
+    state.due = dueAfter(app, before, state);
+    // First events do not count towards the limit.
+    const added = state.due.length - before.due.slice(1).length;
+    if (added !== 0) state.left = { ...state.left, events: state.left.events + added };
     const judged = judgeStep(app, before, state, step);
     violations.push(...judged.violations);
     state.awaited = judged.awaited;
@@ -122,6 +123,18 @@ function finish(
   return taken;
 }
 
+/** A machine that only a message creates gets no first events. */
+function dueAfter(app: App, before: AppState, { worlds, down }: AppState): AppState['due'] {
+  const due = before.due.slice(1);
+  for (const member of app.inputs.keys()) {
+    const [was, world] = [before.worlds.get(member), worlds.get(member)];
+    if (!world || down.includes(member.node)) continue;
+    const added = newDueEvents(member.payloads.options?.firstEvents, was?.open, world.open);
+    for (const each of added) due.push({ ...each, member });
+  }
+  return due.filter((each) => canStillArrive(each, worlds.get(each.member)?.open));
+}
+
 function deadlinesOf({ worlds, awaited, down, expired }: AppState, lateMs = 0): readonly Deadline[] {
   const deadlines: Deadline[] = [];
   for (const [{ name, node, isDurable }, { open, status }] of worlds) {
@@ -147,11 +160,8 @@ export function inputOfStep(app: App, state: AppState, step: AppStep): MemberInp
 /** Finds the actor, timer, call or message that a step names. Returns undefined if there is none. */
 function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefined {
   const [due] = state.due;
-  if (
-    due &&
-    !('send' in step && !step.to && step.send.type === due.type && (step.on ?? app.main.name) === due.member.name)
-  )
-    return undefined;
+  const receiver = ('on' in step ? step.on : undefined) ?? app.main.name;
+  if (due && !(isStepOf(due, step) && receiver === due.member.name)) return undefined;
   if ('wait' in step) return { timing: { afterMs: step.wait } };
   if ('overdue' in step) {
     const fires = state.zone.indexOf(app.properties.find(({ name }) => name === step.overdue));
@@ -163,7 +173,7 @@ function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefine
       : undefined;
   if ('restart' in step)
     return state.down.includes(step.restart) ? { apply: (draft) => draft.restartNode(step.restart) } : undefined;
-  const member = app.members.get(step.on ?? app.main.name);
+  const member = app.members.get(receiver);
   if (!member) return undefined;
   if ('from' in step) return planMessage(app, state, member, step);
   if ('fire' in step) return planTimer(state, member, step);
