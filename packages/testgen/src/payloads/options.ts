@@ -143,7 +143,8 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
 
 /**
  * Rejects values for events and actors that the machine does not have, which are probably typos. Several machines may
- * share schemas, and spawned actors may have any id, so these get a warning if they resemble a known name.
+ * share schemas, and spawned actors may have any id and event, so these get a warning if they resemble a
+ * known name.
  * @throws SynodError `PAYLOAD_UNKNOWN`.
  */
 export function rejectUnknownPayloads(
@@ -155,10 +156,11 @@ export function rejectUnknownPayloads(
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
   const maySpawn = family.some(spawns);
-  for (const type of [...Object.keys(events), ...firstEvents]) {
-    if (descriptors.some((descriptor) => fitsDescriptor(type, descriptor))) continue;
-    // A spawned machine that `actors` does not list may handle the event.
-    if (!maySpawn || misspeltName(type, handled)) throw unknown(`event "${type}"`, handled);
+  const types = [...Object.keys(events), ...firstEvents];
+  const unhandled = types.find((type) => !descriptors.some((descriptor) => fitsDescriptor(type, descriptor)));
+  if (unhandled !== undefined) {
+    if (!maySpawn) throw unknown(`event "${unhandled}"`, handled);
+    warnOfMisspeltKeys('cases.events', Object.fromEntries(types.map((type) => [type, []])), handled);
   }
   const names = family.flatMap((member) => [
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
 import { z } from 'zod';
 import { searchMachine } from '../../src/index.ts';
@@ -142,12 +142,15 @@ it('takes a text for a guess if the step with a key of its table has to be left 
   ).toEqual([]);
 });
 
-it('takes cases for the event of a spawned machine that no "actors" lists, and still refuses a misspelt one', async () => {
+it('takes cases for the event of a spawned machine that no "actors" lists, and warns of a misspelt one', async () => {
   const child = createMachine({ on: { PLACE: { actions: assign(({ event }: Args) => ({ x: event.at.x })) } } });
   const context = ({ spawn }: Args) => ({ child: spawn(child, { id: 'child' }) });
   const machine = createMachine({ context, on: { FINISH: {} } });
   const outcomeWith = (events: object) => outcomeOf(machine, { cases: { events } });
   expect(await outcomeWith({ PLACE: [{ at: { x: 1 } }] })).toBe('holds');
   expect(await outcomeWith({ PLACE: [{ at: null }] })).toBe('violated');
-  await expect(outcomeWith({ FINSIH: [] })).rejects.toMatchObject({ code: 'PAYLOAD_UNKNOWN' });
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await outcomeWith({ FINSIH: [] });
+  expect(warn.mock.calls.join()).toContain('the closest name is "FINISH"');
 });

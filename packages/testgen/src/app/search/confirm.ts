@@ -77,6 +77,8 @@ export function confirmSuspect(app: App, { violation, input, steps, isStuck, see
       ...reportOf(run),
       ...(seed !== undefined && { seed }),
     };
-  app.gaps.add(`A run seemed to violate "${violation.property}", but XState did not repeat it.`);
+  app.gaps.add(
+    `A run seemed to violate "${violation.property}", but XState did not repeat it. A listener of subscribe or on can cause this, because the check calls none.`,
+  );
   return undefined;
 }
