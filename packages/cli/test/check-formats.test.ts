@@ -17,6 +17,10 @@ const closed = (target: string) =>
   TRY: { guard: ({ context }) => context.isOpen, target: '${target}' } } }, ${target === 'b' ? '' : 'c: {}'} } }`);
 const CRASHES = moduleOf(`{ context: { link: null }, on: { OPEN: { actions: assign({ link: {} }) },
   CLOSE: { actions: ({ context }) => context.link.close() } } }`);
+const TWICE = moduleOf(
+  `{ on: { GO: {} }, invoke: [{ src: door() }, { src: door() }] }`,
+  `function door() { return createMachine({ id: 'door', initial: 'a', states: { a: {}, lost: {} } }); }`,
+);
 
 function run(folder: string, args: readonly string[], env = {}) {
   const prelude = `data:text/javascript,Object.assign(process.env,${JSON.stringify(env)})`;
@@ -50,6 +54,7 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
     [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: No run passed the guard of "a → b on TRY.*".$/],
     [closed('c'), [], 0, /^a.mjs:3: warning: No run passed the guard of "a → c .*", or reached door.c behind it.$/],
     [closed('c'), ['--max-events', '1'], 0, /^$/],
+    [TWICE, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
     [CRASHES, [], 0, /^a.mjs:3: warning: The action .* context.link, .*$/],
     [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],
   ])('prints only the findings with --lines: case %#', async (text, flags, status, line) => {

@@ -4,6 +4,7 @@ import type { AppResult } from '../app/model/result.ts';
 import { closedGuardsOf } from '../app/report/closed-guards.ts';
 import { stateNodesOf } from '../code/machine-parts.ts';
 import type { ChartPart, SourceLine } from '../load/chart-source.ts';
+import { distinctByValue } from '../values/identity.ts';
 import { partNamedIn } from './place.ts';
 import { listNames } from './probe.ts';
 
@@ -44,5 +45,6 @@ export function omissionsOf(
       ...locate({ state, keys: [] }),
     };
   });
-  return [...gaps, ...guards, ...states];
+  // A factory may have built one machine several times.
+  return distinctByValue([...gaps, ...guards, ...states]);
 }
