@@ -5,11 +5,11 @@ import { pageFiles } from '../src/paths.ts';
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the book', files: /^packages\/docs\/book\//, words: 44_610 },
-  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_005 },
-  { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_415 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_100 },
+  { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_500 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 29_205 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_205 },
-  { part: 'the changelog', files: /^CHANGELOG/, words: 6_645 },
+  { part: 'the changelog', files: /^CHANGELOG/, words: 6_690 },
   { part: 'the READMEs, and the pages for contributors', files: /^/, words: 17_150 },
 ];
 

@@ -9,7 +9,7 @@ import { memoryMb } from './usage.ts';
 /** A case with the medians over all rounds. */
 export interface CaseMedians extends LoadCase {
   readonly results: Partial<Record<DriverName, LoadResult>>;
-  /** This store's throughput divided by etcd's in the same round. */
+  /** This store's throughput divided by etcd's. */
   readonly ratio?: number;
 }
 
@@ -20,7 +20,6 @@ export interface RequestsReport {
 }
 
 interface Sample extends LoadResult {
-  readonly round: number;
   readonly driver: DriverName;
   readonly load: LoadCase;
 }
@@ -43,7 +42,7 @@ export async function measureRequests(
         const measured = await measureLoad(target, load, seconds);
         const errors = measured.errors > 0 ? `, ${measured.errors} errors: ${measured.firstError}` : '';
         plan.progress(`round ${round}, ${driver}: ${loadCaseName(load)}: ${measured.perSecond.toFixed(0)}/s${errors}`);
-        samples.push({ round, driver, load, ...measured });
+        samples.push({ driver, load, ...measured });
       }
     }
     return memoryMb(pids);
@@ -62,15 +61,9 @@ export async function measureRequests(
 function compare(load: LoadCase, samples: readonly Sample[]): CaseMedians {
   const drivers = [...new Set(samples.map(({ driver }) => driver))];
   const of = (driver: DriverName) => samples.filter((sample) => sample.driver === driver);
-  const ratios = of('synod').flatMap(({ round, perSecond }) => {
-    const etcd = of('etcd').find((sample) => sample.round === round);
-    return etcd ? [perSecond / etcd.perSecond] : [];
-  });
-  return {
-    ...load,
-    results: Object.fromEntries(drivers.map((driver) => [driver, middle(of(driver))])),
-    ...(ratios.length > 0 && { ratio: median(ratios) }),
-  };
+  const results: CaseMedians['results'] = Object.fromEntries(drivers.map((driver) => [driver, middle(of(driver))]));
+  const { synod, etcd } = results;
+  return { ...load, results, ...(synod && etcd && { ratio: synod.perSecond / etcd.perSecond }) };
 }
 
 function middle(samples: readonly LoadResult[]): LoadResult {

@@ -36,7 +36,7 @@ export interface ShardsReport {
     readonly load: LoadCase;
     readonly to: Way;
     readonly results: Pair<Pick<LoadResult, 'perSecond' | 'cpuUs' | 'errors'>>;
-    /** The throughput of eight shards divided by that of one; the median over the rounds. */
+    /** The throughput of eight shards divided by that of one. */
     readonly ratio: number;
   }[];
   readonly sharing: Pair<SharedResourceUse>;
@@ -102,10 +102,8 @@ function summary(rounds: readonly Pair<LoadResult>[]): Pick<ShardsReport['cases'
     cpuUs: median(rounds.map((both) => both[at].cpuUs)),
     errors: rounds.reduce((sum, both) => sum + both[at].errors, 0),
   });
-  return {
-    results: [of(0), of(1)],
-    ratio: median(rounds.map(([one, eight]) => eight.perSecond / one.perSecond)),
-  };
+  const [one, eight] = [of(0), of(1)];
+  return { results: [one, eight], ratio: eight.perSecond / one.perSecond };
 }
 
 async function sharingOf(at: 0 | 1, seconds: number): Promise<SharedResourceUse> {
