@@ -182,7 +182,8 @@ const changingCallsAmong = memoizeWeak((calls: readonly RecordedCall[]) => [
 
 /** Whether an object is a client, a socket or the like: it has hidden state or callbacks, or is a sample of one. */
 export const isLive = memoizeWeak((value: object): boolean => {
-  if (value instanceof AbortController) return true;
+  if ([AbortController, process.getBuiltinModule?.('node:events')].some((type) => type && value instanceof type))
+    return true;
   if (isPlain(value) || isChangeable(value)) return isPlainObject(value) && partsOf(value).some(isStub);
   const hides = (part: object) => !isChangeable(part) && (hiddenPartsOf(part) || !isOrdinary(part));
   return [...objectsIn(value)].some((part) => hides(part) || partsOf(part).some(isCallable));
@@ -212,8 +213,8 @@ export function changesIn(context: unknown, fn: Callable, args: Arguments, count
     const key = typeof step === 'string' ? step : ANY_FIELD;
     if (!isData(owner)) return [];
     if (owner === context) return { field: key };
-    // The getters and methods of a class, or of a list, can read any key.
-    const inner = isPlainObject(owner) ? key : ANY_FIELD;
+    // The getters and methods of a class, or of a list, can read any key. Those of a live object are opaque.
+    const inner = isPlainObject(owner) || isLive(owner) ? key : ANY_FIELD;
     const isWithinLive = (field: string) => isLive(owner) || !dataIn(asRecord(context)[field] as object).has(owner);
     return fieldsHolding([owner], context).map((field) => ({ field, key: inner, isLive: isWithinLive(field) }));
   });

@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
+import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, fromCallback, fromPromise } from 'xstate';
 import { type AppProperty, searchMachine } from '../../src/index.ts';
@@ -86,6 +87,7 @@ describe('a skipped action that changes a field within the context', () => {
   it.each<[() => unknown, Code]>([
     [() => new Client(), ({ context }) => context.it.connect()],
     [() => new Sound(), set],
+    [() => new EventEmitter(), ({ context }) => context.it.removeAllListeners()],
   ])('is an assumption within a live object (%#)', async (create, action) => {
     const { verdict, bounds } = await searchMachine(machineWith(create, isBusy, action), { properties });
     expect([verdict, ...bounds].join(' ')).toMatch(/^holds .*taken not to change it/);
@@ -95,6 +97,16 @@ describe('a skipped action that changes a field within the context', () => {
     const ends: AppProperty = { name: 'p', kind: 'eventually', holds: ({ value }) => value === 'b' };
     const machine = machineWith(() => new Sound(), isBusy, set);
     expect((await searchMachine(machine, { properties: [ends] })).verdict).toBe('unknown');
+  });
+
+  it('hides no violation if it sets a part of a live object that nothing reads', async () => {
+    const isOpen: Code = ({ context }) => context.it.isOpen;
+    const machine = createMachine({
+      context: () => ({ it: Object.assign(new Sound(), { isOpen: true }) }),
+      initial: 'a',
+      states: { a: { on: { GO: { guard: isOpen, actions: set, target: 'b' } } }, b: {} },
+    } as never);
+    expect((await searchMachine(machine, { properties })).verdict).toBe('violated');
   });
 
   it.each([() => new Row(), () => ({ isBusy: false, client: new Client() })])('is a gap in data (%#)', async (create) =>
