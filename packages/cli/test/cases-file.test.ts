@@ -234,6 +234,7 @@ describe('synod check --write-cases --from', () => {
       const { code, text } = await synod('check', 'login.mjs', '--write-cases', '--from', 'run');
       expect(code, text).toBe(0);
       expect(read('login.synod-cases.mjs')).not.toMatch(/hunter22|987|abcdefgh|\(secret\)/);
+      expect(read('login.synod-cases.mjs')).toContain('Look for secrets and personal data before you commit');
       const hidden = { password: expect.any(String), cvv: expect.any(Number) };
       expect((await load('login.synod-cases.mjs')).cases).toEqual({
         inputs: [{ site: 'https://ann:stand-in-text@example.com/' }],

@@ -8,6 +8,7 @@ const HEADER = [
   '// Example values for synod check, sim, generate and property. Replace them with values that your app produces.',
   '// A payload with a list gets exactly those values. For any other, Synod infers values.',
 ];
+const RECORDED = '// Some values come from a real run. Look for secrets and personal data before you commit this file.';
 
 export function casesSourceOf(
   entries: readonly CasesEntry[],
@@ -20,7 +21,8 @@ export function casesSourceOf(
     `// firstEvents: ${sourceOf(firstEvents).replaceAll(/\n\s*/g, ' ')},`,
     ...linesOf(entries, 0),
   ];
-  return [...HEADER, ...declarationOf(machine, path), ...indented(body), '};\n'].join('\n');
+  const header = entries.some(({ hasStandIns }) => hasStandIns !== undefined) ? [...HEADER, RECORDED] : HEADER;
+  return [...header, ...declarationOf(machine, path), ...indented(body), '};\n'].join('\n');
 }
 
 const indented = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
@@ -62,5 +64,5 @@ function linesOfEntry(key: string, { path, values, reason, hasStandIns }: CasesE
   const isFlat = shown.length <= 1 && !flat.includes('\n') && flat.length <= 100;
   const lines = isFlat ? [flat] : [`${key}: [`, ...indented(shown.flatMap((each) => `${each},`.split('\n'))), '],'];
   if (reason !== undefined) return [`Left to the check, because ${reason}:`, ...lines].map((line) => `// ${line}`);
-  return hasStandIns ? ['// Secrets, and parts that were not recorded, have stand-ins:', ...lines] : lines;
+  return hasStandIns ? ['// Parts that the recording hides or lacks have stand-ins:', ...lines] : lines;
 }
