@@ -36,13 +36,15 @@ export const withAppOptions = (command: Command): Command =>
       ]),
     );
 
+const NO_MACHINE = 'a protocol, or to a module that exports no machine';
+
 /** Runs `check` or `sim` if the argument names an ordinary machine. Returns false for a protocol. */
 export async function runIfMachine(reference: string, command: Command, output: Output): Promise<boolean> {
   const isApp = await namesMachine(reference);
   const isSim = command.name() === 'sim';
   const allowed = [...MACHINE_ONLY, ...SHARED, ...(isSim ? ['seed', 'seeds'] : [])];
   if (isApp) refuseFlags(command, 'an ordinary machine', (name) => !allowed.includes(name));
-  else refuseFlags(command, 'a protocol', (name) => MACHINE_ONLY.includes(name) || (name === 'draws' && isSim));
+  else refuseFlags(command, NO_MACHINE, (name) => MACHINE_ONLY.includes(name) || (name === 'draws' && isSim));
   if (!isApp) return false;
   const { runAppCheck } = await import('./run.ts');
   process.exitCode = await runAppCheck(reference, command.name(), command.opts(), output);
