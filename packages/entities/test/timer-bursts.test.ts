@@ -2,7 +2,15 @@
 
 import { deadline } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromPromise,
+  sendParent,
+} from 'xstate';
 import { type EntitiesOptions, type EntityTable, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
@@ -162,10 +170,46 @@ describe('an entity that its timer has loaded', () => {
   });
 });
 
-it('keeps an entity in memory after an action, which may still send it an event', async () => {
-  const entry = ({ self }: { self: AnyActorRef }) => void t.sleep(1_000).then(() => self.send({ type: 'PING' }));
-  const { t, plans, create, until } = await site({ calling: { entry } });
-  await create(['a']);
-  await until(DUE + 2_000);
-  expect((await t.settle(plans.get('a').getSnapshot()))?.context.pings).toBe(1);
+describe('an event that the step of a timer sends to its own machine later', () => {
+  type Plan = ReturnType<Awaited<ReturnType<typeof site>>['plans']['get']>;
+  type Code = (args: { self: AnyActorRef }) => object;
+  const pingsAfter = async (wrap: (code: Code) => unknown, meanwhile?: (plan: Plan) => Promise<unknown>) => {
+    const ping = async (self: AnyActorRef) => {
+      await t.sleep(1_000);
+      for (const _ of range(2)) self.send({ type: 'PING' });
+    };
+    const entry = wrap(({ self }) => ({ sending: ping(self) && true }));
+    const { t, plans, create, until } = await site({ calling: { entry } });
+    await create(['a']);
+    await until(DUE + 500);
+    if (meanwhile) await t.settle(meanwhile(plans.get('a')));
+    await until(DUE + 2_000);
+    expect(t.logs).toEqual([]);
+    return (await t.settle(plans.get('a').getSnapshot()))?.context.pings;
+  };
+
+  it.each<[string, (code: Code) => unknown]>([
+    ['a custom action', (code) => (args: never) => void code(args)],
+    ['assign', (code) => assign(code)],
+    ['enqueueActions', (code) => enqueueActions((args) => void code(args))],
+  ])('arrives from %s', async (_, wrap) => expect(await pingsAfter(wrap)).toBe(2));
+
+  it('arrives after a request has loaded the entity again', async () =>
+    expect(await pingsAfter(assign, (plan) => plan.send({ type: 'PING' }))).toBe(3));
+
+  it('does not reach a new entity with the same id', async () => {
+    const replace = (plan: Plan) => plan.delete().then(() => plan.create({ id: 'a', due: DUE + DAY }));
+    expect(await pingsAfter(assign, replace)).toBe(0);
+  });
+
+  it('arrives at a child machine', async () => {
+    const src = createMachine({
+      entry: enqueueActions(({ self }) => void t.sleep(1_000).then(() => self.send({ type: 'GO' }))),
+      on: { GO: { actions: sendParent({ type: 'PING' }) } },
+    });
+    const { t, plans, create, until } = await site({ calling: { invoke: { src } } });
+    await create(['a']);
+    await until(DUE + 2_000);
+    expect((await t.settle(plans.get('a').getSnapshot()))?.context.pings).toBe(1);
+  });
 });
