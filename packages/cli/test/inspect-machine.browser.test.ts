@@ -73,7 +73,9 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
 
   await shows('.machine-check', /“A charged order is paid” is violated.*refunded was never reached/);
   expect(await page.locator('[data-finding=unreached]').getAttribute('data-state')).toBe('checkout.refunded');
-  expect(await page.locator('#finding-1 a').getAttribute('href')).toMatch(/^vscode:.*checkout.ts:39:1$/);
+  await shows('#finding-1', /Nothing leaves the state checkout.paid/);
+  expect(await page.locator('#finding-1 a').getAttribute('href')).toMatch(/^vscode:.*checkout.ts:38:1$/);
+  expect(await page.locator('#finding-2 a').getAttribute('href')).toMatch(/^vscode:.*checkout.ts:39:1$/);
   await page.locator('.finding-badge.violation').click();
   await shows('.machine-headline', /ended in timedOut/);
   await page.getByRole('button', { name: 'Undo' }).click();
@@ -93,7 +95,7 @@ it('plays a machine, marks its findings, follows its saves, and copies tests tha
   save('checkout.ts', fixed);
   await shows('.machine-headline', /Step 3, after 30 s, no longer fits/);
   await page.locator('[data-state="checkout.denied"]').waitFor();
-  await shows('.machine-check', /No rule is violated/);
+  await shows('.machine-check', /^(?!.*is violated).*1 rule broken in a warning below/);
   expect(await outdated.count()).toBe(0);
   expect(complaints).toEqual([]);
 
