@@ -10,7 +10,14 @@ import { type PropertyRead, withReadListener } from '../diagnosis/app-evidence.t
 import { loadMachineRun } from './machine-run.ts';
 import { recordRace } from './race-recording.ts';
 import type { PropertyFile } from './run-file.ts';
-import { blamedRecord, breakingEvent, nodeOfMachine, sourceOfRule, sourcesOfSteps } from './violation-site.ts';
+import {
+  blamedRecord,
+  breakingEvent,
+  errorAtEndOf,
+  nodeOfMachine,
+  sourceOfRule,
+  sourcesOfSteps,
+} from './violation-site.ts';
 
 /**
  * Runs a saved run under XState, and records it for the inspector. Each deployed machine appears as a node.
@@ -67,14 +74,15 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const { property: name, message } = file.broken;
   const reads = ((walked?.sameFailure || failure) && explained[0]) || [];
   const main = [nodeOfMachine(subject.machine.id), ...nodes.keys()].find((node) => nodes.has(node)) ?? '';
-  const blamed = failure && blamedRecord(records, new App(subject.machine, options), failure, main);
+  const app = new App(subject.machine, options);
+  const blamed = failure && blamedRecord(records, app, failure, main);
   const { at, facts } = breakingEvent(records, lastStepAt, { kind: file.broken.kind, reads, blamed }, main);
   const root = records.find((each) => each.type === 'spawn' && each.node === main && !each.parent);
   if (root?.type === 'spawn' && root.protocol === subject.machine.id && !subjects.role) {
     const isExport = !subjects.isLocal && !subjects.recipe;
     Object.assign(root, { exported: { file: resolve(subjects.module), ...(isExport && { name: subjects.name }) } });
   }
-  const sources = sourcesOfSteps(records, machines, subjects, message, blamed);
+  const sources = sourcesOfSteps(records, machines, subjects, errorAtEndOf(app, failure ?? run) ?? message, blamed);
   const definedAt = sourceOfRule(name, file.properties ?? subjects.module);
   return {
     unit: 'step',

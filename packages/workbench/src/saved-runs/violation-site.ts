@@ -8,6 +8,7 @@ import { unlessThrown } from '@synod/statechart/internal';
 import {
   type App,
   type AppFailure,
+  type AppRun,
   type Blame,
   blameOf,
   ChartSource,
@@ -111,6 +112,15 @@ export function breakingEvent(
   return { at: [start, end < 0 ? records.length : end], facts };
 }
 
+/** The message of the error in a run's last step. Unlike that of the violation, it has the ids of the chart. */
+export const errorAtEndOf = (app: App, { input, steps }: AppRun): string | undefined =>
+  unlessThrown(
+    () =>
+      followSteps(app, input, steps)
+        .at(-1)
+        ?.members.find(({ error }) => error)?.error?.message,
+  );
+
 /**
  * The line that is to blame, and then the line of each record that has an error or exactly one transition.
  * `machines` has the root machine of each node.
@@ -129,7 +139,7 @@ export function sourcesOfSteps(
   };
   const sources = records.flatMap((each, record) => {
     if (each.type === 'crash' && each.thrownAt && !isLibrary(each.thrownAt.file)) return { ...each.thrownAt, record };
-    // XState reports no transition for a step that throws, but the violation's message names it.
+    // XState reports no transition for a step that throws, but the error's message names it.
     const ref =
       each.type === 'transition'
         ? each.transitions.length === 1 && each.transitions[0]
