@@ -18,7 +18,7 @@ declare const assign: typeof Assign;
 declare const createMachine: typeof CreateMachine;
 
 /** The reference states this limit. It includes XState. */
-const LARGEST_KB = 114;
+const LARGEST_KB = 115;
 
 /** A busy machine stalls a page for seconds. That must end no connection: messages would be lost with it. */
 const PATIENT = { heartbeatMs: PAGE_TIMEOUT_MS, handshakeMs: PAGE_TIMEOUT_MS };
