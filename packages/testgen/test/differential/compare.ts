@@ -92,7 +92,8 @@ function recorder(subject: Subject) {
     if (starts === 1 && !hasEnded && !isIgnored && run.length < RUN_LENGTH)
       run.push({ move, states: leavesOf(after.value), test: subject.data.test(after) });
     hasEnded ||= after.status !== 'active';
-    hasStepped = true;
+    // No new state follows an event that `property` tries beside the run.
+    hasStepped ||= before !== after;
     return true;
   };
   const onState = () => {
