@@ -5,7 +5,7 @@ import { pageFiles } from '../src/paths.ts';
 /** The words that each part may have, code included. A file belongs to the first part that matches it. */
 const BUDGETS: readonly { part: string; files: RegExp; words: number }[] = [
   { part: 'the book', files: /^packages\/docs\/book\//, words: 44_632 },
-  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_085 },
+  { part: 'speed', files: /^packages\/docs\/reference\/speed/, words: 1_083 },
   { part: 'the reference', files: /^packages\/docs\/reference\/|^SECURITY/, words: 36_535 },
   { part: 'the protocols', files: /^machines\/(?!ADD-A-PROTOCOL)|^packages\/experiments\//, words: 29_205 },
   { part: 'the error codes', files: /^packages\/cli\/ERRORS/, words: 14_205 },

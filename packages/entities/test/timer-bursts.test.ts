@@ -178,7 +178,10 @@ describe('an event that the step of a timer sends to its own machine later', () 
       await t.sleep(1_000);
       for (const _ of range(2)) self.send({ type: 'PING' });
     };
-    const entry = wrap(({ self }) => ({ sending: ping(self) && true }));
+    const entry = wrap(({ self }) => {
+      void ping(self);
+      return {};
+    });
     const { t, plans, create, until } = await site({ calling: { entry } });
     await create(['a']);
     await until(DUE + 500);
