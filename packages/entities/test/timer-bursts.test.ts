@@ -176,7 +176,7 @@ describe('an event that the step of a timer sends to its own machine later', () 
   const pingsAfter = async (wrap: (code: Code) => unknown, meanwhile?: (plan: Plan) => Promise<unknown>) => {
     const ping = async (self: AnyActorRef) => {
       await t.sleep(1_000);
-      for (const _ of range(2)) self.send({ type: 'PING' });
+      for (const _ of range(2)) if (self.getSnapshot().status === 'active') self.send({ type: 'PING' });
     };
     const entry = wrap(({ self }) => {
       void ping(self);
@@ -197,7 +197,7 @@ describe('an event that the step of a timer sends to its own machine later', () 
     ['enqueueActions', (code) => enqueueActions((args) => void code(args))],
   ])('arrives from %s', async (_, wrap) => expect(await pingsAfter(wrap)).toBe(2));
 
-  it('arrives after a request has loaded the entity again', async () =>
+  it('arrives after a request', async () =>
     expect(await pingsAfter(assign, (plan) => plan.send({ type: 'PING' }))).toBe(3));
 
   it('does not reach a new entity with the same id', async () => {

@@ -17,8 +17,6 @@ export interface ActorHost extends TimerHost {
    * calls `step` when it is ready.
    */
   request(step: () => StepTransaction, event: EventObject): void;
-  /** Receives an event that is sent to the machine after its end. */
-  onLateEvent?: ((event: EventObject) => void) | undefined;
   /** Calls the function of a deferred promise, at once or later. */
   runPromise?(start: PromiseStart): PromiseLike<unknown>;
   /** Receives the arguments of XState's `log`. */

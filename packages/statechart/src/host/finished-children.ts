@@ -1,4 +1,5 @@
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { dueAtOf } from '../deadline.ts';
 import { simpleParameterSource } from '../live/needs-actor.ts';
 import type { InternalActor } from './internals.ts';
 import { type ActorTree, referencedActorsOf } from './save.ts';
@@ -44,12 +45,24 @@ const known = new WeakMap<AnyStateMachine, ReadonlySet<unknown> | undefined>();
  * Undefined if it may compute one, or if the analysis is unsure.
  */
 function idsNamedBy(machine: AnyStateMachine): ReadonlySet<unknown> | undefined {
-  if (known.has(machine)) return known.get(machine);
-  known.set(machine, undefined);
-  const parts = new Set<unknown>([
-    { ...machine.config, context: undefined, schemas: undefined },
-    machine.implementations,
-  ]);
+  if (!known.has(machine)) known.set(machine, idsNamedIn(machine.config, machine.implementations));
+  return known.get(machine);
+}
+
+const keepers = new WeakMap<AnyStateMachine, boolean>();
+
+/** Whether the code of a machine may get hold of its actor, and so may use it after a step. True if unsure. */
+export function mayKeepActor(machine: AnyStateMachine): boolean {
+  if (!keepers.has(machine)) {
+    // The function of a deadline or a schedule only computes a time.
+    const delays = Object.values(machine.implementations.delays).filter((each) => !dueAtOf(each));
+    keepers.set(machine, !idsNamedIn(machine.config, { ...machine.implementations, delays }));
+  }
+  return keepers.get(machine) === true;
+}
+
+function idsNamedIn(config: object, implementations: object): ReadonlySet<unknown> | undefined {
+  const parts = new Set<unknown>([{ ...config, context: undefined, schemas: undefined }, implementations]);
   const ids = new Set<unknown>();
   for (const part of parts) {
     const fields = Object(part);
@@ -64,7 +77,6 @@ function idsNamedBy(machine: AnyStateMachine): ReadonlySet<unknown> | undefined 
     const inner = typeof part === 'function' ? (given.messages ?? given.expressions ?? given) : fields;
     for (const each of Object.values(inner)) parts.add(each);
   }
-  known.set(machine, ids);
   return ids;
 }
 

@@ -167,7 +167,6 @@ export class HostedActor implements Interceptor, ActorTree {
   onRelay(delivery: ActorDelivery): void {
     const step = this.#step;
     const { source, target, event } = delivery;
-    if (this.isMuted && target === this.root) this.#host.onLateEvent?.(event);
     if (this.isMuted || step?.failure) return;
     if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));

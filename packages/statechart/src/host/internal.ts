@@ -10,7 +10,7 @@ export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
-export { dropFinishedChildren } from './finished-children.ts';
+export { dropFinishedChildren, mayKeepActor } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { HostedActor } from './hosted-actor.ts';

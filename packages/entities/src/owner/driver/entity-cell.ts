@@ -1,14 +1,12 @@
 import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
-import type { HostedTimer, StepTransaction } from '@synod/statechart/internal/host';
-import type { EventObject } from 'xstate';
+import { type HostedTimer, mayKeepActor, type StepTransaction } from '@synod/statechart/internal/host';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import type { OwnerContext, RowView } from '../context.ts';
 import type { HeldTimers } from '../inbox/held-timers.ts';
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
-  onLateEvent: ((event: EventObject) => void) | undefined;
   readonly #context: OwnerContext;
   readonly #held: HeldTimers | undefined;
   #hasRunActions = false;
@@ -21,13 +19,10 @@ export class EntityCell extends DrivenCell {
     this.#held = held;
   }
 
-  /** Whether an event is queued, or the app's code may still use a child, or the `self` of a custom action. */
-  get mayBeUsed(): boolean {
-    return this.#hasRunActions || this.mailbox.length > 0 || (this.live?.living.size ?? 0) > 1;
-  }
-
-  sendToSelf(event: EventObject): void {
-    this.live?.root.send(event);
+  /** Whether an event is queued, or may still come from a child, a custom action, or other code that has kept `self`. */
+  get mayGetEvents(): boolean {
+    const hasChildren = (this.live?.living.size ?? 0) > 1;
+    return this.#hasRunActions || this.mailbox.length > 0 || hasChildren || mayKeepActor(this.#context.machine);
   }
 
   override runEffects(step: ActorStep): ActorStep {

@@ -69,8 +69,8 @@ export class EntityMachine implements CellDriver {
     return this.#cell?.hasEnded === false;
   }
 
-  get cell(): Pick<EntityCell, 'mayBeUsed' | 'onLateEvent' | 'sendToSelf'> | undefined {
-    return this.#cell;
+  get mayGetEvents(): boolean {
+    return this.#cell?.mayGetEvents ?? false;
   }
 
   get isDown(): boolean {

@@ -8,7 +8,7 @@ import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';
 import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
-import type { EntityHost, OwnerContext, RowLocation } from '../context.ts';
+import type { EntityHost, OwnerContext } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import type { CallWait } from '../driver/waits.ts';
 import { HostProgress } from '../host-progress.ts';
@@ -124,11 +124,6 @@ export class EntityServer implements ShardServer, EntityHost {
     if (hold === 'promises') return woken.then(() => this.#awaitPromises(queue));
     // The timers of an entity that was in memory fire without the waker.
     return loaded ? woken : woken.then(() => this.#awaitTime(hold));
-  }
-
-  reopen({ id, shard, token }: RowLocation): EntityQueue | undefined {
-    if (this.tokenOf(shard) !== token) return undefined;
-    return this.#active.byRowId.get(id) ?? this.#activate(id, shard, Infinity);
   }
 
   revalidate(): void {

@@ -1,7 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
-import type { EventObject } from 'xstate';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests/requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { isParkedAsUnfit, wakeTimeOf } from '../../row/state.ts';
@@ -23,11 +22,7 @@ import { Turns } from './turns.ts';
 
 const MOVING: EntityResult = { retry: 'its shard is moving.', definite: true };
 
-interface QueueHost extends EntityHost {
-  closed(queue: EntityQueue, failure: unknown): void;
-  /** Returns undefined if the shard has left this instance in the meantime. */
-  reopen(location: RowLocation): EntityQueue | undefined;
-}
+type QueueHost = EntityHost & { closed(queue: EntityQueue, failure: unknown): void };
 
 /** An entity on its owner. It takes requests and tasks, and passes on what the stored steps publish. */
 export class EntityQueue {
@@ -129,16 +124,6 @@ export class EntityQueue {
     });
   }
 
-  /** Takes an event for an earlier activation. `deletedAt` tells whether that was of the same entity. */
-  takeLateEvent(event: EventObject, deletedAt: number | undefined): void {
-    this.#isInUse = true;
-    void this.inTurn(async () => {
-      if (this.row.state.deletedAt !== deletedAt) return;
-      await this.#entity.start();
-      this.#entity.machine.cell?.sendToSelf(event);
-    });
-  }
-
   /** Finishes the queued requests, stores the last steps, and closes. */
   drain(): Promise<void> {
     return new Promise((resolve) => {
@@ -214,12 +199,8 @@ export class EntityQueue {
 
   /** An entity that was loaded only for its own work leaves after that, unless it has more within `idleMs`. */
   #closeIfUnused(): void {
-    const [{ row }, host, { cell }] = [this, this.#host, this.#entity.machine];
-    if (this.#isInUse || !this.#driver.takesWork || row.unsent > 0 || cell?.mayBeUsed) return;
-    if (!this.isIdleUntil(row.now + Math.max(host.context.idleMs, WAKE_AHEAD_MS))) return;
-    this.close();
-    // The function of an `assign` or `enqueueActions` may have kept `self` too.
-    if (cell) cell.onLateEvent = (event) => host.reopen(row.location)?.takeLateEvent(event, row.state.deletedAt);
+    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.#entity.machine.mayGetEvents) return;
+    if (this.isIdleUntil(this.row.now + Math.max(this.#host.context.idleMs, WAKE_AHEAD_MS))) this.close();
   }
 
   #enqueue(work: QueuedWork): void {
