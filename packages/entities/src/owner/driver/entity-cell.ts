@@ -19,7 +19,7 @@ export class EntityCell extends DrivenCell {
     this.#held = held;
   }
 
-  /** Whether an event is queued, or may still come from a child, a custom action, or other code that has kept `self`. */
+  /** Whether an event is queued, or may still come from a child, or from code that has kept `self`. */
   get mayGetEvents(): boolean {
     const hasChildren = (this.live?.living.size ?? 0) > 1;
     return this.#hasRunActions || this.mailbox.length > 0 || hasChildren || mayKeepActor(this.#context.machine);
