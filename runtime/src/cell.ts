@@ -305,10 +305,10 @@ export abstract class Cell {
       else if (entry.kind === 'message' || entry.isCurrent()) this.take(entry);
     }
     if (this.mailbox.length === 0 || this.phase !== 'running') return;
+    // All cells of apps' machines must share one schedule, or the choice of the cell would decide whose mailbox fills.
+    if (!this.isProtocol) return this.schedule();
     this.#scheduled = true;
-    const turn = () => this.#takeTurn();
-    if (this.isProtocol) this.host.clock.defer(turn);
-    else this.host.later(turn);
+    this.host.clock.defer(() => this.#takeTurn());
   }
 
   #end(reason: string): void {

@@ -13,6 +13,8 @@ import { ProtocolCell } from './protocol-cell.ts';
 import type { RecordedActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
 
+const ALL_FIELDS: EventReads = { from: true, at: true };
+
 /** Runs an app's machine with the compiled engine. */
 export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
@@ -94,13 +96,16 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override eventOf(entry: MailboxEntry, at: number): EventObject {
-    const { watched } = this.host.tracer;
-    const time = this.#reads.at || watched ? at : undefined;
+    // The analysis of the machine's functions sees neither observers nor the getters of an event's class.
+    const given = entry.kind === 'timer' ? entry.event : entry.message;
+    const isSeen = this.host.tracer.watched || this.isInspected || Object.getPrototypeOf(given) !== Object.prototype;
+    const reads = isSeen ? ALL_FIELDS : this.#reads;
+    const time = reads.at ? at : undefined;
     if (entry.kind === 'timer') {
       const event = withSender(entry.event, senderOf(entry.event), time, this.#hostFields);
-      return this.#reads.at ? setDueTime(event, wallTime(this.host.clock)) : event;
+      return reads.at ? setDueTime(event, wallTime(this.host.clock)) : event;
     }
-    return withSender(entry.message, this.#reads.from || watched ? entry.from : undefined, time, this.#hostFields);
+    return withSender(entry.message, reads.from ? entry.from : undefined, time, this.#hostFields);
   }
 }
 

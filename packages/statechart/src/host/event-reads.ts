@@ -27,12 +27,13 @@ export function eventReadsOf(machine: AnyStateMachine): EventReads {
 
 /**
  * Whether a function may use the event object as a whole, beyond reading fields as in `event.name` or `{ event: {
- * name } }`.
+ * name } }`. A method of the event gets the whole event as `this`.
  */
 function passesEventOn(text: string): boolean {
   const parameters = simpleParameterSource(text);
   if (!parameters) return true;
-  return /\bevent\s*:\s*[\w$]/.test(parameters) || /\bevent\b(?!\??\.[\w$])/.test(text.slice(parameters.length));
+  const body = text.slice(parameters.length);
+  return /\bevent\s*:\s*[\w$]/.test(parameters) || /\bevent\b(?!\??\.[\w$]+(?![\w$]|\s*(\?\.)?\())/.test(body);
 }
 
 /** Returns the source code of the user's functions, including those stored in XState's built-in actions and guards. */
@@ -41,7 +42,7 @@ function sourcesIn(roots: readonly object[]): readonly string[] {
   const parts = new Set<unknown>(roots);
   for (const part of parts) {
     const isBuiltIn = typeof part === 'function' && ('resolve' in part || 'check' in part);
-    if (typeof part === 'function' && !isBuiltIn) texts.push(String(part));
+    if (typeof part === 'function' && !isBuiltIn) texts.push(Function.prototype.toString.call(part));
     else if (isBuiltIn) {
       const {
         assignment,

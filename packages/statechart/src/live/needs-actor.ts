@@ -111,7 +111,7 @@ export function isMadeOfRules(machine: AnyStateMachine): boolean {
     ];
     const maySpawn =
       Object.keys(machine.implementations.actors).length > 0 ||
-      functions.some((each) => typeof each === 'function' && /\bspawn\b/.test(String(each)));
+      functions.some((each) => mayUseActor(each) && /\bspawn\b/.test(String(each)));
     known = others.length < actions.length && !maySpawn && !others.some(({ collect }) => collect);
     ofRules.set(machine, known);
   }
