@@ -1,8 +1,17 @@
 /** @module-tag slow */
 
 import { expect, it } from 'vitest';
-import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise, sendTo, spawnChild } from 'xstate';
-import { sendToEntity } from '../src/index.ts';
+import {
+  type AnyActorRef,
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  enqueueActions,
+  fromPromise,
+  sendTo,
+  spawnChild,
+} from 'xstate';
+import { type EntitiesOptions, sendToEntity } from '../src/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
 import { range, TestInstances } from './instances.ts';
 
@@ -39,4 +48,40 @@ it('warns once many finished children must stay', async () => {
   await test.settle(account.create());
   await test.settle(Promise.all(range(205).map((id) => account.send({ type: 'PAY', id: String(id) }))));
   expect(test.logs).toMatchObject([{ code: 'CHILDREN_ACCUMULATE' }]);
+});
+
+/** Spawns 20 children that finish, and returns how many the machine counts, and the log. */
+async function countAfterTwenty(other: unknown, finishedChildren?: EntitiesOptions['finishedChildren']) {
+  const on = { PAY: { actions: spawns }, COUNT: { actions: other } };
+  const actors = { pay: fromPromise(async () => 1) };
+  const machine: AnyStateMachine = createMachine({ id: 'account', on } as never, { actors });
+  const test = new TestInstances();
+  const account = (await test.open('a', machine, { finishedChildren })).get('1');
+  await test.settle(account.create());
+  for (const id of range(20)) await test.settle(account.send({ type: 'PAY', id: String(id) }));
+  const { context } = await test.settle(account.send({ type: 'COUNT' }));
+  return { children: context.n, logs: test.logs };
+}
+
+const countsInline = assign({ n: count });
+const countsByName = enqueueActions(({ enqueue }) => enqueue.assign({ n: count }));
+
+it.each([
+  ['keep', 20],
+  ['drop', 4],
+] as const)('finishedChildren: %s holds whatever the text of the functions is', async (option, children) => {
+  expect(await countAfterTwenty(countsInline, option)).toEqual({ children, logs: [] });
+  expect(await countAfterTwenty(countsByName, option)).toEqual({ children, logs: [] });
+});
+
+it.each([
+  ['keep', countsInline, 20],
+  ['drop', countsByName, 4],
+])('without the option, the guess to %s them is logged once', async (guess, action, children) => {
+  const log = { code: 'FINISHED_CHILDREN_GUESSED', count: 1, text: expect.stringContaining(`"account" ${guess} the`) };
+  expect(await countAfterTwenty(action)).toMatchObject({ children, logs: [log] });
+});
+
+it('refuses another value of finishedChildren', async () => {
+  await expect(countAfterTwenty([], true as never)).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
 });

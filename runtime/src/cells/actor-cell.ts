@@ -14,6 +14,7 @@ import {
   type RestoreResult,
   restoreActor,
   type StepTransaction,
+  type Successor,
   saveActor,
   warnOfAdditions,
   warnOfRestore,
@@ -67,6 +68,9 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   /** Called before the first step of a restored actor. */
   protected restored?(result: RestoreResult, dropped: readonly DroppedFields[] | undefined): void;
+
+  /** Called before the machine ends. The result gets the events that are sent to its actors afterwards. */
+  protected successor?(): Successor | undefined;
 
   /** Called before the step of a timer. */
   protected fired?(timer: HostedTimer): void;
@@ -179,10 +183,11 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected release(): void {
     const { live } = this;
     if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
+    const successor = live && this.successor?.();
     this.waiting?.keep();
     this.live = this.waiting = undefined;
     this.isHeld = false;
-    live?.end();
+    live?.end(successor);
     this.trace = undefined;
   }
 
@@ -234,7 +239,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
-    this.run(() => (this.live as HostedActor).send(event), { type: String(event.type), entry });
+    this.run(() => (this.live as HostedActor).send(event, receipt?.path), { type: String(event.type), entry });
   }
 
   protected postTimer(timer: HostedTimer): void {

@@ -4,6 +4,8 @@ import { durableRecord } from '@synod/protocol/internal/trace';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   dropFinishedChildren,
+  type FinishedChildrenPolicy,
+  type HostedActor,
   type HostedTimer,
   hasEffects,
   type PromiseStart,
@@ -32,7 +34,8 @@ export class DrivenCell extends ActorCell {
   readonly defersEffects = true;
   /** Unloading and restoring the actor must be invisible to its machine. */
   readonly restoresSilently = true;
-  readonly endStep = dropFinishedChildren;
+  /** Without it, the source text of the machine decides. */
+  protected readonly finishedChildren?: FinishedChildrenPolicy;
   /** The starts of the promises that are left to the actor's next host, unless `startPromises` is called. */
   unstarted: StepTransaction['effects'] | undefined;
   readonly #driver: CellDriver;
@@ -62,6 +65,10 @@ export class DrivenCell extends ActorCell {
   get promises(): object[] {
     const isLeft = (actor: object) => this.unstarted?.some((each) => each.actor === actor);
     return [...(this.live?.living ?? [])].filter((actor) => isPromise(actor) && !isLeft(actor));
+  }
+
+  endStep(tree: HostedActor, step: StepTransaction): void {
+    dropFinishedChildren(tree, step, this.finishedChildren);
   }
 
   startPromises(): void {

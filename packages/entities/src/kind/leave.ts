@@ -21,8 +21,15 @@ export async function leaveInstance(
   const { system, instance } = server.context;
   const kinds = closingOn(system);
   const allKinds = (stage: Stage) => () => Promise.allSettled(Array.from(kinds.values(), (each) => each[stage]));
-  const first = calls.settled().then(() => server.finishPromises('first'));
-  const last = first.then(allKinds('first')).then(() => server.finishPromises('last'));
+  const finishEvents = () => server.lateEvents.finish();
+  const first = calls
+    .settled()
+    .then(finishEvents)
+    .then(() => server.finishPromises('first'));
+  const last = first
+    .then(allKinds('first'))
+    .then(() => server.finishPromises('last'))
+    .then(finishEvents);
   const handedOver = last.then(allKinds('last')).then(() => {
     if (!holdRequests) return ownership.handOver();
     holdRequests();

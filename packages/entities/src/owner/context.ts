@@ -1,4 +1,5 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
+import type { Successor } from '@synod/statechart/internal/host';
 import type { EventObject } from 'xstate';
 import type { ChangeLog } from '../changes/log.ts';
 import type { EntityWrite } from '../contract/store.ts';
@@ -73,6 +74,11 @@ export interface EntityHost {
   /** Whether a write of a row that is not stored yet may name a page. */
   mayNamePage(rowId: string, pageId: string): boolean;
   spaceRulesOf(rowId: string): SpaceRules;
+  /**
+   * Returns the receiver of the events for a machine that leaves memory.
+   * `isInterrupted`: it has work in progress, which its next start may repeat.
+   */
+  successorOf(row: RowView, isInterrupted: boolean): Successor | undefined;
 }
 
 /** The owner's copy of a row, for code that does not change it. */

@@ -2,11 +2,17 @@ import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/intern
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
-import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
+import {
+  checkVersions,
+  compileHostedSteps,
+  type FinishedChildrenPolicy,
+  warnOfUnknownNames,
+} from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
 import { AsyncContext } from '../shared/async-context.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
+import { readFinishedChildren } from './finished-children.ts';
 import { warnOfUnfitStates } from './machine-warnings.ts';
 import { readPromisePolicies } from './promise-policies.ts';
 import { ArgumentSchemas } from './schemas.ts';
@@ -45,6 +51,7 @@ export interface EntitySettings
   /** Undefined without the option `validate`. */
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
+  readonly finishedChildren: FinishedChildrenPolicy;
   readonly startUp: StartUp;
   /** The context of the call of `entities`. */
   readonly asyncContext: AsyncContext;
@@ -120,6 +127,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   const services = {
     system,
     actors,
+    finishedChildren: readFinishedChildren(options, host),
     startUp,
     asyncContext: new AsyncContext(),
     internals: internalsOf(system),
@@ -132,4 +140,5 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate
-  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs timeoutMs`;
+  finishedChildren actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs
+  timeoutMs`;

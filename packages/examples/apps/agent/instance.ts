@@ -22,6 +22,7 @@ export const runs = await entities({
   store: postgresStore(pool),
   name: 'run',
   machine: runMachine,
+  finishedChildren: 'drop',
   fields: ({ context }) => ({ author: context.author }),
   actors: { ask: { timeoutMs: Number(MODEL_TIMEOUT_MS) } },
 });

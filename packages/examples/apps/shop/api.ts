@@ -18,6 +18,8 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     ...instance,
     name: 'order',
     machine: orderMachine.provide({ actors }),
+    // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.
+    finishedChildren: 'drop',
     // These convert orders that an earlier version of the machine has stored. A new machine needs neither option.
     version: 3,
     migrate: {

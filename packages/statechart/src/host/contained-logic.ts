@@ -1,4 +1,5 @@
 import type { AnyActorLogic } from 'xstate';
+import { builtInStartOf, hasCallbackTransition } from '../built-in-start.ts';
 import { fromCallback, fromPromise } from '../xstate.ts';
 import type { InternalActor } from './internals.ts';
 
@@ -22,11 +23,8 @@ export interface Container {
   onPromise(start: PromiseStart): PromiseLike<unknown>;
 }
 
-const sourceOf = ({ start, transition }: AnyActorLogic) => `${start}${transition}`;
-
 /** Whether the starts of this logic reach `onPromise`. */
-export const isHostedPromise = (logic: AnyActorLogic): boolean =>
-  typeof logic.config === 'function' && sourceOf(logic) === sourceOf(fromPromise(logic.config as never));
+export const isHostedPromise = (logic: AnyActorLogic): boolean => builtInStartOf(logic) === 'promise';
 
 /** Calls `report` if `result` is a promise that rejects. */
 export function catchRejection(result: unknown, report: (error: unknown) => void): void {
@@ -35,34 +33,54 @@ export function catchRejection(result: unknown, report: (error: unknown) => void
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();
 
+type ContainerOf = (actor: InternalActor) => Container;
+
 /**
  * Returns logic that reports to the container of its actor. `of` must be the same in each call.
- * Custom logic stays as it is.
+ * Only XState's own functions are replaced. A `start` or `transition` of the app stays as it is.
  */
-export function containedLogic(logic: AnyActorLogic, of: (actor: InternalActor) => Container): AnyActorLogic {
+export function containedLogic(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
   if (typeof logic.config !== 'function') return logic;
-  const known = contained.get(logic);
-  if (known) return known;
-  const create = logic.config as (args: object) => never;
-  const onError: Container['onStrayError'] = (actor, ...rest) => of(actor).onStrayError(actor, ...rest);
-  const callback = fromCallback((args) => {
-    const report = (isFatal: boolean) => (error: unknown) => onError(args.self as never, error, isFatal);
-    const receive: typeof args.receive = (listener) =>
-      args.receive((event) => catchRejection(listener(event), report(true)));
-    const cleanup: unknown = create({ ...args, receive });
-    catchRejection(cleanup, report(true));
-    return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
-  });
-  const promise = fromPromise((args) => {
+  let result = contained.get(logic);
+  if (!result) {
+    const kind = builtInStartOf(logic);
+    if (kind === 'promise') result = containedPromise(logic, of);
+    // The two functions of a callback share its listeners, so they can only be replaced together.
+    else if (kind === 'callback' && hasCallbackTransition(logic)) result = containedCallback(logic, of);
+    else result = logic;
+    contained.set(logic, result);
+  }
+  return result;
+}
+
+function containedPromise(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
+  const create = logic.config as PromiseStart['create'];
+  const promise: AnyActorLogic = fromPromise((args) => {
     const actor = args.self as never;
-    const guard = (signal: Target) => guardListeners(signal, (error) => onError(actor, error, false));
+    const guard = (signal: Target) => guardListeners(signal, (error) => of(actor).onStrayError(actor, error, false));
     guard(args.signal);
     return of(actor).onPromise({ actor, args, create, guard, hasMachineEnded: () => of(actor).isMuted });
   });
-  const same = [callback, promise].find((each) => sourceOf(each) === sourceOf(logic));
-  const result = same ? ({ ...logic, start: same.start, transition: same.transition } as AnyActorLogic) : logic;
-  contained.set(logic, result);
-  return result;
+  const transition: AnyActorLogic['transition'] = (snapshot, event, scope) => {
+    // The signal belongs to the copy of XState that has started the promise, so only that copy can abort it.
+    if (event.type === 'xstate.stop') promise.transition(snapshot, event, scope);
+    return logic.transition(snapshot, event, scope);
+  };
+  return { ...logic, start: promise.start, transition } as AnyActorLogic;
+}
+
+function containedCallback(logic: AnyActorLogic, of: ContainerOf): AnyActorLogic {
+  const create = logic.config as (args: object) => unknown;
+  const { start, transition } = fromCallback((args) => {
+    const actor = args.self as never;
+    const report = (isFatal: boolean) => (error: unknown) => of(actor).onStrayError(actor, error, isFatal);
+    const receive: typeof args.receive = (listener) =>
+      args.receive((event) => catchRejection(listener(event), report(true)));
+    const cleanup = create({ ...args, receive });
+    catchRejection(cleanup, report(true));
+    return typeof cleanup === 'function' ? () => catchRejection(cleanup(), report(false)) : undefined;
+  });
+  return { ...logic, start, transition } as AnyActorLogic;
 }
 
 type Listener = ((event: unknown) => unknown) | { handleEvent(event: unknown): unknown };

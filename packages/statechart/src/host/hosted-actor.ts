@@ -18,6 +18,7 @@ import {
 import { thrownObjects } from './salvage.ts';
 import type { ActorTree } from './save.ts';
 import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './scheduler.ts';
+import { connectSuccessor, type Forward, type Successor } from './successor.ts';
 import { type DeferredEffect, StepTransaction } from './transaction.ts';
 import { inRealTime, withWallClock } from './wall-clock.ts';
 
@@ -42,6 +43,8 @@ export class HostedActor implements Interceptor, ActorTree {
   /** True while actors are being stopped silently. */
   isMuted = false;
   #skipsSnapshots = false;
+  /** Set once the actors have ended, if they have a successor. */
+  #forward: Forward | undefined;
 
   constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
     this.#host = host;
@@ -61,6 +64,11 @@ export class HostedActor implements Interceptor, ActorTree {
 
   get snapshot(): AnyMachineSnapshot {
     return this.root._snapshot as AnyMachineSnapshot;
+  }
+
+  /** Whether the app's code has called `subscribe` or `on` of the root actor. */
+  get isObserved(): boolean {
+    return this.root.observers.size > 0 || this.root.eventListeners.size > 0;
   }
 
   get timers(): readonly HostedTimer[] {
@@ -101,8 +109,17 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#skipsSnapshots = false;
   }
 
-  send(event: EventObject): StepTransaction {
-    return this.transact(() => this.onRelay({ source: undefined, target: this.root, event }));
+  /** The living actor that has these ids from the root. */
+  actorAt(path: readonly string[]): InternalActor | undefined {
+    let actor: InternalActor | undefined = this.root;
+    for (const id of path) actor = Object(actor?._snapshot).children?.[id];
+    return actor && this.living.has(actor) ? actor : undefined;
+  }
+
+  /** Sends an event to the root, or to the actor at `path`. The step is empty if there is no such actor. */
+  send(event: EventObject, path?: readonly string[]): StepTransaction {
+    const target = path ? this.actorAt(path) : this.root;
+    return this.transact(() => target && this.onRelay({ source: undefined, target, event }));
   }
 
   /**
@@ -143,11 +160,15 @@ export class HostedActor implements Interceptor, ActorTree {
       : () => this.transact(() => inRealTime(() => stopped.forEach(restartLogic)));
   }
 
-  /** Stops all actors: promises are aborted, and callbacks clean up. */
-  end(): void {
+  /** Stops all actors: promises are aborted, and callbacks clean up. Later events for them go to `successor`. */
+  end(successor?: Successor): void {
     this.isMuted = true;
-    for (const actor of [...this.living]) actor._stop();
+    const last = new Map(Array.from(this.living, (actor) => [actor, actor._snapshot]));
+    for (const actor of last.keys()) actor._stop();
     this.scheduler.clear();
+    // Promises and callbacks end here, because their successors are new runs.
+    for (const actor of last.keys()) if (hasEffects(actor)) last.delete(actor);
+    this.#forward = successor && connectSuccessor(last, successor);
   }
 
   /** Runs `work` as one step. */
@@ -167,6 +188,7 @@ export class HostedActor implements Interceptor, ActorTree {
   onRelay(delivery: ActorDelivery): void {
     const step = this.#step;
     const { source, target, event } = delivery;
+    if (this.#forward && !source) return this.#forward(target, event);
     if (this.isMuted || step?.failure) return;
     if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));

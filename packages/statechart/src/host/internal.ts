@@ -1,5 +1,6 @@
 // For Synod's other packages. This entry is not published.
 
+export { builtInStartOf } from '../built-in-start.ts';
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
@@ -10,7 +11,7 @@ export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
-export { dropFinishedChildren, mayKeepActor } from './finished-children.ts';
+export { dropFinishedChildren, type FinishedChildren, type FinishedChildrenPolicy } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { HostedActor } from './hosted-actor.ts';
@@ -46,6 +47,7 @@ export {
 export { type ActorTree, saveActor } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';
+export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { StepTransaction, type StepTrigger } from './transaction.ts';
 export { inRealTime, withWallClock } from './wall-clock.ts';

@@ -1,4 +1,5 @@
 import type { AnyActorLogic, Snapshot } from 'xstate';
+import { builtInStartOf } from '../built-in-start.ts';
 import { isMachine } from './functions.ts';
 
 /** What kind of logic an actor runs. `events` is an observable of events. */
@@ -8,7 +9,7 @@ const kinds = new WeakMap<object, LogicKind>();
 
 /**
  * Detects the kind of an actor's logic.
- * XState does not label it, so this probes its `transition` function without running user code.
+ * XState does not label it, so for an observable, or if the app has replaced `start`, this probes its `transition`.
  */
 export function logicKindOf(logic: AnyActorLogic | undefined): LogicKind {
   if (logic === undefined) return 'other';
@@ -25,6 +26,8 @@ function find(logic: AnyActorLogic): LogicKind {
   if (typeof config !== 'function') return 'other';
   // `fromTransition` is the only built-in logic without `start`.
   if (typeof start !== 'function') return 'transition';
+  const builtIn = builtInStartOf(logic);
+  if (builtIn === 'promise' || builtIn === 'callback') return builtIn;
   const answer = (event: { readonly type: string; readonly data?: unknown }): State | 'threw' => {
     try {
       return logic.transition(ACTIVE, event, { self: {}, system: {} } as never) as State;

@@ -1,28 +1,41 @@
 import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
-import { type HostedTimer, mayKeepActor, type StepTransaction } from '@synod/statechart/internal/host';
+import type { FinishedChildrenPolicy, HostedTimer, StepTransaction, Successor } from '@synod/statechart/internal/host';
+import type { Snapshot } from 'xstate';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import type { OwnerContext, RowView } from '../context.ts';
 import type { HeldTimers } from '../inbox/held-timers.ts';
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
+  protected override readonly finishedChildren: FinishedChildrenPolicy;
+  /** Why it ends, unless its entity lives on and all its steps are stored. */
+  ending: 'interrupted' | 'deleted' | undefined;
+  readonly #row: RowView;
   readonly #context: OwnerContext;
   readonly #held: HeldTimers | undefined;
   #hasRunActions = false;
 
-  constructor({ host, id }: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
+  constructor(row: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
+    const { host, id } = row;
     const { system, internals, name, machine, version, migrate } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
     super(internals, at, machine, { input, version, migrate, driver });
+    this.finishedChildren = host.context.finishedChildren;
+    this.#row = row;
     this.#context = host.context;
     this.#held = held;
   }
 
-  /** Whether an event is queued, or may still come from a child, or from code that has kept `self`. */
-  get mayGetEvents(): boolean {
-    const hasChildren = (this.live?.living.size ?? 0) > 1;
-    return this.#hasRunActions || this.mailbox.length > 0 || hasChildren || mayKeepActor(this.#context.machine);
+  /** Whether an event is queued, or the machine has children, a subscriber, or an action that may still be running. */
+  get isInUse(): boolean {
+    if (this.#hasRunActions || this.mailbox.length > 0) return true;
+    return !!this.live && (this.live.living.size > 1 || this.live.isObserved);
+  }
+
+  /** The snapshot of the living actor that has these ids from the root. */
+  snapshotAt(path: readonly string[]): Snapshot<unknown> | undefined {
+    return this.live?.actorAt(path)?.getSnapshot();
   }
 
   override runEffects(step: ActorStep): ActorStep {
@@ -33,6 +46,12 @@ export class EntityCell extends DrivenCell {
   override dueTimers(isLate = false): Promise<void> | undefined {
     const due = super.dueTimers(isLate);
     return due && this.#held?.timers.size ? this.#held.released.then(() => this.dueTimers(true)) : due;
+  }
+
+  /** A machine that has failed has none: its restart repeats the failed step, and with it that step's events. */
+  protected override successor(): Successor | undefined {
+    if (!this.hasEnded || this.ending === 'deleted') return undefined;
+    return this.#row.host.successorOf(this.#row, this.ending === 'interrupted' || this.effects.length > 0);
   }
 
   protected override postTimer(timer: HostedTimer): void {

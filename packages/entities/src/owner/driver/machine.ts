@@ -69,8 +69,9 @@ export class EntityMachine implements CellDriver {
     return this.#cell?.hasEnded === false;
   }
 
-  get mayGetEvents(): boolean {
-    return this.#cell?.mayGetEvents ?? false;
+  /** The cell of the running machine. */
+  get cell(): Pick<EntityCell, 'isInUse' | 'snapshotAt'> | undefined {
+    return this.isRunning ? this.#cell : undefined;
   }
 
   get isDown(): boolean {
@@ -94,6 +95,10 @@ export class EntityMachine implements CellDriver {
 
   get isLeaving(): boolean {
     return isLeftToNextOwner(this.#row);
+  }
+
+  get #isStored(): boolean {
+    return [this.#ready, this.#committing].every((steps) => !steps || steps.every(RowStep.isNote));
   }
 
   get #promises(): EntityPromises {
@@ -134,7 +139,7 @@ export class EntityMachine implements CellDriver {
   }
 
   whenStored(callback: () => void): void {
-    this.#waiters.add(() => [this.#ready ?? [], this.#committing ?? []].flat().every(RowStep.isNote), callback);
+    this.#waiters.add(() => this.#isStored, callback);
   }
 
   /**
@@ -205,7 +210,8 @@ export class EntityMachine implements CellDriver {
     this.change(change, { kind: 'parked', error: change.error });
   }
 
-  kill(): void {
+  kill(ending: EntityCell['ending'] = this.#isStored ? undefined : 'interrupted'): void {
+    if (this.#cell) this.#cell.ending = ending;
     this.#cell?.remove();
     this.#migrated = this.#dropped = undefined;
     this.#waiters.check();

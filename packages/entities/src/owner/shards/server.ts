@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import type { Successor } from '@synod/statechart/internal/host';
 import { ChangeLog } from '../../changes/log.ts';
 import type { DueRow } from '../../contract/store.ts';
 import type { ShardServer } from '../../hosts/ownership.ts';
@@ -8,7 +9,7 @@ import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';
 import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
-import type { EntityHost, OwnerContext } from '../context.ts';
+import type { EntityHost, OwnerContext, RowView } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import type { CallWait } from '../driver/waits.ts';
 import { HostProgress } from '../host-progress.ts';
@@ -16,6 +17,7 @@ import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
 import { KeptSweeper } from './kept-sweeper.ts';
+import { LateEvents } from './late-events.ts';
 import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
 import { StoreFailures } from './store-failures.ts';
@@ -41,6 +43,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly changes: ChangeLog;
   readonly waker: EntityWaker;
   readonly keptSweeper: KeptSweeper;
+  readonly lateEvents: LateEvents;
   readonly progress: HostProgress;
   readonly unfit: UnfitTally;
   readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
@@ -63,6 +66,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
     this.keptSweeper = new KeptSweeper(context, this.#tokens);
+    this.lateEvents = new LateEvents(this, this.#active);
     this.progress = new HostProgress(this);
     this.unfit = new UnfitTally(context);
     this.waker = new EntityWaker(context, this);
@@ -217,6 +221,10 @@ export class EntityServer implements ShardServer, EntityHost {
 
   spaceRulesOf(rowId: string): SpaceRules {
     return this.#failures.spaceRulesOf(rowId);
+  }
+
+  successorOf(row: RowView, isInterrupted: boolean): Successor | undefined {
+    return this.lateEvents.successorOf(row, isInterrupted);
   }
 
   closed(queue: EntityQueue, failure: unknown): void {

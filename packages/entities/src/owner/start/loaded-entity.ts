@@ -97,7 +97,7 @@ export class LoadedEntity implements MachineListener {
 
   delete(request?: NumberedRequest): void {
     const { row, machine } = this;
-    machine.kill();
+    machine.kill('deleted');
     row.discardDamage();
     machine.change(deletionOf(row, row.now), undefined, request);
   }

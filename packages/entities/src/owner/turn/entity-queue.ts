@@ -27,7 +27,7 @@ type QueueHost = EntityHost & { closed(queue: EntityQueue, failure: unknown): vo
 /** An entity on its owner. It takes requests and tasks, and passes on what the stored steps publish. */
 export class EntityQueue {
   readonly row: CachedRow;
-  readonly machine: Pick<EntityMachine, 'promises' | 'waits' | 'settled'>;
+  readonly machine: Pick<EntityMachine, 'promises' | 'waits' | 'settled' | 'cell'>;
   /** The clock time of the last request or step. */
   usedAt = 0;
   readonly #host: QueueHost;
@@ -199,7 +199,7 @@ export class EntityQueue {
 
   /** An entity that was loaded only for its own work leaves after that, unless it has more within `idleMs`. */
   #closeIfUnused(): void {
-    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.#entity.machine.mayGetEvents) return;
+    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.machine.cell?.isInUse) return;
     if (this.isIdleUntil(this.row.now + Math.max(this.#host.context.idleMs, WAKE_AHEAD_MS))) this.close();
   }
 

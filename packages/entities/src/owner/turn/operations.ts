@@ -2,6 +2,7 @@ import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { hasKeptAnswers } from '../../releases/rows.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
 import { isFromApp } from '../../row/app-messages.ts';
+import { identityOf, lateEventOf } from '../../row/late-event.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
 import { type EntityState, entityStatusOf, type OutboxMessage } from '../../row/state.ts';
@@ -132,24 +133,29 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
 
 function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean) {
   if (entity.machine.isRunning) checkRoom(entity.row, request.operation);
-  return send(entity, unpackArgument(request.operation.event as Uint8Array) as Message, { request }, isAlone);
+  const { row } = entity;
+  const { event, after } = request.operation;
+  const late = lateEventOf(request.operation);
+  if (late && late.identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
+  if (late) return send(entity, late.event, { request, path: late.path }, isAlone);
+  // Timers and promises may take steps until the event's turn comes.
+  const refusal = after === undefined ? undefined : () => changedError(row, after);
+  return send(entity, unpackArgument(event as Uint8Array) as Message, { request, refusal }, isAlone);
 }
 
 function send({ row, machine }: LoadedEntity, event: Message, origin: Partial<StepCause>, isAlone: boolean) {
   return new Promise<StoredSnapshot | null>((answer, fail) => {
     // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
     if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
-    const { request, undelivered } = origin;
+    const { request, undelivered, path, refusal } = origin;
     const by = request?.operation.by && unpackArgument(request.operation.by);
     const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
     const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
-    const required = request?.operation.after;
-    // Timers and promises may take steps until the event's turn comes.
-    const refusal = required === undefined ? undefined : () => changedError(row, required);
     const cause: StepCause = {
       request,
       undelivered,
       by,
+      path,
       state: undefined,
       outcome: undefined,
       resolve,

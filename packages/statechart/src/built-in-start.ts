@@ -1,0 +1,31 @@
+import type { AnyActorLogic } from 'xstate';
+
+// XState does not label its logic, and a wrapper such as `{ ...logic, start }` has the same fields as the original. A
+// probe cannot tell them apart without running the wrapper. So XState's own functions are recognised by the properties
+// that they use. These are the same in each release since 5.19, and no bundler or minifier renames them.
+
+const PROPERTIES = {
+  promise: ['AbortController', 'signal', 'input', 'emit', 'resolve', 'then', 'getSnapshot', '_relay'],
+  callback: ['receivers', 'dispose', 'sendBack', 'input', 'emit', '_parent', 'getSnapshot', '_relay'],
+  observable: ['_subscription', 'subscribe', 'complete', 'input', 'emit', '_relay'],
+} as const;
+
+type BuiltInKind = keyof typeof PROPERTIES;
+
+function usesAll(code: unknown, properties: readonly string[]): boolean {
+  const words = new Set(typeof code === 'function' ? Function.prototype.toString.call(code).match(/\w+/g) : []);
+  return properties.every((property) => words.has(property));
+}
+
+/**
+ * Says which of XState's functions has made the `start` of a logic, in any copy of XState.
+ * Undefined for a `start` of the app, and for logic without one. It calls no function of the logic.
+ */
+export function builtInStartOf({ config, start }: AnyActorLogic): BuiltInKind | undefined {
+  if (typeof config !== 'function') return undefined;
+  return (Object.keys(PROPERTIES) as BuiltInKind[]).find((kind) => usesAll(start, PROPERTIES[kind]));
+}
+
+/** Whether the `transition` of a logic is the one that `fromCallback` has made. */
+export const hasCallbackTransition = ({ transition }: AnyActorLogic): boolean =>
+  usesAll(transition, ['receivers', 'dispose', 'clear', 'forEach']);
