@@ -4,7 +4,12 @@ import { expect, it } from 'vitest';
 // Each stored field needs a decision on what a new version of the machine does with it. If a new field holds an app's
 // values or names, convert it in a migration, and report it in `checkUpgrade`. Then list it here.
 
-const FORMATS = ['../src/row/state.ts', '../src/row/scan.ts', '../../statechart/src/host/record.ts'];
+const FORMATS = [
+  '../src/row/state.ts',
+  '../src/row/run-result.ts',
+  '../src/row/scan.ts',
+  '../../statechart/src/host/record.ts',
+];
 
 /** A migration converts or renames these fields, or their parts. */
 const MIGRATED = {
@@ -17,7 +22,8 @@ const MIGRATED = {
   KeptRecord: 'message',
   DroppedRecord: 'fields',
   DroppedFields: 'fields',
-  RunRecord: 'path result',
+  RunRecord: 'path',
+  ResultFields: 'result',
   RowContent: 'pages',
   OutboxMessage: 'event input version',
 };
@@ -47,7 +53,8 @@ const BOOKKEEPING = {
     creation sameRevisions scan`,
   ScanRecord: 'code at reported',
   KeptRecord: 'from code at redact',
-  RunRecord: 'id failures retryAt pauseMs isWaiting arrived',
+  RunRecord: 'id failures retryAt pauseMs isWaiting',
+  ResultFields: 'arrived',
   OutboxMessage: 'key name id revision isOptional from alias by type',
   PageReference: 'id sent',
   StoredAnswers: 'revision',

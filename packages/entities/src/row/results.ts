@@ -1,27 +1,29 @@
 import { entityTooLargeError } from '../shared/errors.ts';
 import { MAX_VALUE_BYTES, packBytes, unpackBytes } from '../values/values.ts';
+import { fieldsOfResult, resultOf, storedResultOf } from './run-result.ts';
 import { type EntityState, ERROR_FORMAT, RESULT_FORMAT, type RowContent, type RunRecord } from './state.ts';
 
-// A result lies in the record of its run until the machine has taken it.
-// That of `fromSql` is stored by its commit, and that of another promise when the machine fails.
+// The results of all promises of a row.
 
-export const isCommitted = ({ result, arrived }: RunRecord): boolean => !!result && !arrived;
+export const isCommitted = (run: RunRecord): boolean => resultOf(run).kind === 'committed';
+
+const survivesDiscard = (run: RunRecord): boolean => isCommitted(run) || resultOf(run).kind === 'none';
 
 /** Undefined for a row without a result. */
 export function resultFormatOf({ runs }: Pick<EntityState, 'runs'>): number | undefined {
-  if (!runs?.some(({ result }) => result)) return undefined;
-  return runs.some(({ result, arrived }) => result && arrived === 'error') ? ERROR_FORMAT : RESULT_FORMAT;
+  if (!runs?.some(storedResultOf)) return undefined;
+  return runs.some((run) => resultOf(run).kind === 'error') ? ERROR_FORMAT : RESULT_FORMAT;
 }
 
 /**
  * The change that discards the results, except those whose SQL has committed.
  * Their promises get new runs at the next start, so no host uses a result from its memory either.
  */
-export const withoutResults = ({ runs }: EntityState) => ({ runs: runs?.filter(({ arrived }) => !arrived) });
+export const withoutResults = ({ runs }: EntityState) => ({ runs: runs?.filter(survivesDiscard) });
 
-export const withSqlResult = <State extends EntityState>(state: State, id: string, result: Uint8Array): State => ({
+export const withSqlResult = <State extends EntityState>(state: State, id: string, bytes: Uint8Array): State => ({
   ...state,
-  runs: state.runs?.map((run) => (run.id === id ? { ...run, result, arrived: undefined } : run)),
+  runs: state.runs?.map((run) => (run.id === id ? { ...run, ...fieldsOfResult({ kind: 'committed', bytes }) } : run)),
 });
 
 /** Adds a result to the data of a row. @throws SynodError `ENTITY_TOO_LARGE`. */

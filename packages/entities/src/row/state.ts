@@ -7,6 +7,7 @@ import type { StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ReadableRange } from './readable.ts';
+import type { ResultFields } from './run-result.ts';
 import type { ScanRecord } from './scan.ts';
 import { firstTimerOf, type PromiseFailures } from './unfinished.ts';
 
@@ -69,7 +70,7 @@ export interface KeptRecord {
 }
 
 /** An unfinished promise. Its `id` stays the same when it starts again. */
-export interface RunRecord {
+export interface RunRecord extends ResultFields {
   readonly id: string;
   readonly path: readonly string[];
   /** The number of its failed attempts, and the time of the next one. */
@@ -79,10 +80,6 @@ export interface RunRecord {
   readonly pauseMs?: number;
   /** Whether the promise's next call has not begun. Release 0.5.0 calls without clearing it. */
   readonly isWaiting?: boolean;
-  /** The encoded result, which the machine has yet to take. */
-  readonly result?: Uint8Array;
-  /** Also set for an output that could not be stored. Missing for a result that has committed with its SQL. */
-  readonly arrived?: 'output' | 'error' | undefined;
 }
 
 export interface PageReference {

@@ -1,5 +1,6 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
+import { type ResultFields, storedResultOf } from './run-result.ts';
 
 // Finds the timers and promises in a stored actor.
 
@@ -26,7 +27,7 @@ export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }):
 
 interface PromiseRecords {
   readonly failures?: PromiseFailures | undefined;
-  readonly runs?: readonly { readonly path: readonly string[]; readonly result?: Uint8Array }[] | undefined;
+  readonly runs?: readonly (ResultFields & { readonly path: readonly string[] })[] | undefined;
 }
 
 export function promisesOf(
@@ -40,7 +41,7 @@ export function promisesOf(
     // An actor with effects stores its input, so that it can start again.
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
-    const hasResult = records.runs?.some(({ path, result }) => result && path.join('/') === id);
+    const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
     return [{ id, src, ...records.failures?.find((each) => each.id === id), ...(hasResult && { hasResult }) }];
   });
 }

@@ -1,3 +1,4 @@
+import { resultOf } from '../../row/run-result.ts';
 import { versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import type { RowView } from '../context.ts';
@@ -6,7 +7,9 @@ import { errorTextOf } from '../step/entries.ts';
 /** Logs that an entity is parked, and returns the change to its row. `logged` is `cause` without its secrets. */
 export function parkingOf({ host, label, state }: RowView, cause: unknown, logged: unknown) {
   const { warn, version } = host.context;
-  const kept = state.runs?.filter(({ arrived, result }) => arrived && result).map(({ path }) => `"${path.join('/')}"`);
+  const kept = state.runs
+    ?.filter((run) => ['output', 'error'].includes(resultOf(run).kind))
+    .map(({ path }) => `"${path.join('/')}"`);
   const advice = kept?.length
     ? ` The result of ${kept.join(' and ')} is kept, and resume uses it; to call again, resume with discardResults.`
     : '';

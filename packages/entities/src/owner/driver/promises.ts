@@ -8,6 +8,7 @@ import type {
 import { isSqlActor } from '@synod/statechart/internal';
 import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { PromisePolicy } from '../../api/types.ts';
+import { fieldsOfResult, storedResultOf } from '../../row/run-result.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
 import { copyData } from '../../values/copy.ts';
 import { idOfRow } from '../../values/ids.ts';
@@ -57,8 +58,9 @@ export class EntityPromises {
   recordsOf(actors: readonly PromiseActor[]): RunRecord[] {
     const stored = new Map(this.#row.state.runs?.map((run) => [run.id, run]));
     return actors.map((actor) => {
-      const [id, result] = [this.#idOf(actor), this.results.migrated.get(actor)];
-      return { ...stored.get(id), id, path: idPathOf(actor), ...(result && { result }) };
+      const id = this.#idOf(actor);
+      const result = this.results.migrated.get(actor);
+      return { ...stored.get(id), id, path: idPathOf(actor), ...(result && fieldsOfResult(result)) };
     });
   }
 
@@ -72,12 +74,13 @@ export class EntityPromises {
     this.results.beginRestore();
     for (const run of this.#row.state.runs ?? []) {
       const [actor, success] = [promiseAt(run.path), this.memory.successOf(run.id)];
-      if (run.result && !actor) throw droppedResultError(run);
+      const result = storedResultOf(run);
+      if (result && !actor) throw droppedResultError(run);
       if (!actor) continue;
-      if (!run.result) this.memory.checkRepetition(run);
+      if (!result) this.memory.checkRepetition(run);
       this.#ids.set(actor, run.id);
-      if (run.result) {
-        this.results.restore(actor, run, migrationsAt(run.path), success);
+      if (result) {
+        this.results.restore(actor, run, result, migrationsAt(run.path), success);
         this.#resolved.add(actor);
         continue;
       }
@@ -95,7 +98,7 @@ export class EntityPromises {
   errorsOf(step: ActorStep): ArrivedResult[] {
     return [...(step.undone ?? step).transaction.touched].flatMap((actor) => {
       const [id, { status, error }] = [this.#ids.get(actor), actor.getSnapshot()];
-      return id && status === 'error' && error !== step.failure?.error ? { id, arrived: 'error', value: error } : [];
+      return id && status === 'error' && error !== step.failure?.error ? { id, kind: 'error', value: error } : [];
     });
   }
 
@@ -105,7 +108,7 @@ export class EntityPromises {
     if (!isParked && !host.spaceRulesOf(id).makesOptionalWrites) return false;
     const outputs = (state.runs ?? []).flatMap(({ id }): ArrivedResult | [] => {
       const success = this.memory.successOf(id);
-      return success ? { id, arrived: 'output', value: success.output } : [];
+      return success ? { id, kind: 'output', value: success.output } : [];
     });
     return [...outputs, ...errors].filter((each) => this.results.keep(each, isParked)).length > 0;
   }

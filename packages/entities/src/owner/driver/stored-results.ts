@@ -9,6 +9,7 @@ import {
 } from '@synod/statechart/internal/host';
 import { leastBytesOf } from '../../row/dropped.ts';
 import { isCommitted } from '../../row/results.ts';
+import { fieldsOfResult, resultOf, type StoredResult, storedResultOf } from '../../row/run-result.ts';
 import { type RunRecord, versionOf } from '../../row/state.ts';
 import { entityTooLargeError } from '../../shared/errors.ts';
 import { copyData } from '../../values/copy.ts';
@@ -21,7 +22,7 @@ type PromiseActor = DrivenPromise['actor'];
 /** The result of the run `id`. */
 export interface ArrivedResult {
   readonly id: string;
-  readonly arrived: 'output' | 'error';
+  readonly kind: 'output' | 'error';
   readonly value: unknown;
 }
 
@@ -37,7 +38,7 @@ export function droppedResultError(run: RunRecord): Error {
 /** Adds the results that a machine has not taken to its row, and gives them to the restored machine. */
 export class StoredResults {
   /** The results of restored actors, after their migrations. */
-  readonly migrated = new WeakMap<object, Uint8Array>();
+  readonly migrated = new WeakMap<object, StoredResult>();
   readonly #entity: SqlEntity;
   /** The results for the machine that is being restored. `settle` is set for one that belongs to the first step. */
   #restored: { readonly actor: PromiseActor; readonly run: RunRecord; readonly settle?: () => void }[] = [];
@@ -47,23 +48,23 @@ export class StoredResults {
   }
 
   /** Returns whether the row has changed. A result that cannot be stored is logged once the entity `isParked`. */
-  keep({ id, arrived, value }: ArrivedResult, isParked: boolean): boolean {
+  keep({ id, kind, value }: ArrivedResult, isParked: boolean): boolean {
     const { row, machine } = this.#entity;
     const run = row.state.runs?.find((each) => each.id === id);
-    if (!run || run.result) return false;
-    let result: Uint8Array | undefined;
+    if (!run || storedResultOf(run)) return false;
+    let result: StoredResult | undefined;
     try {
-      result = this.#pack(arrived, value);
+      result = { kind, bytes: this.#pack(kind, value) };
     } catch (error) {
       if (!isParked) return false;
-      const text = `The ${arrived} of the promise "${run.path.join('/')}" of ${row.label} cannot be stored, so resume may call the promise again: ${describeError(machine.loggedError(error))}`;
+      const text = `The ${kind} of the promise "${run.path.join('/')}" of ${row.label} cannot be stored, so resume may call the promise again: ${describeError(machine.loggedError(error))}`;
       row.host.context.warn('ENTITY_RESULT_NOT_STORED', text);
       // This process remembers an output, so an operator must be able to discard it.
-      if (run.arrived || arrived === 'error') return false;
+      if (resultOf(run).kind === 'unstored' || kind === 'error') return false;
     }
     // The results stay in the order of their arrival.
     const { runs = [] } = row.state;
-    const kept = { ...run, ...runs.find((each) => each.id === id), arrived, ...(result && { result }) };
+    const kept = { ...run, ...runs.find((each) => each.id === id), ...fieldsOfResult(result ?? { kind: 'unstored' }) };
     row.note({ runs: [...runs.filter((each) => each.id !== id), kept] });
     return true;
   }
@@ -73,16 +74,21 @@ export class StoredResults {
   }
 
   /** `success` is the same output from this process, which has lost nothing in an encoding. */
-  restore(actor: PromiseActor, run: RunRecord, migrations: readonly Migration[], success: PromiseCall['success']) {
+  restore(
+    actor: PromiseActor,
+    run: RunRecord,
+    stored: StoredResult,
+    migrations: readonly Migration[],
+    success: PromiseCall['success'],
+  ) {
     const { host, state } = this.#entity.row;
-    const stored = run.result as Uint8Array;
-    let settle = () => rejectPromise(actor, unpackArgument(stored));
-    if (run.arrived !== 'error') {
-      const result = packResult(host.context.name, migratedValue(unpackArgument(stored), 'output', migrations));
-      this.migrated.set(actor, result);
-      settle = () => resolvePromise(actor, success ? copyData(success.output) : unpackArgument(result));
+    let settle = () => rejectPromise(actor, unpackArgument(stored.bytes));
+    if (stored.kind !== 'error') {
+      const bytes = packResult(host.context.name, migratedValue(unpackArgument(stored.bytes), 'output', migrations));
+      this.migrated.set(actor, { kind: stored.kind, bytes });
+      settle = () => resolvePromise(actor, success ? copyData(success.output) : unpackArgument(bytes));
     }
-    const isFirst = run === (state.runs?.find(isCommitted) ?? state.runs?.find(({ result }) => result));
+    const isFirst = run === (state.runs?.find(isCommitted) ?? state.runs?.find(storedResultOf));
     this.#restored.push({ actor, run, ...(isFirst && { settle }) });
     // A further result has a step of its own, which is skipped if an earlier one has stopped its actor.
     if (!isFirst) settle();
@@ -106,10 +112,10 @@ export class StoredResults {
     }
   }
 
-  #pack(arrived: ArrivedResult['arrived'], value: unknown): Uint8Array {
+  #pack(kind: ArrivedResult['kind'], value: unknown): Uint8Array {
     const { row, machine } = this.#entity;
     const { name, version } = row.host.context;
-    const result = (arrived === 'error' ? packError : packResult)(name, value);
+    const result = (kind === 'error' ? packError : packResult)(name, value);
     // The next restore would take the result for one of the row's version, and migrate it.
     if (versionOf(row.state.actor) < version) machine.storeRestored();
     if (versionOf(row.state.actor) !== version) throw new Error('another version has stored the entity.');
