@@ -16,7 +16,11 @@ const within = <T>(name: string, work: () => T): T => scope.run({ name }, work);
 afterAll(() => scope.disable());
 
 /** Each call of the promise "work" notes `LABEL: CONTEXT` in `seen`. `elsewhere` has the contexts of all other code. */
-async function start(policy?: PromisePolicy, work: (label: string) => unknown = () => {}) {
+async function start(
+  policy?: PromisePolicy,
+  work: (label: string) => unknown = () => {},
+  inheritAsyncContext?: boolean,
+) {
   const test = new TestInstances();
   const [seen, elsewhere] = [[] as string[], new Set<unknown>()];
   const look = () => void elsewhere.add(scope.getStore()?.name);
@@ -58,7 +62,7 @@ async function start(policy?: PromisePolicy, work: (label: string) => unknown = 
     },
   };
   const machine = createMachine(config as never, { actors: { work: actor } });
-  const options = { ...(policy && { actors: { work: policy } }) };
+  const options = { inheritAsyncContext, ...(policy && { actors: { work: policy } }) };
   const open = (node: string, version = 1) =>
     within(`app ${node}`, () => test.open(node, machine, { ...options, version })) as Promise<Entities>;
   const jobs = await open('a', 2);
@@ -157,5 +161,29 @@ describe('the async context of a promise', () => {
     await setImmediate();
     runInNewContext('gc')();
     expect(values.map((value) => value.deref())).toEqual(Array(4).fill(undefined));
+  });
+});
+
+describe('inheritAsyncContext: false', () => {
+  it('gives no code the context of a request, or of the call of entities', async () => {
+    const { jobs, request, send, elsewhere } = await start(undefined, undefined, false);
+    const create = () => jobs.get('9').create({ id: 9, isBusy: true });
+    const labels = ['first0', 'go1', 'go9', 'late0', 'second0'];
+    expect(await request(send(0, 'TWICE'), send(2, 'TELL'), create)).toEqual(
+      labels.map((each) => `${each}: undefined`),
+    );
+    expect([...elsewhere]).toEqual([undefined]);
+  });
+
+  it('holds through a queue and retries', async () => {
+    const policy = { attempts: 2, concurrency: 1 };
+    const { request, send, elsewhere } = await start(policy, () => Promise.reject(new Error('down')), false);
+    const seen = await request(send(0, 'GO'), send(1, 'GO'));
+    expect(seen).toEqual(['go0: undefined', 'go0: undefined', 'go1: undefined', 'go1: undefined']);
+    expect([...elsewhere]).toEqual([undefined]);
+  });
+
+  it('must be a boolean', async () => {
+    await expect(start(undefined, undefined, 'no' as never)).rejects.toThrow('Invalid option inheritAsyncContext');
   });
 });

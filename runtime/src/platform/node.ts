@@ -3,6 +3,7 @@
  * one.
  */
 
+import { AsyncResource } from 'node:async_hooks';
 import { isUtf8 } from 'node:buffer';
 import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { plainJson } from '@synod/protocol/internal/trace';
@@ -37,6 +38,11 @@ export const cancelTurn = (turn: unknown): void => clearImmediate(turn as NodeJS
  */
 export const afterMicrotasks = (): Promise<void> =>
   new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
+
+const contextOfImport = new AsyncResource('synod');
+
+/** Runs `work` with the values that each `AsyncLocalStorage` had when the runtime was first imported. */
+export const inContextOfImport = <T>(work: () => T): T => contextOfImport.runInAsyncScope(work);
 
 const LOG_LIMITS = { depth: 5, items: 20, characters: 1_000, values: 200 };
 

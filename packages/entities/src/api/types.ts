@@ -70,6 +70,12 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    * Messages between entities are not checked, so a stricter schema never refuses a stored message.
    */
   readonly validate?: boolean | undefined;
+  /**
+   * False: the machine's code sees the `AsyncLocalStorage` of no caller, only the values from the first import of Synod.
+   * Use it if your app keeps a transaction or a tenant there. Default true: a promise sees that of the request which
+   * started it, if this instance made the request. All other code sees that of the call of `entities`.
+   */
+  readonly inheritAsyncContext?: boolean | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */

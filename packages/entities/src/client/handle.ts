@@ -185,7 +185,8 @@ export class EntityHandle {
       const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
       if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
       if (options !== undefined) this.#addOptions(operation, options);
-      if (operation.event ?? operation.input) requestContexts.set(operation, new AsyncContext());
+      if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input))
+        requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
     } catch (error) {
       return Promise.reject(error);

@@ -1,5 +1,6 @@
 import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type Clock, randomKey } from '@synod/runtime';
+import { inContextOfImport } from '@synod/runtime/internal';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
@@ -46,7 +47,8 @@ export interface EntitySettings
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
   readonly startUp: StartUp;
-  /** The context of the call of `entities`. */
+  readonly inheritAsyncContext: boolean;
+  /** The context of the call of `entities`, or without `inheritAsyncContext`, that of Synod's import. */
   readonly asyncContext: AsyncContext;
   readonly isHost: boolean;
   readonly url: string | null;
@@ -77,7 +79,9 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
-  const { fields, redact = [], validate = false } = options;
+  const { fields, redact = [], validate = false, inheritAsyncContext = true } = options;
+  if (typeof inheritAsyncContext !== 'boolean')
+    throw entityInvalidError('option inheritAsyncContext', 'use true or false');
   if (typeof validate !== 'boolean') throw entityInvalidError('option validate', 'use true or false');
   const schemas = validate ? new ArgumentSchemas(machine) : undefined;
   if (fields !== undefined && typeof fields !== 'function')
@@ -121,7 +125,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     system,
     actors,
     startUp,
-    asyncContext: new AsyncContext(),
+    inheritAsyncContext,
+    asyncContext: inheritAsyncContext ? new AsyncContext() : inContextOfImport(() => new AsyncContext()),
     internals: internalsOf(system),
     clock,
     warn,
@@ -132,4 +137,5 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
 }
 
 export const ENTITIES_OPTIONS = `system name machine store peers host url shards version migrate fields redact validate
-  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs timeoutMs`;
+  actors historyMs handOverMs idleMs keepDoneMs keyTtlMs leaseMs maxActive maxPending rebalanceMs timeoutMs
+  inheritAsyncContext`;

@@ -18,6 +18,8 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     ...instance,
     name: 'order',
     machine: orderMachine.provide({ actors }),
+    // An order outlives its requests, so its code must not see their AsyncLocalStorage, such as a transaction.
+    inheritAsyncContext: false,
     // These convert orders that an earlier version of the machine has stored. A new machine needs neither option.
     version: 3,
     migrate: {

@@ -1,0 +1,4 @@
+import { inContextOfImport as ofPlatform } from '#platform';
+
+// A re-export would put `#platform` into the declarations, where TypeScript's `node10` resolution cannot find it.
+export const inContextOfImport: <T>(work: () => T) => T = ofPlatform;
