@@ -197,10 +197,45 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     });
   });
 
+  describe('that no running host can deliver', () => {
+    it('holds up no read of a client, but its watchers', async () => {
+      const { sender, lists, itemsOf } = await start({ host: false });
+      await sender.create(admin, '1', [1]);
+      const watched = lists.get('1').waitFor(() => true);
+      expect(await itemsOf('1')).toBeUndefined();
+      await start();
+      expect(await itemsOf('1')).toEqual([1]);
+      expect((await watched).context.items).toEqual([1]);
+    });
+
+    it('holds up a read only for the lease of a crashed host, also without write access', async () => {
+      const host = await start({ leaseMs: 500 });
+      const { rows } = await admin.query('SELECT * FROM synod.entity_members');
+      await host.system.shutdown();
+      await admin.query('INSERT INTO synod.entity_members VALUES ($1, $2, $3, $4)', Object.values(rows[0]));
+      await host.sender.create(admin, '1', [1]);
+      const readOnly = new URL(server.url);
+      readOnly.searchParams.set('options', '-c default_transaction_read_only=on');
+      const { lists, itemsOf } = await start({ host: false }, readOnly.href);
+      await expect(lists.get('1').getSnapshot({ timeoutMs: 400 })).rejects.toMatchObject({ code: 'ENTITY_TIMEOUT' });
+      expect(await itemsOf('1')).toBeUndefined();
+    });
+
+    it.for([true, false])('for lack of its version holds up no read with host: %s', async (host) => {
+      const owner = await start();
+      const { itemsOf } = host ? owner : await start({ host });
+      await admin.query(`SELECT synod.entity_create('list', 'later', version => 2)`);
+      await send(`'list', 'behind', '{"type": "END"}', version => 2`);
+      await owner.sender.create(admin, 'behind', [1]);
+      expect(await itemsOf('later')).toBeUndefined();
+      expect(await itemsOf('behind')).toBeUndefined();
+    });
+  });
+
   it('holds up a request only while it may create the entity', async () => {
     const { lists, itemsOf } = await start();
     await admin.query(`SELECT synod.entity_create('list', 'later', version => 2)`);
-    await expect(lists.get('later').getSnapshot({ timeoutMs: 2_000 })).rejects.toThrow('creation from SQL');
+    await expect(lists.get('later').create([], { timeoutMs: 2_000 })).rejects.toThrow('creation from SQL');
     await send(`'list', 'other', '{"type": "END"}', version => 2`);
     expect(await itemsOf('other')).toBeUndefined();
     await lists.get('other').create([1]);

@@ -14,6 +14,7 @@ import type { BatchedInbox } from '../table/batched-inbox.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
 import type { SendBatch } from './call-queue.ts';
+import { RunningHosts } from './running-hosts.ts';
 
 /** The time between two reads for a watcher that reaches no owner, in milliseconds. */
 const POLL_MS = 500;
@@ -52,11 +53,13 @@ export function clientSender(
   inbox: BatchedInbox | undefined,
   toHosts: SendBatch | undefined,
 ): SendBatch {
-  async function read(id: string): Promise<EntityResult> {
+  const hosts = inbox && new RunningHosts(settings.clock, inbox.members);
+
+  async function read(id: string, operation: EntityOperation): Promise<EntityResult> {
     try {
       const { snapshot } = await readStoredEntity(settings, table, id);
-      if (snapshot || !inbox) return { snapshots: [snapshot] };
-      const retry = await waitingCreationOf({ name: settings.name, inbox }, id);
+      if (snapshot || !hosts) return { snapshots: [snapshot] };
+      const retry = await waitingCreationOf({ name: settings.name, inbox }, id, operation, () => hosts.newestVersion());
       if (retry) return { retry, definite: true };
       return { snapshots: [(await readStoredEntity(settings, table, id)).snapshot] };
     } catch (error) {
@@ -74,7 +77,7 @@ export function clientSender(
     }
     await new Promise<void>((resolve) => settings.clock.setTimer(resolve, POLL_MS));
     if (delivery.isWithdrawn) return { snapshots: [] };
-    const result = await read(id);
+    const result = await read(id, operation);
     if (!('snapshots' in result)) return result;
     const [snapshot] = result.snapshots;
     const snapshots = snapshot?.revision === after ? [] : result.snapshots;
@@ -93,7 +96,7 @@ export function clientSender(
     for (const [at, operation] of operations.entries()) {
       if (!needsRetry(results[at] as EntityResult)) continue;
       if (isRead(operation)) {
-        stored ??= await (operation.type === 'poll' ? poll(batch.id, operation, delivery) : read(batch.id));
+        stored ??= await (operation.type === 'poll' ? poll(batch.id, operation, delivery) : read(batch.id, operation));
         results[at] = stored;
       } else if (!toHosts) results[at] = { error: readOnlyError(settings.name) };
       // Later reads wait for this write.

@@ -1,3 +1,4 @@
+import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import type { EntityStore, EntityTable, InboxRow, StorePart } from './store.ts';
 
 /** The first waiting messages of one receiver, in their order. */
@@ -34,6 +35,8 @@ export interface EntityInbox {
   /** Reads all messages, in the order of their receivers. */
   all(): AsyncIterable<readonly InboxRow[]>;
   backlog(): Promise<Backlog>;
+  /** The members of the ownership table, whose hosts deliver the messages. It needs no write access. */
+  members(): Promise<readonly OwnershipMember[]>;
 }
 
 /** A store with an inbox also dumps and restores its messages. The public type `StorePart` does not show them. */

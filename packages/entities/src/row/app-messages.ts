@@ -66,6 +66,15 @@ export function createsReceiver(name: string, row: InboxRow): boolean {
   }
 }
 
+/** The least version of the machine that may take a message. Any host can keep an unreadable one. */
+export function versionOfInboxRow(name: string, row: InboxRow): number {
+  try {
+    return messageOfInboxRow(name, row).version ?? 0;
+  } catch {
+    return 0;
+  }
+}
+
 /** The form in which an unreadable message is kept. */
 export function unreadableMessageOf(name: string, row: InboxRow): OutboxMessage {
   const { id, message, data } = row;

@@ -36,6 +36,7 @@ function joinCalls<Item extends { readonly id: string }, Result>(
 const batchedInbox = (system: System, table: BatchedTable, inbox: EntityInbox) => ({
   store: inbox,
   receivers: (after: string, limit: number) => table.call(() => inbox.receivers(after, limit), 'inbox'),
+  members: () => table.call(() => inbox.members(), 'inbox'),
   load: joinCalls(system, (receivers, lane) => table.call(() => inbox.load(receivers.map(({ id }) => id)), lane)),
   remove: joinCalls(system, async (pages: readonly InboxPage[], lane) => {
     await table.call(() => inbox.remove(pages), lane);

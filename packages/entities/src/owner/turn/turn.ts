@@ -1,4 +1,5 @@
 import { isSynodError } from '@synod/protocol';
+import { newestStayingVersion } from '../../hosts/members.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
 import { isFromInbox } from '../../row/app-messages.ts';
 import type { KeyReceipt } from '../../row/state.ts';
@@ -30,8 +31,10 @@ const mayOvertakeCreation = ({ row }: LoadedEntity, { request }: QueuedWork): bo
 /** Looks up the keys of a turn, and starts the machine if it is needed. Returns why the turn must wait, if it must. */
 export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWork[]): Promise<string | undefined> {
   const [first] = turn;
-  if (first && mayOvertakeCreation(entity, first)) {
-    const obstacle = await waitingCreationOf(entity.row.host.context, idOfRow(entity.row.id));
+  if (first?.request && mayOvertakeCreation(entity, first)) {
+    const { context } = entity.row.host;
+    const runningVersion = () => Math.max(context.version, newestStayingVersion(context.ownership()));
+    const obstacle = await waitingCreationOf(context, idOfRow(entity.row.id), first.request.operation, runningVersion);
     if (obstacle) return obstacle;
     // A new owner may have delivered the creation since the load.
     first.isFresh = false;

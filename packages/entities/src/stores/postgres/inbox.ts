@@ -92,5 +92,6 @@ export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
       );
       return { count, seconds };
     },
+    members: () => set.read(`SELECT member::text FROM ${schema}.entity_members WHERE set_id = ${set.id}`),
   };
 }
