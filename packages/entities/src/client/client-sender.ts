@@ -92,12 +92,14 @@ export function clientSender(
       needsOwner && toHosts
         ? await new Promise<EntityResult[]>((settle) => toHosts(batch, delivery, settle))
         : notHandled(batch, '');
-    let stored: EntityResult | undefined;
+    // A watcher may have to wait for a creation where a read does not, so each type has its own result.
+    const stored: Partial<Record<EntityOperation['type'], EntityResult>> = {};
     for (const [at, operation] of operations.entries()) {
       if (!needsRetry(results[at] as EntityResult)) continue;
       if (isRead(operation)) {
-        stored ??= await (operation.type === 'poll' ? poll(batch.id, operation, delivery) : read(batch.id, operation));
-        results[at] = stored;
+        const { type } = operation;
+        stored[type] ??= await (type === 'poll' ? poll(batch.id, operation, delivery) : read(batch.id, operation));
+        results[at] = stored[type];
       } else if (!toHosts) results[at] = { error: readOnlyError(settings.name) };
       // Later reads wait for this write.
       else break;

@@ -39,7 +39,7 @@ export class WalletFleet extends Fleet {
       .catch(({ message }: Error) => Promise.reject(new TransientError(message)));
   }
 
-  #inboxFor(instance: Instance): Omit<EntityInbox, 'all' | 'backlog'> {
+  #inboxFor(instance: Instance): Omit<EntityInbox, 'all' | 'backlog' | 'members'> {
     const [{ tables, database }, random] = [this, this.#random];
     const pageOf = (id: string) => {
       const waiting = tables.inbox.filter((row) => row.id === id);
