@@ -71,7 +71,7 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    */
   readonly validate?: boolean | undefined;
   /**
-   * False: the machine's code sees the `AsyncLocalStorage` of no caller, only the values from the first import of Synod.
+   * False: the machine's code sees the `AsyncLocalStorage` of no caller, only the values from Synod's import.
    * Use it if your app keeps a transaction or a tenant there. Default true: a promise sees that of the request which
    * started it, if this instance made the request. All other code sees that of the call of `entities`.
    */
