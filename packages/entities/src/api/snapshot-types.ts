@@ -42,7 +42,8 @@ type SnapshotFields<TMachine extends AnyStateMachine> = Pick<
   /**
    * True if `value` and `context` come from a later version of the machine, which has migrated them or is in a state
    * that this one lacks. They may not have their declared types, and `can` and `hasTag` throw `ENTITY_TOO_NEW`.
-   * A client without the option `version` only logs that error.
+   * A client without the option `version` only logs that error. A migration with `adds` does not count: `context`
+   * then lacks the added fields.
    */
   readonly isTooNew?: boolean;
   /** Missing in the answers of a host of an early release. */

@@ -1,6 +1,8 @@
 import { OwnerDirectory } from '../client/directory.ts';
 import type { RowFilter } from '../contract/store.ts';
 import type { Ownership } from '../hosts/ownership.ts';
+import type { ReadableRange } from '../requests/requests.ts';
+import { pathsAddedAfter } from '../row/readable.ts';
 import { stateIfReadable } from '../row/state.ts';
 import { readableOf } from '../row/stored-snapshot.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -25,8 +27,8 @@ export class LaterVersions {
   readonly #ownership: Ownership;
   readonly #table: BatchedTable;
   readonly #rows: KindRows;
-  /** For each later version of which a row was found, the oldest version that can read its rows. */
-  readonly #readableFrom = new Map<number, number>();
+  /** For each later version of which a row was found, the versions that can read its rows. */
+  readonly #readers = new Map<number, ReadableRange>();
   #refreshAt = -Infinity;
   #searchAt = -Infinity;
   /** The last count after a rollback. `tokens` changes whenever a shard moves. */
@@ -49,7 +51,7 @@ export class LaterVersions {
     }
     const running = runningVersionOf(this.#ownership.table$.value, version);
     const newest = running > version ? running : await this.#newestStored();
-    if (newest <= version || (await this.#oldestReaderOf(newest)) <= version) return false;
+    if (newest <= version || pathsAddedAfter(this.#settings, await this.#readersOf(newest))) return false;
     warn(
       'ENTITY_QUERY_INCOMPLETE',
       `A query of version ${version} may misjudge the entities "${name}", because version ${newest} may have changed their states or fields; query on that version.`,
@@ -70,16 +72,17 @@ export class LaterVersions {
   }
 
   /** Any row of a version tells who can read it. Until one is found, only that version can. */
-  async #oldestReaderOf(version: number): Promise<number> {
+  async #readersOf(version: number): Promise<ReadableRange> {
     const { clock } = this.#settings;
     const began = clock.now();
-    if (!this.#readableFrom.has(version) && began >= this.#searchAt) {
+    if (!this.#readers.has(version) && began >= this.#searchAt) {
       // The query itself reports a failure of the store.
       const [row] = await searchRows(this.#rows.stored, { version, limit: 1 }).catch(() => []);
       const state = row && stateIfReadable(await this.#table.load(row.id));
-      if (state) this.#readableFrom.set(...readableOf(state));
+      const range = state && readableOf(state);
+      if (range) this.#readers.set(range[0], range);
       else this.#searchAt = clock.now() + pauseAfter(clock.now() - began, PACE);
     }
-    return this.#readableFrom.get(version) ?? version;
+    return this.#readers.get(version) ?? [version, version];
   }
 }

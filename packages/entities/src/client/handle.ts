@@ -139,8 +139,7 @@ export class EntityHandle {
     });
     const isAwaited = (snapshot: SnapshotCopy) => {
       // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
-      const { name, version, knowsVersion } = this.#settings;
-      if (snapshot[IS_MIGRATED] && knowsVersion) throw entityTooNewError(name, version);
+      if (snapshot[IS_MIGRATED] && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
       if (predicate(snapshot)) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'

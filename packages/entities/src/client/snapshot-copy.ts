@@ -1,7 +1,8 @@
-import type { EventOutcome } from '@synod/statechart/internal/host';
+import { type EventOutcome, withoutPaths } from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
+import { pathsAddedAfter } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
@@ -14,6 +15,23 @@ const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];
 /** The key of whether a later version has migrated a snapshot, so that its names may have other meanings. */
 export const IS_MIGRATED = Symbol('migrated by a later version');
 
+const TOO_NEW = Symbol('too new');
+
+/**
+ * Returns a context without the fields that later versions have added, or `TOO_NEW` if this instance cannot read it.
+ * No restore has verified `adds` for an entity that a later version has created. So this checks that the context still
+ * has the fields with which the machine begins.
+ */
+function readableContext(settings: EntitySettings, { readable }: StoredSnapshot, context: unknown): unknown {
+  const added = readable ? pathsAddedAfter(settings, readable) : [];
+  if (!added) return TOO_NEW;
+  if (added.length === 0) return context;
+  const rest = withoutPaths(context, added) as object;
+  const initial: unknown = settings.machine.config.context;
+  const ownFields = typeof initial === 'object' ? Object.keys(initial ?? {}) : [];
+  return ownFields.every((field) => field in rest) ? rest : TOO_NEW;
+}
+
 /** During a deployment, a snapshot may be too new for this instance's machine. It then offers only its data. */
 export class SnapshotCopy {
   readonly value: StateValue;
@@ -24,6 +42,7 @@ export class SnapshotCopy {
   readonly revision: number;
   readonly #settings: EntitySettings;
   readonly #stored: StoredSnapshot;
+  readonly #isMigrated: boolean;
   #waiting: EntityWaiting | undefined;
   #state: AnyMachineSnapshot | undefined;
 
@@ -32,13 +51,15 @@ export class SnapshotCopy {
     this.#stored = stored;
     this.value = decodeStored(stored.value) as StateValue;
     const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
-    this.context = copy.context;
+    const context = readableContext(settings, stored, copy.context);
+    this.#isMigrated = context === TOO_NEW;
+    this.context = this.#isMigrated ? copy.context : context;
     this.status = stored.status;
     this.output = copy.output;
     this.error = stored.error;
     this.revision = stored.revision;
     if (!this.isTooNew) return;
-    const { code, message } = entityTooNewError(settings.name, settings.version);
+    const { code, message } = entityTooNewError(settings);
     settings.warn(code, message);
   }
 
@@ -72,7 +93,7 @@ export class SnapshotCopy {
   }
 
   get [IS_MIGRATED](): boolean {
-    return (this.#stored.readable?.[1] ?? 0) > this.#settings.version;
+    return this.#isMigrated;
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {
@@ -97,8 +118,7 @@ export class SnapshotCopy {
   }
 
   #checkReadable(): void {
-    const { name, version, knowsVersion } = this.#settings;
-    if (this.isTooNew && knowsVersion) throw entityTooNewError(name, version);
+    if (this.isTooNew && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
   }
 
   /** Undefined in a state that the machine does not have. */

@@ -99,6 +99,13 @@ export interface NumberedRequest {
 /** True if an event was taken, or else the guards that refused it. */
 export type StoredOutcome = true | readonly string[];
 
+/**
+ * The version of the machine that has made a snapshot, and the oldest one whose states and context have the same form.
+ * `added` has one item for each still older version that can read it, newest first: the paths that the migration from
+ * that version adds. Release 0.7.0 passes `added` on without reading it, and so refuses such a snapshot.
+ */
+export type ReadableRange = readonly [version: number, sameFormFrom: number, added?: readonly (readonly string[])[]];
+
 /** A snapshot with its values in their stored form. An owner may omit all of the optional fields. */
 export interface StoredSnapshot extends Partial<EntityWaiting> {
   readonly value: StateValue;
@@ -113,8 +120,7 @@ export interface StoredSnapshot extends Partial<EntityWaiting> {
   /** For each unfinished promise, the ids of its run and of its actor. */
   readonly runs?: readonly (readonly [run: string, actor: string])[] | undefined;
   readonly outcome?: StoredOutcome | undefined;
-  /** The version of the machine that has made the snapshot, and the oldest one that can read it. */
-  readonly readable?: readonly [version: number, readableFrom: number];
+  readonly readable?: ReadableRange;
   /** Whether an earlier call has used the request's key. */
   readonly isRepeated?: boolean | undefined;
 }

@@ -1,18 +1,41 @@
+import type { Migration } from '@synod/statechart/internal/host';
+import type { ReadableRange } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
 // An instance knows nothing of later migrations. So each snapshot says which versions can read it.
 
-/** A version of the machine, and the oldest version whose states and context have the same form. */
-export type ReadableRange = readonly [version: number, readableFrom: number];
-
 /** The parts of a migration that change neither the state nor the context. */
 const KEEPS_FORM = ['ids', 'delays', 'children', 'input', 'events', 'actors'];
 
+const keepsForm = (migration: Migration): boolean => Object.keys(migration).every((part) => KEEPS_FORM.includes(part));
+
 export function readableRangeOf({ version, migrate = {} }: EntitySettings): ReadableRange {
   const bounds = Object.entries(migrate).map(([from, migration], at) => {
-    if (Object.keys(migration).some((part) => !KEEPS_FORM.includes(part))) return Number(from) + 1;
+    if (!keepsForm(migration)) return Number(from) + 1;
     // Nothing is known of the versions before the first entry.
     return at === 0 ? Number(from) : 1;
   });
-  return [version, Math.max(1, ...bounds)];
+  const sameFormFrom = Math.max(1, ...bounds);
+  const added: (readonly string[])[] = [];
+  for (let from = sameFormFrom - 1; ; from--) {
+    const migration = migrate[from];
+    if (!migration || !(migration.adds || keepsForm(migration))) break;
+    added.push(migration.adds ?? []);
+  }
+  return added.length > 0 ? [version, sameFormFrom, added] : [version, sameFormFrom];
+}
+
+/**
+ * The paths of the context that later versions have added, which an instance must leave out of a snapshot.
+ * Undefined if a later version has changed more than that, so that the instance cannot read the snapshot.
+ */
+export function pathsAddedAfter(
+  { version, knowsVersion }: EntitySettings,
+  [, sameFormFrom, added = []]: ReadableRange,
+): readonly string[] | undefined {
+  const versionsBehind = sameFormFrom - version;
+  if (versionsBehind <= 0) return [];
+  // A client without a version may well have the latest machine, which needs the added fields.
+  if (!knowsVersion || versionsBehind > added.length) return undefined;
+  return added.slice(0, versionsBehind).flat();
 }

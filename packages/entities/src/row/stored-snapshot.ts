@@ -1,7 +1,6 @@
 import { type ActorRecord, traitsByKey } from '@synod/statechart/internal/host';
 import type { EntityStatus } from '../contract/store.ts';
-import type { StoredOutcome, StoredSnapshot } from '../requests/requests.ts';
-import type { ReadableRange } from './readable.ts';
+import type { ReadableRange, StoredOutcome, StoredSnapshot } from '../requests/requests.ts';
 import { type EntityState, entityStatusOf, versionOf } from './state.ts';
 import { promisesOf, timersOf } from './unfinished.ts';
 

@@ -25,10 +25,12 @@ export const entityStrandedError = (label: string, stored: number, running: numb
     `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs.`,
   );
 
-export const entityTooNewError = (name: string, running: number) =>
+export const entityTooNewError = (reader: { name: string; version: number; knowsVersion: boolean }) =>
   new SynodError(
     'ENTITY_TOO_NEW',
-    `This instance has version ${running} of the machine, and cannot read entities "${name}" that a later version has changed; use an instance with the latest machine and its option "version".`,
+    reader.knowsVersion
+      ? `This instance has version ${reader.version} of the machine, and cannot read entities "${reader.name}" that a later version has changed; use an instance with the latest machine and its option "version".`
+      : `This client has no option "version", so it cannot tell whether its machine fits the entities "${reader.name}" that a migration has changed; pass the "version" of its machine, and its "migrate", to entities.`,
   );
 
 export const entityTooLargeError = (what: string, bytes: number, maxBytes: number) =>

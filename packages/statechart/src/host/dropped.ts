@@ -1,3 +1,4 @@
+import { checkFieldsAreNew, checkRestIsUnchanged } from './additions.ts';
 import { isSame, mapLeaves, missingParts, partsNotIn, withDropped, without } from './context-parts.ts';
 import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { StorageEncoder } from './encoder.ts';
@@ -66,9 +67,12 @@ export class ContextConverter {
   convert(context: unknown, migrations: readonly Migration[], owner: string, actor: string): unknown {
     let kept = this.#stored.filter((each) => each.owner === owner);
     const converted = migrations.reduce((old, migration, at) => {
-      const { recover, drops = [] } = migration;
-      if (!recover && !migration.context && drops.length === 0) return old;
+      const { recover, adds, drops = [] } = migration;
       const version = this.#from + at;
+      if (adds) checkFieldsAreNew(old, adds, version);
+      if (!recover && !migration.context && drops.length === 0) return old;
+      // The encoding also copies dates and bytes, which `context` could change in place.
+      const encoded = adds && encode(old);
       const before = without(old, []);
       for (const path of drops) {
         const found: unknown[] = [];
@@ -83,6 +87,7 @@ export class ContextConverter {
       const result = migratedValue(repaired, 'context', [migration]);
       // The next migration may change its argument in place, so a frozen result is copied.
       const after = resolveLinks(result, (link) => link);
+      if (adds) checkRestIsUnchanged(encoded, encode(without(after, adds)), version);
       const fields = this.#compare(before, after, drops, { actor, version });
       const until = Math.ceil(this.#now) + KEEP_DROPPED_DAYS * 86_400_000;
       if (fields !== undefined) kept.push({ owner, version, until, fields: encode(fields) });

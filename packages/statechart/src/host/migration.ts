@@ -28,6 +28,12 @@ export interface Migration {
    */
   readonly context?: Conversion<object>;
   /**
+   * Declares that the migration only adds these paths to the context: `['tip', 'items.*.tax']`. Instances of the old
+   * version then still read its entities, without those fields. The migration may have no other field than `context`,
+   * and a restore fails if that function changes anything else.
+   */
+  readonly adds?: readonly string[];
+  /**
    * The paths that `context` drops on purpose: `['ssn', 'items.*.price']`. They are erased at once, also from what
    * earlier migrations have dropped. Any other dropped field is kept for 30 days.
    */
@@ -105,9 +111,9 @@ export function checkVersions({ version = 1, migrate }: Versions): void {
 function checkMigration(migration: Migration, place: string, from: number): void {
   if (!isRecord(migration)) throw invalid(`${place} is no object; write { states, context }`);
   for (const [field, value] of Object.entries(migration)) {
-    if (field === 'drops') {
+    if (field === 'adds' || field === 'drops') {
       if (Array.isArray(value) && value.every(isText)) continue;
-      throw invalid(`${place}.drops must be a list of paths, such as ['address.zip']`);
+      throw invalid(`${place}.${field} must be a list of paths, such as ['address.zip']`);
     }
     if (field === 'recover' && typeof value !== 'function') {
       if (Array.isArray(value) && value.every((each) => Number.isInteger(each) && each > 0 && each < from)) continue;
@@ -115,11 +121,16 @@ function checkMigration(migration: Migration, place: string, from: number): void
     }
     const isValid = MAPS.get(field);
     if (!isValid && !FUNCTIONS.includes(field))
-      throw invalid(`${place}.${field} is unknown; use ${[...FUNCTIONS, 'drops', ...MAPS.keys()].join(', ')}`);
+      throw invalid(`${place}.${field} is unknown; use ${[...FUNCTIONS, 'adds', 'drops', ...MAPS.keys()].join(', ')}`);
     if (isValid ? isRecord(value) && Object.values(value).every(isValid) : typeof value === 'function') continue;
     const entries = field === 'events' ? 'functions' : 'old and new names';
     throw invalid(`${place}.${field} must be ${isValid ? `an object of ${entries}` : 'a function'}`);
   }
+  const other = migration.adds && Object.keys(migration).find((field) => field !== 'adds' && field !== 'context');
+  if (other)
+    throw invalid(
+      `${place} has "adds", so it may only add fields; move "${other}" to a version of its own, or remove "adds"`,
+    );
   for (const [name, child] of Object.entries(migration.actors ?? {}))
     checkMigration(child, `${place}.actors.${name}`, from);
 }

@@ -107,9 +107,8 @@ export class ListReader {
     let error = verdicts.find((verdict) => verdict.error)?.error;
     const hasTooNew = verdicts.some(({ isTooNew }) => isTooNew);
     if (isCutOff) {
-      const { name, version } = this.#service.instance;
       const failure = hasTooNew
-        ? entityTooNewError(name, version)
+        ? entityTooNewError(this.#service.instance)
         : appError(query.label, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
       if (visible.length <= limit) throw failure;
       error = this.#service.report(failure);

@@ -195,7 +195,7 @@ export class EntityService {
    * @throws SynodError `ENTITY_TOO_NEW`. The app's other functions get a snapshot only after its view.
    */
   viewOf(id: string, snapshot: EntitySnapshot, caller: unknown, rowView?: ServeOptions['view']): unknown {
-    if (snapshot.isTooNew) throw entityTooNewError(this.entities.name, this.instance.version);
+    if (snapshot.isTooNew) throw entityTooNewError(this.instance);
     const view = callView('The option "view"', () => this.options.view(snapshot, caller, id));
     return view && rowView ? callView('The view of a list', () => rowView(snapshot, caller, id)) : view;
   }
