@@ -139,8 +139,7 @@ export class EntityHandle {
     });
     const isAwaited = (snapshot: SnapshotCopy) => {
       // A state that this machine lacks is no reason to give up, because the awaited one may follow it.
-      const { name, version, knowsVersion } = this.#settings;
-      if (snapshot[IS_MIGRATED] && knowsVersion) throw entityTooNewError(name, version);
+      if (snapshot[IS_MIGRATED] && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
       if (predicate(snapshot)) return true;
       if (snapshot.status === 'active') return false;
       throw snapshot.status === 'done'
@@ -185,7 +184,8 @@ export class EntityHandle {
       const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
       if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
       if (options !== undefined) this.#addOptions(operation, options);
-      if (operation.event ?? operation.input) requestContexts.set(operation, new AsyncContext());
+      if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input))
+        requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
     } catch (error) {
       return Promise.reject(error);

@@ -20,6 +20,8 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     machine: orderMachine.provide({ actors }),
     // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.
     finishedChildren: 'drop',
+    // An order outlives its requests, so its code must not see their AsyncLocalStorage, such as a transaction.
+    inheritAsyncContext: false,
     // These convert orders that an earlier version of the machine has stored. A new machine needs neither option.
     version: 3,
     migrate: {
