@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class holds the life cycle that all actors share
-
 import { type Address, actorOf, assert, type Message, type Protocol, type SynodError } from '@synod/protocol';
 import type { DurableState, MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';

@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class implements the whole interface System
-
 import type { Address, Envelope, Message, Protocol, TraceRecord } from '@synod/protocol';
 import { address, assert, isSynodError } from '@synod/protocol';
 import { isActorName } from '@synod/protocol/internal/define';

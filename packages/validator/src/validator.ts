@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class has a method for each type of record
-
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
 import { VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import { checkSupported } from '@synod/statechart/internal';

@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class holds the states of a peer's connection
-
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
 import type { DropReason } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';

@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: one class handles all events of the sockets
-
 import { assert, type Envelope, isSynodError, nodeOf, SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import type { DropReason } from '@synod/protocol/internal/trace';

@@ -1,5 +1,3 @@
-// biome-ignore-all lint/style/noExcessiveLinesPerFile: all calls of a summary are evaluated in one class
-
 import { isPlainObject } from '@synod/protocol/internal/values';
 import { PARENT } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
