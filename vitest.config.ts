@@ -30,6 +30,7 @@ export default defineConfig({
         timeout: process.env.FUZZ ? 0 : 1_800_000,
       },
       { name: 'upgrade', description: 'Files on the data and programs of releases, which each run of CI includes' },
+      { name: 'core', description: 'Slow files that each run of CI includes, such as the contracts of stores' },
       { name: 'older', description: 'Tests that build a release before the last one, and run only in a share' },
       { name: 'isolated', description: 'Files that measure the memory of their process, and cannot share it' },
     ],

@@ -1,11 +1,9 @@
 // `npm test` without a filter: the test files that are not tagged as slow.
-import { TEST_FOLDERS, testFiles } from './.scripts/test-files.mjs';
+import { isQuick, TEST_FOLDERS, testFiles } from './.scripts/test-files.mjs';
 import config from './vitest.config.ts';
 
-const SLOW = ['slow', 'exhaustive'];
-
 const files = testFiles();
-const include = testFiles((tags) => !tags.some((tag) => SLOW.includes(tag)));
+const include = testFiles(isQuick);
 
 const hasTest = (some, folder) => some.some((file) => file.startsWith(`${folder}/`));
 const untested = TEST_FOLDERS.filter((folder) => hasTest(files, folder) && !hasTest(include, folder));

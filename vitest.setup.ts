@@ -6,7 +6,7 @@ fc.configureGlobal({ seed: SEED });
 
 declare module 'vitest' {
   interface ProvidedContext {
-    /** The time after which a share of CI starts no further test. */
+    /** The time after which a part of CI starts no further test. */
     deadline?: number;
   }
 }

@@ -15,6 +15,9 @@ const TEST_FILES = (await Promise.all([...TEST_FOLDERS, 'machines/src'].map(file
   .filter((path) => path.endsWith('.test.ts'))
   .map((path) => ({ path, tags: tagsOf(path) }));
 
+/** Whether `npm test` without a filter loads a file with these tags. */
+export const isQuick = (tags) => !tags.includes('slow') && !tags.includes('exhaustive');
+
 /** The paths of the test files whose tags pass `accepts`. */
 export const testFiles = (accepts = () => true) =>
   TEST_FILES.filter(({ tags }) => accepts(tags)).map(({ path }) => path);

@@ -1,14 +1,15 @@
-// `npm test`: runs the quick checks and tests. `--all` runs all tests, and `--upgrade` and `--share` run those parts of
-// `.ci/run`. Other arguments go to Vitest.
+// `npm test`: runs the quick checks and tests. `--all` runs all tests, and `--upgrade`, `--short`, `--changed` and
+// `--share` run those parts of `.ci/run`. Other arguments go to Vitest.
 import { bootstrap } from './bootstrap.mjs';
 import { elapsed, phase, run } from './run.mjs';
+import { changedFiles, RECENT_COMMITS, shortFiles } from './selection.mjs';
 import { commitCount, divide, shareAt, shareCount, totalSeconds } from './shares.mjs';
 import { testFiles } from './test-files.mjs';
 
 const ALL = '--config=vitest.all.config.mjs';
 
-/** A share starts no test after this time. It ends much earlier, unless the recorded durations are too short. */
-const SHARE_LIMIT = { TIME_LIMIT_MINUTES: '18' };
+/** A part starts no test after this many minutes. It ends earlier, unless the recorded durations are too short. */
+const LIMITS = { short: 5, changed: 4, share: 18 };
 
 const QUICK_CHECKS = [
   ['biome', 'check', '.'],
@@ -28,17 +29,46 @@ async function runQuick(filters) {
   return vitest(['--tags-filter=!exhaustive', '--config=vitest.quick.config.mjs']);
 }
 
+/** Without a filter, Vitest would run all files. */
+const runFiles = (files, minutes) =>
+  files.length > 0 ? vitest([ALL, ...files], { TIME_LIMIT_MINUTES: String(minutes) }) : 0;
+
+const listOf = (files) => files.map((path) => `  ${path}\n`).join('');
+
+async function runShort() {
+  const files = shortFiles();
+  const code = await runFiles(files, LIMITS.short);
+  process.stdout.write(`These were ${files.length} test files that are short or have the tag core.\n`);
+  return code;
+}
+
+async function runChanged() {
+  const { chosen, leftOut } = changedFiles();
+  process.stdout.write(`Changed test files to run: ${chosen.length}\n${listOf(chosen)}`);
+  process.stdout.write(`Changed test files that do not fit into the time: ${leftOut.length}\n${listOf(leftOut)}`);
+  const code = await runFiles(chosen, LIMITS.changed);
+  process.stdout.write(
+    `These were ${chosen.length} further test files that the last ${RECENT_COMMITS} commits have changed.\n` +
+      `Left out for lack of time: ${leftOut.length} changed files, which are listed above.\n`,
+  );
+  return code;
+}
+
 async function runShare() {
   const files = testFiles();
   const count = shareCount(files);
   const number = shareAt(commitCount(), count);
   const share = divide(files, count)[number - 1];
   const shard = `--shard=${number}/${count}`;
-  const code = await vitest([ALL, shard], SHARE_LIMIT);
-  const minutes = Math.round((totalSeconds(files) - totalSeconds(share)) / 2 / 60);
+  const inOtherParts = [...shortFiles(), ...changedFiles().chosen];
+  const own = share.filter((path) => !inOtherParts.includes(path));
+  const code = await runFiles(own, LIMITS.share);
+  const rest = files.filter((path) => !share.includes(path) && !inOtherParts.includes(path));
+  const minutes = Math.round(totalSeconds(rest) / 2 / 60);
   process.stdout.write(
-    `This was share ${number} of ${count}, with ${share.length} test files. To repeat it: npm run test:all -- ${shard}\n` +
-      `Left out: the other shares, with ${files.length - share.length} files and about ${minutes} minutes. ` +
+    `This was share ${number} of ${count}, with ${own.length} test files. The parts short and changed have its ` +
+      `other ${share.length - own.length}. To repeat all of them: npm run test:all -- ${shard}\n` +
+      `Left out: the other shares, with ${rest.length} further files and about ${minutes} minutes. ` +
       '`.ci/run all` runs them too.\n',
   );
   return code;
@@ -47,6 +77,8 @@ async function runShare() {
 const SUITES = {
   '--all': (filters) => vitest([ALL, ...filters]),
   '--upgrade': () => vitest([ALL, '--tags-filter=!older', ...testFiles((tags) => tags.includes('upgrade'))]),
+  '--short': runShort,
+  '--changed': runChanged,
   '--share': runShare,
 };
 

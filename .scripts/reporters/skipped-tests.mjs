@@ -1,4 +1,5 @@
-// A reporter for Vitest that says which tests were skipped, and why. It fails a run in which every test was skipped.
+// A reporter for Vitest that says which tests were skipped, and why. It fails a run in which every test was skipped,
+// unless the run has a time limit: CI has then chosen the files, and may have found only some that it cannot run.
 const were = (count) => `${count.toLocaleString('en-US')} ${count === 1 ? 'test was' : 'tests were'}`;
 
 export default class SkippedTests {
@@ -20,7 +21,7 @@ export default class SkippedTests {
     if (result !== 'passed') return;
     if (modules.every(({ children }) => children.allTests('passed').next().done)) {
       process.stdout.write('No test has run. `npm run test:all` runs the tests with any tag.\n');
-      process.exitCode = 1;
+      if (!process.env.TIME_LIMIT_MINUTES) process.exitCode = 1;
     }
     if (this.#hasNameFilter) return;
     const skipped = modules.flatMap(({ children }) => [...children.allTests('skipped')]);

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { expect, it } from 'vitest';
 import { type AnyActorRef, type AnyStateMachine, assign, createMachine, fromPromise, sendTo, spawnChild } from 'xstate';

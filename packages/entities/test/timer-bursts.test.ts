@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { deadline } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { Sequence } from '@synod/protocol';
 import { applyDurable, type DurableState, durableChanges } from '@synod/protocol/internal/host';

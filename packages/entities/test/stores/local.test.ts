@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { describe, onTestFinished } from 'vitest';

@@ -1,4 +1,5 @@
 /** @module-tag slow */
+/** @module-tag core */
 
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { MemoryNodes } from '@synod/test-support/memory-nodes';
