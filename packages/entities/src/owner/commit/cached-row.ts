@@ -161,7 +161,10 @@ export class CachedRow implements RowView {
     this.damage = undefined;
   }
 
-  /** Queues a write of the loaded row, or of a blank one if there was none. */
+  /**
+   * Queues a write of the loaded row, which uses up the next revision and so serves as the fence. If there was no row,
+   * the write in doubt may be a creation, so a blank row takes revision 1.
+   */
   rewrite(stored: EntityRow | undefined): void {
     // A store may return a Buffer, which no transport accepts.
     if (stored) this.#addWrite({ ...stored, status: this.status, data: new Uint8Array(stored.data) });
@@ -246,6 +249,7 @@ export class CachedRow implements RowView {
     this.#addWrite({
       status: this.status,
       states: statePathsOf(state),
+      // The column is stored with the state that it describes, so no crash can hide work from the next owner's scan.
       wakeAt: wakeColumnOf(context, state, this.unsent),
       data,
       details: detailsOf(state, fieldsOf(context, this.id, state, this.details), context.redact),

@@ -39,7 +39,11 @@ function summaryOf(id: string, { status, states, details }: Pick<RowValues, 'sta
   return details ? { id, status, states, details } : { id, status, states };
 }
 
-/** Makes the store's calls for one row, one at a time. */
+/**
+ * Makes the store's calls for one row. It sends one write at a time, at the revision after the last one that it has
+ * loaded or stored. So the store refuses the write if anybody else has changed the row, and at most one write of an
+ * activation can have an unknown outcome.
+ */
 export class RowWriter implements PendingWrite, LoadingOwner {
   readonly id: string;
   /** The number of writes to the row. It is 0 if there is no row. */
@@ -85,7 +89,14 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     return row;
   }
 
-  /** Rejects if the store has lost a write, or is still ahead once `settle` has waited for the own commits. */
+  /**
+   * Proves that the copy in memory is not behind the store, or rejects.
+   *
+   * The store had acknowledged the revision `least` before the load began, so a lower one means that it has lost a
+   * write, or that the row is gone. A higher one may be the activation's own, because timers and promises go on
+   * committing during the load. `settle` waits for those commits. If the store is ahead even then, somebody else has
+   * written the row.
+   */
   async compare(settle: () => Promise<void>): Promise<void> {
     const least = this.revision;
     const stored = (await this.#row.host.context.table.load(this.id, this))?.revision ?? 0;
@@ -101,7 +112,10 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     else this.#row.host.context.table.write(this);
   }
 
-  /** If the carrier fails, the plain write follows. Its success proves that the carrier's never takes effect. */
+  /**
+   * Lets the carrier commit the next write. If it fails, the plain write follows. Both name the same revision, so the
+   * success of the plain write proves that the carrier's never takes effect.
+   */
   async #carry(): Promise<void> {
     // The caller may be in the middle of a step.
     await Promise.resolve();
@@ -120,6 +134,8 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     if (this.#listener.isClosed) return undefined;
     this.#commit ??= this.#listener.takeCommit();
     const values = this.#commit.writes[0] as RowValues;
+    // A row that names a missing page is unreadable, so the pages are stored first. If one fails, the row's write has
+    // not been sent, and counts as refused whatever has become of the page. A page that no row names expires.
     const pages = values.pages?.splice(0);
     if (pages?.length)
       return void Promise.all(pages.map(({ id, content }) => writeSideRow(this.#row, id, content))).then(
@@ -140,6 +156,8 @@ export class RowWriter implements PendingWrite, LoadingOwner {
   }
 
   committed(isStored: boolean): void {
+    // The carrier's own write may have taken this revision. The refusal then does not show that the steps are not
+    // stored, so their outcome is unknown.
     if (!isStored && this.#isInDoubt) return this.failed(outdatedError());
     this.#isInDoubt = false;
     if (isStored) this.#logChange(this.#commit?.writes[0] as RowValues);
@@ -151,6 +169,7 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     if (wakeAt) this.#row.host.wakeBy(wakeAt);
     if (writes.length > 0) return this.write();
     this.#commit = undefined;
+    // Only now does the stored row no longer name these pages. A deletion may fail, because the page expires anyway.
     if (unusedPages?.length) void Promise.allSettled(unusedPages.map((id) => writeSideRow(this.#row, id, null)));
     this.#listener.send(COMMITTED);
   }
@@ -161,6 +180,10 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     this.#row.host.changes.add(before, this.#stored);
   }
 
+  /**
+   * A full store has surely not taken the write, so no fence is owed, unless a carrier has tried it before. After any
+   * other error, the write may still take effect.
+   */
   failed(error: unknown): void {
     this.#listener.send({ type: isFullError(error) && !this.#isInDoubt ? 'Refused' : 'Unknown' }, error);
   }

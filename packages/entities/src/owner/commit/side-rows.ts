@@ -51,7 +51,13 @@ export async function findReceipt(row: RowView, { key, sender }: EntityOperation
 
 export const mustSpillReceipts = ({ receipts }: EntityState): boolean => receipts.length > INLINE_RECEIPTS;
 
-/** Copies the receipts to rows of their own. Returns the change that removes them from the entity's row. */
+/**
+ * Copies the receipts to rows of their own. Returns the change that removes them from the entity's row.
+ *
+ * A receipt is always in at least one of the two places: the copies are stored first, and the write that removes the
+ * originals also sets `hasSpilled`, which makes `findReceipt` load the copies. Call it between two turns. Only turns
+ * add receipts, so the change then removes none that was not copied.
+ */
 export async function spillReceipts(row: RowView, now: number): Promise<Partial<EntityState>> {
   const expiresAt = receiptExpiry(row.host.context, now);
   const spill = (receipt: KeyReceipt) =>

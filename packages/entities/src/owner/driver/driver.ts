@@ -49,7 +49,12 @@ export interface DriverListener {
   unload(failure: unknown): void;
 }
 
-/** Runs the chart of one activation and performs its commands. `commit` and `confirm` never settle after the unload. */
+/**
+ * Runs the chart of one activation and performs its commands. The package's DESIGN.md has the terms and invariants.
+ *
+ * `commit` and `confirm` never settle after the unload, so code that waits for them does not go on with a copy of the
+ * row that is no longer valid. No caller is left waiting, because the queue answers all its requests when it unloads.
+ */
 export class Driver implements WriteListener {
   readonly row: CachedRow;
   isClosed = false;
@@ -103,9 +108,16 @@ export class Driver implements WriteListener {
     return this.row.hasWrites || this.#machine.hasSteps;
   }
 
-  /** Loads the row, and stores the fence and the undo that an earlier activation owes. */
+  /**
+   * Loads the row, and stores the fence and the undo that an earlier activation owes.
+   *
+   * A write of that activation may still be on its way, so the load alone proves nothing. If the load has missed that
+   * write, the fence names the same revision, and the store takes only one of them. If the late write wins, the fence
+   * is refused, and the next activation loads the row again.
+   */
   activate(remains: Remains | undefined): Promise<void> {
     const { token } = this.row.location;
+    // Under another token, another owner may have stored different steps with the revisions of these answers.
     if (remains?.chart.context.token === token) this.row.answers = remains.answers;
     this.#chart = remains?.chart ?? CLOSED;
     this.#undo = remains?.undo;
@@ -132,7 +144,12 @@ export class Driver implements WriteListener {
     });
   }
 
-  /** Like `commit`, but also checks that no other owner has changed the row. The calls of a turn can share a load. */
+  /**
+   * Like `commit`, but also checks that no other owner has changed the row.
+   *
+   * A call may join a load that is already running. That load is still later than the call's request, because only
+   * turns confirm: all requests of a turn have arrived before it begins, and it ends after its confirmations.
+   */
   confirm(): Promise<unknown> {
     const confirmed = new Promise<void>((resolve) => {
       this.#confirming = [...(this.#confirming ?? []), resolve];
@@ -206,9 +223,13 @@ export class Driver implements WriteListener {
     const { row } = this;
     const stored = await this.#writer.load();
     const { isDeposed } = this.#writer;
+    // A deposed owner can store nothing. It may still answer the read that has caused this load, because the load is
+    // linearizable, and so shows a row that was current during that read.
     if (isDeposed && this.#listener.firstOperation?.type !== 'read') throw outdatedError();
     await row.adopt(stored);
     const space = row.host.spaceRulesOf(row.id);
+    // The chart recognises the failed step by the entity's revision. After a failover that has lost the step, another
+    // step may have got that revision, so an undo from another timeline is dropped.
     const owesUndo = this.#undo && this.#undo.timeline === row.timeline;
     const revision = owesUndo && !row.damage && space.makesOptionalWrites ? row.state.revision : null;
     const isMislabelled = !!stored && stored.status !== row.status;
@@ -230,7 +251,12 @@ export class Driver implements WriteListener {
     return { ...STEPPED, hasWrites: false };
   }
 
-  /** Later steps belong to the next commit. */
+  /**
+   * Fixes the steps and the waiting callers of the current commit. Later ones belong to the next commit.
+   *
+   * `takeCommit` seals and encodes the row without a pause in between. So the success of a commit releases exactly the
+   * steps that it contains, although the machine goes on while the store works.
+   */
   #seal(): void {
     this.#machine.seal();
     this.#isParked = this.row.state.error !== null;

@@ -224,6 +224,9 @@ export class SqlCall {
     // The row of an earlier release may lack the run.
     const { runs = [] } = row.state;
     if (!runs.some(({ id }) => id === this.#id)) row.note({ runs: [...runs, { id: this.#id, path: idPathOf(actor) }] });
+    // The transaction commits only with a write of the row, so the store's checks cover the app's SQL too: the SQL of a
+    // replaced owner is rolled back. The writer passes over a commit with records or pages, so empty notes cause
+    // further writes until it has taken the offer.
     writes.offerWrite(carry);
     try {
       while (this.#open) {

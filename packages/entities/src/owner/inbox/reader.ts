@@ -109,6 +109,8 @@ export class InboxReader {
         this.#receivers.set(id, false);
         const page = await this.#inbox.load({ id });
         const rows = await this.#delivery.deliver(page, isRepeat);
+        // These messages have their receipts, so a crash before the removal only repeats them without effect. The
+        // removal names the epoch of the load, because a failover since then may have lost those receipts.
         if (rows.length > 0) await this.#inbox.remove({ ...page, rows });
         if (rows.length < page.rows.length) {
           this.#retryLater();

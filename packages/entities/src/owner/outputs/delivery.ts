@@ -119,6 +119,13 @@ export class OutboxDelivery {
     for (const end of this.#pauses) end();
   }
 
+  /**
+   * Delivers the messages for one receiver in their order.
+   *
+   * A message leaves the outbox only after its fate is stored, and nothing waits for the write that removes it. If that
+   * write is lost, the next activation sends the message again with the same key. The receiver then finds its receipt,
+   * which `expireRow` keeps for as long as the sender's stored row has the message.
+   */
   async #deliverAll(receiver: string, queue: Set<OutboxMessage>, isLoaded: boolean): Promise<void> {
     for (const message of queue) {
       for (let pauseMs = RETRY_MS; !(await this.#deliver(message, pauseMs, isLoaded)); pauseMs *= 2) {
@@ -152,6 +159,8 @@ export class OutboxDelivery {
       if (message.version === UNKNOWN_VERSION) this.#findVersion(message);
       const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
       const sender: EntityOperation['sender'] = [own, from];
+      // A failover may lose the step that has sent this message, while this copy of the row lives on. The receiver
+      // refuses a message from another epoch, so it never takes one whose step the store has lost.
       const epoch = row.epoch && (await receivingEpochOf(row, peer));
       await peer.request(id, { ...operationOfMessage(message, epoch), sender, backlog, isRepeat });
       return true;

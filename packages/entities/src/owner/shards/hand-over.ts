@@ -36,7 +36,13 @@ export async function finishPromises(
   for (const promise of due) awaited.add(promise);
 }
 
-/** Finishes the queued requests of entities that get no new ones, and closes them. */
+/**
+ * Finishes the queued requests of entities that get no new ones, and closes them.
+ *
+ * It is safe to close an entity in the middle of a commit. Once the shard has its next token, that write is either
+ * visible to the new owner or refused for ever. The caller repeats its request there, and the row shows whether it has
+ * been applied.
+ */
 export async function unloadEntities({ clock }: OwnerContext, leaving: readonly EntityQueue[]): Promise<void> {
   const drained = leaving.map((queue) => queue.drain());
   const closeAll = () => {

@@ -151,6 +151,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#leaving.delete(shard);
     this.keptSweeper.schedule();
     this.#stalled.clear();
+    // The store does not show that an undo is owed, so the scan might not load these entities.
     for (const [id, remains] of [...this.#remains]) if (remains.shard === shard) void this.wake({ id, shard });
     this.waker.rescan();
   }
@@ -225,6 +226,8 @@ export class EntityServer implements ShardServer, EntityHost {
     const hasFailed = failure !== undefined || remains.owesFence;
     this.#active.byRowId.delete(row.id);
     this.#stalled.delete(row.id);
+    // A fence is owed only while this token lasts, because the store refuses all its writes under the next one. An undo
+    // outlasts the token: this instance may get the shard back before any other has served the failed step.
     if (remains.undo || (hasFailed && this.serves(remains.shard))) this.#remains.set(row.id, remains);
     if (this.serves(remains.shard)) {
       if (hasFailed) this.#failures.add(row.location, failure);

@@ -143,6 +143,8 @@ export class EntityWaker {
   #begin(lane: Lane, until: number): void {
     const { from } = lane;
     if (lane.isScanning || from > until) return;
+    // The scan may miss a row that is stored while it runs. So the lane is reset before the scan, not after it: the
+    // `wakeBy` of such a row lowers `from` again, and causes another scan. A scan that fails restores its own `from`.
     lane.from = Infinity;
     lane.isScanning = true;
     const ended = (next: number) => {

@@ -92,6 +92,8 @@ export class Attempt implements Suspect {
       return driver.commit();
     }
     this.#phase = 'counted';
+    // A process that the work kills can store nothing afterwards. So the death is committed in advance, and the caller
+    // starts the work only then.
     this.#store(this.deaths + 1, this.#deathsAlone + Number(this.#isAlone), this.#growingMs);
     await driver.commit();
     if (!this.isOver) this.#watch(this.watchMs);

@@ -15,6 +15,13 @@ import type { OwnerContext } from '../context.ts';
 /** A row remembers this many callers. Each run of a serverless function may be a new one. */
 const MAX_CALLERS = 128;
 
+/**
+ * Decides from the caller's record whether a numbered request has been applied.
+ *
+ * The record is stored in the same write as the request's step, so no crash can separate them. But a row drops old
+ * records, and the numbers below a caller's `floor`. A request that may be among those is `expired`: it gets an error,
+ * because it might otherwise be applied twice.
+ */
 export function classifyRequest(state: EntityState, request: NumberedRequest, now: number) {
   const { caller, sequence, at, operation, isFirst } = request;
   // Messages between entities are deduplicated by key only, not by sequence number.

@@ -195,7 +195,13 @@ export function changeStep(
   return { ...stepTo(row, state, now, entry && { entry }), answers };
 }
 
-/** Takes back the row's last step. The record of the failure replaces that of the step. */
+/**
+ * Takes back the row's last step. The record of the failure replaces that of the step.
+ *
+ * No later transition is lost, because the machine waits after a step with effects. Notes may have been added
+ * meanwhile, so this restores only the step's own fields. Its messages can simply be removed, because they are sent
+ * only after all its actions have run. Its receipt goes too, so that the caller may use the key again.
+ */
 export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const { before, request, undelivered, entry, sequence, error } = undo;
   const { actor, isBusy, updatedAt, enteredAt, failures, runs } = before;

@@ -18,6 +18,8 @@ export async function expireRow(row: CachedRow): Promise<void> {
   const history = row.state.history && withoutRecords(row.state.history);
   if (history?.hasRemains) return row.note({ history });
   if (page) {
+    // A page is stored before the row that names it, so the sender's stored row alone cannot show that it is unused.
+    // The page also stays while such a write may be on its way, and if the sender cannot be read.
     const sender = row.host.mayNamePage(page.of, row.id) ? undefined : await loadContent(context.table, page.of);
     const isNeeded = !sender || sender.pages?.some(({ id }) => id === row.id);
     return isNeeded ? row.note({ expiresAt: now + MIN_KEEP_MS }) : row.delete();

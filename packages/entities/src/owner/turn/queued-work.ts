@@ -30,7 +30,12 @@ export class QueuedWork {
   }
 }
 
-/** Whether two requests can share a commit: both must be events, and neither a possible retry of the other. */
+/**
+ * Whether two requests can share a commit: both must be events, and neither a possible retry of the other.
+ *
+ * A turn looks up all its keys before its first step, and does not wait for one request's step before it checks the
+ * next. Two tries in one turn could thus both count as new. In a later turn, the second finds the record of the first.
+ */
 const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
   a?.operation.type === 'send' &&
   b?.operation.type === 'send' &&
@@ -53,7 +58,10 @@ export function nextTurn(queue: QueuedWork[], isRunning: boolean): QueuedWork[] 
 const areOrdered = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
   !!a && !!b && a.caller === b.caller && isFromInbox(a.operation) === isFromInbox(b.operation);
 
-/** Tells the callers of a turn to try again. Their queued requests must not overtake, so they get the same answer. */
+/**
+ * Tells the callers of a turn to try again. Their queued requests get the same answer. If one of those were applied
+ * first, `classifyRequest` would take the postponed request for one that has been handled.
+ */
 export function postponeTurn(turn: readonly QueuedWork[], queue: QueuedWork[], retry: string): void {
   for (const work of [...turn, ...queue.splice(0)]) {
     if (turn.some((each) => areOrdered(each, work))) work.settle({ retry, definite: true });

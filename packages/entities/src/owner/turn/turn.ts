@@ -105,7 +105,14 @@ function startWork(entity: LoadedEntity, work: QueuedWork): Promise<StoredSnapsh
   }
 }
 
-/** Gives an answer that no step has proved to be current. It rejects for an error that is not the request's own. */
+/**
+ * Gives an answer that no step has proved to be current. It rejects for an error that is not the request's own.
+ *
+ * This owner may have been replaced without knowing it, and only the store can tell. So the row is confirmed, unless it
+ * was loaded for this request. An error needs that too: "not found" from a stale copy would deny a creation that the
+ * new owner has acknowledged. Both ways wait for the pending commit, so that no answer rests on a step that is then
+ * lost.
+ */
 async function answerWithCurrent({ driver }: LoadedEntity, work: QueuedWork, watchers: Watchers, error: unknown) {
   const { request, receipt, isRepeated } = work;
   if (error !== undefined && (!request || isTransient(error))) throw error;
