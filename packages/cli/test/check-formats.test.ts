@@ -17,6 +17,10 @@ const closed = (target: string) =>
   TRY: { guard: ({ context }) => context.isOpen, target: '${target}' } } }, ${target === 'b' ? '' : 'c: {}'} } }`);
 const CRASHES = moduleOf(`{ context: { link: null }, on: { OPEN: { actions: assign({ link: {} }) },
   CLOSE: { actions: ({ context }) => context.link.close() } } }`);
+const LAST_TRY =
+  moduleOf(`{ initial: 'a', context: { tries: 0 }, states: { a: { on: { FAIL: 'b' } }, b: { on: { RETRY: {
+  guard: ({ context }) => context.tries < 3, target: 'a', actions: assign({ tries: ({ context }) => context.tries + 1 }) } } },
+  } }`);
 const TWICE = moduleOf(
   `{ on: { GO: {} }, invoke: [{ src: door() }, { src: door() }] }`,
   `function door() { return createMachine({ id: 'door', initial: 'a', states: { a: {}, lost: {} } }); }`,
@@ -54,6 +58,13 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
     [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: No run passed the guard of "a → b on TRY.*".$/],
     [closed('c'), [], 0, /^a.mjs:3: warning: No run passed the guard of "a → c .*", or reached door.c behind it.$/],
     [closed('c'), ['--max-events', '1'], 0, /^$/],
+    [LAST_TRY, ['--strict'], 0, /^a.mjs:\d: warning: Nothing leaves the state b .*$/],
+    [
+      LAST_TRY.replace('\n  } }', '\n  lost: {} } }'),
+      ['--strict'],
+      1,
+      /^a.mjs:\d: warning: Nothing leaves the state b .*\na.mjs:4: error: No run reached .*$/,
+    ],
     [TWICE, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
     [CRASHES, [], 0, /^a.mjs:3: warning: The action .* context.link, .*$/],
     [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],

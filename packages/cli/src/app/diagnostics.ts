@@ -35,8 +35,8 @@ export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: 
       return { severity: 'error', file: failure.file, line: failure.line, message, details };
     }),
     ...warnings.map(
-      ({ file, line, message, story }): Diagnostic => ({
-        severity,
+      ({ file, line, message, story, passesStrict }): Diagnostic => ({
+        severity: passesStrict ? 'warning' : severity,
         file,
         line,
         message,

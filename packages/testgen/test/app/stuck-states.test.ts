@@ -1,8 +1,8 @@
 /** @module-tag slow */
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, raise, sendParent } from 'xstate';
-import { checkRun, searchMachine } from '../../src/index.ts';
+import { checkMachine, checkRun, searchMachine } from '../../src/index.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;
@@ -152,4 +152,22 @@ it('passes the run of a stuck state after the fix, and can ignore the rule', asy
   const { failures } = await searchMachine(machineOf(chart({})));
   checkRun(machineOf(handlers({ onError: 'idle' })), failures[0] as never);
   expect((await searchMachine(machineOf(chart({})), { ignore: ['stuck'] })).verdict).toBe('holds');
+});
+
+it('passes a strict check with a warning about guards that never pass again', async () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const states = {
+    trying: { entry: count, on: { FAIL: 'failed' } },
+    failed: { on: { RETRY: { guard: hasTries, target: 'trying' } } },
+  };
+  const { warnings } = await checkMachine(machineOf({ initial: 'trying', states }), { strict: true });
+  expect(warnings).toMatchObject([{ kind: 'stuck', passesStrict: true, message: expect.stringContaining('no guard') }]);
+  expect(warn).toHaveBeenCalledOnce();
+});
+
+it('fails a strict check with a warning about an actor that has ended, also if its state has only guarded exits', async () => {
+  const BACK = { guard: () => page.isOnline, target: 'idle' };
+  const machine = machineOf(handlers({ onDone: BACK }, { on: { BACK } }));
+  await expect(checkMachine(machine, { strict: true })).rejects.toThrow(/fails on 1 warning.*after its actor/s);
 });

@@ -42,6 +42,8 @@ export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'step
   readonly firstEvents?: readonly string[];
   /** The name of the property that the run breaks, if any. */
   readonly property?: string;
+  /** Set if the warning does not fail the option `strict`. */
+  readonly passesStrict?: true;
 }
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */

@@ -74,6 +74,8 @@ export function findStuckStates(
         kind: 'stuck',
         property: NO_STUCK_STATES,
         message: `${violation.message} ${doubt}`,
+        // Correct machines have states whose guards never pass again, as after the last of three tries.
+        ...(doubt === DEAD_END && { passesStrict: true }),
         ...reportOf(run),
       });
     else failures.push({ ...violation, ...explanation, ...reportOf(run) });

@@ -130,8 +130,9 @@ function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name
 
 /** Says why a result fails the option `strict`. Undefined if it does not. */
 export function strictFailureOf({ warnings, reached: { states } }: AppResult): string | undefined {
+  const failing = warnings.filter(({ passesStrict }) => !passesStrict);
   const causes = [
-    warnings.length > 0 && counted(warnings.length, 'warning'),
+    failing.length > 0 && counted(failing.length, 'warning'),
     states.reached < states.total && counted(states.total - states.reached, 'unreached state'),
   ].filter(Boolean);
   return causes.length > 0 ? `The strict check fails on ${causes.join(' and ')}.` : undefined;
