@@ -57,6 +57,57 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
     const cases = typed({ SET: objectOf({ [name]: 'string' }) });
     expect(await outcomeOf(machine, { cases, properties: [{ name: 'Set', kind: 'always', holds }] })).toBe(outcome);
   });
+
+  describe('whose empty text breaks a rule', () => {
+    const holds = compile('({ value, context }) => value === "unset" || context.kept.value !== ""');
+    const properties = [{ name: 'Set', kind: 'always', holds }];
+    const cases = typed({ SET: objectOf({ [name]: 'string' }) });
+    const keep = assign({ kept: compile(`({ event }) => ({ value: event.${name} })`) });
+    const NONE = '';
+    const isSet = (text: string) => text !== NONE;
+    const guarded = (guard: unknown, SET: object = { target: 'set', actions: keep }) =>
+      createMachine(
+        {
+          context: { kept: { value: '' }, other: '' },
+          initial: 'unset',
+          states: {
+            unset: { on: { SET } },
+            set: { on: { NEXT: 'later' } },
+            later: { on: { RESET: [{ guard, target: 'unset' }, { target: 'set' }] } },
+          },
+        } as never,
+        { guards: { isGiven: (_: Args, { text }: Args) => text !== '' } } as never,
+      );
+
+    it.each<[string, string, unknown]>([
+      ['warning', 'compares it with ""', ({ context }: Args) => context.kept.value !== ''],
+      ['warning', 'does so in a helper', ({ context: { kept } }: Args) => isSet(kept.value)],
+      [
+        'warning',
+        'gets it as a param',
+        { type: 'isGiven', params: ({ context }: Args) => ({ text: context.kept.value }) },
+      ],
+      ['violated', 'compares another field with ""', ({ context }: Args) => context.other === ''],
+      ['violated', 'compares it with another text', ({ context }: Args) => context.kept.value !== 'guest'],
+      ['violated', 'compares it with an empty field', ({ context }: Args) => context.kept.value !== context.other],
+    ])('gives "%s" if a later guard %s', async (outcome, _, guard) => {
+      expect(await outcomeOf(guarded(guard), { cases, properties })).toBe(outcome);
+    });
+
+    it('gives a warning if the guard of its own event compares it with ""', async () => {
+      const isEmpty = compile(`({ event }) => event.${name} === ""`);
+      const SET = [
+        { guard: isEmpty, target: 'later', actions: keep },
+        { target: 'set', actions: keep },
+      ];
+      expect(await outcomeOf(guarded(undefined, SET), { cases, properties })).toBe('warning');
+    });
+
+    it('gives a violation if the cases have that text', async () => {
+      const machine = guarded(({ context }: Args) => context.kept.value !== '');
+      expect(await outcomeOf(machine, { cases: { events: { SET: [{ [name]: '' }] } }, properties })).toBe('violated');
+    });
+  });
 });
 
 it.each([

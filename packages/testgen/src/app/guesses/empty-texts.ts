@@ -6,6 +6,7 @@ import { mapFields } from '../../values/map-fields.ts';
 import type { App } from '../model/app.ts';
 import { followSteps, lastOf, stepsOf, type TakenRun } from '../search/confirm.ts';
 import { type Guess, type Suspect, violationKey } from '../search/search.ts';
+import { isComparedWithEmpty } from './compared-texts.ts';
 import { guessOfValue, type InventedSource, inventedValuesOf, undescribedStepsOf } from './invented-values.ts';
 import { partAt, partsIn } from './parts.ts';
 
@@ -37,8 +38,9 @@ export function withoutNeedlessEmptyTexts(app: App, suspect: Suspect): Suspect {
 }
 
 /**
- * Finds the invented empty texts without which a run keeps its rule. One is no guess if a guard of its step asks for
- * it, or if it comes from outside and breaks a rule that a missing value would keep.
+ * Finds the invented empty texts without which a run keeps its rule. One is a guess if a guard compares its field
+ * with `''`, because the machine then uses that text for "none". Otherwise it is no guess if it decides the transition
+ * of its step, or if it comes from outside and breaks a rule that a missing value would keep.
  */
 export function emptyTextIn(app: App, suspect: Suspect, run: TakenRun): Guess | undefined {
   const steps = [...stepsOf(run)];
@@ -47,7 +49,9 @@ export function emptyTextIn(app: App, suspect: Suspect, run: TakenRun): Guess | 
   const canTry = !suspect.isStuck && violates(run);
   const isExpected = ({ field, index = -1, runWith }: InventedSource, { replace }: Part) => {
     const takenIn = (each: TakenRun) => valueText(each[index + 1]?.members.map(({ result }) => result?.transitions));
-    if (takenIn(runWith(replace(SPARE_TEXT))) !== takenIn(run)) return true;
+    const withText = runWith(replace(SPARE_TEXT));
+    if (isComparedWithEmpty(app, withText, SPARE_TEXT)) return false;
+    if (takenIn(withText) !== takenIn(run)) return true;
     return field === 'send' && !violates(runWith(replace(null)));
   };
   let { input } = lastOf(run).state;

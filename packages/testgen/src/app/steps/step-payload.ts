@@ -84,5 +84,6 @@ export function distinctSamples(app: App, state: AppState, steps: readonly AppSt
   });
 }
 
-const eventOf = ({ kind, type, value, actor }: StepPayload) =>
+/** Returns the event in which the receiver gets an outside event, a callback's event or a promise's output. */
+export const eventOf = ({ kind, type, value, actor }: StepPayload) =>
   (kind === 'done' ? { type, output: value, actorId: actor.ref.id } : value) as EventObject;
