@@ -12,8 +12,8 @@ const INTERNAL_ID = /\(machine\)|xstate\.|#\S+\[\d\]/;
 async function generate(name: string, ...flags: string[]) {
   const file = join(await emptyDirectory(), 'machine.test.ts');
   const args = ['generate', `${MODULE}#${name}`, '--out', file, ...flags];
-  const { out, err } = await synod(...args);
-  return { file, args, out, err, errors: out.split('\n').filter((line) => line.startsWith('throws ')) };
+  const { code, out, err } = await synod(...args);
+  return { file, args, code, out, err, errors: out.split('\n').filter((line) => /^(throws|warning) /.test(line)) };
 }
 
 /** A key of `cases` has the id, because the user must write it. */
@@ -71,4 +71,41 @@ describe('an error of the machine', () => {
       expect((await generate(name, ...flags)).errors).toEqual([expect.not.stringContaining('invented')]);
     },
   );
+});
+
+describe('an error on an empty id', () => {
+  it('is a warning if the check calls it a guess, also with --check and --json', async () => {
+    const checked = JSON.parse((await synod('check', `${MODULE}#visit`, '--json', '--no-save')).out);
+    expect(checked).toMatchObject({ failures: [], warnings: [{ kind: 'guess' }] });
+    const { code, errors, args } = await generate('visit');
+    expect(errors).toEqual([
+      expect.stringMatching(/^warning .*There is no visit.* rests on invented values.*events\["OPEN"\]/),
+    ]);
+    expect(code).toBe(0);
+    const again = await synod(...args, '--check', '--json');
+    expect(JSON.parse(again.out).thrown).toMatchObject([{ guess: expect.stringContaining('events["OPEN"]') }]);
+    expect(again.code).toBe(0);
+  });
+
+  it.each([
+    ['a longer run throws it without a guess', 'clearedVisit', []],
+    ['the cases have that id', 'visit', ['--cases', `${MODULE}#emptyId`]],
+  ])('fails the command if %s', async (_, name, flags) => {
+    const { code, errors } = await generate(name, ...flags);
+    expect(errors).toEqual([expect.stringMatching(/^throws .*There is no visit/)]);
+    expect(code).toBe(1);
+  });
+});
+
+it('accepts a file with other comments under --check, and restores them without it', async () => {
+  const { file, args } = await generate('parent');
+  const source = await readFile(file, 'utf8');
+  const edited = `/* Update it with synod generate again. */\n${source.replace(/Covered: .*/, 'Other words.')}// The end.\n`;
+  for (const text of [edited, source.replaceAll(/^\/\/.*\n/gm, '')]) {
+    await writeFile(file, text);
+    expect((await synod(...args, '--check')).code).toBe(0);
+    expect(await readFile(file, 'utf8')).toBe(text);
+  }
+  await synod(...args);
+  expect(await readFile(file, 'utf8')).toBe(source);
 });

@@ -64,13 +64,14 @@ export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { describeStimulus } from './play/play.ts';
-export { differsOnlyInLayout } from './previous/file.ts';
+export { differsOnlyInComments, differsOnlyInLayout } from './previous/file.ts';
 export { NO_ERRORS } from './properties/errors.ts';
 export { describePropertyExplanation, stateBefore } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';
 export { describeFailure, describeSteps, describeWarnings, whyUnknown } from './random/describe.ts';
 export type { ExploreProgress, PropertyFailure } from './random/explored.ts';
+export { type JudgedError, withGuesses } from './random/guesses.ts';
 export {
   inspectPropertyRun,
   type PropertyReplayed,

@@ -56,7 +56,8 @@ Examples:
 
 Exit status:
   0  tests were generated; targets that they do not cover are listed with the reason
-  1  the file would change (with --check), or the machine threw an error
+  1  the file's code would change (with --check), or the machine threw an error
+     that rests on no guess
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
   3  stopped by Ctrl-C (the tests found so far are written), --check ran out of time,
      or the file has no tests`;

@@ -6,6 +6,7 @@ import {
   credentialsOfSuite,
   DEFAULT_BOUNDS,
   type FailingTest,
+  type JudgedError,
   payloadsThatThrow,
   remarksOnSecrets,
   splitInput,
@@ -20,10 +21,14 @@ import type { GenerateCommandOptions } from './options.ts';
 /** Maximum number of uncovered targets in a summary. The generated file and --json list all of them. */
 const MOST_SHOWN = 15;
 
+interface JudgedSuite extends GeneratedSuite {
+  readonly thrown: readonly JudgedError[];
+}
+
 export interface GenerateReport {
   readonly machine: string;
   readonly source: MachineSource;
-  readonly generated: GeneratedSuite;
+  readonly generated: JudgedSuite;
   readonly written: WrittenFile;
   readonly failing: readonly FailingTest[];
   readonly file?: string;
@@ -33,7 +38,7 @@ export interface GenerateReport {
 
 /** Hides the credentials of the cases in the texts of a report. `remarks` names the secrets that the tests keep. */
 export function withoutCredentials(
-  generated: GeneratedSuite,
+  generated: JudgedSuite,
   failing: readonly FailingTest[],
   cases: PayloadOptions,
 ): Pick<GenerateReport, 'generated' | 'failing'> & { readonly remarks: readonly string[] } {
@@ -53,6 +58,7 @@ export function withoutCredentials(
       thrown: generated.thrown.map((each) => ({
         ...each,
         error: redactThrown(each.error, SecretPolicy.of(), credentials.copies) as typeof each.error,
+        ...(each.guess !== undefined && { guess: credentials.message(each.guess) }),
       })),
     },
     failing: failing.map((each) => ({
@@ -77,6 +83,8 @@ export function formatGenerateReport(
       `${((100 * covered) / total).toFixed(covered === total ? 0 : 1)} %`,
     ]);
   const taken = tests.reduce((sum, test) => sum + test.steps.length, 0);
+  const errors = thrown.filter(({ guess }) => guess === undefined);
+  const guesses = thrown.filter(({ guess }) => guess !== undefined);
   const lines = [
     `${countWithNoun(tests.length, 'test')} with ${countWithNoun(taken, 'step')}, found in ${countWithNoun(worlds, 'world')} and ${countWithNoun(steps, 'explored step')}${ended(generated, options)}`,
     ...(rows.length > 0 ? [formatTable(rows, ([, covered = '']) => (isWhole(covered) ? 'green' : 'yellow'))] : []),
@@ -89,7 +97,10 @@ export function formatGenerateReport(
           withoutInternalIds(`${kinds.join(', ')}: ${title}: ${reason}`),
         ]),
     ),
-    ...describeThrown(source, thrown).map((text) => `${paint('red', 'throws', process.stdout)} ${forTerminal(text)}`),
+    ...describeThrown(source, errors).map((text) => `${paint('red', 'throws', process.stdout)} ${forTerminal(text)}`),
+    ...describeThrown(source, guesses).map(
+      (text) => `${paint('yellow', 'warning', process.stdout)} ${forTerminal(text)}`,
+    ),
     ...payloadsThatThrow(source.payloads).map(
       (name) =>
         `${paint('yellow', 'left out', process.stdout)} a value of ${forTerminal(withoutInternalIds(name))} on which a guard or assignment throws; synod check shows it`,
@@ -208,6 +219,7 @@ export function generateReportToJson({
       code: each.error.code,
       message: each.error.message,
       invented: inventedIn(source, each),
+      ...(each.guess !== undefined && { guess: each.guess }),
     })),
     failing,
     leftOut: written.leftOut,

@@ -12,11 +12,14 @@ import {
   bundlerFeatures,
   DEFAULT_BOUNDS,
   DEFAULT_SEARCH_WORK,
+  differsOnlyInComments,
   differsOnlyInLayout,
+  type JudgedError,
   metaTestNotes,
   startNotes,
   statePathsOf,
   type WrittenFile,
+  withGuesses,
 } from '@synod/testgen/internal';
 import { CHART_COVERAGE, COVERAGE_KINDS, DEFAULT_COVERAGE, DETAIL_KINDS } from '@synod/testgen/internal/coverage';
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
@@ -71,11 +74,13 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     (differsOnlyInLayout(previous ?? '', written.source) || hasOnlyCopiedCredentials(generated, fileOptions, output));
   const changed = !isAccepted && (await writeGenerated(written, options, output));
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
+  const isJudged = !source.isProtocol && generated.ended !== 'aborted';
+  const thrown: readonly JudgedError[] = isJudged ? await withGuesses(source, generated.thrown) : generated.thrown;
   const report = {
     machine,
     source,
     written,
-    ...withoutCredentials(generated, failing, values),
+    ...withoutCredentials({ ...generated, thrown }, failing, values),
     ...(options.out !== undefined && { file: options.out }),
     changed,
   };
@@ -84,7 +89,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     output.remark(forTerminal(note));
   if (generated.ended === 'aborted') return EXIT.unknown;
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
-  if (generated.thrown.length > 0 && !source.isProtocol) return EXIT.failed;
+  if (thrown.some(({ guess }) => guess === undefined) && !source.isProtocol) return EXIT.failed;
   return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
 }
 
@@ -109,7 +114,9 @@ type SearchOptions = GenerateCommandOptions & Pick<FileOptions, 'previous'>;
 /** Reads the file `out`, if the same command has generated it. Other flags, such as a new seed, ask for other tests. */
 function previousFile(out: string | undefined, command: string): string | undefined {
   const text = out === undefined ? '' : plainText(readExisting(out));
-  return /synod generate .*/.exec(text)?.[0] === escapeSource(escapeLine(command)) ? text : undefined;
+  // Another comment, above the header, may name the command too.
+  const commands: readonly string[] = text.match(/synod generate .*/g) ?? [];
+  return commands.includes(escapeSource(escapeLine(command))) ? text : undefined;
 }
 
 /** Whether a generated file has any test. If not, says so. */
@@ -225,7 +232,7 @@ export function printGenerated(
   output.remark(summary);
 }
 
-/** Writes the file unless `--check` is set. Returns whether its content changes. */
+/** Writes the file unless `--check` is set. Returns whether it changes; for `--check`, comments do not count. */
 export async function writeGenerated(
   { source }: Pick<WrittenFile, 'source'>,
   { out, check }: Pick<GenerateCommandOptions, 'out' | 'check'>,
@@ -235,7 +242,7 @@ export async function writeGenerated(
   const existing = readExisting(out);
   const before = plainText(existing);
   if (before === source) return false;
-  if (check === true) return true;
+  if (check === true) return !differsOnlyInComments(before, source);
   if (before !== '' && !hasOnlyGeneratedTests(before)) keepCopy(out, output);
   try {
     await writeFile(out, encodedLike(existing, source));

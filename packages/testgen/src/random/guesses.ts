@@ -1,5 +1,6 @@
-// Applies the analysis of guesses in `synod check` to the runs of `synod property`.
+// Applies the analysis of guesses in `synod check` to the runs of `synod property` and `synod generate`.
 
+import { isSynodError } from '@synod/protocol';
 import { pathOf, unlessThrown } from '@synod/statechart/internal';
 import { withoutEmptyTexts } from '../app/guesses/empty-texts.ts';
 import { guessOf } from '../app/guesses/guesses.ts';
@@ -9,14 +10,18 @@ import { activeActorsOf } from '../app/model/member.ts';
 import type { AppOptions } from '../app/model/options.ts';
 import type { AppState } from '../app/model/state.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
+import { violationKey } from '../app/search/search.ts';
 import { canSendNow } from '../app/steps/callbacks.ts';
 import { canFail } from '../app/steps/failing-actors.ts';
 import { titleOfActor } from '../app/steps/step-payload.ts';
 import { startApp } from '../app/steps/transition.ts';
+import { searchApp } from '../check/check.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import { callbackEventTypesOf } from '../payloads/sent-events.ts';
 import { describeStimulus } from '../play/play.ts';
+import type { MachineViolation } from '../properties/property.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
+import type { ThrownError } from '../search/notes.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { sendOrdersOf } from '../summary/send-order.ts';
@@ -32,11 +37,13 @@ export interface RunGuess {
   readonly mayBlock: boolean;
 }
 
+type AppSettings = Pick<PropertyWalkOptions, 'subject' | 'payloads' | 'properties'>;
+
 /**
  * Returns the app for the options of a walk.
  * Undefined if the values are no guesses, because they come from a protocol or from the user's own subject or payloads.
  */
-const appOf = memoizeWeak(({ subject, payloads, properties }: PropertyWalkOptions): App | undefined => {
+const appOf = memoizeWeak(({ subject, payloads, properties }: AppSettings): App | undefined => {
   const { options } = payloads as Partial<PayloadSource>;
   if (!options || subject.hosted || !modelOf(subject)) return undefined;
   const starts = payloads.inputs.map(splitInput);
@@ -51,19 +58,68 @@ export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }:
   const app = ['loop', 'real', 'roundTrip'].includes(broken.kind) ? undefined : appOf(settings);
   if (!app) return undefined;
   return unlessThrown(() => {
-    const { run, impossible } = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
-    const isError = broken.kind === 'error';
-    const failure = isError && impossibleFailureIn(app, run);
-    if (failure) return { text: failure, mayBlock: false };
-    if (impossible[0]) {
-      const step = describeStimulus(impossible[0]);
-      return { text: `${step}, which no callback can send then; if one can, give "relay" cases`, mayBlock: false };
-    }
-    const violation = isError ? lastOf(run).violations.find(({ kind }) => kind === 'error') : broken;
-    if (!violation) return undefined;
-    const guess = guessOf(app, { violation, input, steps: stepsOf(run) });
-    return guess && { text: guess.text, mayBlock: isError && !guess.isAssumed };
+    const followed = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
+    return guessInRun(app, followed, broken.kind === 'error' ? 'error' : broken);
   });
+}
+
+/** An error that the search for tests has met. */
+export interface JudgedError extends ThrownError {
+  /** Names the guess that the error rests on, if any. */
+  readonly guess?: string;
+}
+
+/** Adds its guess to each error that `synod check` would only warn of. */
+export async function withGuesses(
+  { subject, payloads }: Pick<AppSettings, 'subject' | 'payloads'>,
+  thrown: readonly ThrownError[],
+): Promise<readonly JudgedError[]> {
+  if (thrown.length === 0) return [];
+  // Only the inputs of the runs show whether they begin at a starting point.
+  const inputs = thrown.map(({ input }) => input);
+  const settings = { subject, payloads: { ...payloads, inputs }, properties: [] };
+  const app = appOf(settings);
+  if (!app) return thrown;
+  const found = thrown.map((script) =>
+    unlessThrown(() => {
+      const followed = followInApp(app, script);
+      const guess = guessInRun(app, followed, 'error');
+      return guess && { text: guess.text, error: errorOf(followed.run) };
+    }),
+  );
+  if (!found.some(Boolean)) return thrown;
+  // The search keeps one run for each error, and a run with a guess can hide one without. The check looks for that.
+  const checked = await searchApp(new App(app.machine, app.options)).catch((error) => {
+    if (!isSynodError(error)) throw error;
+  });
+  if (!checked) return thrown;
+  const violated = new Set(checked.failures.map(violationKey));
+  return thrown.map((each, at) => {
+    const guess = found[at];
+    if (!guess || (guess.error && violated.has(violationKey(guess.error)))) return each;
+    return { ...each, guess: guess.text };
+  });
+}
+
+const errorOf = (run: TakenRun) => lastOf(run).violations.find(({ kind }) => kind === 'error');
+
+/** `broken` is the violation of a rule, or `error` for the error that ends the run. */
+function guessInRun(
+  app: App,
+  { input, run, impossible }: ReturnType<typeof followInApp>,
+  broken: MachineViolation | 'error',
+): RunGuess | undefined {
+  const isError = broken === 'error';
+  const failure = isError && impossibleFailureIn(app, run);
+  if (failure) return { text: failure, mayBlock: false };
+  if (impossible[0]) {
+    const step = describeStimulus(impossible[0]);
+    return { text: `${step}, which no callback can send then; if one can, give "relay" cases`, mayBlock: false };
+  }
+  const violation = isError ? errorOf(run) : broken;
+  if (!violation) return undefined;
+  const guess = guessOf(app, { violation, input, steps: stepsOf(run) });
+  return guess && { text: guess.text, mayBlock: isError && !guess.isAssumed };
 }
 
 /** Gives a callback's event to a callback that can send it now. Undefined if none can. Other steps stay as they are. */
@@ -130,5 +186,5 @@ function followInApp(app: App, { input, stimuli }: StimulusScript) {
     }
     nowMs = untilMs;
   }
-  return { run, impossible };
+  return { input, run, impossible };
 }

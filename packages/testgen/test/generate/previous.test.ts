@@ -12,7 +12,7 @@ import {
   generateTests,
   writeTests,
 } from '../../src/index.ts';
-import { differsOnlyInLayout, readPreviousFile } from '../../src/previous/file.ts';
+import { differsOnlyInComments, differsOnlyInLayout, readPreviousFile } from '../../src/previous/file.ts';
 import { actor } from '../../src/values/instance.ts';
 import { returns } from '../../src/values/returns.ts';
 import { article } from './article.ts';
@@ -119,4 +119,25 @@ it('keeps the tests of history whose waits are optional', { tags: 'exhaustive' }
   expect(timed(previous)).not.toEqual([]);
   expect(timed(next)).toEqual(expect.arrayContaining(timed(previous)));
   expect(again({ LEAVE: 'over' }, next)).toBe(next);
+});
+
+it.each([
+  [true, 'f(1); // one', '/* two */ f(/* three */ 1);'],
+  [true, 'const a = [1] satisfies Step;\n// Covered: 1.', 'const a = [1] satisfies Step;'],
+  [false, "f('https://a.test');", "f('https://b.test');"],
+  [false, "f('/* a */');", "f('/* b */');"],
+  [false, 'f(`\n// a`);', 'f(`\n// b`);'],
+  [false, 'f(/[//]a/);', 'f(/[//]b/);'],
+  [false, 'f(1);', '// f(1);'],
+  [false, 'f(1); /* never closed', 'f(1);'],
+])('differsOnlyInComments gives %s for %j and %j', (expected, previous, source) => {
+  expect(differsOnlyInComments(previous, source)).toBe(expected);
+});
+
+it('reads the tests of a file that has a comment after each statement', () => {
+  const { source } = generate(article());
+  const { tests } = readPreviousFile(source);
+  expect(source).toMatch(/ satisfies \w+;$/m);
+  expect(tests).not.toEqual([]);
+  expect(readPreviousFile(source.replaceAll(/;$/gm, '; // reviewed')).tests).toEqual(tests);
 });
