@@ -166,6 +166,36 @@ describe('a file of cases beside a machine', () => {
     for (const name of ['run.test.mjs', 'page.test.mjs']) expect(read(name)).toContain('./page.synod-cases.mjs');
   });
 
+  describe('that exports no cases', () => {
+    const other = 'export const pageCases = {};';
+    const door = {
+      'door.mjs': moduleOf(`{ initial: 'a', states: { a: { on: { GO: 'b' } }, b: {} } }`),
+      'door.synod-cases.mjs': other,
+    };
+
+    it.each(['check door.mjs --strict', 'check . --strict', 'property door.mjs', 'generate door.mjs'])(
+      'gets a warning from synod %s',
+      async (command) => {
+        const { code, text } = await project(door).synod(...command.split(' '));
+        expect(text).toContain('Warning: door.synod-cases.mjs is not used, because it has no export "cases".');
+        expect(code, text).toBe(0);
+      },
+    );
+
+    it('does not hide the file that is named after the machine', async () => {
+      const { synod } = project({ ...files, 'page.synod-cases.mjs': other, 'page.page.synod-cases.mjs': PAGE_CASES });
+      expect((await synod('check', 'page.mjs')).text).toContain('The cases come from page.page.synod-cases.mjs.');
+    });
+
+    it('is not replaced by --write-cases', async () => {
+      const { synod, read } = project(door);
+      const { code, text } = await synod('check', 'door.mjs', '--write-cases');
+      expect(text).toMatch(/CASES_EXIST.*has no export "cases"/s);
+      expect(code).toBe(2);
+      expect(read('door.synod-cases.mjs')).toBe(other);
+    });
+  });
+
   it('gives way to --cases and to the export', async () => {
     const { synod, path } = project({
       'page.mjs': PAGE,

@@ -17,7 +17,7 @@ import {
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
-import { type CasesFile, casesFileOf, notesOnCases } from './cases-file.ts';
+import { type CasesFile, loadCasesFile, notesOnCases } from './cases-file.ts';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */
@@ -30,8 +30,10 @@ export interface MachineSource {
   readonly isProtocol: boolean;
   /** The other exports of the machine's module. */
   readonly beside: ModuleExports;
-  /** Absent if the machine has other cases, which take precedence. */
+  /** Absent if the machine has other cases, which take precedence, or only `filesWithoutCases`. */
   readonly casesFile?: CasesFile | undefined;
+  /** The files beside the module that are named like the cases, but export none. */
+  readonly filesWithoutCases?: readonly string[] | undefined;
   /** Remarks to print. */
   readonly notes: readonly string[];
 }
@@ -80,9 +82,10 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   checkExports(file, exports);
   const beside = isOnly ? exports.cases : undefined;
   const hasOwn = cases !== undefined || beside !== undefined || asRecord(exports.check).cases !== undefined;
-  const casesFile = hasOwn ? undefined : casesFileOf(file, name, isOnly && !loading.isLocal);
-  const from = casesFile?.exists ? `${casesFile.path}#cases` : cases;
-  const given = ((from === undefined ? beside : await loadCases(from)) ?? {}) as PayloadOptions;
+  const fromFile = hasOwn ? undefined : await loadCasesFile(file, name, isOnly && !loading.isLocal);
+  const { casesFile, filesWithoutCases } = fromFile ?? {};
+  const own = cases === undefined ? beside : await loadCases(cases);
+  const given = (own ?? fromFile?.cases ?? {}) as PayloadOptions;
   const payloads = createPayloads(machine, { seed, types: await loadTypes(`${file}#${name}`, machine), ...given });
   const subjects = { module: file, name, ...loading };
   return {
@@ -93,8 +96,9 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     isProtocol: false,
     beside: exports,
     casesFile,
+    filesWithoutCases,
     notes: [
-      ...notesOnCases({ casesFile, subjects }),
+      ...notesOnCases({ casesFile, filesWithoutCases, subjects }),
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
       ...describeLoading(file),
       ...payloads.notes,
