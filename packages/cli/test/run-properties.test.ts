@@ -86,7 +86,10 @@ describe('the judge', () => {
     const members = (['one@n', 'two@n'] as const).map((address) => ({ address, role: 'list' }));
     const judged = new RunJudge({ list }, { members, properties: [property] });
     for (const line of readFileSync(path, 'utf8').split('\n').filter(Boolean)) judged.next(JSON.parse(line));
-    return judged.properties[0]?.message;
+    const [verdict] = judged.properties;
+    // The terminal reads the field, and the user reads the message.
+    expect(verdict?.isNotJudged ?? false).toBe(verdict?.message?.startsWith('Not judged'));
+    return verdict?.message;
   }
 
   it('sees values that a trace abridges, and steps taken before all members have started', async () => {

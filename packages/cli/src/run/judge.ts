@@ -1,5 +1,4 @@
-import { memberInput, NOT_JUDGED, type PropertyJudge } from '@synod/cluster/launcher/protocol';
-import type { JudgedProperty } from '@synod/inspector/internal';
+import { memberInput, type PropertyJudge, type RunVerdict } from '@synod/cluster/launcher/protocol';
 import { type NodeView, nodeOf, type Property, type Protocol, type SimulationConfiguration } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
 import { plainJson, type RecordedLine } from '@synod/protocol/internal/trace';
@@ -16,6 +15,8 @@ interface Change {
   readonly where: string;
 }
 
+type Outcome = Pick<RunVerdict, 'verdict' | 'message' | 'isNotJudged'>;
+
 const ENDLESS = 'a real run has no end by which it must have come true';
 const WHY_NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
   eventually: ENDLESS,
@@ -23,7 +24,7 @@ const WHY_NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
   deadlock: 'a real run cannot tell that nothing more will happen',
 };
 
-const notJudged = (why: string) => ({ verdict: 'open', message: `${NOT_JUDGED}: ${why}.` }) as const;
+const notJudged = (why: string) => ({ verdict: 'open', isNotJudged: true, message: `Not judged: ${why}.` }) as const;
 const HOLDS = { verdict: 'holds', message: 'Holds so far.' } as const;
 const NOT_REACHED = { verdict: 'open', message: 'Not reached so far.' } as const;
 
@@ -33,16 +34,16 @@ const NOT_REACHED = { verdict: 'open', message: 'Not reached so far.' } as const
  */
 export class RunJudge implements PropertyJudge {
   readonly #replays: readonly MemberReplay[];
-  readonly #verdicts = new Map<Property, JudgedProperty>();
+  readonly #verdicts = new Map<Property, RunVerdict>();
   /** The properties that a real run can judge, until they are violated or reached. */
   readonly #undecided = new Set<Property>();
-  readonly #others: readonly JudgedProperty[];
+  readonly #others: readonly RunVerdict[];
   /** The first view of each member, and the later changes that wait until all members have one. */
   readonly #first = new Map<number, NodeView>();
   readonly #waiting: Change[] = [];
   #monitor: PropertyMonitor | undefined;
   #where = 'at the start';
-  #changed: JudgedProperty[] = [];
+  #changed: RunVerdict[] = [];
 
   constructor(roles: Roles, configuration: SimulationConfiguration) {
     this.#replays = configuration.members.map((member) => new MemberReplay(member, roles[member.role] as Protocol));
@@ -55,11 +56,11 @@ export class RunJudge implements PropertyJudge {
     this.#changed = [];
   }
 
-  get properties(): readonly JudgedProperty[] {
+  get properties(): readonly RunVerdict[] {
     return [...this.#verdicts.values(), ...this.#others];
   }
 
-  next(record: RecordedLine): readonly JudgedProperty[] {
+  next(record: RecordedLine): readonly RunVerdict[] {
     if (this.#undecided.size === 0) return [];
     try {
       for (const change of this.#changesOf(record)) this.#take(change);
@@ -69,7 +70,7 @@ export class RunJudge implements PropertyJudge {
     return this.#changed.splice(0);
   }
 
-  giveUp(why: string): readonly JudgedProperty[] {
+  giveUp(why: string): readonly RunVerdict[] {
     for (const property of this.#undecided) this.#decide(property, notJudged(why));
     return this.#changed.splice(0);
   }
@@ -131,15 +132,15 @@ export class RunJudge implements PropertyJudge {
     return holds ?? true;
   }
 
-  #decide(property: Property, result: Pick<JudgedProperty, 'verdict' | 'message'>): void {
+  #decide(property: Property, result: Outcome): void {
     this.#undecided.delete(property);
     this.#set(property, result);
   }
 
-  #set(property: Property, { verdict, message }: Pick<JudgedProperty, 'verdict' | 'message'>): void {
+  #set(property: Property, { message, ...outcome }: Outcome): void {
     const { name, kind, source, about } = property;
     // The message may quote a context, so it passes the filter for credentials.
-    const judged = { name, kind, source, ...(about && { about }), verdict, message: String(plainJson(message, {})) };
+    const judged = { name, kind, source, ...(about && { about }), ...outcome, message: String(plainJson(message, {})) };
     this.#verdicts.set(property, judged);
     this.#changed.push(judged);
   }
@@ -156,7 +157,7 @@ function summaryOf(evidence: () => unknown): string | undefined {
 }
 
 function checksOfSimulatorOnly({ oracles = [], progress, majority, object }: SimulationConfiguration) {
-  const named = (name: string, kind: JudgedProperty['kind'], why: string) => ({ name, kind, ...notJudged(why) });
+  const named = (name: string, kind: RunVerdict['kind'], why: string) => ({ name, kind, ...notJudged(why) });
   return [
     ...oracles.map(({ name }) => named(name, 'step', 'an oracle needs the step numbers of the simulator')),
     ...[progress, majority].flatMap((each) =>

@@ -22,16 +22,19 @@ export interface ProtocolPlan {
   readonly judge: PropertyJudge;
 }
 
-/** Judges the properties of a run. Its methods return the verdicts that have changed. */
-export interface PropertyJudge {
-  readonly properties: readonly JudgedProperty[];
-  /** Takes the next record of the step log. */
-  next(record: RecordedLine): readonly JudgedProperty[];
-  giveUp(why: string): readonly JudgedProperty[];
+/** The verdict on a property in a real run. */
+export interface RunVerdict extends JudgedProperty {
+  /** Set if the run cannot judge the property. The verdict is then `open`, and the message says why. */
+  readonly isNotJudged?: true;
 }
 
-/** The start of the message of a property that has no verdict. */
-export const NOT_JUDGED = 'Not judged';
+/** Judges the properties of a run. Its methods return the verdicts that have changed. */
+export interface PropertyJudge {
+  readonly properties: readonly RunVerdict[];
+  /** Takes the next record of the step log. */
+  next(record: RecordedLine): readonly RunVerdict[];
+  giveUp(why: string): readonly RunVerdict[];
+}
 
 /** The input of a member whose node has been started `restarts` times before. */
 export const memberInput = ({ input, changesOnRestart = [] }: Member, restarts: number) => ({
@@ -99,12 +102,11 @@ export class ProtocolCluster extends ProcessCluster {
 
   async #judge(): Promise<void> {
     const { judge } = this.#plan;
-    const show = (changed: readonly JudgedProperty[]) => {
+    const show = (changed: readonly RunVerdict[]) => {
       if (changed.length > 0) this.context.changed();
       // Silence must mean that the properties hold, so the terminal also shows one that is no longer judged.
-      for (const { name, verdict, message } of forTerminal(changed))
-        if (verdict === 'violated' || message?.startsWith(NOT_JUDGED))
-          this.context.tell(`Property "${name}": ${message}`);
+      for (const { name, verdict, message, isNotJudged } of forTerminal(changed))
+        if (verdict === 'violated' || isNotJudged) this.context.tell(`Property "${name}": ${message}`);
     };
     this.context.changed();
     try {
