@@ -24,53 +24,102 @@ interface Attempt extends OverviewOptions {
   readonly innerRatio: number;
 }
 
+/** A layout of the chart in which some nested states are open. */
+interface Candidate {
+  readonly open: readonly ChartState[];
+  readonly hasLabels: boolean;
+  readonly block: LayoutBlock;
+}
+
 /** The least scales in the pane: for opening a further state, and for what a reader needs most. */
 const LEAST_SCALE = { open: 0.74, needed: 0.66 };
 /** A state stays folded if opening it makes the arrows longer than this, on average. */
 const MAX_MEAN_LENGTH = 300;
 /** Limits the time for a chart with many nested states. */
 const MAX_ATTEMPTS = 16;
+/** The aspect ratios for nested states, in the order in which they are tried. */
+const INNER_RATIOS = [1.5, 4, 0.6];
 
 const sizeOf = (state: ChartState): number => statesIn(state).length;
+
+/** The scale at which a drawing fits the pane. */
+const scaleIn = (pane: Size, { width, height }: Size): number => Math.min(pane.width / width, pane.height / height);
 
 /** Opens nested states, the outer and larger ones first, as long as the names stay readable in the pane. */
 export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
   const options = { ...given, elk: withCache(given.elk) };
-  const { chart, pane, folded } = options;
-  const ratio = pane.width / pane.height;
-  const scaleOf = ({ width, height }: Size) => Math.min(pane.width / width, pane.height / height);
-  // A single child is only listed.
-  const parentsIn = ({ states }: ChartState) => states.filter((each) => sizeOf(each) > 2 && !folded.has(each.id));
-  const attempt = async (open: readonly ChartState[], hasLabels: boolean): Promise<LayoutBlock> => {
-    const closed = statesIn(chart.root).flatMap((state) => (open.includes(state) ? [] : state.id));
-    const { root } = foldStates(chart, new Set(closed)).chart;
-    const found: LayoutBlock[] = [];
-    for (const innerRatio of [1.5, 4, 0.6])
-      if (found.every((block) => scaleOf(block) < 1))
-        found.push(await layoutState(root, [], ratio, { ...options, hasLabels, innerRatio }));
-    return found.reduce((best, block) => (costOf(block, ratio) < costOf(best, ratio) ? block : best));
-  };
-  const open: ChartState[] = [];
-  let hasLabels = scaleOf(await attempt(open, true)) >= LEAST_SCALE.needed;
-  let best = await attempt(open, hasLabels);
-  // States that cannot be opened together are tried by size, so that equal ones are drawn alike.
-  const groups = [parentsIn(chart.root)];
-  for (const group of groups) {
-    if (group.length === 0 || groups.indexOf(group) >= MAX_ATTEMPTS || scaleOf(best) < LEAST_SCALE.open) continue;
-    let block = await attempt([...open, ...group], hasLabels);
-    const sizes = [...new Set(group.map(sizeOf))].sort((a, b) => b - a);
-    // A state that hides more than the drawing shows matters more than labels and short arrows.
-    const isNeeded = sizes.length === 1 && group.some((state) => sizeOf(state) > best.boxes.length);
-    const keepsLabels: boolean = hasLabels && (!isNeeded || scaleOf(block) >= LEAST_SCALE.open);
-    if (keepsLabels !== hasLabels) block = await attempt([...open, ...group], false);
-    const isClear = meanLength(block) <= Math.max(MAX_MEAN_LENGTH, meanLength(best));
-    if (isNeeded ? scaleOf(block) >= LEAST_SCALE.needed : isClear && scaleOf(block) >= LEAST_SCALE.open) {
-      [best, hasLabels] = [block, keepsLabels];
-      open.push(...group);
-      groups.push(group.flatMap(parentsIn));
-    } else if (sizes.length > 1) groups.push(...sizes.map((size) => group.filter((state) => sizeOf(state) === size)));
+  let best = await layoutTopLevel(options);
+  const groups = [openableChildrenOf(options.chart.root, options)];
+  // The loop also visits the groups that it appends.
+  for (const [index, group] of groups.entries()) {
+    if (index >= MAX_ATTEMPTS || scaleIn(options.pane, best.block) < LEAST_SCALE.open) break;
+    if (group.length === 0) continue;
+    const opened = await tryToOpen(group, best, options);
+    if (opened) {
+      best = opened;
+      groups.push(group.flatMap((state) => openableChildrenOf(state, options)));
+    } else {
+      // States that cannot be opened together are tried by size, so that equal ones are drawn alike.
+      const parts = splitBySize(group);
+      if (parts.length > 1) groups.push(...parts);
+    }
   }
-  return { ...best, boxes: best.boxes.toSorted((a, b) => a.depth - b.depth), isOverview: true };
+  const { block } = best;
+  return { ...block, boxes: block.boxes.toSorted((a, b) => a.depth - b.depth), isOverview: true };
+}
+
+/** A state with a single child stays folded, because that child is only listed. */
+const openableChildrenOf = ({ states }: ChartState, { folded }: OverviewOptions): readonly ChartState[] =>
+  states.filter((each) => sizeOf(each) > 2 && !folded.has(each.id));
+
+/** Groups the states of equal size, the largest first. */
+function splitBySize(states: readonly ChartState[]): readonly (readonly ChartState[])[] {
+  const sizes = [...new Set(states.map(sizeOf))].sort((a, b) => b - a);
+  return sizes.map((size) => states.filter((state) => sizeOf(state) === size));
+}
+
+/** Lays out the chart with all nested states folded. The arrows get labels if the names stay readable with them. */
+async function layoutTopLevel(options: OverviewOptions): Promise<Candidate> {
+  const labelled = await layoutCandidate([], true, options);
+  return scaleIn(options.pane, labelled.block) >= LEAST_SCALE.needed ? labelled : layoutCandidate([], false, options);
+}
+
+/** Opens a group of states in addition to those of `current`. Returns undefined if the result is too hard to read. */
+async function tryToOpen(
+  group: readonly ChartState[],
+  current: Candidate,
+  options: OverviewOptions,
+): Promise<Candidate | undefined> {
+  const scaleOf = ({ block }: Candidate) => scaleIn(options.pane, block);
+  const open = [...current.open, ...group];
+  const opened = await layoutCandidate(open, current.hasLabels, options);
+  const fits = scaleOf(opened) >= LEAST_SCALE.open;
+  // A state that hides more than the drawing shows matters more than labels and short arrows.
+  const isNeeded = splitBySize(group).length === 1 && group.some((state) => sizeOf(state) > current.block.boxes.length);
+  if (isNeeded) {
+    const smallest = opened.hasLabels && !fits ? await layoutCandidate(open, false, options) : opened;
+    return scaleOf(smallest) >= LEAST_SCALE.needed ? smallest : undefined;
+  }
+  const hasShortArrows = meanLength(opened.block) <= Math.max(MAX_MEAN_LENGTH, meanLength(current.block));
+  return fits && hasShortArrows ? opened : undefined;
+}
+
+/** Tries aspect ratios for the nested states until one fits the pane at full size, and keeps the best layout. */
+async function layoutCandidate(
+  open: readonly ChartState[],
+  hasLabels: boolean,
+  options: OverviewOptions,
+): Promise<Candidate> {
+  const { chart, pane } = options;
+  const ratio = pane.width / pane.height;
+  const closed = statesIn(chart.root).flatMap((state) => (open.includes(state) ? [] : state.id));
+  const { root } = foldStates(chart, new Set(closed)).chart;
+  const blocks: LayoutBlock[] = [];
+  for (const innerRatio of INNER_RATIOS)
+    if (blocks.every((block) => scaleIn(pane, block) < 1))
+      blocks.push(await layoutState(root, [], ratio, { ...options, hasLabels, innerRatio }));
+  const block = blocks.reduce((best, each) => (costOf(each, ratio) < costOf(best, ratio) ? each : best));
+  return { open, hasLabels, block };
 }
 
 /** Most graphs are the same in each attempt. */
