@@ -24,7 +24,7 @@ const DUE_AT = Symbol.for('synod.dueAt');
 const TIME_LEFT = Symbol.for('synod.timeLeft');
 
 const SIMULATED_CLOCK =
-  "cron and deadline fire at wrong times under XState's SimulatedClock; use fake timers instead, or a system with createVirtualClock.";
+  "cron and deadline read Date.now(), which XState's SimulatedClock does not move, so they fire at wrong times. Use the fake timers of your test runner without that clock, or a system with createVirtualClock.";
 
 /** Creates a delay that ends at a point in time. A host stores that time, and XState gets the time that is left. */
 export function delayUntil<TArguments>(dueAt: DueAt<TArguments>): (args: TArguments) => number {

@@ -80,7 +80,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   runPromise({ actor, args, create, hasMachineEnded }: PromiseStart): PromiseLike<unknown> {
     const [timers, { signal }] = [this.dueTimers(), args];
     if (!timers) return create(args);
-    const text = `The machine "${this.protocol.machine.id}" has left the state of its promise "${actor.id}" before the promise could start or restart, as after an overdue timer.`;
+    const text = `The machine "${this.protocol.machine.id}" has left the state of its promise "${actor.id}" before the promise could start or restart, as happens if a timer is overdue after downtime.`;
     const report = () => hasMachineEnded() || this.warn('PROMISE_ABANDONED', text);
     signal.addEventListener('abort', report);
     return timers.then(() => {

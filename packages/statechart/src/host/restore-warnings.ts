@@ -41,7 +41,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   const once = (code: string, text: string) => isNewWarning(system, actor.root.logic, text) && warn(code, text);
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const key of restored.skippedSchedules)
-    warn('SCHEDULE_SKIPPED', `null in "delays" makes its schedule "${key}" skip a time that has passed`);
+    warn('SCHEDULE_SKIPPED', `null in "delays" makes its schedule "${key}" skip a past time; map it to itself instead`);
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
   for (const text of [...timerDoubts, ...schemaDoubts]) once('MACHINE_CHANGED', text);
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));

@@ -119,7 +119,7 @@ export class UndoableScheduler {
     if (position === -Infinity) return next;
     const [dueAt, now] = [until(args, position), next.dueAt - next.delayMs];
     if (until.catchUp) return { ...next, delayMs: Math.max(0, dueAt - now), dueAt };
-    const text = `${delayLabelOf(machine, schedule)} skips a time that has passed; to make up for such times, give its cron catchUp: true.`;
+    const text = `${delayLabelOf(machine, schedule)} skips a time that has passed during downtime or in another state; to make up for such times, give its cron catchUp: true.`;
     if (dueAt <= now) this.#host.warn?.('SCHEDULE_SKIPPED', text);
     return next;
   }
