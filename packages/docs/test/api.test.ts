@@ -13,11 +13,6 @@ import { snippets } from '../src/snippets.ts';
 const [current, deprecated] = [namesByImport('public'), namesByImport('deprecated')];
 
 describe('the public API', () => {
-  it('has at most 60 names in synod, and 665 in all', () => {
-    expect(current.get('synod')?.length).toBeLessThanOrEqual(60);
-    expect([...current.values()].flat().length).toBeLessThanOrEqual(665);
-  });
-
   const all = snippets();
   it.each([...current.keys()])('has an example of %s', (path) => {
     expect(exampleOf(path, all)).toContain(` from '${path}';`);

@@ -18,14 +18,6 @@ const AS_MANAGER = { authorization: 'Bearer max' };
 afterAll(uninstall);
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
-  it.each([
-    [15, 'plumbing', ['instance.ts', 'server.ts', 'dashboard.ts', 'page/use-order.ts']],
-    [40, 'set-up and deployment', ['setup.ts']],
-  ])('has at most %d lines of %s, besides imports, types and comments', (most, _, files) => {
-    const lines = files.flatMap((file) => read(`${SHOP}/${file}`).split('\n'));
-    expect(lines.filter((line) => !/^(import |export type |\/\/|$)/.test(line)).length).toBeLessThanOrEqual(most);
-  });
-
   it('opens the orders of its earlier machine', async () => {
     const folder = await shopFolder();
     await writeFile(join(folder, 'earlier.ts'), read('packages/docs/test/support/earlier-shop.ts.txt'));

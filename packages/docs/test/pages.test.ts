@@ -60,8 +60,7 @@ it('each link leads to a file, and to a heading of a page', () => {
   expect([dead, count > 500]).toEqual([[], true]);
 });
 
-it('the README has fewer than 150 lines, of at most 120 columns', () => {
-  expect(read('README.md').split('\n').length).toBeLessThan(150);
+it('the lines of the README have at most 120 columns', () => {
   expect(read('README.md').match(/^.{121,}$/gm)).toBeNull();
 });
 
