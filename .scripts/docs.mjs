@@ -26,7 +26,7 @@ if (check && stale > 0) process.exitCode = 1;
 
 /**
  * Fills each `<!-- generated: PART, … -->` block of a readme (with `--check`, reports that one is stale), and returns
- * the new text. A readme chooses its parts, but must have a chart.
+ * the new text. A readme chooses its parts, but must have a chart and the table of messages.
  */
 async function write(readme, parts) {
   const before = await readFile(readme, 'utf8').catch(() => {
@@ -35,6 +35,7 @@ async function write(readme, parts) {
   const blocks = /(<!-- generated: ([^,]+), [^>]*-->)[\s\S]*?(<!-- \/generated -->)/g;
   const shown = [...before.matchAll(blocks)].map(([, , part]) => part);
   if (!shown.some((part) => part.startsWith('chart '))) throw new Error(`${readme.pathname} has no place for a chart`);
+  if (!shown.includes('messages')) throw new Error(`${readme.pathname} has no place for the table of messages`);
   const after = before.replace(blocks, (_, open, part, close) => {
     if (!parts[part]) throw new Error(`${readme.pathname}: "${part}" is none of ${Object.keys(parts).join(', ')}`);
     return `${open}\n${parts[part]}\n${close}`;
