@@ -2,7 +2,7 @@ export type { FaultyStorage, FaultyStorageOptions, StorageFaults } from './fault
 export { createFaultyStorage } from './faults/faulty-storage.ts';
 export * from './node-deprecated.ts';
 export * from './portable.ts';
-export { recordTrace, type TraceRecording } from './record-trace.ts';
+export { type RecordTraceOptions, recordTrace, type TraceRecording } from './record-trace.ts';
 export { backUpStorage } from './storage/backup-api.ts';
 export { holderOf } from './storage/directory-lock.ts';
 export { createLmdbStorage, type LmdbStorageOptions } from './storage/lmdb.ts';

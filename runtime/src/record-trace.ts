@@ -1,14 +1,14 @@
 import * as fs from 'node:fs';
 import { dirname } from 'node:path';
-import { encodeTrace, SynodError } from '@synod/protocol';
-import { encodeRecording, recordingHeader } from '@synod/protocol/internal/trace';
+import { encodeRecording, encodeTrace, SynodError } from '@synod/protocol';
+import { recordingHeader } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError } from '@synod/statechart/internal';
 import { Subscription } from 'rxjs';
 import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 
 /** The options of `recordTrace`. */
-interface RecordTraceOptions {
+export interface RecordTraceOptions {
   /** Data for the file's header. `synod validate` takes `machine` as the default of `--machine`. */
   readonly about?: Readonly<Record<string, unknown>>;
 }

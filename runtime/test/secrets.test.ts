@@ -1,7 +1,14 @@
 import { inspect } from 'node:util';
 import { chandyLamport } from '@synod/machines/chandy-lamport';
-import { defineProtocol, type HostValues, type Received, rulesFor, secret, type TraceRecord } from '@synod/protocol';
-import { encodeRecording } from '@synod/protocol/internal/trace';
+import {
+  defineProtocol,
+  encodeRecording,
+  type HostValues,
+  type Received,
+  rulesFor,
+  secret,
+  type TraceRecord,
+} from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { encodeRecording } from '@synod/protocol/internal/trace';
+import { encodeRecording } from '@synod/protocol';
 import { createSystem, createVirtualClock } from '@synod/runtime';
 import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';

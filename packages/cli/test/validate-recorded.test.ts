@@ -5,8 +5,8 @@ import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { swim } from '@synod/machines/swim';
-import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { encodeRecording, faultBegins, traceHeader } from '@synod/protocol/internal/trace';
+import { encodeRecording, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { faultBegins, traceHeader } from '@synod/protocol/internal/trace';
 import {
   createFaultyTransport,
   createMemoryNetwork,

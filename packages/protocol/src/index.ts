@@ -30,7 +30,7 @@ export type { HostValues } from './define/supplies.ts';
 export * from './deprecated.ts';
 export type { Membership } from './host/membership.ts';
 export { secret } from './secrets/secret-marks.ts';
-export { decodeTrace, encodeTrace } from './trace/json.ts';
+export { decodeTrace, encodeRecording, encodeTrace } from './trace/json.ts';
 export type { TraceRecord } from './trace/trace.ts';
 export { streamOf } from './values/random-stream.ts';
 export { Sequence } from './values/sequence.ts';

@@ -1,6 +1,5 @@
-import { decodeTrace, encodeTrace, Sequence, type TraceRecord } from '@synod/protocol';
+import { decodeTrace, encodeRecording, encodeTrace, Sequence, type TraceRecord } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
-import { encodeRecording } from '@synod/protocol/internal/trace';
 import { canonical } from '@synod/protocol/internal/values';
 import { Map as ImmutableMap, Set as ImmutableSet, List, OrderedMap, OrderedSet } from 'immutable';
 import { describe, expect, it } from 'vitest';

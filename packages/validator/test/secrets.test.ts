@@ -1,5 +1,11 @@
-import { defineProtocol, defineSpecification, type HostValues, type Protocol, rulesFor } from '@synod/protocol';
-import { encodeRecording } from '@synod/protocol/internal/trace';
+import {
+  defineProtocol,
+  defineSpecification,
+  encodeRecording,
+  type HostValues,
+  type Protocol,
+  rulesFor,
+} from '@synod/protocol';
 import {
   asReadFromFile,
   headerOf,

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
-import { encodeTrace, type TraceRecord } from '@synod/protocol';
-import { encodeRecording, traceHeader } from '@synod/protocol/internal/trace';
+import { encodeRecording, encodeTrace, type TraceRecord } from '@synod/protocol';
+import { traceHeader } from '@synod/protocol/internal/trace';
 import { headerOf, specificationOf } from '@synod/test-support/validator/simulated';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { openTrace } from '../src/index.ts';

@@ -2,9 +2,15 @@ import { inspect } from 'node:util';
 import { check } from '@synod/checker';
 import { startInspector } from '@synod/inspector';
 import { publishTrace } from '@synod/inspector/publisher';
-import { encodeTrace, type NodeView, type Property, type Specification, type TraceRecord } from '@synod/protocol';
+import {
+  encodeRecording,
+  encodeTrace,
+  type NodeView,
+  type Property,
+  type Specification,
+  type TraceRecord,
+} from '@synod/protocol';
 import { withoutSecrets } from '@synod/protocol/internal/secrets';
-import { encodeRecording } from '@synod/protocol/internal/trace';
 import type { Model } from '@synod/protocol/internal/verify';
 import { createMemoryNetwork, createSystem, type LogEntry, randomKey } from '@synod/runtime';
 import { simulate } from '@synod/simulator';

@@ -1,7 +1,7 @@
 import { describeUserCause } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
-import type { TraceRecord } from '@synod/protocol';
-import { encodeRecording, recordingHeader } from '@synod/protocol/internal/trace';
+import { encodeRecording, type TraceRecord } from '@synod/protocol';
+import { recordingHeader } from '@synod/protocol/internal/trace';
 import {
   encodeReplay,
   recordReplay,

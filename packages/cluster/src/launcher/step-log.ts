@@ -3,9 +3,8 @@ import { open, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setTimeout } from 'node:timers/promises';
-import type { TraceRecord } from '@synod/protocol';
+import { encodeRecording, type TraceRecord } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
-import { encodeRecording } from '@synod/protocol/internal/trace';
 
 // All nodes of a run append their steps to one file, each before it has any effect. The file therefore has the steps
 // in the order in which they happened, whichever node is killed, paused or cut off. It has a directory of its own.

@@ -34,7 +34,6 @@ export {
 export { IN_DOUBT_NOTE, type InDoubtReport, inDoubtReportSchema, type PartInDoubt } from './in-doubt.ts';
 export {
   BEFORE_ENCODING,
-  encodeRecording,
   encodeSavedRecord,
   type RecordedLine,
   recordingHeader,

@@ -1,5 +1,5 @@
-import { decodeTrace, type Specification, type TraceRecord } from '@synod/protocol';
-import { encodeRecording, type RecordedLine, recordingHeader, type TraceHeader } from '@synod/protocol/internal/trace';
+import { decodeTrace, encodeRecording, type Specification, type TraceRecord } from '@synod/protocol';
+import { type RecordedLine, recordingHeader, type TraceHeader } from '@synod/protocol/internal/trace';
 import { simulate } from '@synod/simulator';
 import type { TraceVerdict } from '@synod/validator';
 import {
