@@ -1432,6 +1432,19 @@ importers:
         specifier: 'catalog:'
         version: 5.33.3
 
+  packages/stored:
+    dependencies:
+      '@synod/protocol':
+        specifier: workspace:^
+        version: link:../protocol
+      '@synod/statechart':
+        specifier: workspace:^
+        version: link:../statechart
+    devDependencies:
+      xstate:
+        specifier: 'catalog:'
+        version: 5.33.3
+
   packages/terminal:
     dependencies:
       '@synod/protocol':

@@ -1,5 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
+import type { RetryPolicy } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type {
   AnyEventObject,
@@ -19,21 +20,7 @@ import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
 
 /** How a host runs the promises of one named actor. */
-export interface PromisePolicy {
-  /**
-   * How many calls may fail before the machine gets the last error. Default 1.
-   * With more than one, each attempt gets its own copy of the plain data in `input`.
-   */
-  readonly attempts?: number | undefined;
-  /** The pause after the first failure, in milliseconds. It doubles up to six times, with jitter. Default 1,000. */
-  readonly backoffMs?: number | undefined;
-  /** Unless it returns true, the machine gets the error at once. */
-  readonly retryIf?: ((error: unknown) => boolean | Promise<boolean>) | undefined;
-  /**
-   * The pause that an error asks for, as with `Retry-After`, in milliseconds up to 31 days. It delays only the promise
-   * that has failed. A negative number counts as 0. With any other result, `backoffMs` applies.
-   */
-  readonly retryAfterMs?: ((error: unknown) => number | undefined | Promise<number | undefined>) | undefined;
+export interface PromisePolicy extends RetryPolicy {
   /** Milliseconds until a call fails with `ENTITY_PROMISE_TIMEOUT`. Its wait does not count. Default: no limit. */
   readonly timeoutMs?: number | undefined;
   /**

@@ -79,7 +79,7 @@ export function migrateChildren(fitting: SnapshotToRestore, active: readonly Mac
     kept.set(id, { storedId, id, record, logic: logic as AnyActorLogic, migrations, invoke });
   }
   const ended = (snapshot.ended ?? []).map((id) => moved(fitting, id, '', true).id);
-  const mayHaveEnded = (id: string) => isOld && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
+  const mayHaveEnded = (id: string) => isOld && !fitting.isPlain && !DEFAULT_ID.test(id) && mayStopChild(machine, id);
   const missing = invokes.filter(({ definition: { id } }) => !kept.has(id) && !ended.includes(id) && !mayHaveEnded(id));
   const unclear = missing.find(({ state, definition }) => byPosition.has(state) && isInline(definition.src))?.state;
   if (unclear && snapshot.status === 'active')

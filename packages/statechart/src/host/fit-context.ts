@@ -12,7 +12,7 @@ import { isPlainObject } from './storable.ts';
  * initial values. Returns their names, and the path of an added NaN.
  */
 export function fitContext(
-  { machine, migrations, snapshot }: SnapshotToRestore,
+  { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
   convert: (context: unknown) => unknown,
 ): { readonly added: readonly string[]; readonly notNumber: string | undefined } {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
@@ -22,6 +22,11 @@ export function fitContext(
     throw new Error('"context" of a migration must return the new context');
   const initial = typeof machine.config.context === 'object' ? machine.config.context : undefined;
   const added = Object.keys(initial ?? {}).filter((field) => !(field in (context as object)));
+  // JSON omits a field that is undefined, and plain XState leaves it so.
+  if (isPlain && !isMigrated) {
+    snapshot.context = { ...Object.fromEntries(added.map((field) => [field, undefined])), ...(context as object) };
+    return { added: [], notNumber: undefined };
+  }
   const lost = added.filter(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );

@@ -12,6 +12,8 @@ export interface SnapshotToRestore {
   readonly snapshot: SnapshotRecord;
   /** Whether release 0.2.0 wrote the record. Its records do not list finished timers and invokes. */
   readonly isOld: boolean;
+  /** Whether plain XState wrote the snapshot. It is `isOld` too, and has no timers. */
+  readonly isPlain?: boolean;
   /** Whether an earlier version of the machine stored the snapshot. */
   readonly isMigrated: boolean;
 }

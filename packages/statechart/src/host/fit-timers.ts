@@ -79,7 +79,8 @@ export function migrateTimers(
         `its timer "${timer.id}" belongs to no "after" of an active state; give the new delay, or null, in "delays"`,
       );
   }
-  const gained = delays.filter((delay) => !present.includes(delay) && !(fitting.isOld && mayHaveFired(delay)));
+  const isOver = (delay: DelayedTransition) => fitting.isOld && !fitting.isPlain && mayHaveFired(delay);
+  const gained = delays.filter((delay) => !present.includes(delay) && !isOver(delay));
   const lost = (fitting.snapshot.ended ?? [])
     .filter((id) => id.startsWith(AFTER_TIMER_PREFIX) && matchOf(id) === undefined)
     .flatMap((id) => readingsOf(fitting, id));

@@ -43,7 +43,7 @@ export class HostedActor implements Interceptor, ActorTree {
   /** True while actors are being stopped silently. */
   isMuted = false;
   #skipsSnapshots = false;
-  /** Set once the actors have ended, if they have a successor. */
+  /** Set once the actors take no more steps, if another machine continues them. */
   #forward: Forward | undefined;
 
   constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
@@ -136,7 +136,7 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   /** Runs the deferred effects of a step. The events that they send synchronously make up the returned step. */
-  runEffects({ effects, deliveries }: StepTransaction): StepTransaction {
+  runEffects({ effects, deliveries }: Pick<StepTransaction, 'effects' | 'deliveries'>): StepTransaction {
     return this.transact((step) => {
       const sent: ActorDelivery[] = [];
       this.#sent = sent;
@@ -169,6 +169,11 @@ export class HostedActor implements Interceptor, ActorTree {
     // Promises and callbacks end here, because their successors are new runs.
     for (const actor of last.keys()) if (hasEffects(actor)) last.delete(actor);
     this.#forward = successor && connectSuccessor(last, successor);
+  }
+
+  /** From now on, passes the events that the app's code sends to `forward`, and takes no step for them. */
+  forwardTo(forward: Forward): void {
+    this.#forward = forward;
   }
 
   /** Runs `work` as one step. */
@@ -264,6 +269,10 @@ export class HostedActor implements Interceptor, ActorTree {
 
   onActionReturned(text: string): void {
     this.#host.warn?.('ACTION_RETURNED', text);
+  }
+
+  onActionPending(action: Promise<unknown>): void {
+    this.#host.actionPending?.(action);
   }
 
   onPromise(start: PromiseStart): PromiseLike<unknown> {

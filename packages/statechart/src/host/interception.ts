@@ -22,6 +22,7 @@ export interface Interceptor extends Container {
   /** Receives a custom action to run later. */
   onAction(actor: InternalActor, run: () => void): void;
   onActionReturned(text: string): void;
+  onActionPending(action: Promise<unknown>): void;
 }
 
 const INTERCEPTOR = Symbol('interceptor');
@@ -102,6 +103,7 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
       // A rejection passes on to the new promise. Without deferred actions it stays unhandled, as under `createActor`.
       const checked = result instanceof Promise ? result.then(check) : check(result);
       if (defersActions) catchRejection(checked, (error) => of(actor).onStrayError(actor, error, false));
+      if (checked instanceof Promise) of(actor).onActionPending(checked);
     };
     actionExecutor({ ...action, exec: defersActions ? () => of(actor).onAction(actor, asOfNow(actor, run)) : run });
   };

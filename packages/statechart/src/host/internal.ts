@@ -16,7 +16,23 @@ export { dropFinishedChildren, type FinishedChildren, type FinishedChildrenPolic
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { DELIVER, hasEffects, idPathOf, rejectPromise, resolvePromise, settleChild } from './internals.ts';
+export { isInterceptedBy } from './interception.ts';
+export {
+  DELIVER,
+  hasEffects,
+  type InternalActor,
+  idPathOf,
+  rejectPromise,
+  resolvePromise,
+  settleChild,
+} from './internals.ts';
+export {
+  fromPersistedSnapshot,
+  type PersistedSnapshot,
+  type PlainOrigin,
+  type SnapshotContent,
+  toPersistedSnapshot,
+} from './json-snapshot.ts';
 export {
   changesValues,
   checkVersions,
@@ -45,10 +61,20 @@ export {
   warnOfAdditions,
   warnOfRestore,
 } from './restore-warnings.ts';
-export { type ActorTree, saveActor } from './save.ts';
+export {
+  backoffOf,
+  checkWholeNumber,
+  type InvalidOption,
+  isRetryable,
+  pauseAfterFailure,
+  promiseNamesOf,
+  type RetryPolicy,
+  readRetryPolicies,
+} from './retry-policy.ts';
+export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
 export { hasEscape, RESERVED } from './storable.ts';
 export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
-export { StepTransaction, type StepTrigger } from './transaction.ts';
+export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';
 export { inRealTime, withWallClock } from './wall-clock.ts';

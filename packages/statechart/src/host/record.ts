@@ -27,6 +27,11 @@ export interface ActorRecord {
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
   readonly traits?: ValueTraits;
+  /**
+   * Set for a snapshot of plain XState, which lists neither its timers nor those that have fired. Such a record is
+   * only restored, and never stored.
+   */
+  readonly plain?: { readonly enteredAt: number | undefined };
 }
 
 /** The times at which the deadlines and schedules of an actor and its children have fired. */

@@ -1,6 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
-import { unlessThrown } from '../errors.ts';
+import { describeError, unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
 import { ABSENT_DELAY, implementationOf, type Timing } from './delays.ts';
 import { stateLabelOf } from './fit-states.ts';
@@ -130,6 +130,23 @@ export class RestoredTimers {
       );
     this.all.push({ source, target: source, event: { type: id }, id, isReplaced: false, order, ...timing });
     return true;
+  }
+
+  /** Starts the timer of a delay in a snapshot of plain XState. If it cannot, it returns the reason. */
+  adopt(source: InternalActor, delay: DelayedTransition, enteredAt: number | undefined): string | undefined {
+    const startedAt = Math.min(enteredAt ?? this.#now, this.#now);
+    let timing: Timing;
+    try {
+      timing = timingAfter(source, delay, startedAt, undefined) ?? { delayMs: 0, dueAt: startedAt };
+    } catch (error) {
+      return describeError(error);
+    }
+    const isStillAhead = timing.dueAt > this.#now && (enteredAt !== undefined || timing.isDeadline);
+    if (mayHaveFired(delay) && !isStillAhead)
+      return `the delay ${delay.delay} of ${stateLabelOf(delay.source)} is not started, because the state can outlast it, so it may have fired already; to start it, give an enteredAt with which it is not due yet`;
+    const id = delay.eventType;
+    this.all.push({ source, target: source, event: { type: id }, id, isReplaced: false, order: 0, ...timing });
+    return undefined;
   }
 
   /** Reports a gained delay that may have fired under another key. */

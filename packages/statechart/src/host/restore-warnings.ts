@@ -42,6 +42,7 @@ export function warnOfRestore(name: string, restored: RestoreResult, log: Option
   for (const type of unhandled) warn('MACHINE_CHANGED', describeUnhandled(type));
   for (const key of restored.skippedSchedules)
     warn('SCHEDULE_SKIPPED', `null in "delays" makes its schedule "${key}" skip a time that has passed`);
+  for (const text of restored.unstarted) warn('SNAPSHOT_INCOMPLETE', text);
   for (const path of notNumbers) warn('MIGRATION_INVALID', describeNaN(path));
   for (const text of [...timerDoubts, ...schemaDoubts]) once('MACHINE_CHANGED', text);
   for (const id of unjudged) once('MIGRATION_INVALID', describeInput(id));

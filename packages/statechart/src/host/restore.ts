@@ -61,6 +61,8 @@ export interface RestoreResult {
   /** Describes the timers whose time may not be what the user expects. */
   readonly timerDoubts: readonly string[];
   readonly skippedSchedules: readonly string[];
+  /** Describes the timers and invokes of a plain XState snapshot that do not start. */
+  readonly unstarted: readonly string[];
   /** Describes the contexts that a schema has not accepted, or has not completed. */
   readonly schemaDoubts: readonly string[];
   readonly timers: RestoredTimers['all'];
@@ -118,6 +120,7 @@ class Restoration implements RestoreResult {
   readonly unjudged: string[] = [];
   readonly timerDoubts: readonly string[];
   readonly skippedSchedules: string[] = [];
+  readonly unstarted: string[] = [];
   readonly schemaDoubts: string[] = [];
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
@@ -130,6 +133,7 @@ class Restoration implements RestoreResult {
   readonly #links = new RestoredLinks((path) => this.actorAt(path));
   readonly #isMigrated: boolean;
   readonly #from: number;
+  readonly #plain: ActorRecord['plain'];
 
   constructor(
     name: string,
@@ -145,15 +149,22 @@ class Restoration implements RestoreResult {
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
     this.#isMigrated = from < to;
     this.#from = from;
+    this.#plain = record.plain;
     if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
     this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime(), from < to);
     this.timerDoubts = this.#timers.doubts;
     this.timers = this.#timers.all;
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
-    const isOld = record.machineVersion === undefined;
+    const isPlain = record.plain !== undefined;
+    const isOld = isPlain || record.machineVersion === undefined;
     const migrations = migrationsFrom(from, versions);
-    const plan = this.#fit({ machine, snapshot, migrations, isOld, isMigrated: from < to }, [], '', 'the machine');
+    const plan = this.#fit(
+      { machine, snapshot, migrations, isOld, isPlain, isMigrated: from < to },
+      [],
+      '',
+      'the machine',
+    );
     this.actor = new HostedActor(machine, name, { snapshot, unnamed: record.unnamed }, host);
     this.#collect(this.actor.root, plan, snapshot);
     if (this.#decoder.hasLinks || from < to)
@@ -168,7 +179,7 @@ class Restoration implements RestoreResult {
 
   start(): StepTransaction {
     return this.actor.transact((step) => {
-      step.isDirty = this.#isMigrated || this.added.length > 0;
+      step.isDirty = this.#isMigrated || !!this.#plain || this.added.length > 0;
       this.#timers.arm(this.actor.scheduler, this);
       this.actor.startRestored();
       // Sending `INIT` triggers only `always` transitions.
@@ -293,12 +304,27 @@ class Restoration implements RestoreResult {
     }
     if (source._snapshot.status !== 'active') return;
     this.skippedSchedules.push(...this.#timers.skippedOf(source, path, migrations));
-    for (const delay of delays)
-      if (this.#timers.add(source, delay)) this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
-    for (const invoke of invokes) {
-      const what = `the invoke "${invoke.definition.id}" of ${stateLabelOf(invoke.state)}`;
-      explained(`${what} cannot start`, () => addChild(source, invoke));
-      this.added.push(what);
+    for (const delay of delays) this.#addTimer(source, delay);
+    for (const invoke of invokes) this.#addInvoke(source, invoke);
+  }
+
+  #addTimer(source: InternalActor, delay: DelayedTransition): void {
+    if (this.#plain) {
+      const obstacle = this.#timers.adopt(source, delay, this.#plain.enteredAt);
+      if (obstacle) this.unstarted.push(obstacle);
+    } else if (this.#timers.add(source, delay)) {
+      this.added.push(`the delay ${delay.delay} of ${stateLabelOf(delay.source)}`);
     }
+  }
+
+  #addInvoke(source: InternalActor, invoke: ActiveInvoke): void {
+    const what = `the invoke "${invoke.definition.id}" of ${stateLabelOf(invoke.state)}`;
+    // It may have run before, and plain XState would not start it either.
+    if (this.#plain && !this.#isMigrated) {
+      this.unstarted.push(`${what} is not started, because the snapshot has no child for it`);
+      return;
+    }
+    explained(`${what} cannot start`, () => addChild(source, invoke));
+    this.added.push(what);
   }
 }

@@ -42,6 +42,12 @@ export const saveActor = (
   options?: EncoderOptions,
 ): ActorRecord => new Saving(name, tree, stopping, options).record(version);
 
+/** As `saveActor`, and also returns the path that each actor has in the record. */
+export function saveActorWithPaths(name: string, tree: ActorTree, version: number, options?: EncoderOptions) {
+  const saving = new Saving(name, tree, [], options);
+  return { record: saving.record(version), pathOf: (actor: InternalActor) => saving.pathOf(actor) };
+}
+
 /** The actors to which stored values refer, with their ancestors. @throws SynodError `NOT_SERIALISABLE`. */
 export function referencedActorsOf(tree: ActorTree, stopping: readonly InternalActor[]): ReadonlySet<InternalActor> {
   const saving = new Saving(tree.root.id, tree, stopping);
@@ -96,6 +102,10 @@ class Saving {
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
     return traits ? Object.assign(record, { traits }) : record;
+  }
+
+  pathOf(actor: InternalActor): ActorIdPath | undefined {
+    return this.#places.get(actor)?.path;
   }
 
   #schedules(positions: SchedulePositions): ScheduleRecord[] {

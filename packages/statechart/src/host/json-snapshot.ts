@@ -1,0 +1,137 @@
+import type { AnyStateMachine, Snapshot } from 'xstate';
+import { isDate } from '../dates.ts';
+import { describeError, SynodError, unlessThrown } from '../errors.ts';
+import { copyOfLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
+import type { Versions } from './migration.ts';
+import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
+
+// A record in the form of XState's persisted snapshot. The text field `synod` has all that XState does not store.
+// It is text because some document stores refuse arrays within arrays.
+
+/** The format of the field `synod`. It may gain optional fields. */
+const FORMAT = 1;
+
+/** XState's persisted snapshot, with its timers and its version in the field `synod`. */
+export type PersistedSnapshot = Snapshot<unknown> & {
+  readonly value: SnapshotRecord['value'];
+  readonly context: Readonly<Record<string, unknown>>;
+  readonly synod: string;
+};
+
+/** The content of a persisted snapshot. `work` belongs to `synod/stored`, and its values must be encoded. */
+export interface SnapshotContent<Work = unknown> {
+  readonly record: ActorRecord;
+  readonly dropped?: readonly DroppedFields[] | undefined;
+  readonly work?: Work | undefined;
+}
+
+/** The record's traits are left out, so an object in two places becomes two. @throws SynodError `NOT_SERIALISABLE`. */
+export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
+  const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed } = record;
+  const content = {
+    snapshot: own,
+    format: FORMAT,
+    version: machineVersion,
+    timers: timers.length > 0 ? timers : undefined,
+    fired,
+    schedules,
+    unnamed: unnamed || undefined,
+    dropped: dropped?.length ? dropped : undefined,
+    work,
+  };
+  const types: TypedPlace[] = [];
+  try {
+    const { snapshot, ...rest } = toJsonValue(content, types) as { snapshot: object };
+    const synod = JSON.stringify(types.length > 0 ? { ...rest, types } : rest);
+    return Object.assign(snapshot, { synod }) as PersistedSnapshot;
+  } catch (cause) {
+    throw new SynodError('NOT_SERIALISABLE', `Cannot store the actor "${name}": ${describeError(cause)}.`, { cause });
+  }
+}
+
+/** The facts that a snapshot of plain XState lacks. They are ignored for one with the field `synod`. */
+export interface PlainOrigin {
+  /** The version of the machine that has written it. */
+  readonly plainVersion?: number | undefined;
+  /** When it entered its states. Its timers count from then. */
+  readonly enteredAt?: number | Date | null | undefined;
+}
+
+type Field = Partial<Omit<ActorRecord, 'snapshot'>> & {
+  readonly format?: number;
+  readonly dropped?: readonly DroppedFields[];
+  readonly work?: unknown;
+  readonly types?: readonly TypedPlace[];
+};
+
+/**
+ * Reads a persisted snapshot of plain XState or of Synod. It does not change `given`.
+ * @throws SynodError `SNAPSHOT_INVALID`, `SNAPSHOT_VERSION_UNKNOWN`.
+ */
+export function fromPersistedSnapshot<Work>(
+  name: string,
+  given: unknown,
+  options: { readonly machine: AnyStateMachine } & Versions & PlainOrigin,
+): SnapshotContent<Work> {
+  try {
+    if (typeof given === 'string') throw new Error('it is text; pass the result of JSON.parse');
+    const { synod, ...stored } = Object(copyOfLoaded(given, ['snapshot']));
+    if (typeof stored.value !== 'string' && (typeof stored.value !== 'object' || !stored.value))
+      throw new Error('it has no field "value"; pass what getPersistedSnapshot() has returned');
+    const snapshot = completed(stored, options.machine);
+    return synod === undefined || synod === null
+      ? { record: plainRecord(name, snapshot, options) }
+      : read(snapshot, synod);
+  } catch (cause) {
+    if (cause instanceof SynodError) throw cause;
+    const text = `The snapshot of "${name}" cannot be read: ${describeError(cause)}.`;
+    throw new SynodError('SNAPSHOT_INVALID', text, { cause });
+  }
+}
+
+/** Some libraries leave out empty objects, and some apps store only `value` and `context`. */
+function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotRecord {
+  if (stored.value === undefined) return stored;
+  const { value, context, children, historyValue, output, error, ended } = stored;
+  const resolved = () => machine?.resolveState({ value, context }).status;
+  const status = stored.status ?? unlessThrown(resolved) ?? 'active';
+  const snapshot = { status, value, output, error, context: context ?? {}, children: children ?? {} };
+  for (const child of Object.values(snapshot.children)) Object.assign(child, { snapshot: completed(child.snapshot) });
+  return { ...snapshot, historyValue: historyValue ?? {}, ...(ended && { ended }) };
+}
+
+function read<Work>(snapshot: SnapshotRecord, synod: unknown): SnapshotContent<Work> {
+  const field: Field | undefined = typeof synod === 'string' ? unlessThrown(() => JSON.parse(synod)) : undefined;
+  if (!field?.format || !Number.isSafeInteger(field.version))
+    throw new Error('its field "synod" is damaged; store that text as it is');
+  if (field.format > FORMAT) throw new Error('a later release of Synod has written it; upgrade Synod');
+  const content = Object.assign(field, { snapshot });
+  reviveTypes(content, field.types ?? []);
+  const { version, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
+  const record = { version: RECORD_VERSION, machineVersion: version, snapshot, timers, unnamed, fired, schedules };
+  return { record: record as ActorRecord, dropped, work: work as Work };
+}
+
+function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions & PlainOrigin): ActorRecord {
+  const { version = 1, migrate = {}, plainVersion } = options;
+  // Code that does not use Synod drops the field. Without the app's word, a migrated row could be migrated again.
+  if (plainVersion === undefined && Object.keys(migrate).length > 0)
+    throw new SynodError(
+      'SNAPSHOT_VERSION_UNKNOWN',
+      `The snapshot of "${name}" has no field "synod", so it is unknown which migrations it needs. If all such snapshots are from version 1, and no code writes them any more, pass plainVersion: 1.`,
+    );
+  const enteredAt = isDate(options.enteredAt) ? options.enteredAt.getTime() : (options.enteredAt ?? undefined);
+  if (enteredAt !== undefined && !Number.isFinite(enteredAt))
+    throw new Error('its enteredAt is no time; pass a Date, or milliseconds since 1970');
+  const machineVersion = plainVersion ?? version;
+  const unnamed = lastUnnamedIn(snapshot);
+  return { version: RECORD_VERSION, machineVersion, snapshot, timers: [], unnamed, plain: { enteredAt } };
+}
+
+/** Plain XState may have stored children that Synod has numbered before. A new child must not get one of their ids. */
+function lastUnnamedIn({ children = {} }: SnapshotRecord): number {
+  let last = 0;
+  for (const [id, { snapshot }] of Object.entries(children))
+    last = Math.max(last, Number(/#(\d+)$/.exec(id)?.[1] ?? 0), lastUnnamedIn(snapshot));
+  return last;
+}

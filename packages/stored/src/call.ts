@@ -1,0 +1,125 @@
+import { SynodError } from '@synod/statechart/internal';
+import type { PromiseStart } from '@synod/statechart/internal/host';
+import type { EventObject } from 'xstate';
+import { Conflicts } from './conflicts.ts';
+import type { EffectListener } from './draft.ts';
+import { busyError, invalidError } from './errors.ts';
+import { callPromise } from './promise-call.ts';
+import type { AnyRows, Settings } from './settings.ts';
+import { nextStep, type Step, type Task } from './step.ts';
+import type { StoredResult, StoredRow } from './types.ts';
+import type { Run } from './work.ts';
+
+/** After this many stored steps, a call leaves the timers and promises that are due to `wake`. */
+const MAX_STEPS = 100;
+
+/** The most events of actions that a call takes without a break. More are a loop. */
+const MAX_SENT_EVENTS = 1_000;
+
+/** One call of the app to a row, with all steps that follow from it. */
+export class Call implements EffectListener {
+  /** The state after the call's latest step. */
+  latest: Omit<StoredResult, 'isRepeat'> | undefined;
+  readonly #settings: Settings;
+  readonly #id: unknown;
+  readonly #name: string;
+  #steps = 0;
+  #sentEvents = 0;
+  /** The stored steps whose effects have not begun. */
+  readonly #stored: Step[] = [];
+  /** The async actions, promises and further steps that have not ended. None of them rejects. */
+  readonly #pending = new Set<Promise<unknown>>();
+  /** The latest further step. Each waits for the one before, so that they keep their order and have no conflicts. */
+  #queue: Promise<unknown> | undefined;
+
+  constructor(settings: Settings, id: unknown) {
+    this.#settings = settings;
+    this.#id = id;
+    this.#name = String(id);
+  }
+
+  /** Loads, computes and saves, until the task's own step is stored or has nothing to store. */
+  async commit(task: Task, rows: AnyRows): Promise<Step> {
+    const settings = this.#settings;
+    const name = this.#name;
+    let conflicts: Conflicts | undefined;
+    for (;;) {
+      const loaded = checkLoaded(await rows.load(this.#id));
+      const row = loaded?.snapshot === undefined || loaded.snapshot === null ? undefined : loaded;
+      const step = nextStep({ settings, name, row, task, now: settings.now(), takesDueWork: this.#steps < MAX_STEPS });
+      if (step.change && !checkSaved(await rows.save(this.#id, step.change, loaded?.revision))) {
+        conflicts ??= new Conflicts(name);
+        await conflicts.pause(loaded?.revision);
+        continue;
+      }
+      if (step.change) this.#steps++;
+      this.latest = { snapshot: step.draft.live.snapshot, error: step.draft.work.error };
+      this.#stored.push(step);
+      if (step.isOfTask) return step;
+    }
+  }
+
+  /** Runs the effects of the stored steps, and waits for all that follows from them. It never rejects. */
+  async runEffects(): Promise<void> {
+    this.#beginEffects();
+    while (this.#pending.size > 0) await Promise.all(this.#pending);
+  }
+
+  send(path: readonly string[], event: EventObject): void {
+    // A timer of the app may send for as long as it likes.
+    if (this.#pending.size === 0) this.#sentEvents = this.#steps = 0;
+    if (++this.#sentEvents <= MAX_SENT_EVENTS) this.#follow({ kind: 'event', event, path });
+    else this.report(busyError(this.#name, `its actions have sent over ${MAX_SENT_EVENTS} events; look for a loop`));
+  }
+
+  waitFor(work: Promise<unknown>): void {
+    const forget = () => this.#pending.delete(ended);
+    const ended: Promise<unknown> = work.then(forget, forget);
+    this.#pending.add(ended);
+  }
+
+  report(error: unknown): void {
+    this.#settings.report(error, this.#id);
+  }
+
+  #beginEffects(): void {
+    const steps = this.#stored.splice(0);
+    for (const { draft, claimed } of steps) {
+      draft.runEffects(this);
+      for (const actor of claimed)
+        this.#call(draft.starts.get(actor) as PromiseStart, draft.work.runs.get(actor) as Run);
+    }
+    const wakeAt = steps.at(-1)?.change?.wakeAt ?? Infinity;
+    if (wakeAt <= this.#settings.now() && this.#steps < MAX_STEPS) this.#follow({ kind: 'wake' });
+  }
+
+  #call(start: PromiseStart, run: Run): void {
+    const called = callPromise(this.#settings, start, run, (error) => this.report(error));
+    this.waitFor(called.then((result) => this.#follow({ kind: 'result', run, result })));
+  }
+
+  /** Takes a step that follows from an effect. Its error does not reach the caller, whose own step is stored. */
+  #follow(task: Task): void {
+    const commit = () =>
+      this.commit(task, this.#settings.rows)
+        .catch((error: unknown) => this.report(error))
+        .then(() => this.#beginEffects());
+    // The first one waits too, so that all actions of a step have run before their events are taken.
+    this.#queue = Promise.resolve(this.#queue).then(commit);
+    this.waitFor(this.#queue);
+  }
+}
+
+function checkLoaded(loaded: StoredRow | null | undefined): StoredRow | undefined {
+  if (loaded === undefined || loaded === null) return undefined;
+  // Taking a misshapen row for an empty one would let `create` overwrite it.
+  if (typeof loaded !== 'object' || !('snapshot' in loaded) || loaded.revision === undefined)
+    throw invalidError('result of load', 'return { snapshot, revision }, or undefined if there is no row');
+  return loaded;
+}
+
+function checkSaved(isSaved: unknown): boolean {
+  if (typeof isSaved === 'boolean') return isSaved;
+  const text = 'Invalid result of save; return true if it has written the row, and false if the revision has changed.';
+  throw new SynodError('STORED_INVALID', text, { definite: false });
+}

@@ -1,0 +1,32 @@
+import { describeError, isSynodError, SynodError } from '@synod/statechart/internal';
+
+export const invalidError = (what: string, advice: string): SynodError =>
+  new SynodError('STORED_INVALID', `Invalid ${what}; ${advice}.`);
+
+export const notFoundError = (name: string): SynodError =>
+  new SynodError('STORED_NOT_FOUND', `"${name}" has no snapshot; call create first.`);
+
+export const busyError = (name: string, why: string): SynodError =>
+  new SynodError('STORED_BUSY', `"${name}" has not taken the step, because ${why}.`);
+
+export const needsEntitiesError = (name: string, what: string): SynodError =>
+  new SynodError(
+    'ENTITY_REQUIRED',
+    `"${name}" ${what}, which a stored machine cannot do; use entities from synod/entities.`,
+  );
+
+/** The errors of a step that already say what to do. */
+const EXPLAINED = ['NOT_SERIALISABLE', 'ENTITY_REQUIRED'];
+
+/** `what` names the cause of the step, such as `the event PAY`. */
+export const refusedError = (name: string, what: string, cause: unknown): SynodError =>
+  isSynodError(cause) && EXPLAINED.includes(cause.code)
+    ? cause
+    : new SynodError('EVENT_REFUSED', `"${name}" has failed on ${what}, and is unchanged: ${describeError(cause)}`, {
+        cause,
+      });
+
+export const workFailedError = (name: string, failure: string, cause: unknown): SynodError =>
+  new SynodError('STORED_WORK_FAILED', `"${name}" waits for retry, or for an event that leaves its state. ${failure}`, {
+    cause,
+  });

@@ -1,0 +1,10 @@
+export { storedMachine } from './stored-machine.ts';
+export type {
+  StoredCallOptions,
+  StoredChange,
+  StoredMachine,
+  StoredMachineOptions,
+  StoredResult,
+  StoredRow,
+  StoredRows,
+} from './types.ts';

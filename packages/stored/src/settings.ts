@@ -1,0 +1,92 @@
+import { checkOptions, checkSupported, describeError, isMachine, SynodError } from '@synod/statechart/internal';
+import {
+  checkVersions,
+  type InternalActor,
+  type InvalidOption,
+  readRetryPolicies,
+  warnOfUnknownNames,
+} from '@synod/statechart/internal/host';
+import type { AnyStateMachine, InspectionEvent } from 'xstate';
+import { invalidError } from './errors.ts';
+import type { StoredMachineOptions, StoredPromisePolicy, StoredRows } from './types.ts';
+
+const TIMEOUT_MS = 60_000;
+
+/** `setTimeout` fires at once for a longer time. */
+const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+export type AnyRows = StoredRows<AnyStateMachine, unknown, unknown>;
+
+type AnyOptions = StoredMachineOptions<AnyStateMachine, unknown, unknown>;
+
+/** The checked options of `storedMachine`. */
+export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plainVersion'> {
+  readonly version: number;
+  readonly rows: AnyRows;
+  /** The option `now`, if it is given. */
+  readonly testClock: (() => number) | undefined;
+  readonly inspect: (event: InspectionEvent) => void;
+  now(): number;
+  policyOf(actor: InternalActor): StoredPromisePolicy & { readonly timeoutMs: number };
+  /** Passes an error to `onError`. It never throws. */
+  report(error: unknown, id: unknown): void;
+}
+
+const invalidOption: InvalidOption = (path, advice) => invalidError(`option ${path}`, advice);
+
+function checkPolicyNames(path: string, policy: StoredPromisePolicy): void {
+  const refuse = ({ key, advice }: { key: string; advice: string }) => {
+    const isOfEntities = key === 'concurrency' || key === 'rate';
+    throw invalidOption(`${path}.${key}`, isOfEntities ? 'only entities from synod/entities have it' : advice);
+  };
+  checkOptions(path, policy, 'attempts backoffMs retryIf retryAfterMs timeoutMs', { refuse });
+}
+
+export function checkRows(what: string, rows: AnyRows): void {
+  if (typeof rows?.load !== 'function' || typeof rows.save !== 'function')
+    throw invalidError(what, 'give the functions load and save');
+}
+
+function logError(error: unknown, id?: unknown): void {
+  const cause = error instanceof SynodError ? error.cause : error;
+  // biome-ignore lint/suspicious/noConsole: without onError, there is no other log
+  console.error(`synod: ${id === undefined ? '' : `${id}: `}${describeError(error)}`, ...(cause ? [cause] : []));
+}
+
+/** @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`. */
+export function readSettings(options: AnyOptions): Settings {
+  checkOptions('storedMachine', options, 'machine load save version migrate plainVersion actors onError inspect now');
+  checkRows('options', options);
+  const { machine, version = 1, migrate, plainVersion, onError = logError, inspect, now } = options;
+  checkSupported(machine);
+  if (!isMachine(machine)) throw invalidOption('machine', 'use the result of createMachine');
+  checkVersions(options);
+  if (plainVersion !== undefined && !(Number.isInteger(plainVersion) && plainVersion >= 1 && plainVersion <= version))
+    throw invalidOption('plainVersion', `use a whole number from 1 to ${version}`);
+  const observe = typeof inspect === 'object' ? inspect?.next?.bind(inspect) : inspect;
+  for (const [name, value] of Object.entries({ onError, inspect: observe, now }))
+    if (value !== undefined && typeof value !== 'function') throw invalidOption(name, 'use a function');
+  const policies = readRetryPolicies(machine, options.actors, invalidOption, checkPolicyNames);
+  // `onError` expects the id of a row.
+  warnOfUnknownNames(machine, options, { warn: (code, text) => logError(new SynodError(code, text)) });
+  return {
+    machine,
+    version,
+    migrate,
+    plainVersion,
+    rows: options,
+    testClock: now,
+    inspect: observe ?? (() => {}),
+    // A test may replace `Date` later.
+    now: now ?? (() => Date.now()),
+    policyOf({ src }) {
+      const policy = policies.get(src);
+      return { ...policy, timeoutMs: Math.min(policy?.timeoutMs ?? TIMEOUT_MS, MAX_TIMEOUT_MS) };
+    },
+    report(error, id) {
+      Promise.resolve()
+        .then(() => onError(error, id))
+        .catch((failure: unknown) => logError(failure, id));
+    },
+  };
+}

@@ -1,0 +1,105 @@
+import {
+  type HostedTimer,
+  type InternalActor,
+  idPathOf,
+  migratedValue,
+  type RestoreResult,
+  StorageDecoder,
+  StorageEncoder,
+} from '@synod/statechart/internal/host';
+
+// The part of a row's field `synod` that only a stored machine needs: its promises, its failed timers, and its keys.
+
+const MAX_KEYS = 20;
+
+/** A promise whose result the machine has not taken. */
+export interface Run {
+  /** Tells this invocation from a later one at the same path. */
+  readonly id: string;
+  /** From this time on, any process may claim the next call. */
+  readonly dueAt: number;
+  /** The number of claimed calls, and of those that have rejected. The others are running or were interrupted. */
+  readonly calls: number;
+  readonly failures: number;
+  /** Set while it waits for `retry`. */
+  readonly error?: string | undefined;
+  /** The output of a successful call whose step has failed. */
+  readonly result?: { readonly output: unknown } | undefined;
+}
+
+/** A timer whose step has failed. If a migration moves or renames it, it no longer matches, and is tried again. */
+interface FailedTimer {
+  readonly timer: string;
+  readonly error: string;
+}
+
+export interface WorkRecord {
+  readonly runs?: readonly (Run & { readonly path: readonly string[] })[] | undefined;
+  readonly failedTimers?: readonly FailedTimer[] | undefined;
+  readonly keys?: readonly string[] | undefined;
+}
+
+const keyOf = ({ source, event, dueAt }: HostedTimer): string => JSON.stringify([idPathOf(source), event.type, dueAt]);
+
+const orUndefined = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
+
+export const newRun = (now: number): Run => ({
+  id: crypto.getRandomValues(new Uint32Array(2)).join('-'),
+  dueAt: now,
+  calls: 0,
+  failures: 0,
+});
+
+/** The work of one loaded row. */
+export class Work {
+  readonly runs = new Map<InternalActor, Run>();
+  failedTimers: readonly FailedTimer[];
+  keys: readonly string[];
+
+  constructor({ runs = [], failedTimers = [], keys = [] }: WorkRecord = {}, restored?: RestoreResult) {
+    this.failedTimers = failedTimers;
+    this.keys = keys;
+    for (const { path, result: stored, ...run } of runs) {
+      const actor = restored?.actorAt(path);
+      if (!restored || !actor) continue;
+      const output = () => new StorageDecoder().value(stored?.output, path);
+      const result = stored && { output: migratedValue(output(), 'output', restored.migrationsAt(path)) };
+      this.runs.set(actor, { ...run, result });
+    }
+  }
+
+  /** Why the first timer or promise has failed. */
+  get error(): string | null {
+    return this.failedTimers[0]?.error ?? [...this.runs.values()].find(({ error }) => error)?.error ?? null;
+  }
+
+  hasFailed(timer: HostedTimer): boolean {
+    return this.failedTimers.some((each) => each.timer === keyOf(timer));
+  }
+
+  failTimer(timer: HostedTimer, error: string): void {
+    this.failedTimers = [...this.failedTimers, { timer: keyOf(timer), error }];
+  }
+
+  addKey(key: string): void {
+    this.keys = [...this.keys, key].slice(-MAX_KEYS);
+  }
+
+  /** Forgets the timers and promises that have ended, and gives each new promise a run. */
+  follow(timers: readonly HostedTimer[], promises: readonly InternalActor[], now: number): void {
+    this.failedTimers = this.failedTimers.filter(({ timer }) => timers.some((each) => keyOf(each) === timer));
+    for (const actor of this.runs.keys()) if (!promises.includes(actor)) this.runs.delete(actor);
+    for (const actor of promises) if (!this.runs.has(actor)) this.runs.set(actor, newRun(now));
+  }
+
+  /** `pathOf` gives the path of an actor in the record. @throws SynodError `NOT_SERIALISABLE`. */
+  toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord | undefined {
+    if (this.runs.size + this.failedTimers.length + this.keys.length === 0) return undefined;
+    const runs = Array.from(this.runs, ([actor, { result, ...run }]) => ({
+      ...run,
+      path: pathOf(actor) ?? [],
+      result: result && { output: new StorageEncoder(name, () => undefined).value(result.output, 'output') },
+    }));
+    return { runs: orUndefined(runs), failedTimers: orUndefined(this.failedTimers), keys: orUndefined(this.keys) };
+  }
+}
