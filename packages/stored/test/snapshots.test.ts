@@ -1,0 +1,169 @@
+import { describe, expect, it, vi } from 'vitest';
+import { assign, createActor, createMachine, fromPromise, sendTo, setup } from 'xstate';
+import { START, Table } from './rows.ts';
+
+const HOUR = 3_600_000;
+
+describe('a row of plain XState', () => {
+  const parcel = createMachine({ initial: 'open', states: { open: { on: { PACK: 'packed' } }, packed: {} } });
+  const orderOf = (unpaid: object) =>
+    setup({ actors: { parcel, remind: fromPromise(async () => 1) } }).createMachine({
+      context: ({ spawn }) => ({ parcel: spawn('parcel', { id: 'parcel' }) }),
+      initial: 'cart',
+      on: { PACK: { actions: sendTo(({ context }) => context.parcel, { type: 'PACK' }) } },
+      states: { cart: { on: { ORDER: 'unpaid' } }, unpaid, expired: { type: 'final' } },
+    });
+  const ORDER = [{ type: 'ORDER' }];
+
+  it('continues with its children, runs no entry action again, and goes back to XState', async () => {
+    const entry = vi.fn();
+    const machine = orderOf({ entry });
+    const table = new Table();
+    table.writePlain('1', machine, ORDER);
+    await table.open(machine).send('1', { type: 'PACK' });
+    const { value, context } = createActor(machine, { snapshot: table.snapshotOf('1') }).getSnapshot();
+    expect(value).toBe('unpaid');
+    expect(context.parcel.getSnapshot().value).toBe('packed');
+    expect(entry).toHaveBeenCalledTimes(1);
+    expect(table.errors).toEqual([]);
+  });
+
+  it.each([
+    [undefined, HOUR],
+    [START - 1_000, HOUR - 1_000],
+  ])('starts its timer at the enteredAt %s', async (enteredAt, leftMs) => {
+    const machine = orderOf({ after: { [HOUR]: 'expired' } });
+    const table = new Table();
+    table.writePlain('1', machine, ORDER, enteredAt);
+    await table.open(machine).send('1', { type: 'UNKNOWN' });
+    expect(table.wakesIn('1')).toBe(leftMs);
+    expect(table.errors).toEqual([]);
+  });
+
+  it.each([
+    ['unknown', undefined, null],
+    ['more than its delay ago', START - 2 * HOUR, null],
+    ['less than its delay ago', START - 1_000, HOUR - 1_000],
+  ])('starts a guarded timer, or reports it once, if its entry is %s', async (_, enteredAt, leftMs) => {
+    const machine = orderOf({ after: { [HOUR]: { guard: () => true, target: 'expired' } } });
+    const table = new Table();
+    table.writePlain('1', machine, ORDER, enteredAt);
+    for (const _ of [1, 2]) await table.open(machine).wake('1');
+    expect(table.wakesIn('1')).toBe(leftMs);
+    expect(table.codes).toEqual(leftMs === null ? ['SNAPSHOT_INCOMPLETE'] : []);
+  });
+
+  it('reports a timer whose delay reads the event that has entered its state', async () => {
+    const machine = orderOf({ after: { grace: 'expired' } }).provide({
+      delays: { grace: ({ event }: never) => Object(event).ms },
+    } as never);
+    const table = new Table();
+    table.writePlain('1', machine, [{ type: 'ORDER', ms: 5 }]);
+    expect((await table.open(machine).wake('1')).snapshot.value).toBe('unpaid');
+    expect(table.errors).toMatchObject([{ code: 'SNAPSHOT_INCOMPLETE', message: expect.stringContaining('event.ms') }]);
+  });
+
+  it('has its unfinished promise called', async () => {
+    const machine = orderOf({ invoke: { src: 'remind', onDone: 'expired' } });
+    const table = new Table();
+    table.writePlain('1', machine, ORDER);
+    expect((await table.open(machine).wake('1')).snapshot.status).toBe('done');
+  });
+
+  it('may have only a value and a context', async () => {
+    const machine = orderOf({ invoke: { src: 'remind', onDone: 'expired' } });
+    const table = new Table();
+    table.put('ended', { value: 'expired' });
+    table.put('1', { value: 'unpaid', context: {} });
+    expect((await table.open(machine).wake('ended')).snapshot.status).toBe('done');
+    expect((await table.open(machine).wake('1')).snapshot.value).toBe('unpaid');
+    expect(table.codes).toEqual(['SNAPSHOT_INCOMPLETE']);
+  });
+
+  it('keeps a field undefined that JSON has left out', async () => {
+    const machine = createMachine({
+      context: { user: 'ann' as unknown },
+      on: { OUT: { actions: assign({ user: undefined }) } },
+    });
+    const table = new Table();
+    table.writePlain('1', machine, [{ type: 'OUT' }]);
+    for (const _ of [1, 2]) expect((await table.open(machine).wake('1')).snapshot.context.user).toBeUndefined();
+  });
+});
+
+describe('a migration', () => {
+  const v1 = createMachine({ context: { euros: 5, note: 'gift' }, on: { TOUCH: { actions: assign({}) } } });
+  const v2 = createMachine({ context: { cents: 0 }, on: { TOUCH: { actions: assign({}) } } });
+  const migrate = { 1: { context: ({ euros }: { euros: number }) => ({ cents: euros * 100 }), drops: ['euros'] } };
+
+  it('needs plainVersion for a row without the field synod, so it never runs twice unasked', async () => {
+    const table = new Table();
+    table.writePlain('1', v1);
+    const { snapshot } = await table.open(v2, { version: 2, migrate, plainVersion: 1 }).wake('1');
+    expect(snapshot.context).toEqual({ cents: 500 });
+    table.writePlain('1', v2, [{ type: 'TOUCH' }]);
+    const refusal = { code: 'SNAPSHOT_VERSION_UNKNOWN' };
+    await expect(table.open(v2, { version: 2, migrate }).wake('1')).rejects.toMatchObject(refusal);
+    expect(table.snapshotOf('1').context).toEqual({ cents: 500 });
+  });
+
+  it('keeps a dropped field for recover, and old code refuses its result', async () => {
+    const table = new Table();
+    await table.open(v1).create('1');
+    await table.open(v2, { version: 2, migrate }).send('1', { type: 'TOUCH' });
+    expect(table.codes).toEqual(['CONTEXT_DROPPED']);
+    await expect(table.open(v1).wake('1')).rejects.toMatchObject({ code: 'SNAPSHOT_MISMATCH' });
+    const repaired = table.open(v2, { version: 3, migrate: { ...migrate, 2: { recover: [1] } } });
+    expect((await repaired.wake('1')).snapshot.context).toEqual({ cents: 500, note: 'gift' });
+  });
+});
+
+describe('the values of a context', () => {
+  const machine = createMachine({ context: ({ input }) => ({ value: input }) });
+
+  it('come back with their types', async () => {
+    const value = {
+      date: new Date(START),
+      invalid: new Date(Number.NaN),
+      map: new Map<unknown, unknown>([[new Date(1), new Set([2n, undefined])]]),
+      numbers: [Number.NaN, Infinity, -Infinity, undefined, null],
+      absent: undefined,
+      error: new TypeError('wrong', { cause: 'typo' }),
+      text: 'half a pair: \ud800',
+    };
+    const table = new Table();
+    await table.open(machine).create('1', value);
+    expect((await table.open(machine).wake('1')).snapshot.context.value).toStrictEqual(value);
+  });
+
+  it('follow an edit of the row', async () => {
+    const table = new Table();
+    await table.open(machine).create('1', { date: new Date(START), absent: undefined });
+    table.put('1', { ...table.snapshotOf('1'), context: { value: { absent: 'set' } } });
+    expect((await table.open(machine).wake('1')).snapshot.context.value).toEqual({ absent: 'set' });
+  });
+
+  it.each([() => {}, new URL('https://example.com'), new Uint8Array(1)])(
+    'are refused if JSON loses them: %s',
+    async (value) => {
+      await expect(new Table().open(machine).create('1', value)).rejects.toMatchObject({
+        code: 'NOT_SERIALISABLE',
+        message: expect.stringContaining('context.value'),
+      });
+    },
+  );
+
+  it.each([
+    ['JSON.parse', '{"value":"a"}'],
+    ['"value"', { state: 'a' }],
+    ['damaged', { value: {}, synod: '{"form' }],
+    ['upgrade Synod', { value: {}, synod: '{"format":2,"version":1}' }],
+    ['context.url is an instance of URL', { value: {}, context: { url: new URL('https://example.com') } }],
+  ])('are not read from an unfit snapshot: %s', async (reason, snapshot) => {
+    const stored = new Table().open(machine, { load: () => ({ snapshot, revision: 1 }) });
+    await expect(stored.create('1')).rejects.toMatchObject({
+      code: 'SNAPSHOT_INVALID',
+      message: expect.stringContaining(reason),
+    });
+  });
+});

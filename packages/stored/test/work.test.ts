@@ -1,0 +1,251 @@
+import { deadline, dueAt } from '@synod/protocol';
+import { describe, expect, it, vi } from 'vitest';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { START, Table } from './rows.ts';
+
+const HOUR = 3_600_000;
+
+describe('a timer', () => {
+  const orderOf = (onExpiry: object = {}) =>
+    createMachine({
+      context: { isBroken: true },
+      initial: 'unpaid',
+      on: { FIX: { actions: assign({ isBroken: false }) } },
+      states: { unpaid: { after: { [HOUR]: 'expired' }, on: { PAY: 'paid' } }, paid: {}, expired: onExpiry },
+    });
+
+  it('fires once at wakeAt, whichever process wakes the row', async () => {
+    const entry = vi.fn();
+    const table = new Table();
+    const orders = table.open(orderOf({ entry }));
+    await orders.create('1');
+    table.now += HOUR - 1;
+    expect((await orders.wake('1')).snapshot.value).toBe('unpaid');
+    expect(table.wakesIn('1')).toBe(1);
+    table.now++;
+    const results = await Promise.all([1, 2, 3].map(() => orders.wake('1')));
+    expect(results.map(({ snapshot }) => snapshot.value)).toEqual(['expired', 'expired', 'expired']);
+    expect(entry).toHaveBeenCalledTimes(1);
+    expect(table.wakesIn('1')).toBeNull();
+  });
+
+  it('that is overdue fires before an event', async () => {
+    const table = new Table();
+    const orders = table.open(orderOf());
+    await orders.create('1');
+    table.now += 2 * HOUR;
+    const result = await orders.send('1', { type: 'PAY' });
+    expect(result).toMatchObject({ snapshot: { value: 'expired' }, outcome: { taken: false } });
+  });
+
+  it('of a deadline tells its step when it was due', async () => {
+    const machine = setup({ delays: { end: deadline(() => START + HOUR) } }).createMachine({
+      after: { end: { actions: assign({ due: ({ event }) => dueAt(event) }) } },
+    });
+    const table = new Table();
+    await table.open(machine).create('1');
+    expect(table.wakesIn('1')).toBe(HOUR);
+    table.now += 5 * HOUR;
+    expect((await table.open(machine).wake('1')).snapshot.context).toEqual({ due: START + HOUR });
+  });
+
+  it('whose step throws waits for retry, and events can correct the row', async () => {
+    const check = vi.fn(({ context }) => (context.isBroken ? JSON.parse('{') : {}));
+    const table = new Table();
+    const orders = table.open(orderOf({ entry: assign(check) }));
+    await orders.create('1');
+    table.now += HOUR;
+    for (const _ of [1, 2]) expect((await orders.wake('1')).error).toMatch(/^The timer "xstate.after.*has failed/);
+    expect(check).toHaveBeenCalledTimes(1);
+    expect(table.changes.at(-1)).toMatchObject({ wakeAt: null, error: expect.stringContaining('JSON') });
+    expect(table.codes).toEqual(['STORED_WORK_FAILED']);
+
+    expect(await orders.retry('1')).toMatchObject({ snapshot: { value: 'unpaid' }, error: expect.any(String) });
+    expect((await orders.send('1', { type: 'FIX' })).outcome.taken).toBe(true);
+    expect(await orders.retry('1')).toMatchObject({ snapshot: { value: 'expired' }, error: null });
+  });
+
+  it('that has failed ends with its state', async () => {
+    const table = new Table();
+    const orders = table.open(orderOf({ entry: assign(() => JSON.parse('{')) }));
+    await orders.create('1');
+    table.now += HOUR;
+    expect(await orders.send('1', { type: 'PAY' })).toMatchObject({ snapshot: { value: 'paid' }, error: null });
+  });
+
+  it('without a delay leaves an endless loop to wake after 100 steps', async () => {
+    const table = new Table();
+    const loop = table.open(
+      createMachine({ initial: 'a', states: { a: { after: { 0: 'b' } }, b: { after: { 0: 'a' } } } }),
+    );
+    await loop.create('1');
+    expect(table.changes).toHaveLength(100);
+    expect(table.wakesIn('1')).toBe(0);
+    await expect(loop.send('1', { type: 'LATE' })).rejects.toMatchObject({ code: 'STORED_BUSY' });
+  });
+});
+
+describe('a promise', () => {
+  const paymentOf = (charge: (args: { signal: AbortSignal }) => Promise<unknown>, invoke: object = {}, paying = {}) =>
+    setup({ actors: { charge: fromPromise(charge) } }).createMachine({
+      initial: 'paying',
+      states: {
+        paying: {
+          invoke: {
+            id: 'charge',
+            src: 'charge',
+            onDone: { target: 'paid', actions: assign({ receipt: ({ event }) => event.output }) },
+            onError: { target: 'failed', actions: assign({ error: ({ event }) => event.error }) },
+            ...invoke,
+          },
+          on: { CANCEL: 'cancelled', AGAIN: { target: 'paying', reenter: true } },
+          ...paying,
+        },
+        paid: {},
+        failed: {},
+        cancelled: {},
+      },
+    });
+
+  /** The effects are never run, as if the process had died after the save. */
+  const DIES = { defer() {} };
+
+  it('is called after the save, and the call waits for its result', async () => {
+    const table = new Table();
+    const { snapshot } = await table.open(paymentOf(async () => table.snapshotOf('1').value)).create('1');
+    expect(snapshot).toMatchObject({ value: 'paid', context: { receipt: 'paying' } });
+    expect(table.wakesIn('1')).toBeNull();
+  });
+
+  it('is called again by one of several wakes after its process has died', async () => {
+    const charge = vi.fn(async () => 'R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge));
+    await payments.create('1', undefined, DIES);
+    await payments.wake('1');
+    expect(charge).not.toHaveBeenCalled();
+    expect(table.wakesIn('1')).toBe(61_000);
+    table.now += 61_000;
+    await Promise.all([1, 2, 3].map(() => payments.wake('1')));
+    expect(charge).toHaveBeenCalledTimes(1);
+    expect(table.snapshotOf('1').value).toBe('paid');
+  });
+
+  it('fails after 20 calls that have ended their processes', async () => {
+    const table = new Table();
+    const payments = table.open(paymentOf(async () => 'R-1'));
+    await payments.create('1', undefined, DIES);
+    for (let wakeIn = table.wakesIn('1'); wakeIn !== null; wakeIn = table.wakesIn('1')) {
+      table.now += wakeIn;
+      await payments.wake('1', DIES);
+    }
+    expect(table.changes).toHaveLength(21);
+    expect(table.changes.at(-1)?.error).toContain('20 calls');
+    expect((await payments.retry('1')).snapshot.value).toBe('paid');
+  });
+
+  it('is retried at wakeAt with a growing pause, and then gives its error to the machine', async () => {
+    const charge = vi.fn(() => Promise.reject(new RangeError('down')));
+    const table = new Table();
+    const payments = table.open(paymentOf(charge), { actors: { charge: { attempts: 3, backoffMs: 100 } } });
+    await payments.create('1');
+    for (const pauseMs of [100, 200]) {
+      expect(table.wakesIn('1')).toBe(pauseMs);
+      table.now += pauseMs;
+      await payments.wake('1');
+    }
+    expect(charge).toHaveBeenCalledTimes(3);
+    expect((await payments.wake('1')).snapshot.context.error).toEqual(new RangeError('down'));
+  });
+
+  it('follows retryIf and retryAfterMs', async () => {
+    const charge = vi.fn().mockRejectedValueOnce({ wait: 5_000 }).mockRejectedValue({ isFinal: true });
+    const policy = {
+      attempts: 9,
+      retryIf: (error: unknown) => !Object(error).isFinal,
+      retryAfterMs: (error: unknown) => Object(error).wait,
+    };
+    const table = new Table();
+    const payments = table.open(paymentOf(charge), { actors: { charge: policy } });
+    await payments.create('1');
+    expect(table.wakesIn('1')).toBe(5_000);
+    table.now += 5_000;
+    expect((await payments.wake('1')).snapshot.value).toBe('failed');
+  });
+
+  it('fails after timeoutMs, and its signal is aborted', async () => {
+    const signals: AbortSignal[] = [];
+    const machine = paymentOf(({ signal }) => new Promise(() => signals.push(signal)));
+    const { snapshot } = await new Table().open(machine, { actors: { charge: { timeoutMs: 5 } } }).create('1');
+    expect(snapshot.context.error.code).toBe('ENTITY_PROMISE_TIMEOUT');
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true]);
+  });
+
+  it.each([
+    ['CANCEL', 'cancelled'],
+    ['AGAIN', 'paying'],
+  ])('loses its result if %s has left its state', async (type, value) => {
+    const table = new Table();
+    const payments = table.open(paymentOf(() => payments.send('1', { type }, DIES).then(() => 'stale')));
+    expect((await payments.create('1')).snapshot).toMatchObject({ value, context: {} });
+  });
+
+  it('does not start again after an overdue timer has left its state', async () => {
+    const charge = vi.fn(async () => 'R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge, {}, { after: { [HOUR]: 'cancelled' } }));
+    await payments.create('1', undefined, DIES);
+    table.now += 2 * HOUR;
+    expect((await payments.wake('1')).snapshot.value).toBe('cancelled');
+    expect(charge).not.toHaveBeenCalled();
+  });
+
+  it('without onError is stored as failed, and retry calls it again', async () => {
+    const charge = vi.fn().mockRejectedValueOnce(new Error('down')).mockResolvedValue('R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge, { onError: undefined }));
+    expect((await payments.create('1')).error).toBe('The promise "charge" has failed: down');
+    table.now += HOUR;
+    await payments.wake('1');
+    expect(charge).toHaveBeenCalledTimes(1);
+    expect(table.wakesIn('1')).toBeNull();
+    expect(await payments.retry('1')).toMatchObject({ snapshot: { value: 'paid' }, error: null });
+  });
+
+  it.each([
+    [false, 1],
+    [true, 2],
+  ])('keeps its result after a bug in onDone (discardResults: %s)', async (discardResults, calls) => {
+    const charge = vi.fn(async () => ({ at: new Date(START) }));
+    const table = new Table();
+    await table.open(paymentOf(charge, { onDone: { guard: () => JSON.parse('{') } })).create('1');
+    expect(table.codes).toEqual(['STORED_WORK_FAILED']);
+    const output = (old: object) => ({ ...old, isMigrated: true });
+    const fixed = table.open(paymentOf(charge), { version: 2, migrate: { 1: { actors: { charge: { output } } } } });
+    const { snapshot } = await fixed.retry('1', { discardResults });
+    expect(snapshot.context.receipt).toEqual({ at: new Date(START), isMigrated: discardResults ? undefined : true });
+    expect(charge).toHaveBeenCalledTimes(calls);
+  });
+
+  it('whose result cannot be stored is called once', async () => {
+    const charge = vi.fn(async () => new URL('https://example.com'));
+    const table = new Table();
+    expect((await table.open(paymentOf(charge)).create('1')).error).toContain(
+      'context.receipt holds an instance of URL',
+    );
+    expect(table.wakesIn('1')).toBeNull();
+    expect(charge).toHaveBeenCalledTimes(1);
+  });
+
+  it('is called again if the save of its result fails', async () => {
+    const charge = vi.fn(async () => 'R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge));
+    table.fault = ({ state }) => (state.value === 'paid' ? 'refused' : undefined);
+    expect((await payments.create('1')).snapshot.value).toBe('paying');
+    expect(table.codes).toEqual(['connection refused']);
+    table.fault = () => undefined;
+    table.now += table.wakesIn('1') as number;
+    expect((await payments.wake('1')).snapshot.value).toBe('paid');
+  });
+});
