@@ -33,7 +33,8 @@ const forbidden = Object.entries(ALLOWED_IMPORTS).map(([folder, allowed]) => ({
  * The row `a/` stands for the files directly in that folder. The row `a/**` also includes its subfolders.
  */
 function orderOfFolders(name, page = 'DESIGN.md') {
-  const [design, src] = [`packages/${name}/${page}`, `^packages/${name}/src/`];
+  const design = `packages/${name}/${page}`;
+  const src = `^packages/${name}/src/`;
   const rows = readFileSync(`${__dirname}/${design}`, 'utf8').match(/(?<=^\| `)([a-z-]+\/)+(\*\*)?(?=` \|)/gm);
   const paths = rows.map((row) => src + (row.endsWith('**') ? row.slice(0, -2) : `${row}[^/]+$`));
   const unlisted = { path: `${src}[^/]+/`, pathNot: paths };

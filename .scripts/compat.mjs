@@ -25,7 +25,8 @@ function filesOf(table) {
   for (const [index, text] of table.split('\n').entries()) {
     if (COMMENT.test(text)) continue;
     const row = index + 1;
-    const [file, cells] = [SECTION.exec(text)?.groups.file, ROW.exec(text)?.groups];
+    const file = SECTION.exec(text)?.groups.file;
+    const cells = ROW.exec(text)?.groups;
     if (file && !files.has(file)) {
       lines = [{ text: NOTICE, row }];
       files.set(file, lines);

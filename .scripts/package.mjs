@@ -89,7 +89,8 @@ export async function assemble() {
  * ELK's worker is 1.6 MB, so the page and Node share the custom elements' copy; as a dependency, ELK would bring 8 MB.
  */
 async function shareElk(dist) {
-  const [elk, worker] = [join(root, 'inspector/node_modules/elkjs'), join(dist, 'elements/elk-worker.min.js')];
+  const elk = join(root, 'inspector/node_modules/elkjs');
+  const worker = join(dist, 'elements/elk-worker.min.js');
   const assets = join(dist, 'page/assets');
   const copy = (await readdir(assets)).find((name) => name.startsWith('elk-worker'));
   await rm(join(assets, copy));

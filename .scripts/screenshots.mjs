@@ -58,7 +58,8 @@ async function screenshotApp(browser, [name, buttons, outcome]) {
   const context = await browser.newContext({ viewport: { width: 1440, height: 850 }, reducedMotion: 'reduce' });
   try {
     const [url] = server.resolvedUrls.local;
-    const [app, page] = [await context.newPage(), await context.newPage()];
+    const app = await context.newPage();
+    const page = await context.newPage();
     await app.goto(url);
     await page.goto(`${url}__synod/`);
     for (const button of buttons.split(', '))
@@ -99,7 +100,8 @@ async function screenshotEntities(browser) {
   const { startInspector } = await load('inspector/dist/index.js');
   const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
   const { openStuckOrders } = await load('packages/entities/test/stuck-orders.ts');
-  const [{ system }, inspector] = [await openStuckOrders(2_000), await startInspector()];
+  const { system } = await openStuckOrders(2_000);
+  const inspector = await startInspector();
   const { publishUrl: url, publisherToken: token } = inspector;
   const entities = { history: true, actions: true };
   const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$, entities });
@@ -120,7 +122,8 @@ async function screenshotTransactions(browser) {
   const { startInspector } = await load('inspector/dist/index.js');
   const { publishTrace } = await load('inspector/dist/publisher/publisher.js');
   const { openShop } = await load('packages/transactions/test/inspector/stuck-shop.ts');
-  const [{ nodes, time, block, close }, inspector] = [await openShop('two-phase'), await startInspector()];
+  const { nodes, time, block, close } = await openShop('two-phase');
+  const inspector = await startInspector();
   await block(2);
   const { publishUrl: url, publisherToken: token } = inspector;
   const publishers = ['depot', 'bank'].map((node) =>
@@ -204,7 +207,8 @@ const { chromium } = await import('playwright-core');
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
 const folder = await mkdtemp(join(tmpdir(), 'synod-screenshots-'));
 try {
-  const [replay, html] = [join(folder, 'crash.json'), join(folder, 'crash.html')];
+  const replay = join(folder, 'crash.json');
+  const html = join(folder, 'crash.html');
   await synod(...SIMULATION.split(' '), '--save', replay);
   await synod('inspect', replay, '--export', 'html', '--out', html);
   for (const colorScheme of ['light', 'dark']) await screenshot(browser, html, colorScheme);

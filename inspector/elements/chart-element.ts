@@ -228,7 +228,8 @@ export class ChartElement extends SynodElement implements SynodChartElement {
 
   /** Updates the highlights: active states, taken transitions, guard results and the heat map. */
   #highlight(): void {
-    const [live, chart] = [this.#live, this.#layout?.chart];
+    const live = this.#live;
+    const chart = this.#layout?.chart;
     if (!live || !chart) return;
     const words = formatStateValue(this.#value);
     this.#map.pane.firstElementChild?.setAttribute(

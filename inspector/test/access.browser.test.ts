@@ -102,7 +102,8 @@ describe('in a small window', () => {
       );
       const middles = boxes.map((box) => (box?.y ?? 0) + (box?.height ?? 0) / 2);
       for (const each of middles) expect(Math.abs(each - (middles[0] as number)), pane).toBeLessThan(3);
-      const [frame, box] = [await page.locator(`${pane} .tabs`).boundingBox(), await last.boundingBox()];
+      const frame = await page.locator(`${pane} .tabs`).boundingBox();
+      const box = await last.boundingBox();
       expect((box?.x ?? 0) + (box?.width ?? 0)).toBeLessThanOrEqual((frame?.x ?? 0) + (frame?.width ?? 0) + 1);
       expect((frame?.x ?? 0) + (frame?.width ?? 0)).toBeLessThanOrEqual((boxes[2]?.x ?? 0) + 1);
     }
@@ -130,10 +131,8 @@ describe('in a small window', () => {
       page.evaluate(() =>
         [...document.querySelectorAll('.verdicts-view *:not(svg *), .lab-view *:not(svg *), .top-bar *')].flatMap(
           (part) => {
-            const [box, frame] = [
-              part.getBoundingClientRect(),
-              part.closest('.verdicts-view, .lab-view, .top-bar') as Element,
-            ];
+            const box = part.getBoundingClientRect();
+            const frame = part.closest('.verdicts-view, .lab-view, .top-bar') as Element;
             const edge = frame.getBoundingClientRect().right + 1;
             return box.right > edge ? [`${part.className}: ${part.textContent}`] : [];
           },

@@ -90,7 +90,8 @@ describe('an actor in the system state', () => {
   });
 
   it('counts how often each transition was taken since its spawn', () => {
-    const [often, once] = ['roles.candidate#StepDown[0]', 'roles.candidate#always[0]'] as const;
+    const often = 'roles.candidate#StepDown[0]' as const;
+    const once = 'roles.candidate#always[0]' as const;
     const actor = after(born(), stepped([often]), stepped([often, once]), stepped([]), stepped(['nowhere']));
     expect([often, once, 'nowhere'].map((ref) => transitionCount(chart, actor.counts, ref))).toEqual([2, 1, 0]);
     const anew = after(born(), stepped([often]), born());

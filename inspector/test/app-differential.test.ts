@@ -31,7 +31,9 @@ function print(value: unknown): string {
 async function run(seed: number, observer?: AppObserver): Promise<readonly string[]> {
   const outside: Outside = { log: [], calls: new Map() };
   const note = (kind: string) => (value: unknown) => void outside.log.push(`${kind} ${print(value)}`);
-  const [machine, clock, random] = [spiedMachine(seed, outside), new VirtualTimers(), streamOf(seed, 'steps')];
+  const machine = spiedMachine(seed, outside);
+  const clock = new VirtualTimers();
+  const random = streamOf(seed, 'steps');
   const actors = [observer, undefined].map((watcher) => {
     const inspect = (inspection: InspectionEvent) => {
       watcher?.next(asInspectionEvent(inspection));
@@ -70,7 +72,8 @@ it('random machines have the same events, snapshots and calls with and without t
     const observer = new AppObserver('app');
     const records: TraceRecord[] = [];
     observer.subscribe((record) => records.push(JSON.parse(JSON.stringify(record))));
-    const [plain, inspected] = [await run(seed), await run(seed, observer)];
+    const plain = await run(seed);
+    const inspected = await run(seed, observer);
     const first = plain.findIndex((line, at) => line !== inspected[at]);
     expect(inspected[first], `seed ${seed}, line ${first}`).toBe(plain[first]);
     expect(inspected.length, `seed ${seed}`).toBe(plain.length);

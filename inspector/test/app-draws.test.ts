@@ -42,14 +42,16 @@ describe('the recording of draws', () => {
   });
 
   it('gives custom actions the real globals, and restores them after a step that throws', () => {
-    const [before, seen] = [globals(), [] as unknown[]];
+    const before = globals();
+    const seen = [] as unknown[];
     const { last } = go([() => seen.push(...globals()), assign(() => JSON.parse(`{${Math.random()}`))]);
     expect([seen, globals()]).toEqual([before, before]);
     expect(last('receive').draws?.random).toHaveLength(1);
   });
 
   it('wraps a method of Date once, and only during steps', () => {
-    const [before, seen] = [Object.getOwnPropertyDescriptors(Date.prototype), new Set()];
+    const before = Object.getOwnPropertyDescriptors(Date.prototype);
+    const seen = new Set();
     go(assign({ size: () => seen.add(Date.prototype.getDay).size })).actor.send({ type: 'GO' });
     expect(seen.size).toBe(1);
     expect(Object.getOwnPropertyDescriptors(Date.prototype)).toEqual(before);
@@ -73,7 +75,8 @@ describe('the recording of draws', () => {
   });
 
   it('keeps the identity of Date, and records the time of a new date', () => {
-    const [schema, kinds] = [{ due: Date }, new Map([[Date, 'date']])];
+    const schema = { due: Date };
+    const kinds = new Map([[Date, 'date']]);
     const checks = () => [schema.due === Date, kinds.get(Date), new Date(5).constructor === Date];
     const { actor, draws, warnings } = go(assign({ checks, at: () => new Date() }));
     const { context } = actor.getSnapshot();
@@ -170,7 +173,8 @@ it('an input or output is hidden if it copies a hidden value, even one that the 
   const actions = [spawnChild(createMachine({}), { input: copy }), assign({ password: '' })];
   const context = { password: 'hunter2' };
   const ending = { context, initial: 'a', states: { a: { on: { GO: 'b' } }, b: { type: 'final' } }, output: copy };
-  const [spawned, ended] = [go(actions, {}, { context }), go([], {}, ending)];
+  const spawned = go(actions, {}, { context });
+  const ended = go([], {}, ending);
   expect([spawned.last('spawn').startedWith, ended.last('stop').output]).toEqual(Array(2).fill({ value: '(secret)' }));
   expect(JSON.stringify([spawned.records, ended.records])).not.toContain('hunter2');
 });
@@ -254,11 +258,13 @@ it('the test of an earlier release’s trace uses no newer call, and says that t
 });
 
 it('a copied test names the outer variables of a machine, but not its own or those of custom actions', () => {
-  let [next, other] = [1, 1];
+  let next = 1;
+  let other = 1;
   const settings = { limit: 3 };
   const { actor, warnings } = go([
     assign(({ context: { held }, event }) => {
-      const [first, { type: kind }] = [Object.keys(held).filter((key, at) => /a b/.test(key) && at), event];
+      const first = Object.keys(held).filter((key, at) => /a b/.test(key) && at);
+      const { type: kind } = event;
       return { first, id: `item ${next++} of ${kind}`, text: 'no name' };
     }),
     enqueueActions(({ enqueue }) => enqueue.assign({ limit: settings.limit })),

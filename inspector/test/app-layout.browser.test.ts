@@ -36,7 +36,8 @@ it('the list keeps whole words and the target state, and the details give each a
   };
   const machine = createMachine({ id: 'app', initial: 'PlayerChoosingCard', states });
   const page = await play(context, machine.provide({ actions: { award: () => {}, play: () => {} } }), types);
-  const [names, outcomes] = [page.locator('.event-name'), page.locator('.event-text')];
+  const names = page.locator('.event-name');
+  const outcomes = page.locator('.event-text');
   await lists(names).toEqual(
     [/^(MONSTER_|…)ATTACK_…(COMPLETE)?$/, /^(MONSTER_|…)DEATH_…(COMPLETE)?$/].map((name) =>
       expect.stringMatching(name),
@@ -77,7 +78,8 @@ it('opens on the actor that acted last, stays there, and prefers the actor in th
   const bell = createMachine({ id: 'bell', initial: 'a', states });
   const house = createMachine({ id: 'house', initial: 'a', states, invoke: { id: 'bell', src: bell } });
   const actor = createActor(house, { inspect }).start();
-  const [events, shown] = [page.locator('.event-name'), page.locator('.actors [aria-pressed=true] strong')];
+  const events = page.locator('.event-name');
+  const shown = page.locator('.actors [aria-pressed=true] strong');
   await lists(shown).toEqual(['house']);
   actor.send({ type: 'GO' });
   actor.getSnapshot().children.bell?.send({ type: 'GO' });

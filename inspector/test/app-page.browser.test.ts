@@ -68,7 +68,8 @@ async function debug(context: TestContext, machine: AnyStateMachine) {
   };
   const app = start();
   await page.locator('.app .large').waitFor();
-  const [outcomes, details] = [page.locator('.app-events .event-text'), page.locator('.event-details')];
+  const outcomes = page.locator('.app-events .event-text');
+  const details = page.locator('.event-details');
   return { page, complaints, outcomes, details, start, ...app };
 }
 

@@ -179,7 +179,8 @@ describe('guards', () => {
     ({ date }) => date.setTime(date.getTime() + 1),
   ])('that mutate leave the context as it is without the inspector: %s', (mutate) => {
     const logic = createMachine({ context: fresh, on: { GO: { guard: ({ context }) => Boolean(mutate(context)) } } });
-    const [{ actor, last }, plain] = [observeApp(logic), createActor(logic).start()];
+    const { actor, last } = observeApp(logic);
+    const plain = createActor(logic).start();
     for (const each of [actor, plain]) each.send({ type: 'GO' });
     expect(actor.getSnapshot().context).toStrictEqual(plain.getSnapshot().context);
     expect(last('transition').guards).toMatchObject([{ outcome: true }]);

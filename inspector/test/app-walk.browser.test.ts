@@ -79,7 +79,8 @@ it('every view shows a plain app connected through the real @statelyai/inspect',
       ?.width ?? 0;
   await expect
     .poll(async () => {
-      const [sign, around] = [await width('open.before'), await width('open')];
+      const sign = await width('open.before');
+      const around = await width('open');
       return sign > 5 && sign * 4 < around;
     })
     .toBe(true);

@@ -77,7 +77,8 @@ it.each<[RecordingOptions, string]>([
   [{ serialize: (value) => value }, 'event.email === (secret)'],
   [{ guards: false }, 'guard'],
 ])('an app with the options %o publishes a guard as %j', (options, text) => {
-  const [observer, records] = [new AppObserver('app'), [] as TraceRecord[]];
+  const observer = new AppObserver('app');
+  const records = [] as TraceRecord[];
   observer.subscribe((record) => records.push(record));
   const machine = machineWith(inline('({ event }) => event.email === "a@b.c"'));
   createActor(machine, { inspect: (event) => observer.next(event as never, options) })

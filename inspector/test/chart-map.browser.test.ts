@@ -78,7 +78,8 @@ it.for([
   const places = () =>
     page.locator('.chart :is(.state, .label)').evaluateAll((all) => all.map((part) => part.getAttribute('transform')));
   const active = () => page.locator('.state.active').allTextContents();
-  const [first, { width }] = [await places(), await rectOf(page, '.chart > svg')];
+  const first = await places();
+  const { width } = await rectOf(page, '.chart > svg');
   for (const type of types) {
     const before = await active();
     actor.send({ type });
@@ -235,7 +236,8 @@ it('the outline marks the active child of a folded state, and so does its saved 
 });
 
 it('the dashboard opens with all states of a shop, and Enter selects a state that was found', async (context) => {
-  const [system, inspector] = [await createSystem({ node: 'a' }), await startInspector()];
+  const system = await createSystem({ node: 'a' });
+  const inspector = await startInspector();
   const orders = await entities({ system, name: 'order', machine: order as AnyStateMachine, shards: 1 });
   await orders.get('1').create();
   const { publishUrl: url, publisherToken: token } = inspector;

@@ -150,7 +150,8 @@ describe('the detailed chart of a node', () => {
 
   it('colours transitions by how often they were taken, unless the heat map is turned off', async (context) => {
     const { page, say } = await opened(context);
-    const [often, once] = ['roles.candidate#StepDown[0]', 'roles.candidate#always[0]'] as const;
+    const often = 'roles.candidate#StepDown[0]' as const;
+    const once = 'roles.candidate#always[0]' as const;
     say(...Array.from({ length: 20 }, () => stepped('n1', often)), stepped('n1', once));
     const line = (ref: string) => page.locator('.large .edge').and(page.locator(`[data-refs*="${ref}"]`));
     await expect.poll(() => line(often).getAttribute('class')).toMatch(/\bheat-4\b/);

@@ -102,7 +102,8 @@ describe('an inspector does not throw into its app', () => {
     async (at) => {
       vi.useFakeTimers();
       onTestFinished(() => void vi.useRealTimers());
-      const [sockets, failed] = [[] as PublisherSocket[], vi.fn()];
+      const sockets = [] as PublisherSocket[];
+      const failed = vi.fn();
       const connect = () => {
         const send = (text: string) => void (text.includes(at) && refuse());
         const socket = { readyState: 1, send, close: refuse, terminate: refuse } as unknown as PublisherSocket;

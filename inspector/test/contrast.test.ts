@@ -81,7 +81,8 @@ const GROUNDS = ['ground', 'panel', 'raised'];
 describe.for(['dark', 'light'])('the %s theme', (theme) => {
   const colours = coloursOf(theme);
   const ratio = (over: string, under: string): number => {
-    const [a, b] = [colours.get(over), colours.get(under)];
+    const a = colours.get(over);
+    const b = colours.get(under);
     expect([over, a, under, b]).not.toContain(undefined);
     return contrast(a as string, b as string);
   };
@@ -107,7 +108,8 @@ describe.for(['dark', 'light'])('the %s theme', (theme) => {
   it.each(Object.keys(EYES))('has distinguishable message colours (%s)', (eye) => {
     const close = MESSAGE_HUES.flatMap((a, at) =>
       MESSAGE_HUES.slice(at + 1).flatMap((b) => {
-        const [one, other] = [colours.get(a), colours.get(b)] as [string, string];
+        const one = colours.get(a) as string;
+        const other = colours.get(b) as string;
         return apart(one, other, EYES[eye] as readonly Triple[]) < 3 ? [`${a} and ${b}`] : [];
       }),
     );

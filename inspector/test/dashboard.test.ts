@@ -40,7 +40,8 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
 it('hides the internal actors of entity types only, also a store that starts first', () => {
   const spawn = (name: string, context = {}) =>
     JSON.stringify({ type: 'spawn', node: 'a', actor: `${name}@a`, at: 0, chart, state: {}, context });
-  const [store, owner] = [spawn('order.store'), spawn('order.owner', { shards: [] })];
+  const store = spawn('order.store');
+  const owner = spawn('order.owner', { shards: [] });
   const others = [spawn('pet.store'), spawn('pet.owner'), spawn('order/x.store')];
   const actors = new InternalActors();
   actors.filterLines([store]);

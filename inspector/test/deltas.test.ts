@@ -71,7 +71,8 @@ it('lines arrive unchanged, also with more actors than slots', () => {
     fc.string({ unit: fc.constantFrom('a', 'ö', '🫖', '\n') }),
   );
   const property = fc.property(fc.array(edit, { minLength: 100, maxLength: 100 }), (edits) => {
-    const [writer, reader] = [new DeltaWriter(), new DeltaReader()];
+    const writer = new DeltaWriter();
+    const reader = new DeltaReader();
     let text = Array.from({ length: 900 }, (_, at) => at).join('ü');
     for (const [actor, at, removed, added] of edits) {
       text = text.slice(0, at) + added + text.slice(at + removed);

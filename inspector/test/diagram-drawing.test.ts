@@ -20,7 +20,8 @@ function draw(records: TraceRecord[], shown: Partial<DiagramSelection> = {}) {
   diagram.fit();
   const svg = spacetimeSvg(diagram, String, { width: 800, height: 600 });
   const texts = new Map([...svg.matchAll(/<text x="(.*?)".*>(.*)<\/text>/g)].map(([, x, text]) => [text, Number(x)]));
-  const [first, second] = [texts.get('n1'), texts.get('n2')] as [number, number];
+  const first = texts.get('n1') as number;
+  const second = texts.get('n2') as number;
   const laneAt = (x: unknown) => 1 + (Number(x) - first) / (second - first);
   const arrows = [
     ...svg.matchAll(/d="M(\S+) ([\d.]+)L(\S+) ([\d.]+)" fill="none" stroke="(\S+)" stroke-width="(\S+?)"/g),

@@ -38,7 +38,8 @@ async function pay({ send }: Opened, price: number): Promise<void> {
 
 it('a test of each record passes without effects, and the last one fails on changed machines', async () => {
   const shop = new Shop();
-  const [app, { machine }] = [await shop.open(), shop];
+  const app = await shop.open();
+  const { machine } = shop;
   await app.send({ type: 'PAY' });
   await app.send({ type: 'MAIL' }, { by: { role: 'clerk' } });
   await app.send({ type: 'MAIL' }, { by: { role: 'manager' } });

@@ -92,7 +92,8 @@ async function startServers() {
   const token = randomUUID();
   const shared = { cluster: 'test', heartbeatMs: PAGE_TIMEOUT_MS, handshakeMs: PAGE_TIMEOUT_MS };
   const transport = createWebSocketTransport({ ...shared, allowedOrigins: [origin], tokens: { [token]: 'page' } });
-  const [server, host] = [await createSystem({ node: 'server', transport }), await createSystem({ node: 'host' })];
+  const server = await createSystem({ node: 'server', transport });
+  const host = await createSystem({ node: 'host' });
   onTestFinished(async () => void (await Promise.all([server.shutdown(), host.shutdown()])));
   const api = serveEntities(await entities({ system: host, name: 'door', machine: door, shards: 1 }), {
     caller: () => 'ann',

@@ -11,16 +11,15 @@ import { LineStream } from '../src/publisher/stream.ts';
 const PART = { id: 't', protocol: 'two-phase', chart: 0, state: 'prepared', since: 0 };
 const report = (text: string, parts: unknown[], charts: unknown[] = []) =>
   ({ ...fakeNote('a', text), code: IN_DOUBT_NOTE, inDoubt: { now: 1, parts, omitted: 0, charts } }) as TraceRecord;
-const [one, none] = [
-  report('one', [{ ...PART, blocked: true, failing: false, waitingFor: ['b'] }]),
-  report('none', []),
-];
+const one = report('one', [{ ...PART, blocked: true, failing: false, waitingFor: ['b'] }]);
+const none = report('none', []);
 
 it.each([
   [3e6, ['one', 'none']],
   [9e6, ['none']],
 ])('a publisher with a backlog of %d bytes still sends the reports %j', (bufferedAmount, expected) => {
-  const [stream, frames] = [new LineStream(), [] as string[]];
+  const stream = new LineStream();
+  const frames = [] as string[];
   stream.open({ bufferedAmount, readyState: 1, send: (text: string) => frames.push(text) } as never, traceHeader());
   for (const record of [fakeNote('a', 'other'), one, none]) stream.add(record);
   stream.flush();

@@ -65,7 +65,8 @@ function expectSound(chart: Chart, drawing: Drawing): void {
     if (state.kind === 'compound') expect(drawing.dots.map(({ of }) => of)).toContain(state.id);
   }
   for (const { kind, from, to, points } of drawing.edges) {
-    const [source, target] = [box.get(from), box.get(to)] as [Rect, Rect];
+    const source = box.get(from) as Rect;
+    const target = box.get(to) as Rect;
     // An edge from an initial dot or an ancestor's border starts inside its source.
     const inside = kind === 'initial' || (from !== to && contains(source, target));
     if (!inside) expect(touches(points[0], source), `the line ${from} -> ${to} begins at its source`).toBe(true);
@@ -132,7 +133,8 @@ describe.each(Object.entries(charts))('the chart %s', (name, chart) => {
     const { boxes } = await drawn(name, chart, 'full');
     const boxOf = (id: string | undefined) => boxes.find((box) => box.id === id) as Rect;
     for (const { id, initial, states } of statesIn(chart.root).filter(({ kind }) => kind === 'compound')) {
-      const [first, all] = [boxOf(initial), states.map((state) => boxOf(state.id))];
+      const first = boxOf(initial);
+      const all = states.map((state) => boxOf(state.id));
       const isTop = all.every(({ y, height }) => y + height > first.y);
       expect(isTop, id).toBe(true);
     }
@@ -371,7 +373,8 @@ function random(states: readonly Shape[]) {
 }
 
 describe('a folded state', () => {
-  const [chart, state] = [charts.parallel, 'engine.running'];
+  const chart = charts.parallel;
+  const state = 'engine.running';
   const folded = () =>
     layoutChart(chart, { elk, measure: estimateTextWidth, detail: 'full', folded: new Set([state]) });
 

@@ -12,7 +12,8 @@ const open = useBrowser();
 
 /** The saved trace of four members. n3 leaves, n4 crashes, and the others forget both. */
 async function recordedRun() {
-  const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork();
   const membership = swim({ seeds: ['n1'], retentionMs: 15_000, gossip: { intervalMs: 60_000 } });
   const records: TraceRecord[] = [];
   const systems = [];
@@ -69,7 +70,8 @@ describe('the chart of a selected member', () => {
   it('follows the chosen observer of a live cluster', async (context) => {
     const { records, until } = await recordedRun();
     const { inspector, page, complaints, select, marked } = await show(context);
-    const [n1, n2] = [await connectPublisher(inspector, 'n1'), await connectPublisher(inspector, 'n2')];
+    const n1 = await connectPublisher(inspector, 'n1');
+    const n2 = await connectPublisher(inspector, 'n2');
     const part = (node: string, from: number, to: number) =>
       records.slice(from, to).filter((each) => each.node === node);
     const calm = until('n3', 'left');

@@ -35,7 +35,8 @@ async function coloursOf(context: TestContext, picks: readonly number[]) {
 it('a message type has the same colour in every run, and appears in the legend', {
   tags: 'exhaustive',
 }, async (context) => {
-  const [ping, data] = [0, 1];
+  const ping = 0;
+  const data = 1;
   const first = await coloursOf(context, [ping, data]);
   expect(new Set(first.legend).size).toBe(2);
   expect(first.arrows).toEqual(first.legend);

@@ -57,7 +57,8 @@ function randomMachine(seed: number) {
     const children = ids.filter((each) => each.slice(0, -2) === id);
     const common = { id, entry: action(`enter ${id}`), exit: action(`exit ${id}`) };
     if (children.length === 0 && !isRegion && id.endsWith('c') && below(3) === 0) return { ...common, type: 'final' };
-    const [isParallel, isInner] = [below(4) === 0, children.length > 0 && id !== 'm'];
+    const isParallel = below(4) === 0;
+    const isInner = children.length > 0 && id !== 'm';
     const history = isInner && { h: { id: `${id}.h`, type: 'history', history: below(2) ? 'deep' : 'shallow' } };
     return {
       ...common,
@@ -82,8 +83,10 @@ function realSteps({ machine, ids, seen, types }: ReturnType<typeof randomMachin
   return types.map((type) => {
     Object.assign(seen, { actions: [], hasRefused: false });
     const before = actor.getSnapshot();
-    const [exited, entered] = [new Set<string>(), new Set<string>()];
-    let [leaves, isTaken] = [leavesOf(before), false];
+    const exited = new Set<string>();
+    const entered = new Set<string>();
+    let leaves = leavesOf(before);
+    let isTaken = false;
     const subscription = actor.system.inspect((event) => {
       if (event.type !== '@xstate.microstep') return;
       const next = leavesOf(event.snapshot as AnyMachineSnapshot);
@@ -94,7 +97,8 @@ function realSteps({ machine, ids, seen, types }: ReturnType<typeof randomMachin
     });
     actor.send({ type });
     subscription.unsubscribe();
-    const [from, to] = [leavesOf(before).filter((id) => exited.has(id)), leaves.filter((id) => entered.has(id))];
+    const from = leavesOf(before).filter((id) => exited.has(id));
+    const to = leaves.filter((id) => entered.has(id));
     const via = [...entered].filter((id) => !from.includes(id) && !to.includes(id));
     const kinds = {
       undelivered: before.status === 'done',

@@ -128,10 +128,8 @@ it.each(Object.entries({ hostile, nested, parallel, raftLike, single }))(
 
 it('the detail outline has every edge but no text besides names, and names has only the states', async () => {
   const machine = createMachine({ id: 'm', ...flow(8) });
-  const [outline, names] = [
-    await drawChart(machine, { detail: 'outline' }),
-    await drawChart(machine, { detail: 'names' }),
-  ];
+  const outline = await drawChart(machine, { detail: 'outline' });
+  const names = await drawChart(machine, { detail: 'names' });
   expect(arrowsOf(outline)).toHaveLength(16);
   expect(outline.edges.filter(({ label }) => label)).toEqual([]);
   expect([...outline.boxes, ...names.boxes].flatMap(({ rows }) => rows)).toEqual([]);

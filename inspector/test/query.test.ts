@@ -313,7 +313,8 @@ describe('a compiled query', () => {
 
   it('does not reuse cached matches for a different trace store', () => {
     const wanted = compileQuery(parseQuery('node:n2') as RecordQuery);
-    const [one, other] = [new TraceStore(), new TraceStore()];
+    const one = new TraceStore();
+    const other = new TraceStore();
     one.append([JSON.stringify(fakeNote('n1', 'x'))]);
     other.append([JSON.stringify(fakeNote('n2', 'x'))]);
     expect([wanted(one, 0), wanted(other, 0)]).toEqual([false, true]);

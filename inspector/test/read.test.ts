@@ -38,7 +38,8 @@ describe('skimLine', () => {
     fc.assert(
       fc.property(record, spacing, (fields, space) => {
         const line = withAxisTime(7, JSON.stringify(fields, undefined, space).replaceAll('\n', ' '));
-        const [whole, skimmed] = [outcome(readLine, line), outcome(skimLine, line)];
+        const whole = outcome(readLine, line);
+        const skimmed = outcome(skimLine, line);
         const own = (read: typeof whole) =>
           typeof read === 'object'
             ? { ...read, record: { ...read.record, clock: read.record.clock[read.record.node] } }

@@ -36,7 +36,8 @@ describe('the causal relation to a record', () => {
 
   /** The reference implementation: compares vector clocks directly. Events on one node are totally ordered. */
   function relationOf(records: readonly TraceRecord[], a: number, b: number): string {
-    const [one, other] = [records[a] as TraceRecord, records[b] as TraceRecord];
+    const one = records[a] as TraceRecord;
+    const other = records[b] as TraceRecord;
     if (a === b) return 'self';
     if (one.node === other.node) return a < b ? 'past' : 'future';
     if (own(one) <= (other.clock[one.node] ?? Number.NEGATIVE_INFINITY)) return 'past';
@@ -183,7 +184,8 @@ describe('message arrows', () => {
         const trace = storeOf(records);
         const marks = marksOf(trace);
         const scale = timeScale(marks);
-        const [from, to] = [start, start + length];
+        const from = start;
+        const to = start + length;
         const found = messageArrowsInRange(marks, scale, from, to, every).all;
         const keys = found.map(({ send, end }) => `${send} ${end}`);
         expect(new Set(keys).size).toBe(keys.length);
@@ -270,7 +272,8 @@ describe('an axis scale', () => {
     const marks = marksOf(storeOf(longRun(2_000, 3, gaps)));
     const idle = new IdleCompression(marks);
     idle.grow(marks);
-    const [plainTime, busy] = [timeScale(marks), timeScale(marks, idle)];
+    const plainTime = timeScale(marks);
+    const busy = timeScale(marks, idle);
     expect(busy.end - busy.start).toBeLessThan((plainTime.end - plainTime.start) / 2);
     expect(busy.breaks(busy.start, busy.end).length).toBeGreaterThan(20);
     let last = Number.NEGATIVE_INFINITY;

@@ -44,7 +44,8 @@ describe('the tree view of a context', () => {
           Record<string, unknown>,
         ];
         for (const row of treeRows(a, { value: b }, closed).filter(({ depth }) => depth === 0)) {
-          const [isThere, wasThere] = [Object.hasOwn(a, row.name), Object.hasOwn(b, row.name)];
+          const isThere = Object.hasOwn(a, row.name);
+          const wasThere = Object.hasOwn(b, row.name);
           const alike = isDeepStrictEqual(a[row.name], b[row.name]);
           expect(row.change).toBe(!wasThere ? 'added' : !isThere ? 'removed' : alike ? undefined : 'changed');
         }
@@ -87,7 +88,8 @@ describe('the tree view of a context', () => {
   });
 
   it('expands and collapses rows on request', () => {
-    const [now, value] = [{ a: { b: 1 } }, { a: { b: 2 } }];
+    const now = { a: { b: 1 } };
+    const value = { a: { b: 2 } };
     expect(treeRows(now, undefined, closed)).toHaveLength(1);
     expect(treeRows(now, undefined, { ...closed, open: new Set(['/a']) })).toHaveLength(2);
     expect(treeRows(now, { value }, { ...closed, closed: new Set(['/a']) })).toHaveLength(1);
@@ -158,7 +160,9 @@ describe('the history of an actor', () => {
   it('lists the timers still running in the current incarnation', () => {
     const timer = (type: string, id: string, at: number, delayMs = 10) =>
       ({ ...fakeNote('n1', ''), at, type, actor: 'light@n1', id, delayMs }) as unknown as TraceRecord;
-    const [set, fired, cancelled] = ['timer.set', 'timer.fired', 'timer.cancelled'] as const;
+    const set = 'timer.set' as const;
+    const fired = 'timer.fired' as const;
+    const cancelled = 'timer.cancelled' as const;
     const at = (record: TraceRecord, ms: number) => ({ ...record, at: ms });
     const trace = storeOf(
       timer(set, 'earlier life', 0),

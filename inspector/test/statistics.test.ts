@@ -105,7 +105,8 @@ describe('trace statistics', () => {
       fakeEmit('n1', { type: 'x' }),
     ];
     const trace = storeOf(records);
-    const [part, whole] = [new TraceStatistics(trace, 2), new TraceStatistics(trace)];
+    const part = new TraceStatistics(trace, 2);
+    const whole = new TraceStatistics(trace);
     part.go();
     whole.go();
     expect([part.all, whole.all]).toEqual([2, 4]);

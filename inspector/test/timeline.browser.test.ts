@@ -137,10 +137,8 @@ describe('the timeline', () => {
     const { page, place } = await opened(context, { recording: { records: run, about: {} } });
     await page.locator('.timeline').getByRole('button', { name: 'No green for 0.7 s' }).click();
     await expect.poll(place).toBe('5 of 6 · 0:04.700');
-    const [band, lanes] = [
-      await page.locator('.band').first().boundingBox(),
-      await page.locator('.lanes').boundingBox(),
-    ];
+    const band = await page.locator('.band').first().boundingBox();
+    const lanes = await page.locator('.lanes').boundingBox();
     expect(((band?.x ?? 0) - (lanes?.x ?? 0)) / (lanes?.width ?? 1)).toBeCloseTo(0.4, 2);
     expect((band?.width ?? 0) / (lanes?.width ?? 1)).toBeCloseTo(0.07, 2);
     await page.locator('.flag-kill button').click();

@@ -51,10 +51,8 @@ describe('the topology of a real cluster', () => {
     await page.waitForFunction(() => document.querySelector('.flights circle')?.getAnimations().length === 1);
 
     await page.getByRole('button', { name: 'Draw partition' }).click();
-    const [first, frame] = [
-      await node('n1').locator('.disc').boundingBox(),
-      await page.locator('.diagram').boundingBox(),
-    ];
+    const first = await node('n1').locator('.disc').boundingBox();
+    const frame = await page.locator('.diagram').boundingBox();
     if (!first || !frame) throw new Error('the drawing has no place');
     const y = first.y + first.height + 30;
     await page.mouse.move(frame.x + 5, y);

@@ -129,10 +129,8 @@ describe('the topology layout', () => {
   });
 
   it('the two directions of a link do not overlap', () => {
-    const [a, b] = [
-      { x: 0, y: 0 },
-      { x: 200, y: 0 },
-    ];
+    const a = { x: 0, y: 0 };
+    const b = { x: 200, y: 0 };
     const there = pointOnCurve(curveBetween(a, b, 20), 0.5);
     const back = pointOnCurve(curveBetween(b, a, 20), 0.5);
     expect(there.y - back.y).toBeGreaterThan(12);

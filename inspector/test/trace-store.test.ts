@@ -85,7 +85,8 @@ describe('the trace store', () => {
     expect(trace.first).toBeGreaterThan(0);
     expect(() => trace.record(trace.first - 1)).toThrow(RangeError);
     expect(trace.record(trace.first)).toEqual(records[trace.first]);
-    const [middle, end] = [Math.floor((trace.first + trace.length) / 2), trace.length];
+    const middle = Math.floor((trace.first + trace.length) / 2);
+    const end = trace.length;
     for (const count of [trace.first, middle, end])
       expect(trace.systemAt(count)).toEqual(records.slice(0, count).reduce(applyRecord, emptySystem));
   });

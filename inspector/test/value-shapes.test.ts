@@ -39,10 +39,8 @@ it('loaded items, fields and whole values replace their markers', () => {
 });
 
 it('items that only one side omits do not count as added or removed', () => {
-  const [short, long] = [
-    [1, more('a', 3)],
-    [1, 2, 3, more('b', 1)],
-  ];
+  const short = [1, more('a', 3)];
+  const long = [1, 2, 3, more('b', 1)];
   const changed = (now: unknown, value: unknown) =>
     treeRows(now, { value }, closed, { onlyChanges: true }).map(({ name }) => name);
   expect([changed(short, long), changed(long, short)]).toEqual([['…'], ['…']]);

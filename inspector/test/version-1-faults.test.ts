@@ -25,10 +25,8 @@ describe('fault periods from version 1 notes', () => {
   };
 
   it('start and end with the notes of a schedule', () => {
-    const [parted, other] = [
-      'partition for 90 ms: between {"shape":"groups","groups":[["a"],["b"]]}',
-      'partition for 20 ms: between {"shape":"ring","order":["a","b"]}',
-    ];
+    const parted = 'partition for 90 ms: between {"shape":"groups","groups":[["a"],["b"]]}';
+    const other = 'partition for 20 ms: between {"shape":"ring","order":["a","b"]}';
     const spans = reported([
       [10, 'a', 'FAULT', parted],
       [10, 'b', 'FAULT', parted],

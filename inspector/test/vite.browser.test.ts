@@ -78,7 +78,8 @@ it('follows a React app through StrictMode, edits, a reload and a second tab, an
   await expect.poll(() => records().filter((record) => /^spawn shop /.test(summariseRecord(record)))).toHaveLength(2);
   await click(page, 'Pay');
   await expect.poll(shop).toMatchObject({ phase: 'running', state: { order: { shipping: 'packed' } } });
-  const [firstRun, { run } = {}] = [records(), system().shop?.about];
+  const firstRun = records();
+  const { run } = system().shop?.about ?? {};
   expect(JSON.stringify(firstRun)).not.toMatch(/teatime|example-token|INSPECTION_FAILED/);
 
   await page.reload();

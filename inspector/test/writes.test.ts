@@ -40,7 +40,8 @@ describe('the story of a write', () => {
     const { note, step, apply, story } = fakeRun();
     const log: object[] = [];
     for (let number = 1; number <= 20; number++) {
-      const [before, at] = [story().length, log.length + 2];
+      const before = story().length;
+      const at = log.length + 2;
       note(sentWriteNote('k', { client: 7, number }));
       log.push(entry(8, number), entry(7, number), entry(9, number));
       step('b', 'follower', { log });
@@ -109,7 +110,8 @@ describe("a page's reads and writes", () => {
 
   it('need the permission to act, and a host that offers them', async () => {
     const controls = { read: vi.fn(), write: vi.fn() };
-    const [watcher, other] = [await serve(controls, false), await serve({ heal: async () => {} })];
+    const watcher = await serve(controls, false);
+    const other = await serve({ heal: async () => {} });
     for (const request of [WRITE, { control: 'read', key: 'k' }]) {
       expect(await watcher.ask(request)).toMatchObject({ ok: false, code: 'CONTROL_FORBIDDEN' });
       expect(await other.ask(request)).toMatchObject({ ok: false, code: 'CONTROL_UNAVAILABLE' });

@@ -66,8 +66,11 @@ const resource = defineProtocol({
   }),
 });
 
-const [p1, p2, p3] = ['resource@p1', 'resource@p2', 'resource@p3'] as const;
-const [c, d] = ['coordinator@c', 'coordinator@d'] as const;
+const p1 = 'resource@p1' as const;
+const p2 = 'resource@p2' as const;
+const p3 = 'resource@p3' as const;
+const c = 'coordinator@c' as const;
+const d = 'coordinator@d' as const;
 
 const waitsFor = (nodes: readonly NodeView[], waiter: Address, holder: Address): boolean =>
   inRole<Lock>(nodes, 'resource').some(({ context: { queue } }) => queue[0] === holder && queue.includes(waiter));

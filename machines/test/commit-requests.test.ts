@@ -11,7 +11,8 @@ import { Transaction as TwoPhase } from '../src/two-phase-commit/test/support.ts
 import { DrivenMachine, engineOf } from './support/driven.ts';
 import type { ScriptedProcesses } from './support/processes.ts';
 
-const [p1, p2] = ['participant@p1', 'participant@p2'] as const;
+const p1 = 'participant@p1' as const;
+const p2 = 'participant@p2' as const;
 
 function restore({ roles }: Specification, role: string, recovered: object, participants: string[] = [p1, p2]) {
   const self = /coordinator/i.test(role) ? coordinator : p1;

@@ -32,7 +32,8 @@ export class ClockPruner {
     this.#sweptAt = now;
     const others = Object.entries(clock).filter(([node]) => node !== this.#self && !this.isMember?.(node));
     const isCrowded = others.length > MAX_OTHERS;
-    const [before, due] = [this.#others, new Set<string>()];
+    const before = this.#others;
+    const due = new Set<string>();
     this.#others = new Map();
     for (const [node, count] of others) {
       const known = before.get(node);

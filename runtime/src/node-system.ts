@@ -91,7 +91,9 @@ export class NodeSystem implements System {
     });
     this.#incarnationId = `${incarnation}.${seed.toString(36)}`;
     this.#asks = new PendingAsks(node, clock, this.#incarnationId);
-    const [tracer, cells, asks] = [this.#tracer, this.#cells, this.#asks];
+    const tracer = this.#tracer;
+    const cells = this.#cells;
+    const asks = this.#asks;
     const control = (envelope: Envelope) =>
       this.#watches.receive(envelope.from, envelope.message) ||
       handleRefusal(asks, node, envelope.from, envelope.message) ||
@@ -100,7 +102,8 @@ export class NodeSystem implements System {
       this.#cluster?.receive(envelope) === true;
     const reporter = new Reporter(node, clock, options.log);
     this.#reporter = reporter;
-    const [instruments, rules] = [this.instruments, options.rules];
+    const instruments = this.instruments;
+    const rules = options.rules;
     const parts = { node, tracer, instruments, transport, cells, asks, reporter, control, resumed, rules };
     this.post = new MessageRouter(parts);
     const send = this.post.send.bind(this.post);

@@ -81,7 +81,8 @@ function openRecording(path: string, isRestart: boolean, header: string): number
 }
 
 function lastByte(path: string, size: number): number | undefined {
-  const [file, last] = [fs.openSync(path, 'r'), Buffer.alloc(1)];
+  const file = fs.openSync(path, 'r');
+  const last = Buffer.alloc(1);
   try {
     fs.readSync(file, last, 0, 1, size - 1);
   } finally {

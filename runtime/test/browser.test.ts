@@ -91,7 +91,8 @@ describe('a page', () => {
   });
 
   it('is told that another tab uses its token, takes over from that tab, and stays out once revoked', async (context) => {
-    const [origin, token] = [await serveBundle(code), randomUUID()];
+    const origin = await serveBundle(code);
+    const token = randomUUID();
     const tokens: Record<string, string> = { [token]: 'page' };
     const transport = createWebSocketTransport({ cluster: 'test', allowedOrigins: [origin], tokens, ...PATIENT });
     const system = await createSystem({ node: 'server', transport, log: false });

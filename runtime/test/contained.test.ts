@@ -14,7 +14,8 @@ describe.each([false, true])('an event on which a machine throws, with persist: 
     { where: 'a child', action: sendTo('child', { type: 'BAD' }), definite: false },
   ])('changes nothing if it throws in $where', async ({ action, definite }) => {
     const node = await crashable();
-    const [call, heard] = [vi.fn(() => new Promise(() => {})), vi.fn()];
+    const call = vi.fn(() => new Promise(() => {}));
+    const heard = vi.fn();
     const child = createMachine({ on: { BAD: { actions: throws } } });
     const machine = setup({ actors: { child, call: fromPromise(call) } }).createMachine({
       context: { count: 0 },

@@ -19,7 +19,8 @@ const reminder = (due: unknown, entry?: () => unknown) =>
   );
 
 async function start() {
-  const [clock, codes] = [createVirtualClock(DAY), [] as string[]];
+  const clock = createVirtualClock(DAY);
+  const codes = [] as string[];
   const log = ({ code }: LogEntry) => codes.push(code);
   const system = await createSystem({ node: 'a', clock, log, storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());

@@ -61,7 +61,8 @@ function settle({ calls }: Outside, how: 'resolve' | 'reject'): void {
 
 /** The results of each step under XState, up to its first error. `skipped`: the events that it does not get. */
 async function underXState(seed: number, skipped: readonly number[]) {
-  const [outside, clock] = [{ log: [], calls: new Map() } as Outside, new VirtualTimers()];
+  const outside = { log: [], calls: new Map() } as Outside;
+  const clock = new VirtualTimers();
   const actor = createActor(randomMachine(seed, outside), { input, clock: clock as never });
   actor.subscribe({ error: () => {} });
   actor.start();
@@ -97,10 +98,14 @@ it.each([
   onTestFinished(() => warn.mockRestore());
   const covered = { steps: 0, refusals: 0, effects: 0, compiled: 0 };
   for (let seed = Number(process.env.SEED ?? 1); seed <= SEEDS; seed++) {
-    const [clock, storage, random] = [createVirtualClock(), createMemoryStorage(), streamOf(seed, 'restarts')];
+    const clock = createVirtualClock();
+    const storage = createMemoryStorage();
+    const random = streamOf(seed, 'restarts');
     const outside: Outside = { log: [], calls: new Map() };
-    const [machine, emitted] = [randomMachine(seed, outside), [] as unknown[]];
-    let [system, actor] = [] as unknown as [System, Actor];
+    const machine = randomMachine(seed, outside);
+    const emitted = [] as unknown[];
+    let system!: System;
+    let actor!: Actor;
     const start = async () => {
       system = await createSystem({ node: 'a', clock, storage, log: false });
       if (seed % 2 === 0) system.trace$.subscribe();

@@ -21,7 +21,8 @@ const order = createMachine({
 
 /** Two nodes. On the first, each commit after that of `spawn` takes a second. */
 async function twoNodes() {
-  const [clock, network] = [createVirtualClock(), createMemoryNetwork({ serialise: true })];
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork({ serialise: true });
   let commits = 0;
   const storage = createMemoryStorage({
     commit: (done) => void (commits++ === 0 ? queueMicrotask(done) : clock.setTimer(done, 1_000)),
@@ -97,7 +98,8 @@ describe.each([false, true])('callers of a failing machine, with persist: %s', (
     const { a, clock } = await twoNodes();
     const actor = await a.spawn('order', order, { persist, supervision: { onFailure: 'stop' } });
     const outcome = () => toPromise(actor).catch((error: Error) => error.message);
-    const [early, complete] = [outcome(), vi.fn()];
+    const early = outcome();
+    const complete = vi.fn();
     actor.subscribe({ complete });
     actor.send({ type: 'BAD' });
     await clock.advance(10_000);

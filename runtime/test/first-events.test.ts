@@ -27,7 +27,8 @@ describe('the events that a protocol emits as it starts', () => {
   test('reach all listeners that follow spawn, before later events and the result of dispatch', async () => {
     const { system } = await crashable();
     const actor = await system.spawn('greeter', greeter('greeting'));
-    const [second, all] = [listen(actor, 'second'), listen(actor)];
+    const second = listen(actor, 'second');
+    const all = listen(actor);
     await actor.dispatch({ type: 'Ping' });
     expect([second, all]).toEqual([['second'], ['first', 'second', 'pinged']]);
   });

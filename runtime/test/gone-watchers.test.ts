@@ -3,7 +3,8 @@ import { createMachine } from 'xstate';
 import { createMemoryNetwork, createSystem, createVirtualClock } from '../src/index.ts';
 
 it.each(['Watch', 'Observe'])('an idle actor forgets a node that does not renew its %s', async (type) => {
-  const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork();
   const start = async (node: string) => {
     const system = await createSystem({ node, clock, transport: network.transport(), log: false });
     onTestFinished(() => system.kill());

@@ -17,7 +17,8 @@ const machine = createMachine({
 });
 
 async function start(storage = createMemoryStorage()) {
-  const [clock, log] = [createVirtualClock(), [] as LogEntry[]];
+  const clock = createVirtualClock();
+  const log = [] as LogEntry[];
   const { system, trace } = await traced({ clock, storage, log: (entry) => void log.push(entry) });
   const spawn = (durable: 'count'[] = ['count'], supervision: Supervision = {}) =>
     system.spawn('c', defineProtocol({ name: 'count', machine, messages: {}, durable }), { input: {}, supervision });

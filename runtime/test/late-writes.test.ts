@@ -25,7 +25,8 @@ describe.each(['memory', 'LMDB'])('in %s, an acknowledged step stays after', (ki
     Object.assign(storage, { erasing$: Object.assign(new Subject(), { next() {} }) });
     const { system, clock } = await crashable(storage as MemoryStorage);
     onTestFinished(() => system.shutdown().finally(() => storage.close()));
-    const [write, erase] = [storage.write.bind(storage), storage.erase.bind(storage)];
+    const write = storage.write.bind(storage);
+    const erase = storage.erase.bind(storage);
     const late: (() => Promise<void>)[] = [];
     let isNextLate = false;
     // The call fails and takes effect later, but before the next call, as the contract of a storage demands.

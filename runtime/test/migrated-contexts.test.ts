@@ -51,7 +51,8 @@ describe('what a migration drops', () => {
     ],
   ])('is kept for %s, unless it is declared', async (_, context, convert, kept, drops) => {
     for (const migration of [{ context: convert }, { context: convert, drops }]) {
-      const [{ deploy, codes }, seen] = [await stored(holding(structuredClone(context))), [] as unknown[]];
+      const { deploy, codes } = await stored(holding(structuredClone(context)));
+      const seen = [] as unknown[];
       await deploy([migration]);
       await deploy([migration, reading(seen)]);
       // The second warning says that `reading` has not put the field back.
@@ -72,7 +73,8 @@ describe('what a migration drops', () => {
   });
 
   it('is kept for each version of one restore, and a later migration erases a part', async () => {
-    const [{ deploy }, seen] = [await stored(holding({ items, note: 'a' })), [] as unknown[]];
+    const { deploy } = await stored(holding({ items, note: 'a' }));
+    const seen = [] as unknown[];
     const migrations = [{ context: withoutPrices }, { context: () => ({}) }];
     await deploy([...migrations, reading(seen), { drops: ['items.*.price', 'note'] }, reading(seen)]);
     const ids = { items: [{ id: 1 }, { id: 2 }] };
@@ -115,7 +117,8 @@ describe('what a migration drops', () => {
     const drop: Migration = { actors: { child: { context: () => ({}) } } };
 
     it('follows that child through steps and a new id', async () => {
-      const [{ deploy }, seen] = [await stored(parent('old')), [] as unknown[]];
+      const { deploy } = await stored(parent('old'));
+      const seen = [] as unknown[];
       await (await deploy([drop])).dispatch({ type: 'PING' });
       const earlier = [drop, { children: { old: 'new' } }];
       await deploy(earlier, parent('new'));
@@ -124,7 +127,8 @@ describe('what a migration drops', () => {
     });
 
     it('does not go to a later child with the same id', async () => {
-      const [{ deploy }, seen] = [await stored(parent('old')), [] as unknown[]];
+      const { deploy } = await stored(parent('old'));
+      const seen = [] as unknown[];
       await (await deploy([drop])).dispatch({ type: 'AGAIN' });
       await deploy([drop, { actors: { child: reading(seen) } }]);
       expect(seen).toEqual([{}]);
@@ -293,7 +297,8 @@ describe('the input of a running promise', () => {
       ({ message }) => /an input from the old context/.test(message) && 'refused',
     );
   }
-  const [items, cents] = [[{ id: 1 }], (old: { sum: number }) => ({ ...old, sum: 100 * old.sum })];
+  const items = [{ id: 1 }];
+  const cents = (old: { sum: number }) => ({ ...old, sum: 100 * old.sum });
   const adds: Convert = (old) => ({ ...old, currency: 'EUR' });
 
   it.each<[string, Input, Convert, unknown]>([

@@ -18,7 +18,8 @@ async function pair() {
     onTestFinished(() => started.system.kill());
     return started;
   };
-  const [a, b] = [await start('a'), await start('b')];
+  const a = await start('a');
+  const b = await start('b');
   return { a, b, clock, restartB: () => start('b') };
 }
 
@@ -99,7 +100,8 @@ describe('snapshots of an actor on another node', () => {
   it('stop when nobody reads them any more', async () => {
     const { a, b, clock } = await pair();
     await b.system.spawn('c', counter);
-    const [one, two] = [read(a.system), read(a.system)];
+    const one = read(a.system);
+    const two = read(a.system);
     await clock.advance(1);
     expect(two.seen).toEqual([0]);
     one.subscription.unsubscribe();

@@ -52,7 +52,8 @@ describe('recover with a list of versions', () => {
   });
 
   it('keeps newer values, logs their fields, and leaves the old ones to a function', async () => {
-    const [{ deploy, node }, wipe] = [await stored(holding(context)), { context: () => ({}) }];
+    const { deploy, node } = await stored(holding(context));
+    const wipe = { context: () => ({}) };
     const fields = { credit: null, items: [{ id: 3 }, { id: 4 }, { id: 5 }] };
     await (await deploy([wipe])).dispatch({ type: 'SET', fields });
     expect((await deploy([wipe, { recover: [1] }])).getSnapshot().context).toEqual({ ...context, ...fields });
@@ -113,7 +114,8 @@ describe('the input of a running promise that holds the context', () => {
     ['keeps other drops', { context: ({ ssn: _, ...rest }) => rest }, context],
     ['keeps a declared field that the context keeps', { context: (old) => old, drops: ['ssn'] }, context],
   ])('%s', async (_, migration, expected) => {
-    const [inputs, keys] = [[] as unknown[], [7].values()];
+    const inputs = [] as unknown[];
+    const keys = [7].values();
     const charge = fromPromise((args) => new Promise(() => inputs.push(args.input)));
     const input = (args: { context: object }) => ({ order: args.context, key: keys.next().value ?? 8 });
     const { deploy, node } = await stored(

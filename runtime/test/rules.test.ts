@@ -7,7 +7,8 @@ import { createMemoryNetwork, createVirtualClock, type LogEntry, type PeerRules 
 import { counter, ofType, traced } from './support.ts';
 
 async function shop(rules: PeerRules) {
-  const [network, clock] = [createMemoryNetwork(), createVirtualClock()];
+  const network = createMemoryNetwork();
+  const clock = createVirtualClock();
   const logged: LogEntry[] = [];
   const start = async (node: string, options = {}) => {
     const { system, trace } = await traced({ node, clock, transport: network.transport(), ...options });
@@ -22,7 +23,8 @@ async function shop(rules: PeerRules) {
 }
 
 const RULES = { db: ['*'], 'visitor-*': ['cart'] };
-const [READ, TOTAL] = [{ type: 'Read' }, { type: 'Total', total: 0 }];
+const READ = { type: 'Read' };
+const TOTAL = { type: 'Total', total: 0 };
 
 describe('rules', () => {
   it('let a peer reach its actors only; the rest is refused, traced, logged and counted', async () => {

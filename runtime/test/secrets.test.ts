@@ -17,7 +17,8 @@ import { createMemoryNetwork, createVirtualClock, type LogEntry } from '../src/i
 import { together } from './cluster/support.ts';
 import { ofType, traced } from './support.ts';
 
-const [PIN, MASTER] = ['pin-7391', 'master-5522'];
+const PIN = 'pin-7391';
+const MASTER = 'master-5522';
 
 type Unlock = { readonly type: 'Unlock'; readonly pin: string };
 type Opened = { readonly type: 'opened'; readonly master: string } & HostValues;
@@ -56,7 +57,9 @@ const unlock: Unlock = { type: 'Unlock', pin: PIN };
 
 /** The vault on `b`, and a node `a` that runs nothing. */
 async function pair() {
-  const [network, clock, log] = [createMemoryNetwork({ serialise: true }), createVirtualClock(5_000), [] as LogEntry[]];
+  const network = createMemoryNetwork({ serialise: true });
+  const clock = createVirtualClock(5_000);
+  const log = [] as LogEntry[];
   const start = async (node: string) => {
     const started = await traced({
       node,
@@ -68,7 +71,8 @@ async function pair() {
     onTestFinished(() => started.system.kill());
     return started;
   };
-  const [a, b] = [await start('a'), await start('b')];
+  const a = await start('a');
+  const b = await start('b');
   const actor = await b.system.spawn('vault', vault, { input: { master: MASTER } });
   const opened: Opened[] = [];
   actor.on('opened', (event) => opened.push(event));
@@ -124,10 +128,12 @@ describe('a secret reaches the machine and its embedder, but', () => {
   });
 
   it('no trace of a snapshot of the system, which itself has the secret', async () => {
-    const [network, clock] = [createMemoryNetwork({ serialise: true }), createVirtualClock()];
+    const network = createMemoryNetwork({ serialise: true });
+    const clock = createVirtualClock();
     const start = (node: string) =>
       traced({ node, clock, transport: network.transport(), snapshots: chandyLamport({ nodes: ['a', 'b'] }) });
-    const [a, b] = [await start('a'), await start('b')];
+    const a = await start('a');
+    const b = await start('b');
     for (const { system } of [a, b]) {
       onTestFinished(() => system.kill());
       await system.spawn('vault', vault, { input: { master: MASTER } });

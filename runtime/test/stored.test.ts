@@ -75,7 +75,8 @@ describe.each(['memory', 'LMDB'])('persisted machines in %s', (kind) => {
 
   it('emit their first events after spawn, and handle the events that were sent before a shutdown', async () => {
     const { system } = await started();
-    const [effect, created] = [vi.fn(), vi.fn()];
+    const effect = vi.fn();
+    const created = vi.fn();
     const actor = await system.spawn('m', counter(effect), persist);
     actor.on('created', created);
     for (let times = 0; times < 3; times++) actor.send({ type: 'ADD' });

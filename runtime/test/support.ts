@@ -96,7 +96,8 @@ export const ofType = <T extends TraceRecord['type']>(trace: readonly TraceRecor
 
 /** A node that a test can crash and start again, with its storage, its virtual clock and its log. */
 export async function crashable(storage = createMemoryStorage(), options: Partial<SystemOptions> = {}) {
-  const [clock, log] = [createVirtualClock(), [] as LogEntry[]];
+  const clock = createVirtualClock();
+  const log = [] as LogEntry[];
   const start = () => createSystem({ node: 'a', seed: 1, clock, storage, log: (entry) => log.push(entry), ...options });
   const node = {
     ...{ clock, storage, log, system: await start() },

@@ -117,7 +117,8 @@ describe.each([false, true])('with persist: %s', (persist) => {
   it('subscribe reports each event, snapshots$ each change, and the last snapshot is stopped', async () => {
     const { system } = await crashable();
     const actor = await system.spawn('m', createMachine({}), { persist });
-    const [events, changes] = [vi.fn(), vi.fn()];
+    const events = vi.fn();
+    const changes = vi.fn();
     actor.subscribe(events);
     actor.snapshots$.subscribe(changes);
     for (const type of ['A', 'B']) await actor.dispatch({ type });
@@ -168,7 +169,8 @@ it.each(['PAY', undefined, {}])('%j is refused as an event', async (event) => {
   expect(() => actor.send(event as never)).toThrow('has no type');
 });
 
-const [field, isLocal] = ['from', (event: AnyEventObject) => event.from === 'system@a'];
+const field = 'from';
+const isLocal = (event: AnyEventObject) => event.from === 'system@a';
 
 it.each<(args: { event: AnyEventObject }) => boolean>([
   ({ event }) => event.from === 'system@a',
@@ -196,7 +198,8 @@ it('a message reaches the valid addresses of a list', async () => {
 
 it('the app can reuse the object of an event', async () => {
   const machine = createMachine({ on: { SET: { actions: assign({ item: ({ event }) => event.item }) } } });
-  const [actor, event] = [await (await crashable()).system.spawn('m', machine), { type: 'SET', item: 'tea' }];
+  const actor = await (await crashable()).system.spawn('m', machine);
+  const event = { type: 'SET', item: 'tea' };
   const taken = actor.dispatch(event);
   event.item = 'milk';
   expect((await taken).context).toEqual({ item: 'tea' });

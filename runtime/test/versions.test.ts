@@ -4,7 +4,8 @@ import { type AnyStateMachine, createMachine, fromPromise, stopChild } from 'xst
 import type { Migration, SpawnOptions } from '../src/index.ts';
 import { crashable, throws } from './support.ts';
 
-const [never, soon] = [fromPromise(() => new Promise(() => {})), fromPromise(async () => 'ok')];
+const never = fromPromise(() => new Promise(() => {}));
+const soon = fromPromise(async () => 'ok');
 
 const order = (states: object, rest: object = {}, charge: unknown = soon): AnyStateMachine =>
   createMachine(
@@ -201,7 +202,8 @@ describe('a new version of a machine', () => {
   });
 
   it('does not repeat a delay that has fired, or an invoke that was stopped', async () => {
-    const [remind, charge] = [vi.fn(), vi.fn(() => new Promise(() => {}))];
+    const remind = vi.fn();
+    const charge = vi.fn(() => new Promise(() => {}));
     const state = {
       invoke: { id: 'pay', src: fromPromise(charge) },
       after: { 100: { actions: [() => remind(), stopChild('pay')] } },

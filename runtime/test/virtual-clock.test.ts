@@ -30,7 +30,8 @@ describe('the virtual clock', () => {
 
   it('lets a long chain of promises settle before a timer fires', async () => {
     const clock = createVirtualClock();
-    let [links, seen] = [0, -1];
+    let links = 0;
+    let seen = -1;
     clock.setTimer(() => (seen = links), 1);
     const chain = async () => {
       for (; links < 1_000; links++) await undefined;
@@ -40,9 +41,11 @@ describe('the virtual clock', () => {
   });
 
   it.each([4, 2_500])('lets %i round trips between two nodes end before a timeout', async (trips) => {
-    const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+    const clock = createVirtualClock();
+    const network = createMemoryNetwork();
     const start = async (node: string) => (await traced({ node, clock, transport: network.transport() })).system;
-    const [a, b] = [await start('a'), await start('b')];
+    const a = await start('a');
+    const b = await start('b');
     await b.spawn('echo', createMachine({ on: { Ping: { actions: sendToActor('caller@a', { type: 'Pong' }) } } }));
     const machine = createMachine({
       context: { left: trips },

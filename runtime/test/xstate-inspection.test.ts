@@ -88,8 +88,10 @@ describe('actor.system.inspect', () => {
 
   it("reports the steps of an app's compiled machine as XState does", async () => {
     const machine = createMachine({ initial: 'off', states: { off: { on: { FLIP: 'on' } }, on: {} } });
-    const [spawned, plain] = [await (await start()).spawn('lamp', machine), createActor(machine).start()];
-    const [ours, theirs] = [inspect(spawned), inspect(plain)];
+    const spawned = await (await start()).spawn('lamp', machine);
+    const plain = createActor(machine).start();
+    const ours = inspect(spawned);
+    const theirs = inspect(plain);
     await spawned.dispatch({ type: 'FLIP' });
     plain.send({ type: 'FLIP' });
     expect(ours.lines().slice(3)).toEqual(['@xstate.event FLIP', '@xstate.snapshot FLIP on']);

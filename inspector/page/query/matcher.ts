@@ -38,7 +38,8 @@ function testOf(pattern: SearchPattern, within: boolean): TextMatcher {
 
 /** Matches a wildcard pattern, given as the pieces between its `*`s. */
 function wild(pieces: readonly string[], within: boolean): TextMatcher {
-  const [head, tail] = [pieces[0] as string, pieces.at(-1) as string];
+  const head = pieces[0] as string;
+  const tail = pieces.at(-1) as string;
   return (text) => {
     const lower = text.toLowerCase();
     if (!within && (!lower.startsWith(head) || !lower.endsWith(tail))) return false;

@@ -98,7 +98,9 @@ export function isRowAfterGap(row: number): boolean {
 
 /** The position in the log of the selected entry, or else of the last event before the cursor. */
 export const currentEntryPosition = computed((): number => {
-  const [all, at, record] = [entries.value, cursor.value, selectedRecord.value];
+  const all = entries.value;
+  const at = cursor.value;
+  const record = selectedRecord.value;
   const selected = following.value
     ? -1
     : all.findIndex(({ index, end }) => index === record && index < at && at <= end);

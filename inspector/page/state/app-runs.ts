@@ -83,7 +83,8 @@ export function showRun({ node, end }: LoggedRun): void {
 
 // Selecting a record in any view shows its app.
 effect(() => {
-  const [index, store] = [selectedRecord.value, trace.peek()];
+  const index = selectedRecord.value;
+  const store = trace.peek();
   if (index !== undefined && index >= store.first && index < store.length) chosenAppNode.value = store.node(index);
 });
 

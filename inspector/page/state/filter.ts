@@ -64,7 +64,8 @@ export const queryProblem = computed((): QueryProblem | undefined => {
 });
 
 const wanted = computed((): RecordPredicate => {
-  const [shown, unwanted] = [detailLevel.value, hiddenEvents.value];
+  const shown = detailLevel.value;
+  const unwanted = hiddenEvents.value;
   const matches = activeQuery.value && compileQuery(activeQuery.value);
   return (from, index) => {
     const weight = from.weight(index);

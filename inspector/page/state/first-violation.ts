@@ -10,7 +10,8 @@ export function goToFirstViolation(): boolean {
   const first = mainViolation(verdicts.peek())?.at;
   if (!first || first[1] > storedRecordRange.peek().length) return false;
   // The range of a liveness violation is a whole cycle, of which the last step is selected.
-  const [[from, to], steps] = [first, verdicts.peek()?.steps];
+  const [from, to] = first;
+  const steps = verdicts.peek()?.steps;
   // The range of an app's violation begins with the event that breaks the rule.
   if (showsApp.peek()) goToRecord(to, from);
   else goToStep(steps?.find(({ records }) => records[0] > from && records[1] === to)?.records ?? first);

@@ -132,7 +132,8 @@ function shownLines(all: readonly string[]): readonly string[] {
 
 function beginLiveRun({ world, faults }: Extract<ServerFrame, { type: 'world' }>, all: readonly string[]): void {
   internalActors.restart();
-  const [base, lines] = [shownSystem(world), shownLines(all)];
+  const base = shownSystem(world);
+  const lines = shownLines(all);
   // Subtract these lines from the count: after a reconnect, the page has usually counted them already.
   beginRun({ base, inForce: faults, maxBytes: MAX_LIVE_BYTES }, receivedCount.value - lines.length);
   trace.value.entityTypes = internalActors.types;

@@ -90,7 +90,8 @@ const decidingRecord = computed(() => shownExplanation.value?.deciding?.index);
 
 /** The records on which the diagram of a simulation opens. A model's run is short enough to be shown whole. */
 export const decidingRecords = computed(() => {
-  const [index, { first, length }] = [decidingRecord.value, trace.value];
+  const index = decidingRecord.value;
+  const { first, length } = trace.value;
   if (index === undefined || timeUnit.value === 'step') return undefined;
   return [Math.max(first, index - AROUND_DECIDING), Math.min(length - 1, index + AROUND_DECIDING)] as const;
 });
@@ -152,7 +153,8 @@ export function goToOutage({ began, index }: HealthOutage): void {
 /** The next or previous story line, skipping routine summaries. */
 export function adjacentStoryLine(by: 1 | -1): NarratedLine | undefined {
   const isNews = ({ tone }: NarratedLine) => tone !== 'routine';
-  const [all, here] = [storyLines.value, currentStoryLineIndex.value];
+  const all = storyLines.value;
+  const here = currentStoryLineIndex.value;
   if (showsApp.value) return all[adjacentEntryPosition(by)];
   if (by > 0) return all.find((line, at) => at > here && isNews(line) && line.index >= cursor.value);
   const isSameStep = (line: NarratedLine) => timeUnit.value === 'step' && line.at === all[here]?.at;

@@ -110,7 +110,8 @@ export const recentActorsAtOpening = signal<readonly string[] | undefined>(undef
 /** Only the first call counts, so that a new connection does not change the view. */
 export function noteOpening(): void {
   if (recentActorsAtOpening.value) return;
-  const [store, recent] = [trace.value, new Set<string>()];
+  const store = trace.value;
+  const recent = new Set<string>();
   for (let at = store.length - 1; at >= store.first; at--)
     if (store.kind(at) === 'transition') recent.add(store.actor(at));
   const nodes = Object.values(store.systemAt(store.length));

@@ -16,7 +16,8 @@ const MARK = 24;
  * Of overlapping marks, the current event and those without effect are kept.
  */
 export function TimelineEventMarks({ width }: { width: number }) {
-  const [{ from, to }, current] = [visibleRange.value, currentEvent.value];
+  const { from, to } = visibleRange.value;
+  const current = currentEvent.value;
   const range = { from: from - timeOrigin.value, to: to - timeOrigin.value };
   const leftOf = ({ at }: AppEvent): number => fractionOfRange(at, range) * width - MARK / 2;
   const rank = (event: AppEvent): number => (event === current ? 0 : hadEffect(event) ? 2 : 1);

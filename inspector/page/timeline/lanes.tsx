@@ -98,7 +98,8 @@ function draw(canvas: HTMLCanvasElement, { width, height }: ElementSize): void {
   const colours = new Map<string, string>();
   const colour = (ink: string): string =>
     colours.get(ink) ?? (colours.set(ink, style.getPropertyValue(`--${ink}`)).get(ink) as string);
-  const [{ history, hues }, all] = [stateHistory.peek(), timelineLanes.peek()];
+  const { history, hues } = stateHistory.peek();
+  const all = timelineLanes.peek();
   const apart = height / all.length;
   const isFew = all.length <= MAX_NAMED_LANES;
   const isLabelled = showsApp.peek() && apart >= LABELLED_LANE;

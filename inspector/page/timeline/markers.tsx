@@ -97,7 +97,8 @@ export function TimelineAxis({ width }: { width: number }) {
 /** Draws a flag for each kill, partition, repair, bookmark and gap. Labels that do not fit are omitted. */
 export function TimelineFlags({ width }: { width: number }) {
   // The store may have evicted records since `storedRecordRange` was updated.
-  const [{ first }, { length }] = [trace.value, storedRecordRange.value];
+  const { first } = trace.value;
+  const { length } = storedRecordRange.value;
   const own = (kind: string, label: string, indexes: readonly number[]) =>
     indexes
       .filter((index) => index >= first && index < length)

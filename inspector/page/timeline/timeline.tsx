@@ -33,7 +33,8 @@ import { resetZoom, zoomBy, zoomedRange } from './zoom.ts';
 /** The timeline and playback controls, which set the cursor for all views. */
 export function Timeline() {
   const { first, length } = storedRecordRange.value;
-  const [atStart, atEnd] = [cursor.value <= first, cursor.value >= length];
+  const atStart = cursor.value <= first;
+  const atEnd = cursor.value >= length;
   const isLive = !recording.value;
   const title = isLive ? 'Time' : 'Recording';
   const host = useRef<HTMLElement>(null);
@@ -88,7 +89,8 @@ export function Timeline() {
 function positionText(): string {
   const outOf = (at: number, all: number) => `${at.toLocaleString('en')} of ${all.toLocaleString('en')}`;
   if (!showsApp.value) return outOf(cursor.value, storedRecordRange.value.length);
-  const [events, current] = [appEvents.value, currentEvent.value?.index ?? cursor.value - 1];
+  const events = appEvents.value;
+  const current = currentEvent.value?.index ?? cursor.value - 1;
   return `event ${outOf(events.findLastIndex(({ index }) => index <= current) + 1, events.length)}`;
 }
 

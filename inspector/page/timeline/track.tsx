@@ -15,7 +15,9 @@ import { freezeTimeline, isTimelineFrozen, resetZoom, seekTime, visibleRange, zo
 /** A drag shorter than this many pixels counts as a click. */
 const CLICK = 5;
 /** The height of one lane, and the minimum and maximum total height, in pixels. */
-const [LANE, LEAST, MOST] = [13, 26, 104];
+const LANE = 13;
+const LEAST = 26;
+const MOST = 104;
 
 const KEYS: Readonly<Record<string, () => void>> = {
   '+': () => zoomBy(1 / 2),
@@ -89,7 +91,8 @@ function gestures(pointer: Signal<Pointer | undefined>) {
       if (pointer.value.isScrubbing) seekTime(momentAt(pointer.value.at));
     },
     onPointerUp(event: PointerEvent): void {
-      const [at, { began, isScrubbing } = {}] = [shareAt(event), pointer.value];
+      const at = shareAt(event);
+      const { began, isScrubbing } = pointer.value ?? {};
       pointer.value = { at };
       if (began === undefined) return;
       if (isScrubbing || Math.abs(at - began) * boxOf(event).width < CLICK) seekTime(momentAt(at));

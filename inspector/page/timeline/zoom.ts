@@ -14,7 +14,8 @@ const whole = computed((): TimeRange => {
   const isKept = length > first && first >= trace.value.first;
   if (!isKept) return { from: 0, to: 0 };
   const last = Math.max(first, Math.min(shownRunEnd.value ?? length, length) - 1);
-  const [start, to] = [trace.value.at(Math.min(appLogStart.value, last)), trace.value.at(last)];
+  const start = trace.value.at(Math.min(appLogStart.value, last));
+  const to = trace.value.at(last);
   const from = Math.max(start, timeOrigin.value || start);
   return { from: recording.value ? from : Math.min(to, Math.max(from, stateHistory.value.history.since ?? from)), to };
 });
@@ -68,7 +69,8 @@ effect(() => {
 
 // Pan when the cursor leaves the zoomed range. If the range has no records, a cursor just before it counts as inside.
 effect(() => {
-  const [at, zoom] = [cursorTime.value, zoomedRange.peek()];
+  const at = cursorTime.value;
+  const zoom = zoomedRange.peek();
   if (at === undefined || !zoom || frozen.value || (at >= zoom.from && at <= zoom.to)) return;
   const isQuiet =
     at < zoom.from && trace.peek().at(Math.max(trace.peek().first, trace.peek().indexAt(zoom.to) - 1)) === at;

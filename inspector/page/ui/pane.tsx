@@ -86,7 +86,8 @@ function Tabs({ name, current }: { name: PaneName; current: string }) {
 function keepInView(tab: HTMLElement): void {
   const tabs = tab.closest('.tabs');
   if (!tabs) return;
-  const [frame, box] = [tabs.getBoundingClientRect(), tab.getBoundingClientRect()];
+  const frame = tabs.getBoundingClientRect();
+  const box = tab.getBoundingClientRect();
   if (box.left < frame.left) tabs.scrollLeft += box.left - frame.left - BESIDE;
   else if (box.right > frame.right) tabs.scrollLeft += box.right - frame.right + BESIDE;
 }

@@ -35,7 +35,8 @@ const PREFERRED: Readonly<Record<RunKind, Preferred>> = {
 
 /** The views that have a tab in a pane. A view from the menu has the last tab while it is shown. */
 export function tabsOf(pane: PaneName): readonly PaneView[] {
-  const [views, current] = [availableViews(pane), viewInPane(pane)];
+  const views = availableViews(pane);
+  const current = viewInPane(pane);
   const beside = pane === 'middle' && !isPresenting.value ? viewInPane('side') : undefined;
   const tabs = (showsApp.value ? APP : recording.value ? PREFERRED[runKind.value] : LIVE)[pane]
     .flatMap((id) => views.filter((view) => view.id === id && view !== beside))

@@ -140,7 +140,8 @@ function rowAfter(event: KeyboardEvent, current: number, count: number, page: nu
 
 /** Scrolls a row into view by the shortest distance. */
 function keepInView(element: HTMLElement, row: number, scale: number): void {
-  const [top, bottom] = [(row * ROW_HEIGHT) / scale, ((row + 1) * ROW_HEIGHT) / scale];
+  const top = (row * ROW_HEIGHT) / scale;
+  const bottom = ((row + 1) * ROW_HEIGHT) / scale;
   if (top < element.scrollTop) element.scrollTop = top;
   else if (bottom > element.scrollTop + element.clientHeight) element.scrollTop = bottom - element.clientHeight;
 }

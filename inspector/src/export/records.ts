@@ -77,7 +77,9 @@ class Selected {
 
   *of(records: Records): Generator<TraceRecord> {
     const { present } = this.#selection;
-    let [count, found, begun] = [0, 0, false];
+    let count = 0;
+    let found = 0;
+    let begun = false;
     for (const record of checked(records)) {
       count++;
       this.#see(record);

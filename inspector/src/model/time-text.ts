@@ -15,7 +15,8 @@ export function formatTime(at: number, unit: TimeUnit = 'ms', digits = 1): strin
   // Truncate instead of rounding, so that `1:56.5` is a prefix of `1:56.580`.
   const parts = Math.floor((at * perSecond) / SECOND + 1e-6);
   const seconds = Math.floor(parts / perSecond);
-  const [hours, minutes] = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60];
+  const hours = Math.floor(seconds / 3_600);
+  const minutes = Math.floor(seconds / 60) % 60;
   const head = hours > 0 ? `${hours}:${padded(minutes, 2)}` : minutes;
   return `${head}:${padded(seconds % 60, 2)}${digits > 0 ? `.${padded(parts % perSecond, digits)}` : ''}`;
 }
@@ -31,7 +32,8 @@ export function formatDuration(ms: number, unit: TimeUnit = 'ms'): string {
   if (ms <= SHORT_MS) return `${Number(ms.toPrecision(3))} ms`;
   if (ms < MINUTE - 50) return `${Number((ms / SECOND).toFixed(1))} s`;
   const seconds = Math.round(ms / SECOND);
-  const [hours, minutes] = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60];
+  const hours = Math.floor(seconds / 3_600);
+  const minutes = Math.floor(seconds / 60) % 60;
   if (hours > 0) return `${hours} h ${minutes} min`;
   return seconds % 60 === 0 ? `${minutes} min` : `${minutes} min ${seconds % 60} s`;
 }
@@ -39,7 +41,8 @@ export function formatDuration(ms: number, unit: TimeUnit = 'ms'): string {
 /** A long time, rounded down: `40 s`, `59 min`, `2 h 4 min`, `3 days`. */
 export function formatAge(ms: number): string {
   if (ms < MINUTE) return `${Math.max(0, Math.floor(ms / SECOND))} s`;
-  const [hours, minutes] = [Math.floor(ms / MINUTE / 60), Math.floor(ms / MINUTE) % 60];
+  const hours = Math.floor(ms / MINUTE / 60);
+  const minutes = Math.floor(ms / MINUTE) % 60;
   if (hours >= 48) return `${Math.floor(hours / 24).toLocaleString('en')} days`;
   return [hours > 0 && `${hours} h`, minutes > 0 && `${minutes} min`].filter(Boolean).join(' ');
 }

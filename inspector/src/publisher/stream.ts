@@ -125,7 +125,8 @@ function fitted(record: TraceRecord, line: string): string {
 
 /** Packs lines into as few frames as possible. */
 function* framesOf(lines: readonly string[]): Generator<string> {
-  let [start, length] = [0, 0];
+  let start = 0;
+  let length = 0;
   for (const [at, line] of lines.entries()) {
     if (at > start && length + line.length >= MAX_FRAME) {
       yield lines.slice(start, at).join('\n');

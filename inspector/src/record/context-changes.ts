@@ -45,7 +45,8 @@ export class ContextChanges {
     const changed: Record<string, unknown> = keys.includes('__proto__') ? Object.create(null) : {};
     const inPlace: string[] = [];
     for (const key of keys) {
-      const [value, old] = [ownValue(context, key), this.#fields.get(key)];
+      const value = ownValue(context, key);
+      const old = this.#fields.get(key);
       if (value === GETTER) continue;
       const content: unknown[] = [];
       this.#left = this.#limits.values;

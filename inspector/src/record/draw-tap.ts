@@ -53,7 +53,9 @@ function patchMethod(owner: object | undefined, key: string, kind: keyof Draws):
 /** Sorts an array. If the comparator draws, the resulting order counts as one draw. */
 function sort(real: Method, self: unknown, args: unknown[]): unknown {
   if (!active || !Array.isArray(self) || !args[0]) return real.apply(self, args);
-  const [items, outer, current] = [Array.from(self), sorting, { hasDrawn: false }];
+  const items = Array.from(self);
+  const outer = sorting;
+  const current = { hasDrawn: false };
   let sorted: unknown[];
   sorting = current;
   try {
@@ -140,7 +142,8 @@ export function wrapSteps(
   around: <T>(actor: object | undefined, step: () => T, isStart: boolean, args: readonly unknown[]) => T,
 ): boolean {
   return (['getInitialSnapshot', 'transition'] as const).every((name) => {
-    const [own, isStart] = [machine[name], name === 'getInitialSnapshot'];
+    const own = machine[name];
+    const isStart = name === 'getInitialSnapshot';
     const value = (...args: unknown[]) =>
       around(Object(args[isStart ? 0 : 2]).self, () => Reflect.apply(own, machine, args), isStart, args);
     return Reflect.defineProperty(machine, name, { value, writable: true, configurable: true });

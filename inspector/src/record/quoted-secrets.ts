@@ -51,7 +51,8 @@ function quietPartsOf(given: object): Iterable<unknown> {
  * An error's own text does not show that a value is public.
  */
 function textsIn(root: unknown, readsErrors = false): Set<string> {
-  const [texts, all] = [new Set<string>(), new Set<unknown>([root])];
+  const texts = new Set<string>();
+  const all = new Set<unknown>([root]);
   let objects = 0;
   for (const each of all) {
     if (['string', 'number', 'bigint'].includes(typeof each)) texts.add(String(each));
@@ -86,7 +87,8 @@ function masked(text: string, excerpts: ReadonlySet<string>, short: readonly str
 
 /** Returns a test of whether a value holds a copy of a part of `values` which `encoded` lacks. */
 export function copyTestOf(values: unknown, encoded: unknown): (value: unknown) => boolean {
-  const [all, shown] = [textsIn(values), textsIn(encoded)];
+  const all = textsIn(values);
+  const shown = textsIn(encoded);
   return (value) => [...textsIn(value)].some((text) => text !== '' && all.has(text) && !shown.has(text));
 }
 
@@ -100,11 +102,13 @@ function hiddenPartOf(text: string, shown: ReadonlySet<string>, options: Encodin
 
 /** Notes the texts of errors that quote a part of `values` which `encoded` lacks, so that `withoutSecrets` hides it. */
 export function noteQuotedSecrets(errors: unknown, values: unknown, encoded: unknown, options: EncodingOptions): void {
-  const [texts, shown] = [textsIn(errors, true), textsIn(encoded)];
+  const texts = textsIn(errors, true);
+  const shown = textsIn(encoded);
   const hidden = [...textsIn(values)]
     .filter((text) => text.length >= MIN_LENGTH && !shown.has(text))
     .map((text) => hiddenPartOf(text, shown, options) || text);
-  const [candidates, quoted] = [new Set(excerptsOf(texts)), new Set<string>()];
+  const candidates = new Set(excerptsOf(texts));
+  const quoted = new Set<string>();
   for (const excerpt of excerptsOf(hidden)) if (candidates.has(excerpt)) quoted.add(excerpt);
   for (const excerpt of excerptsOf(shown)) quoted.delete(excerpt);
   const short = hidden.filter(({ length }) => length < EXCERPT);

@@ -121,7 +121,8 @@ function partsOf(value: unknown): Iterable<unknown> | undefined {
 
 /** The values in plain objects, errors and collections, by their position, because keys may vary too. */
 function leavesOf(root: object): Map<string, unknown> {
-  const [leaves, seen] = [new Map<string, unknown>(), new Set<unknown>()];
+  const leaves = new Map<string, unknown>();
+  const seen = new Set<unknown>();
   const visit = (value: unknown, path: string): void => {
     const parts = partsOf(value);
     if (!parts) leaves.set(path, comparable(value));

@@ -135,7 +135,8 @@ function tapOf(draws: Draws): DrawTap {
     draw<T>(kind: keyof Draws, real: () => T): T {
       // The trace does not say which date got which time, so the two replays take the two ends.
       if (kind === 'date') return (draws.date?.at(hasOtherClock() ? -1 : 0) as T | undefined) ?? real();
-      const [all, at] = [draws[kind] ?? [], counts.get(kind) ?? 0];
+      const all = draws[kind] ?? [];
+      const at = counts.get(kind) ?? 0;
       counts.set(kind, at + 1);
       return ((all[at] ?? (/now$/i.test(kind) ? all.at(-1) : undefined)) as T | undefined) ?? real();
     },

@@ -19,7 +19,8 @@ export class StepRecords {
 
   /** Notes the hidden fields of the contexts of an actor and its ancestors, because a step may leave them unchanged. */
   noteContexts(actor: AnyActor | undefined, options: RecordingOptions): void {
-    const [{ redact }, policy] = [options, policyOf(options)];
+    const { redact } = options;
+    const policy = policyOf(options);
     for (let each = actor; each; each = each.options?.parent as AnyActor | undefined) {
       const context = readable(Object(each.getSnapshot?.()?.context), false) ?? {};
       for (const key of Object.keys(context)) {

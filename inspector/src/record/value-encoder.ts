@@ -75,7 +75,8 @@ export class ValueEncoder {
   }
 
   #fields(holder: object, depth: number, keysOf: (holder: object) => string[] = Object.keys, start = 0): EncodedFields {
-    const [keys, outer] = [keysOf(holder), this.#policy];
+    const keys = keysOf(holder);
+    const outer = this.#policy;
     this.#policy = outer.within(holder, ownValue);
     const fields: Record<string, EncodedValue> = keys.includes('__proto__') ? Object.create(null) : {};
     const values = depth === 0 ? keys.map((key) => ownValue(holder, key)) : undefined;
@@ -102,7 +103,8 @@ export class ValueEncoder {
     if (path.length === 1) return this.#value(value, 1);
     let holder = holders[1] as object;
     for (let at = 1; ; at++) {
-      const [key = '', isLast] = [path[at], at >= path.length - 1];
+      const key = path[at] ?? '';
+      const isLast = at >= path.length - 1;
       const isOriginal = holder === holders[at];
       this.#policy = this.#policy.within(holder, ownValue);
       const found = isOriginal ? (isLast ? value : holders[at + 1]) : Reflect.get(holder, key);
@@ -191,7 +193,8 @@ export class ValueEncoder {
     if (value.length <= characters || this.#isSecret(value)) return this.#redacted(value);
     // Redact beyond the cut, which may be in the middle of a credential.
     const text = `${this.#redacted(value.slice(0, characters + 2_000)).slice(0, characters)}…`;
-    const [kept, end] = [detachedText(value), value.length > MAX_TEXT ? '…' : ''];
+    const kept = detachedText(value);
+    const end = value.length > MAX_TEXT ? '…' : '';
     return this.#omit({ kept }, { text }, (next) => next.#redacted(kept).slice(0, MAX_TEXT) + end);
   }
 
@@ -226,7 +229,8 @@ export class ValueEncoder {
   }
 
   #ref(ref: object, depth: number): EncodedValue {
-    const [value, isUnwrapped] = [vueRefValue(ref), this.#unwrapsRefs];
+    const value = vueRefValue(ref);
+    const isUnwrapped = this.#unwrapsRefs;
     const encoded = value === GETTER ? this.#omitGetter(ref, 'value') : this.#value(value, depth);
     return isUnwrapped ? encoded : { $: 'instance', name: 'Ref', fields: { value: encoded } };
   }
@@ -286,7 +290,10 @@ export class ValueEncoder {
     summary: Pick<OmittedValue, 'count' | 'text'>,
     load: (encoder: ValueEncoder) => unknown,
   ): OmittedValue {
-    const [path, policy, secrecy, unwrapsRefs] = [[...this.#path], this.#policy, this.#secrecy, this.#unwrapsRefs];
+    const path = [...this.#path];
+    const policy = this.#policy;
+    const secrecy = this.#secrecy;
+    const unwrapsRefs = this.#unwrapsRefs;
     const id = this.#keep(owner, () => {
       const encoder = new ValueEncoder(this.#options, this.#keep, [...path], LARGE_SCALE);
       encoder.#policy = policy;

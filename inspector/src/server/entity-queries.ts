@@ -37,7 +37,8 @@ export class EntityQueries {
 
   /** Calls `reply` exactly once. `operator` names the user of a page that may act. */
   ask(frame: EntityQueryFrame, reply: (answer: EntityAnswerFrame) => void, operator?: string): void {
-    const [id, socket] = [++this.#lastId, this.#socketOf(frame.node)];
+    const id = ++this.#lastId;
+    const socket = this.#socketOf(frame.node);
     const timer = setTimeout(() => settle({ error: `${frame.node} did not answer.` }), ENTITY_QUERY_TIMEOUT_MS).unref();
     const settle = (outcome: Outcome): void => {
       clearTimeout(timer);

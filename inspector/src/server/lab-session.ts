@@ -176,7 +176,8 @@ export class LabSession {
 
 function headOf({ title, goesOn, untilMs, graph, visit, counterexample, correctRun, save }: Lab): LabInfo {
   const hasGraph = graph !== undefined && visit !== undefined;
-  const [findsBad, saves] = [counterexample !== undefined, save !== undefined];
+  const findsBad = counterexample !== undefined;
+  const saves = save !== undefined;
   return {
     title,
     goesOn,

@@ -52,7 +52,8 @@ export class PublisherConnections {
     socket.on('message', (data: RawData, isBinary: boolean) => {
       try {
         if (isBinary) throw new SynodError('TRACE_INVALID', 'A trace must be sent in text frames.');
-        const [records, lines]: [TraceRecord[], string[]] = [[], []];
+        const records: TraceRecord[] = [];
+        const lines: string[] = [];
         try {
           for (const sent of data.toString().split('\n')) {
             const line = deltas.read(sent);

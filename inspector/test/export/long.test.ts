@@ -21,11 +21,9 @@ const pingPong: Records = {
         clocks[node] = (clocks[node] ?? 0) + 1;
         return { seq: round * 4 + 1, at, node, clock: { ...clocks } };
       };
-      const [sender, receiver, id] = [`a@${from}`, `a@${to}`, `${from}:${round}`] as [
-        `a@${string}`,
-        `a@${string}`,
-        string,
-      ];
+      const sender = `a@${from}` as `a@${string}`;
+      const receiver = `a@${to}` as `a@${string}`;
+      const id = `${from}:${round}` as string;
       const message = { type: 'Ping', text: 'x'.repeat(100) };
       yield { ...tick(from as string), type: 'send', id, from: sender, to: receiver, message };
       const taken = tick(to as string);
@@ -45,7 +43,10 @@ describe('an export of a long trace', () => {
   ] as const)(
     'is streamed in bounded memory: %s',
     (_, write) => {
-      let [written, longest, most, pieces] = [0, 0, 0, 0];
+      let written = 0;
+      let longest = 0;
+      let most = 0;
+      let pieces = 0;
       const before = process.memoryUsage().heapUsed;
       for (const piece of write(pingPong)) {
         written += piece.length;

@@ -103,7 +103,9 @@ const oneLine = (text: string): string =>
     .trim() || '(empty)';
 
 /** Mermaid's type codes for the items of a sequence diagram. */
-const [ARROW, NOTE, LOST] = [0, 2, 3];
+const ARROW = 0;
+const NOTE = 2;
+const LOST = 3;
 
 describe('Mermaid reads and draws the chart', () => {
   for (const [name, chart] of few([...CHARTS], 2)) {

@@ -43,7 +43,9 @@ const spansOf = (records: Iterable<TraceRecord>, epochMs?: number): readonly Spa
 const attribute = (of: Pick<Span, 'attributes'>, key: string): string | undefined =>
   of.attributes.find((each) => each.key === key)?.value.stringValue;
 
-const [INTERNAL, PRODUCER, CONSUMER] = [1, 4, 5];
+const INTERNAL = 1;
+const PRODUCER = 4;
+const CONSUMER = 5;
 const all: Readonly<Record<string, readonly TraceRecord[]>> = { ...traces, 'hostile names': traceOfNames(NAMES) };
 
 describe.each(Object.entries(all))('the OpenTelemetry spans of %s', (_, records) => {
@@ -110,7 +112,8 @@ describe('the OpenTelemetry spans of a trace', () => {
 
   it('offset their times by epochMs', () => {
     const epochMs = Date.UTC(2026, 0, 1);
-    const [early, late] = [spansOf(traces.raft ?? []), spansOf(traces.raft ?? [], epochMs)];
+    const early = spansOf(traces.raft ?? []);
+    const late = spansOf(traces.raft ?? [], epochMs);
     for (const [index, { startTimeUnixNano }] of early.entries())
       expect(BigInt(late[index]?.startTimeUnixNano ?? 0) - BigInt(startTimeUnixNano)).toBe(
         BigInt(epochMs) * 1_000_000n,
@@ -145,14 +148,10 @@ describe('the OpenTelemetry spans of a trace', () => {
     });
     const durable: TraceRecord = { ...at, seq: 8, at: 8, type: 'durable', actor: 'a@n1', fields: [] };
     const spans = spansOf([...step(1, 'One'), send(3, 'AtOnce'), ...step(4, 'Two'), durable, send(9, 'Later')]);
-    const [one, two] = [
-      spans.find(({ name }) => name === 'process One'),
-      spans.find(({ name }) => name === 'process Two'),
-    ];
-    const [atOnce, later] = [
-      spans.find(({ name }) => name === 'send AtOnce'),
-      spans.find(({ name }) => name === 'send Later'),
-    ];
+    const one = spans.find(({ name }) => name === 'process One');
+    const two = spans.find(({ name }) => name === 'process Two');
+    const atOnce = spans.find(({ name }) => name === 'send AtOnce');
+    const later = spans.find(({ name }) => name === 'send Later');
     expect(atOnce).toMatchObject({ traceId: one?.traceId, parentSpanId: one?.spanId });
     expect(later?.parentSpanId).toBeUndefined();
     expect(later?.links?.[0]?.spanId).toBe(two?.spanId);

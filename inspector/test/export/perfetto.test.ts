@@ -74,7 +74,8 @@ describe.each(Object.entries(all))('the Perfetto events of %s', (_, records) => 
 
   it('have a flow for each message, from its send slice to its step or loss slice', () => {
     const at = new Map(of('X').map((slice) => [`${threadOf(slice)} ${slice.ts}`, slice]));
-    const [begins, ends] = [of('s'), of('f')];
+    const begins = of('s');
+    const ends = of('f');
     expect(begins).toHaveLength(count(records, 'send'));
     for (const flow of begins) expect(at.get(`${threadOf(flow)} ${flow.ts}`)?.cat).toBe('send');
     for (const flow of ends) {

@@ -36,7 +36,8 @@ describe('selecting part of a trace', () => {
 
   it('can start with the current states of the actors', () => {
     const from = { record: 300 };
-    const [before, after] = [chosen({ from }), chosen({ from, present: true })];
+    const before = chosen({ from });
+    const after = chosen({ from, present: true });
     const living = after.slice(0, after.length - before.length);
     expect(living.map(({ type }) => type)).toEqual(living.map(() => 'spawn'));
     for (const record of living) {

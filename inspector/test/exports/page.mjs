@@ -18,7 +18,8 @@ import { assign, createActor, createMachine } from 'xstate';
 for (const name of ['randomUUID', 'subtle']) delete Crypto.prototype[name];
 for (const name of ['clipboard', 'locks', 'serviceWorker', 'storage']) delete Navigator.prototype[name];
 
-const [paths, unused] = [[], new Set()];
+const paths = [];
+const unused = new Set();
 
 /**
  * Returns the exports of a path, each of which leaves `unused` when it or one of its methods is called.
@@ -176,7 +177,8 @@ const uses = {
       const config = { initial: 'waiting', states: { waiting: { after: { due: 'fired' } }, fired: {} } };
       return createActor(createMachine(config, { delays })).start();
     };
-    const [far, near] = [after(2 ** 32), after(20)];
+    const far = after(2 ** 32);
+    const near = after(20);
     await new Promise((resolve) => near.subscribe(resolve));
     return [far, near].map((actor) => actor.getSnapshot().value);
   },

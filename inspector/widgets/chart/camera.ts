@@ -16,8 +16,10 @@ const clamp = (value: number, least: number, most: number): number => Math.max(l
 export const centreOf = ({ x, y, width, height }: Rect): Point => ({ x: x + width / 2, y: y + height / 2 });
 
 function union(a: Rect, b: Rect): Rect {
-  const [x, y] = [Math.min(a.x, b.x), Math.min(a.y, b.y)];
-  const [right, bottom] = [Math.max(a.x + a.width, b.x + b.width), Math.max(a.y + a.height, b.y + b.height)];
+  const x = Math.min(a.x, b.x);
+  const y = Math.min(a.y, b.y);
+  const right = Math.max(a.x + a.width, b.x + b.width);
+  const bottom = Math.max(a.y + a.height, b.y + b.height);
   return { x, y, width: right - x, height: bottom - y };
 }
 
@@ -129,9 +131,11 @@ export class Camera {
       return both.width <= view.width && both.height <= view.height ? both : sum;
     }, main);
     const shift = (axis: 'x' | 'y', side: 'width' | 'height'): number => {
-      const [gap, spare] = [wanted[axis] - view[axis], view[side] - wanted[side]];
+      const gap = wanted[axis] - view[axis];
+      const spare = view[side] - wanted[side];
       if (gap >= -1 && gap <= spare + 1) return 0;
-      const [first, excess] = [bounds[axis] - view[axis], bounds[side] - view[side]];
+      const first = bounds[axis] - view[axis];
+      const excess = bounds[side] - view[side];
       return excess < 0 ? first + excess / 2 : clamp(gap - Math.max(0, spare / 2), first, first + excess);
     };
     this.moveBy(shift('x', 'width'), shift('y', 'height'));

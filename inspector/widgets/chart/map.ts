@@ -154,7 +154,8 @@ export class ChartMap {
 
   /** Returns a function that restores the scale and the position. */
   #savePlace(): () => void {
-    const [{ scale, view }, isFollowing] = [this.#camera, this.#isFollowing];
+    const { scale, view } = this.#camera;
+    const isFollowing = this.#isFollowing;
     return () => {
       this.#takeOver().scaleTo(scale);
       this.#camera.centre(centreOf(view));
@@ -281,7 +282,9 @@ export class ChartMap {
 
   #press(event: KeyboardEvent): void {
     if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
-    const [key, part, move] = [event.key, event.target as Element, KEY_MOVES[event.key]];
+    const key = event.key;
+    const part = event.target as Element;
+    const move = KEY_MOVES[event.key];
     const { scale, showsAll } = this.#camera;
     if (move && !showsAll) this.#takeOver().moveBy(move[0] / scale, move[1] / scale);
     else if (key === '+' || key === '=') this.#zoomBy(ZOOM_STEP);

@@ -26,7 +26,8 @@ export function drawOnCanvas(
   const context = canvas.getContext('2d');
   if (!context) return undefined;
   const ratio = window.devicePixelRatio || 1;
-  const [width, height] = [Math.round(size.width * ratio), Math.round(size.height * ratio)];
+  const width = Math.round(size.width * ratio);
+  const height = Math.round(size.height * ratio);
   if (canvas.width !== width || canvas.height !== height) Object.assign(canvas, { width, height });
   context.setTransform(ratio, 0, 0, ratio, 0, 0);
   return spaceTime.draw(createCanvasSurface(context, paletteOf(canvas)), size);

@@ -53,7 +53,8 @@ const firstHops = (node: ChordContext, id: Identifier): LookupHop[] =>
 function proceed(node: ChordContext, lookup: Lookup): ChordEffects {
   const { name, id, path, silent, request, put } = lookup;
   const next = lookup.next.filter(({ to, asks }) => !silent.includes(to) && (asks === 'owner' || !path.includes(to)));
-  const [lookups, timer] = [without(node, name), timerOf(name)];
+  const lookups = without(node, name);
+  const timer = timerOf(name);
   if (!next[0] || path.length > LONGEST_PATH)
     return { change: { lookups }, cancel: timer, emit: failure('OWNER_UNREACHABLE', lookup) };
   const { to, asks } = next[0];

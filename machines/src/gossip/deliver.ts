@@ -14,7 +14,8 @@ type Said = Required<Pick<ReplicaOutcome, 'change' | 'send'>>;
 export function deltasThatFit(context: ReplicaContext, deltas: readonly Delta[]): readonly Delta[] {
   const { maxEntries, maxCharacters } = context.settings;
   const fit: Delta[] = [];
-  let [entries, characters] = [0, 0];
+  let entries = 0;
+  let characters = 0;
   for (const delta of deltas) {
     if (fit.length === MAX_ITEMS_PER_MESSAGE) break;
     const taken: Delta['entries'] = [];

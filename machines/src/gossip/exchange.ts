@@ -32,7 +32,9 @@ const itemsOf = ({ lives }: ReplicaContext, owners: readonly string[]): readonly
 
 /** Chooses a subtree whose digest fits into one message: the whole tree, or a random part. */
 function drawPart(context: ReplicaContext): readonly [path: string, part: MerkleNode, random: RandomState] {
-  let [path, part, random] = ['', merkleTreeOf(context.lives), context.random];
+  let path = '';
+  let part = merkleTreeOf(context.lives);
+  let random = context.random;
   while (part.owners.length > context.settings.maxVersions && part.children.length > 0) {
     const [value, next] = nextRandom(random);
     random = next;

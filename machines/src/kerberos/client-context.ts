@@ -90,10 +90,8 @@ export type ClientEmitted =
 export function initialContext(input: ClientInput): ClientContext {
   const { self, cname, authenticationServer, ticketGrantingServer, audit, recovered } = input;
   const { lifetimeMs = LIFETIME_MS, renewableMs = RENEWABLE_MS, timeoutMs = 5_000 } = input;
-  const [servers, spans] = [
-    { authenticationServer, ticketGrantingServer },
-    { lifetimeMs, renewableMs, timeoutMs },
-  ];
+  const servers = { authenticationServer, ticketGrantingServer };
+  const spans = { lifetimeMs, renewableMs, timeoutMs };
   checkInput(self, 'cname', v.is(principal, cname), 'a name of 1 to 256 characters');
   for (const [name, server] of Object.entries(servers))
     checkInput(self, name, isAddress(server), 'an address such as "as@kdc"');

@@ -48,7 +48,8 @@ const asking = (to: Address, message: KerberosRequest, exchange: Omit<PendingExc
 /** Builds a KRB_TGS_REQ (§3.3.1) with a single-use subkey, with which the server encrypts its reply. */
 function askingTgs(client: ClientContext, event: HostValues, sname: string, renew: boolean) {
   const { ticket, key } = client.tgt as Credentials;
-  const [nonce, subkey] = [drawKey(event.entropy, 'nonce'), drawKey(event.entropy, 'subkey')];
+  const nonce = drawKey(event.entropy, 'nonce');
+  const subkey = drawKey(event.entropy, 'subkey');
   const body = { sname, nonce, renew };
   const claim = { cname: client.cname, ctime: adjustedTimeOf(client, event), subkey, cksum: checksum(body) };
   const authenticator = seal(TGS_AUTHENTICATOR, key, claim, event.entropy);
@@ -88,7 +89,8 @@ export const actions = {
   /** §3.1.1, with the pre-authentication of §5.2.7.2. */
   sendAsReq: act('kerberos.login', (client, request) => {
     const { key, entropy } = request;
-    const [now, nonce] = [adjustedTimeOf(client, request), drawKey(entropy, 'nonce')];
+    const now = adjustedTimeOf(client, request);
+    const nonce = drawKey(entropy, 'nonce');
     const padata = seal(PA_ENC_TIMESTAMP, key, { patimestamp: now }, entropy);
     const times = { till: now + client.lifetimeMs, rtime: now + client.renewableMs };
     const message = { type: 'KRB_AS_REQ', cname: client.cname, ...times, nonce, padata } as const;

@@ -16,7 +16,8 @@ const SQRT_PI = Math.sqrt(Math.PI);
  * For |x| ≤ 2 a term after the 50th is too small to count.
  */
 function erf(x: number): number {
-  let [term, sum] = [x, x];
+  let term = x;
+  let sum = x;
   for (let n = 1; n <= 50; n++) {
     term *= (2 * x * x) / (2 * n + 1);
     sum += term;

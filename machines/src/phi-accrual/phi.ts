@@ -39,7 +39,8 @@ function logistic(y: number): number {
  * It is the same for every estimate, so compute it once.
  */
 export function deviationsUntil(threshold: number, tail: TailDistribution = 'normal'): number {
-  let [low, high] = [-1, 1];
+  let low = -1;
+  let high = 1;
   while (ofDeviations(low, tail) >= threshold) low *= 2;
   while (ofDeviations(high, tail) < threshold) high *= 2;
   for (let middle = (low + high) / 2; low < middle && middle < high; middle = (low + high) / 2) {

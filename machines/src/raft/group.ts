@@ -75,7 +75,8 @@ export function isForeign(server: RaftContext, peer: Address, profile: ServerPro
 
 /** Whether `peer` belongs to another group than the leader that this server follows. */
 export function isForeignToLeader({ group, leader }: RaftContext, peer: Address): boolean {
-  const [leading, other] = [leader && group?.profiles[leader], group?.profiles[peer]];
+  const leading = leader && group?.profiles[leader];
+  const other = group?.profiles[peer];
   return !!leader && !!leading && !!other && areForeign(leader, leading, peer, other);
 }
 

@@ -48,7 +48,8 @@ export function entriesFrom(
 
 /** The first index whose term is at least `term`, or one past the end. Binary search, because terms never decrease. */
 export function firstIndexOfTerm(log: Log, term: number): number {
-  let [low, high] = [log.start + 1, log.length + 1];
+  let low = log.start + 1;
+  let high = log.length + 1;
   while (low < high) {
     const middle = low + Math.floor((high - low) / 2);
     if ((termAt(log, middle) as number) < term) low = middle + 1;

@@ -50,7 +50,8 @@ const isRestoredOver = (server: Address, profile: ServerProfile, other: ServerPr
 /** Whether two servers have the data of different groups. */
 export function areForeign(self: Address, own: ServerProfile, peer: Address, other: ServerProfile): boolean {
   if (own.holds === 'other data' || other.holds === 'other data' || other.isForked) return true;
-  const [ours, theirs] = [disksOf(own), disksOf(other)];
+  const ours = disksOf(own);
+  const theirs = disksOf(other);
   if (ours.length > 0 && theirs.length > 0) return !ours.some((disk) => theirs.includes(disk));
   return isRestoredOver(self, own, other) || isRestoredOver(peer, other, own);
 }

@@ -76,7 +76,8 @@ export function sendAppendEntries(stateMachine: StateMachine, server: RaftContex
     // This heartbeat is not sent early: if it overtook a snapshot part, the part would seem lost.
     if (needsSnapshot) send.push({ to: peer, message: { ...bareHeartbeat(term), ...round } });
     else {
-      const [type, prevLogTerm] = ['AppendEntries', termAt(log, prevLogIndex) as number] as const;
+      const type = 'AppendEntries' as const;
+      const prevLogTerm = termAt(log, prevLogIndex) as number;
       const message = { type, term, prevLogIndex, prevLogTerm, entries, leaderCommit, ...round };
       send.push({ to: peer, message, ...leave });
     }

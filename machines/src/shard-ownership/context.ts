@@ -104,7 +104,8 @@ export const { types, guard, act, delay } = rulesFor<{
 
 export function initialContext(input: OwnerInput): OwnerContext {
   const { self, store = null, server = null, url = null, version = 1, leaseMs = 5_000 } = input;
-  const [node, incarnation] = [nodeOf(self), (input.recovered?.incarnation ?? 0) + 1];
+  const node = nodeOf(self);
+  const incarnation = (input.recovered?.incarnation ?? 0) + 1;
   const { id = `${node}.${incarnation}`, heartbeatMs = leaseMs / 5, joinAfterMs = 0 } = input;
   for (const [name, given] of Object.entries({ leaseMs, heartbeatMs }))
     if (!(Number.isFinite(given) && given > 0)) throw invalidSettingError(self, name, given, 'a number above 0');

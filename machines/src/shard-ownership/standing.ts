@@ -17,7 +17,8 @@ const staying = (members: OwnerContext['members']) => members.filter(({ isLeavin
  */
 function sidesOf(owner: OwnerContext) {
   const { member, contacts } = owner;
-  const [others, isAside] = [othersOf(owner), member.isLeaving && !owner.wantsToLeave];
+  const others = othersOf(owner);
+  const isAside = member.isLeaving && !owner.wantsToLeave;
   const near = [member, ...others.filter(({ id }) => contacts[id] === 'open')];
   // A member of the same node is taken for a dead predecessor until there is a verdict.
   const far = others.filter(({ id, node }) =>

@@ -24,7 +24,8 @@ export const hasCurrentToken = ({ shards }: OwnershipTable, { shard, token }: me
   shards[shard]?.token === token;
 
 function replyWithEntity(store: OwnershipStoreContext, { shard, token }: messages.ShardGrant) {
-  const [entity, isFenced] = [store.entities[shard], !hasCurrentToken(store, { shard, token })];
+  const entity = store.entities[shard];
+  const isFenced = !hasCurrentToken(store, { shard, token });
   return entity ? { reply: { type: 'Stored', shard, token, entity, isFenced } as const } : {};
 }
 

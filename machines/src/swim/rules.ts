@@ -62,7 +62,8 @@ export const guards = {
   isDuplicate: guard('PushPull', ({ members }, { joining, members: [first] }) => {
     const held = first && members.get(first.node);
     if (!joining || !held || !isUp(held) || first.incarnation > held.incarnation) return false;
-    const [known, given] = [held.metadata.url, first.metadata.url];
+    const known = held.metadata.url;
+    const given = first.metadata.url;
     return known !== undefined && given !== undefined && known !== given;
   }),
 };

@@ -95,7 +95,8 @@ else {
     const args = [...process.execArgv, fileURLToPath(import.meta.url), '--engine', name];
     return Number(execFileSync(process.execPath, args, { encoding: 'utf8' }));
   };
-  const [interpreted, compiled] = [alone('interpreted'), alone('compiled')];
+  const interpreted = alone('interpreted');
+  const compiled = alone('compiled');
   const ratio = compiled / interpreted;
   if (values.json) process.stdout.write(`${JSON.stringify({ interpreted, compiled, ratio })}\n`);
   else {

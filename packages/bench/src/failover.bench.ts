@@ -118,7 +118,8 @@ const isElected = (record: TraceRecord): boolean =>
   (record.event as unknown as { leader: Address | null }).leader === record.actor;
 
 function run(listens: boolean, seed: number): Run {
-  let [crashedAt, elections] = [Number.POSITIVE_INFINITY, 0];
+  let crashedAt = Number.POSITIVE_INFINITY;
+  let elections = 0;
   let electedAt: number | undefined;
   const { violations } = simulate(cluster(listens), {
     seed,

@@ -31,7 +31,8 @@ const folder = mkdtempSync(join(tmpdir(), 'synod-bench-'));
 try {
   symlinkSync(inPackages('examples/node_modules'), join(folder, 'node_modules'), 'junction');
   for (let at = 0; at < MACHINES; at++) copyFileSync(inPackages('examples/src/fetch.ts'), join(folder, `${at}.ts`));
-  let [one, all] = [Infinity, Infinity];
+  let one = Infinity;
+  let all = Infinity;
   for (let run = 0; run < Number(values.runs); run++) {
     one = Math.min(one, secondsToCheck(join(folder, '0.ts')));
     all = Math.min(all, secondsToCheck(folder));

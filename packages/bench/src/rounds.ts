@@ -19,9 +19,13 @@ export async function measureLoad(
   load: () => Promise<number[]>,
 ) {
   const pids = servers.map(({ pid }) => pid);
-  const [databaseBefore, serversBefore, start] = [await databaseCpuUs(databases), await cpuUs(pids), performance.now()];
+  const databaseBefore = await databaseCpuUs(databases);
+  const serversBefore = await cpuUs(pids);
+  const start = performance.now();
   const latencies = await load();
-  const [end, serversAfter, databaseAfter] = [performance.now(), await cpuUs(pids), await databaseCpuUs(databases)];
+  const end = performance.now();
+  const serversAfter = await cpuUs(pids);
+  const databaseAfter = await databaseCpuUs(databases);
   const databaseUs = sum([...databaseAfter].map(([pid, us]) => Math.max(0, us - (databaseBefore.get(pid) ?? 0))));
   return {
     perSecond: (latencies.length / (end - start)) * 1_000,

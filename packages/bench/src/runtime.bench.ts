@@ -67,7 +67,8 @@ async function actor(): Promise<number> {
 /** Messages per second between two actors that keep a hundred messages in flight. */
 async function actors(): Promise<number> {
   const system = await createSystem({ node: 'n1' });
-  const [one, two] = [await system.spawn('one', player), await system.spawn('two', player)];
+  const one = await system.spawn('one', player);
+  const two = await system.spawn('two', player);
   const begun = performance.now();
   for (let ball = 0; ball < 100; ball++) one.send({ type: 'Serve', to: two.address, left: EVENTS / 100 } as Message);
   while (one.getSnapshot().context.balls + two.getSnapshot().context.balls < EVENTS) await new Promise(setImmediate);

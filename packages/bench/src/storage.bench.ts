@@ -78,7 +78,8 @@ async function disk(log: Sequence<object>): Promise<Row[]> {
       await file.datasync();
     };
     await costs(WARM_UP, write);
-    const [written, appended]: [Cost[], Cost[]] = [[], []];
+    const written: Cost[] = [];
+    const appended: Cost[] = [];
     for (let round = 0; round < ROUNDS; round++) {
       written.push(await costs(WRITES, write));
       appended.push(await costs(WRITES, append));

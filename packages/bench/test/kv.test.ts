@@ -21,7 +21,8 @@ describe('the cases of the comparison with etcd', () => {
 describe('ExpectedValues', () => {
   it('rejects a stale or missing value, unless a failed write may still take effect', () => {
     const book = new ExpectedValues();
-    const [first, second] = [book.value(16), book.value(16)];
+    const first = book.value(16);
+    const second = book.value(16);
     expect([first.length, first === second]).toEqual([16, false]);
     book.wrote('k', first);
     book.wrote('k', second);

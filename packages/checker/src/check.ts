@@ -227,7 +227,8 @@ class CheckRun {
   }
 
   #assertions(complete: boolean): PropertyResult {
-    const [name, kind] = [ASSERTIONS, 'always'] as const;
+    const name = ASSERTIONS;
+    const kind = 'always' as const;
     const path = this.#path('assertions');
     if (!path) return { name, kind, verdict: complete && !this.#normaliser.isApproximate ? 'holds' : 'unknown' };
     const { failure: message = 'an assertion failed', error } = path.actions.at(-1)?.outcome ?? {};

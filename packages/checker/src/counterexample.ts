@@ -75,7 +75,8 @@ class CounterexampleBuilder {
     for (const [index, actor] of this.#space.actors.entries()) this.#send(index, actor.start(), ALL_MESSAGES);
     const steps = this.#path.actions.map((action, index) => {
       this.#at = index + 1;
-      const [before, after] = [this.#path.rows[index] as StateVector, this.#path.rows[index + 1] as StateVector];
+      const before = this.#path.rows[index] as StateVector;
+      const after = this.#path.rows[index + 1] as StateVector;
       this.#step(action, before, after);
       return describeAction(this.#space, action);
     });

@@ -17,7 +17,8 @@ function walked(browser: ModelBrowser, ...words: readonly string[]) {
   }, browser.start);
 }
 
-const [FIRST, SECOND] = ['mouth@a takes say{nth:0}', 'mouth@a takes say{nth:1}'] as const;
+const FIRST = 'mouth@a takes say{nth:0}' as const;
+const SECOND = 'mouth@a takes say{nth:1}' as const;
 
 describe('browsing a model', () => {
   it('lists and takes the next steps, without changing an earlier run', () => {

@@ -6,7 +6,9 @@ import { check } from '../src/index.ts';
 
 it("the caller's engine takes the steps of the search, and none with other seeds or times", () => {
   const machine = createMachine({ initial: 'off', states: { off: { on: { flip: 'on' } }, on: {} } });
-  const [engine, seeds, times] = [engineFor(machine), new Set(), new Set()];
+  const engine = engineFor(machine);
+  const seeds = new Set();
+  const times = new Set();
   const watching: Engine = {
     machine,
     initial(input) {

@@ -125,7 +125,8 @@ describe('lazy loss', () => {
         ...check(talk(4, [collect], { ...lazy(capacity), faults: { crashes: 1 } }), roles, { reduction }),
       };
     };
-    const [part, whole] = [explore(true), explore(false)];
+    const part = explore(true);
+    const whole = explore(false);
     expect(part.seen).toEqual(whole.seen);
     expect(part.distinct).toBeLessThan(whole.distinct);
   });

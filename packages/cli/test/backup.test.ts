@@ -26,7 +26,8 @@ const BACKUP = `{"format":"synod-kv-backup","version":1,"revision":7,"keys":2}
 describe('synod restore', () => {
   it('writes the data of a new cluster, and says how to start it', async () => {
     const directory = await emptyDirectory();
-    const [file, data] = [join(directory, 'kv.jsonl'), join(directory, 'new data')];
+    const file = join(directory, 'kv.jsonl');
+    const data = join(directory, 'new data');
     await writeFile(file, gzipSync(BACKUP));
     const options = ['--data', data, '--nodes', '3', '--cluster', 'new'];
     const { code, out } = await synod('restore', file, ...options);
@@ -47,7 +48,8 @@ describe('synod restore', () => {
 
   it('refuses a file that is cut off, and leaves no data', async () => {
     const directory = await emptyDirectory();
-    const [file, data] = [join(directory, 'kv.jsonl'), join(directory, 'data')];
+    const file = join(directory, 'kv.jsonl');
+    const data = join(directory, 'data');
     await writeFile(file, BACKUP.slice(0, 120));
     const status = 2;
     expect(await refused('restore', file, '--data', data)).toEqual({
@@ -92,7 +94,8 @@ describe('a backup file', () => {
 });
 
 it('a cluster restored from a live backup has every write acknowledged before the backup', async () => {
-  const [directory, other] = [await emptyDirectory(), await emptyDirectory()];
+  const directory = await emptyDirectory();
+  const other = await emptyDirectory();
   const cluster = await runCluster(directory, '--nodes', '3');
   const writer = new KeyWriter(
     (await cluster.nodes()).flatMap(({ api }) => api ?? []),

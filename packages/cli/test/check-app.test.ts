@@ -9,7 +9,8 @@ import { emptyDirectory, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 
 const MODULE = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));
-const [COUNTER, SOUND] = [`${MODULE}#counterMachine`, `${MODULE}#soundMachine`];
+const COUNTER = `${MODULE}#counterMachine`;
+const SOUND = `${MODULE}#soundMachine`;
 
 it.each(['check', 'sim'])('synod %s saves a run of a machine that repeats', async (command) => {
   const file = join(await emptyDirectory(), 'found.json');

@@ -13,7 +13,8 @@ const MAIN = fileURLToPath(new URL('../dist/main.js', import.meta.url));
 /** Writes a project with a DOM, and a machine that prints and needs that DOM in a step. */
 async function createProject() {
   const folder = await emptyDirectory();
-  const [module, dom] = [join(folder, 'app.mjs'), join(folder, 'node_modules/jsdom')];
+  const module = join(folder, 'app.mjs');
+  const dom = join(folder, 'node_modules/jsdom');
   mkdirSync(dom, { recursive: true });
   writeFileSync(join(dom, 'index.js'), "exports.JSDOM = class { window = { document: { title: 'Shop' } }; };");
   writeFileSync(

@@ -154,7 +154,8 @@ it.each([
   [5, 'context.n was 500, and would be 5'],
   [Number.NaN, 'context.n was 500, and would be NaN'],
 ])('judges a step that assigns %d after a migration of values', async (cents, detail) => {
-  const [old, next] = [lockWith(sets(() => 5)), lockWith(sets(() => cents))];
+  const old = lockWith(sets(() => 5));
+  const next = lockWith(sets(() => cents));
   const locks = await open(old);
   await locks.get('1').create({});
   await locks.get('1').send({ type: 'GO' });

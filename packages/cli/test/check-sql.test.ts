@@ -15,7 +15,8 @@ import { type AnyActorLogic, assign, createMachine, fromPromise } from 'xstate';
 
 type Options = AppOptions<unknown, { taken: number }>;
 
-const [sql, promise] = [fromSql(async () => {}), fromPromise(async () => {})];
+const sql = fromSql(async () => {});
+const promise = fromPromise(async () => {});
 
 const orderWith = (src: AnyActorLogic, reserving: object = {}) =>
   createMachine({

@@ -47,9 +47,11 @@ const recover = (data: string, ...more: string[]) =>
 
 it.for(['command', 'function'])('restores a backup that the %s took under load', { timeout: 300_000 }, async (way) => {
   const home = await emptyDirectory();
-  const [data, to] = [join(home, 'a'), join(home, 'backup')];
+  const data = join(home, 'a');
+  const to = join(home, 'backup');
   const app = await startApp(data);
-  let [acknowledged, isOver] = [0, false];
+  let acknowledged = 0;
+  let isOver = false;
   const load = (async () => {
     for (; !isOver; acknowledged++) await app.add();
   })();
@@ -75,7 +77,8 @@ it.for(['command', 'function'])('restores a backup that the %s took under load',
 
 it('backs up a stopped node, and warns once if the backup starts without a recovery', async () => {
   const home = await emptyDirectory();
-  const [data, to] = [join(home, 'a'), join(home, 'backup')];
+  const data = join(home, 'a');
+  const to = join(home, 'backup');
   const app = await startApp(data);
   await app.add();
   await app.system.shutdown();
@@ -92,7 +95,8 @@ it('backs up a stopped node, and warns once if the backup starts without a recov
 
 it('recovers a file-by-file copy with a warning, and changes it only when confirmed', async () => {
   const home = await emptyDirectory();
-  const [data, copy] = [join(home, 'a'), join(home, 'copy')];
+  const data = join(home, 'a');
+  const copy = join(home, 'copy');
   const app = await startApp(data);
   await mkdir(copy);
   await app.add();

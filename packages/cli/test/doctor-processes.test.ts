@@ -66,7 +66,8 @@ describe('real processes', { tags: 'exhaustive' }, () => {
     };
     expect(await synod('init', ...named('n1'))).toMatchObject({ code: 0 });
     const n1 = await start('n1');
-    const [n2, n3] = [await start('n2', '--join', n1.address), await start('n3', '--join', n1.address)];
+    const n2 = await start('n2', '--join', n1.address);
+    const n3 = await start('n3', '--join', n1.address);
     const doctor = async (...flags: string[]) =>
       verdictOf(await synod('doctor', '--json', '--endpoint', n2.api, ...flags));
     const found = [expect.stringMatching(/^CLOCK_SKEW n3/)];

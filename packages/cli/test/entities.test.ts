@@ -38,7 +38,8 @@ async function startApp(options: Partial<SystemOptions>, kind: object = {}) {
 /** Returns the directory of a stopped app with two carts, two parked orders, and one whose promise runs. */
 async function stoppedShop(): Promise<string> {
   Object.assign(bank, { isUp: false, charges: 0 });
-  const [directory, clock] = [newPath(), createVirtualClock(Date.now())];
+  const directory = newPath();
+  const clock = createVirtualClock(Date.now());
   const ticks = setInterval(() => clock.advance(500), 1);
   onTestFinished(() => clearInterval(ticks));
   const { system, orders } = await startApp({ ...onDisk(directory), clock }, { timeoutMs: 36e5, leaseMs: 36e5 });
@@ -60,7 +61,10 @@ async function stoppedShop(): Promise<string> {
 }
 
 it('shows, exports, uses and discards the kept results of a stopped app', async () => {
-  const [directory, copy, file, clock] = [newPath(), newPath(), newPath(), createVirtualClock(Date.now())];
+  const directory = newPath();
+  const copy = newPath();
+  const file = newPath();
+  const clock = createVirtualClock(Date.now());
   const calls: string[] = [];
   const src = fromPromise(async ({ input }: { input: string }) => {
     calls.push(input);
@@ -232,7 +236,8 @@ it('lists, resends and drops kept messages', async () => {
 
 it.skipIf(lacksPostgres)('repairs entities beside a lone host on PostgreSQL', { tags: 'exhaustive' }, async () => {
   const [{ url }, directory] = await Promise.all([startPostgres(), stoppedShop()]);
-  const [pool, { run, json }] = [postgresPool(url), commandsFor('--postgres', url)];
+  const pool = postgresPool(url);
+  const { run, json } = commandsFor('--postgres', url);
   const select = async (what: string) => (await pool.query(`SELECT ${what}`)).rows;
   for (const line of ['list', 'list order', 'show order 1', `export ${newPath()}`])
     expect((await run(line)).err).toMatch(/has no /);

@@ -101,7 +101,8 @@ describe('synod inspect --export', () => {
         exported('raft', '--role', 'server', '--export', 'svg', '--theme', theme),
         exported(trace, '--export', 'svg-spacetime', '--to', '100', '--theme', theme),
       ]);
-    const [light, dark] = [await drawn('light'), await drawn('dark')];
+    const light = await drawn('light');
+    const dark = await drawn('dark');
     for (const at of [0, 1]) expect(light[at]).not.toBe(dark[at]);
     expect(await exported('raft', '--role', 'server', '--export', 'svg')).toBe(light[0]);
     const unmarked = (svg: string) =>
@@ -144,7 +145,8 @@ describe('synod inspect --export', () => {
 
   it('leaves no partial file behind', async () => {
     const directory = await emptyDirectory();
-    const [cut, out] = [join(directory, 'cut.jsonl'), join(directory, 'out.json')];
+    const cut = join(directory, 'cut.jsonl');
+    const out = join(directory, 'out.json');
     await writeFile(cut, text.slice(0, 200_000));
     const { code, err } = await synod('inspect', cut, '--export', 'perfetto', '--out', out);
     expect(code).toBe(2);

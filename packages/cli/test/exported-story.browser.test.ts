@@ -16,7 +16,8 @@ const reads = (page: Page, part: string) => expect.poll(() => page.locator(part)
 describe('the tours', { tags: 'exhaustive', timeout: 300_000 }, () => {
   it('an exported counterexample has the same explanation as the terminal', async (context) => {
     const directory = await emptyDirectory();
-    const [file, html] = [join(directory, 'found.json'), join(directory, 'found.html')];
+    const file = join(directory, 'found.json');
+    const html = join(directory, 'found.html');
     await synod('check', '3pc', '--partition', '--nodes', '2', '--save', file);
     await synod('inspect', file, '--export', 'html', '--out', html);
     const { page } = await open(context, pathToFileURL(html).href);

@@ -64,7 +64,8 @@ describe('synod generate', () => {
     tags: 'exhaustive',
   }, async () => {
     const folder = await emptyDirectory();
-    const [adapter, file] = [join(folder, 'page.mjs'), join(folder, 'door.test.mjs')];
+    const adapter = join(folder, 'page.mjs');
+    const file = join(folder, 'door.test.mjs');
     await writeFile(adapter, "throw new Error('started');");
     const flags = [DOOR, ...CASES, '--adapter', adapter, '--runner', 'node', '--max-worlds', '20', '--out', file];
     expect((await generate(...flags)).json.coverage).toHaveProperty('refusals');

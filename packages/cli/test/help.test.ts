@@ -71,7 +71,8 @@ describe('the help of each command', () => {
 
 describe('the help of check', () => {
   it('leaves the flags and examples for protocols to --help-all', async () => {
-    const [short, long] = [await synod('check', '--help'), await synod('check', '--help-all')];
+    const short = await synod('check', '--help');
+    const long = await synod('check', '--help-all');
     expect([short.code, long.code]).toEqual([0, 0]);
     expect(flagsIn(short.out)).toEqual(expect.arrayContaining(['--max-events', '--crashes', '--dom', '--help-all']));
     expect(short.out).not.toMatch(/--model|--partition|--no-symmetry|check raft/);

@@ -100,7 +100,8 @@ it.for([
 
 it('opens a saved run at the end of its breaking step, and copies a test that imports the machine', async (context) => {
   const folder = await emptyDirectory();
-  const [module, file] = [join(folder, 'race.mjs'), join(folder, 'found.json')];
+  const module = join(folder, 'race.mjs');
+  const file = join(folder, 'found.json');
   await writeFile(
     module,
     `import { assign, createMachine, fromPromise, raise } from '${createRequire(import.meta.url).resolve('xstate')}';
@@ -129,7 +130,8 @@ it('opens a saved run at the end of its breaking step, and copies a test that im
 
 it.for(['check', 'property'])('a run of %s that no change averts opens on Why? too', async (command, context) => {
   const folder = await emptyDirectory();
-  const [module, file] = [join(folder, 'timer.mjs'), join(folder, 'found.json')];
+  const module = join(folder, 'timer.mjs');
+  const file = join(folder, 'found.json');
   await writeFile(
     module,
     `import { assign, createMachine } from '${createRequire(import.meta.url).resolve('xstate')}';

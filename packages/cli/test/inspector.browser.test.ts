@@ -18,7 +18,8 @@ it('a user kills the leader with its button, sees a new leader, and restarts the
       .evaluateAll((chips) => chips.map((chip) => chip.getAttribute('data-node') ?? ''));
   // Wait until page and cluster agree; a busy machine may have several elections meanwhile.
   const first = await vi.waitUntil(async () => {
-    const [led, shown] = [await cluster.leader(), await leaders()];
+    const led = await cluster.leader();
+    const shown = await leaders();
     return shown.length === 1 && shown[0] === led && led;
   }, PAGE_TIMEOUT_MS);
 

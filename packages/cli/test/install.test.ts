@@ -137,7 +137,8 @@ async function bundlesForPostgres(folder: string): Promise<void> {
   await writeFile(join(folder, 'server.js'), ON_POSTGRES);
   const guide = await readFile(join(ROOT, 'packages/docs/reference/platforms.md'), 'utf8');
   for (const [command] of guide.matchAll(/^npx (?!.*\.cjs).*/gm)) await runInCleanShell(folder, 'sh', '-ec', command);
-  const [deployed, { url }] = [await emptyDirectory(), await startPostgres()];
+  const deployed = await emptyDirectory();
+  const { url } = await startPostgres();
   await cp(join(folder, 'out'), deployed, { recursive: true });
   await writeFile(join(deployed, 'package.json'), JSON.stringify({ type: 'module' }));
   for (const file of ['server.mjs', 'vite/server.js'])

@@ -75,7 +75,8 @@ it('each kind of failure becomes a test that fails until the bug is fixed, in an
   await mkdir(join(project, 'tests'));
   for (const [name, [bug, line]] of Object.entries(FAILURES)) {
     const [command = '', ...flags] = line.split(' ');
-    const [protocol, file] = [await plant(project, bug, bug), join(project, 'found.json')];
+    const protocol = await plant(project, bug, bug);
+    const file = join(project, 'found.json');
     expect(await synod(command, protocol, ...flags, '--save', file), name).toMatchObject({ code: 1 });
     const test = join(project, 'tests', `${name}.test.ts`);
     expect(await synod('replay', file, '--module', protocol, '--as-test', test), name).toMatchObject({ code: 0 });

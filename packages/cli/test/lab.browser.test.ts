@@ -78,10 +78,8 @@ it("a simulated Raft mutant shows the violated property, its first bad step, and
   await page.getByRole('button', { name: 'All: show the whole history' }).click();
   const operations = page.locator('.operation.returned');
   expect(await operations.count()).toBeGreaterThan(20);
-  const [operation, point] = [
-    await operations.nth(5).locator('rect').boundingBox(),
-    await operations.nth(5).locator('.point circle').boundingBox(),
-  ];
+  const operation = await operations.nth(5).locator('rect').boundingBox();
+  const point = await operations.nth(5).locator('.point circle').boundingBox();
   expect(point?.x).toBeGreaterThanOrEqual((operation?.x ?? 0) - 5);
   await page.getByRole('button', { name: 'Zoom in', exact: true }).click();
   await operations.first().focus();

@@ -22,7 +22,8 @@ async function typed(
 
 it('each command of the lease tutorial gives the documented output', { tags: 'exhaustive' }, async () => {
   expect.hasAssertions();
-  const [file, folder] = [await packTarball(), await emptyDirectory()];
+  const file = await packTarball();
+  const folder = await emptyDirectory();
   let last = '';
   for (const block of fencedBlocksOf(await readFile(PAGE, 'utf8'))) {
     const { language, info, text, line } = block;

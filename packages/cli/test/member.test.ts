@@ -61,7 +61,8 @@ describe('members of a running store', () => {
     const cluster = await runCluster(await emptyDirectory(), '--nodes', '3');
     await cluster.synod('put', 'k', 'early');
     await cluster.inStep();
-    const [n1, n2] = [join(cluster.data, 'n1'), join(cluster.data, 'n2')];
+    const n1 = join(cluster.data, 'n1');
+    const n2 = join(cluster.data, 'n2');
     const copy = join(cluster.data, 'copy');
     await cluster.synod('kill', 'n2');
     await cp(n2, copy, { recursive: true, filter: (path) => !path.endsWith('.sock') });

@@ -114,11 +114,9 @@ it.each<[string, Migration, boolean]>([
   ['is converted', { events: { REMIND: () => ({ type: 'NOTIFY' }) } }, true],
   ['is kept on purpose', { events: { REMIND: same } }, true],
 ])('both checks judge a renamed delayed event that %s', async (_, migration, passes) => {
-  const [before, after, versions] = [
-    reminding('REMIND'),
-    reminding('NOTIFY'),
-    { version: 2, migrate: { 1: migration } },
-  ];
+  const before = reminding('REMIND');
+  const after = reminding('NOTIFY');
+  const versions = { version: 2, migrate: { 1: migration } };
   for (const options of [versions, { ...versions, entities: await storedBy(before) }]) {
     const checked = expect((async () => checkUpgrade(before, after, options))());
     if (passes) await checked.resolves.toBeDefined();
@@ -132,7 +130,8 @@ it('accepts a delayed event that the old machine did not handle either', () => {
 });
 
 it('logs a stored delayed event that the machine does not handle', async () => {
-  const [storage, logs] = [createMemoryStorage(), [] as string[]];
+  const storage = createMemoryStorage();
+  const logs = [] as string[];
   for (const type of ['REMIND', 'NOTIFY']) {
     const system = await createSystem({ node: 'n', storage, log: ({ code, text }) => logs.push(`${code}: ${text}`) });
     const kind = await entities({ system, name: 'booking', machine: reminding(type), shards: 1 });

@@ -40,7 +40,8 @@ it('a command ends on SIGTERM, even during an endless step of the machine', asyn
 
 it('synod generate writes the tests that it has found when it is stopped', async () => {
   const folder = await emptyDirectory();
-  const [config, out] = [join(folder, 'counter.mjs'), join(folder, 'counter.test.ts')];
+  const config = join(folder, 'counter.mjs');
+  const out = join(folder, 'counter.test.ts');
   const add = '{ guard: ({ context }) => context.count >= 0, actions: ({ context }) => { context.count++; } }';
   await writeFile(config, `export default { context: { count: 0 }, on: { ADD: ${add} } };`);
   const bounds = ['--max-worlds', '--max-depth', '--patience'].flatMap((flag) => [flag, '1000000000']);

@@ -45,7 +45,8 @@ describe(`a simultaneous power cut on all nodes${lack ? ` (skipped: ${lack})` : 
     },
     async () => {
       const disk = await ForgetfulDisk.create();
-      const [acknowledged, begun] = [new Map<string, string>(), new Map<string, string>()];
+      const acknowledged = new Map<string, string>();
+      const begun = new Map<string, string>();
       for (let cut = 0; ; cut++) {
         const cluster = await runCluster(disk.path, '--nodes', '3', '--no-inspector');
         const endpoints = (await cluster.nodes()).flatMap(({ api }) => api ?? []);

@@ -51,7 +51,8 @@ describe('synod property', () => {
   });
 
   it('writes the same file for the same seed', async () => {
-    const [one, other] = [await failing(), await failing()];
+    const one = await failing();
+    const other = await failing();
     expect(await readFile(one.file, 'utf8')).toBe(await readFile(other.file, 'utf8'));
   });
 

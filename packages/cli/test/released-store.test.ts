@@ -99,7 +99,8 @@ describe.each(OLD_RELEASES)('a key-value store of $version', (release) => {
   });
 
   it('is restored from its backup', async () => {
-    const [{ directory, notes }, restored] = [await storeOf(release, 1), await emptyDirectory()];
+    const { directory, notes } = await storeOf(release, 1);
+    const restored = await emptyDirectory();
     const flags = ['--data', join(restored, 'kv'), '--nodes', '1'];
     expect(await synod('restore', join(directory, BACKUP), ...flags)).toMatchObject({ code: 0 });
     await expectToServe(restored, notes);

@@ -56,7 +56,9 @@ it('accepts and keeps CRLF and a byte order mark', async () => {
 
 it('keeps a copy of a different file that --as-test replaces, and names that flag in errors', async () => {
   const directory = await emptyDirectory();
-  const [adapter, run, file] = [join(directory, 'a.mjs'), join(directory, 'run.json'), join(directory, 'mine.ts')];
+  const adapter = join(directory, 'a.mjs');
+  const run = join(directory, 'run.json');
+  const file = join(directory, 'mine.ts');
   await writeFile(adapter, "export default () => ({ start() {}, send() {}, observe: () => ({ state: 'closed' }) });");
   await synod('property', ...DOOR, '--adapter', adapter, '--save', run);
   const write = async (out: string) => (await synod('replay', run, '--as-test', out)).err;
@@ -85,7 +87,8 @@ it.each([
   ],
 ])('a file with the coverage that %j had in 0.5.0 passes --check', async (given, kinds) => {
   const directory = await emptyDirectory();
-  const [chart, file] = [join(directory, 'lamp.json'), join(directory, 'lamp.test.ts')];
+  const chart = join(directory, 'lamp.json');
+  const file = join(directory, 'lamp.test.ts');
   await writeFile(
     chart,
     JSON.stringify({ initial: 'off', states: { off: { on: { ON: 'on' } }, on: { type: 'final' } } }),

@@ -25,7 +25,8 @@ it.for(specificationNames())('the judge finds no violation in %s on the runtime'
   const size = { nodes: simulation.nodes.default, clients: simulation.clients.default };
   const configuration = simulation.configure({ ...size, seed: 1, seconds: 2 });
   const { members, requests = [], faults = ['crash'], crashStop } = configuration;
-  const [path, clock] = [join(await emptyDirectory(), 'log'), createVirtualClock()];
+  const path = join(await emptyDirectory(), 'log');
+  const clock = createVirtualClock();
   const network = createMemoryNetwork({ serialise: true, schedule: (deliver) => void clock.setTimer(deliver, 5) });
   const disks = new Map(nodesOf(configuration).map((node) => [node, createMemoryStorage()]));
   const systems = new Map<string, System>();

@@ -111,7 +111,9 @@ describe('the judge', () => {
 
   it('does not judge what it cannot reconstruct or evaluate', async () => {
     let count = 0;
-    const [changing, secret, plain] = [growing(() => count++), growing(() => 1, ['items']), growing(() => 1)];
+    const changing = growing(() => count++);
+    const secret = growing(() => 1, ['items']);
+    const plain = growing(() => 1);
     expect(await judge(changing, short)).toMatch(/^Not judged: .*one@n gives different results/);
     expect(await judge(secret, short)).toMatch(/^Not judged: the trace of one@n hides or cannot store items/);
     expect(await judge(plain, { ...short, holds: () => JSON.parse('') })).toMatch(/^Not judged: .*threw/);
@@ -124,7 +126,8 @@ describe('the step log', () => {
   async function follow() {
     const directory = join(await emptyDirectory(), 'steps');
     mkdirSync(directory);
-    const [path, stopped] = [join(directory, 'log'), new AbortController()];
+    const path = join(directory, 'log');
+    const stopped = new AbortController();
     const records = followSteps(path, stopped.signal, 100);
     onTestFinished(async () => void (await records.return()));
     return { path, next: async () => (await records.next()).value?.seq };

@@ -13,7 +13,8 @@ const CARELESS = fileURLToPath(new URL('fixtures/careless.mjs', import.meta.url)
 /** Starts `synod run` with a recording. */
 async function runProtocol(...args: string[]) {
   const directory = await emptyDirectory();
-  const [data, traces] = [join(directory, 'data'), join(directory, 'traces')];
+  const data = join(directory, 'data');
+  const traces = join(directory, 'traces');
   const launcher = startCommand(['run', ...args, '--seed', '1', '--no-inspector', '--data', data, '--trace', traces]);
   const [, validate = ''] = await launcher.saw(/^Validate +synod (.+)\n/m);
   /** The records of a node, without the line that it is writing. */
@@ -82,7 +83,8 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
     const before = await requests();
     await command('fault', 'restart', 'n1');
     await expect.poll(async () => (await requests()).length, WITHIN).toBeGreaterThan(before.length);
-    const [first, next] = [before[0], (await requests())[before.length]];
+    const first = before[0];
+    const next = (await requests())[before.length];
     expect({ ...next?.event, at: 0 }).not.toEqual({ ...first?.event, at: 0 });
     expect(next?.at).toBeGreaterThan(before.at(-1)?.at as number);
     await stopAndValidate();

@@ -28,7 +28,8 @@ async function issueTo(directory: string, authority: Authority, names: readonly 
 async function secrets() {
   const directory = await emptyDirectory();
   const certs = join(directory, 'certs');
-  const [nodes, clients] = [await createAuthority(), await createAuthority()];
+  const nodes = await createAuthority();
+  const clients = await createAuthority();
   await mkdir(certs);
   await writeFile(join(certs, 'ca.pem'), nodes.ca.replaceAll('\n', '\r\n'));
   await writeFile(join(certs, 'clients-ca.pem'), clients.ca);

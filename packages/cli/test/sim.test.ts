@@ -103,7 +103,8 @@ describe('synod sim', () => {
 
   it('follows a schedule that was written by hand, and writes the trace', async () => {
     const directory = await emptyDirectory();
-    const [schedule, trace] = [join(directory, 'schedule.json'), join(directory, 'run.trace')];
+    const schedule = join(directory, 'schedule.json');
+    const trace = join(directory, 'run.trace');
     await writeFile(schedule, JSON.stringify([{ kind: 'pause', atMs: 100, forMs: 50, nodes: ['n1'] }]));
     const { json } = await sim(LOCK, '--seed', '5', '--seconds', '1', '--schedule', schedule, '--trace', trace);
     expect(json).toMatchObject({ seed: 5, schedule: [{ kind: 'pause', atMs: 100 }], violations: [] });

@@ -68,7 +68,8 @@ it("a user's protocol without a view is narrated and explained", async () => {
 
 it("the exported page of a user's protocol shows the earlier conflicting step, given its module", async () => {
   const directory = await emptyDirectory();
-  const [file, html] = [join(directory, 'run.json'), join(directory, 'run.html')];
+  const file = join(directory, 'run.json');
+  const html = join(directory, 'run.html');
   await synod('sim', LOCK_WRONG, '--seed', '1', '--seconds', '5', '--faults', 'delay', '--save', file);
   await synod('inspect', file, '--module', LOCK_WRONG, '--export', 'html', '--out', html);
   const packed = (await readFile(html, 'utf8')).match(/(?<=>)H4sI[\w+/]+/g)?.at(-1) ?? '';

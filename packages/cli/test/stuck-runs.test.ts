@@ -17,7 +17,8 @@ const STUCK = 'a: idle, no timer; isUrgent: false; outbox: (number 7, password (
 
 async function simulate(faults: readonly object[], ...flags: string[]) {
   const directory = await emptyDirectory();
-  const [schedule, file] = [join(directory, 'schedule.json'), join(directory, 'run.json')];
+  const schedule = join(directory, 'schedule.json');
+  const file = join(directory, 'run.json');
   await writeFile(schedule, JSON.stringify(faults));
   const { out } = await synod('sim', COURIER, '--seconds', '10', '--schedule', schedule, '--save', file, ...flags);
   return { out, file };

@@ -80,7 +80,8 @@ describe('missingTimers', () => {
 
   it('has a second event of one type, and an event of a child machine', async () => {
     const remind = (delay: number) => raise({ type: 'REMIND' }, { delay });
-    const [one, two] = [chart({ entry: remind(DAY) }), chart({ entry: [remind(DAY), remind(2 * DAY)] })];
+    const one = chart({ entry: remind(DAY) });
+    const two = chart({ entry: [remind(DAY), remind(2 * DAY)] });
     const parent = (child: AnyStateMachine) => chart({}, { invoke: { src: 'child' } }, { actors: { child } });
     const { kind } = await open(parent(one));
     const { missingTimers } = await checkUpgrade(parent(one), parent(two), { entities: kind });
@@ -103,7 +104,8 @@ describe('missingTimers', () => {
 });
 
 it('unmatched has the names in delays and drops that match nothing', async () => {
-  const [before, after] = [chart({ after: { end: 'due' } }), chart({ after: { end: 'due' } }, { context: {} })];
+  const before = chart({ after: { end: 'due' } });
+  const after = chart({ after: { end: 'due' } }, { context: {} });
   const wipe = { context: () => ({}) };
   expect(
     await listed('unmatched', before, after, { ...wipe, delays: { edn: 'end', end: 'ned' }, drops: ['ssnn'] }),
@@ -115,7 +117,8 @@ it('unmatched has the names in delays and drops that match nothing', async () =>
 });
 
 it('dropped has a field that a repair does not put back', async () => {
-  const [machine, typo] = [chart({}), { context: () => ({ ssn: undefined }) }];
+  const machine = chart({});
+  const typo = { context: () => ({ ssn: undefined }) };
   expect(await listed('dropped', machine, machine, typo, { recover: (old) => old })).toContainEqual(
     expect.stringContaining('"recover" has not put back all of "ssn"'),
   );
@@ -124,7 +127,8 @@ it('dropped has a field that a repair does not put back', async () => {
 
 describe('unconverted', () => {
   const holding = (context: object, options = {}): AnyStateMachine => setup(options).createMachine({ context });
-  const [before, total] = [holding({ total: 9 }), 'the context field "total", which the new machine lacks'];
+  const before = holding({ total: 9 });
+  const total = 'the context field "total", which the new machine lacks';
 
   it.each<[string, object, Migration, string[]]>([
     ['is renamed', { sum: 0 }, {}, [total]],
@@ -158,7 +162,8 @@ it('added has a default of the schema', async () => {
 
 it('a new field that may be undefined is listed, and fails only if each given input sets it', async () => {
   const context = ({ input }: { input?: { code?: string } }) => ({ ssn: 'forty', coupon: input?.code });
-  const [before, after] = [chart({}), chart({}, { context })];
+  const before = chart({});
+  const after = chart({}, { context });
   expect(await listed('unconverted', before, after, {})).toEqual([expect.stringContaining('lacks coupon')]);
   expect(() => checkUpgrade(before, after, { inputs: [{ code: 'a' }] })).toThrow('lacks coupon');
   expect(checkUpgrade(before, after, { inputs: [{ code: 'a' }, {}] }).unchecked).toEqual([]);

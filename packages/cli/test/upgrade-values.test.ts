@@ -89,10 +89,8 @@ describe('a migration that fails for generated values', () => {
 it('both checks list dropped fields, and use the schema of the context', async () => {
   const before = chart(() => ({ credit: 42, items: [{ id: 1, price: 5 }] }));
   const context = () => ({ items: [{ id: 1 }] });
-  const [after, strict] = [
-    chart(context),
-    chart(context, {}, { schemas: { context: v.object({ credit: v.number() }) } }),
-  ];
+  const after = chart(context);
+  const strict = chart(context, {}, { schemas: { context: v.object({ credit: v.number() }) } });
   const kind = await storedBy(before, undefined);
   const causes = ['credit', 'items.*.price'].map((path) => `migrate.1 drops "${path}" from the context of the machine`);
   expect(checkUpgrade(before, after, by({ context })).dropped).toEqual(causes);
@@ -104,7 +102,8 @@ it('both checks list dropped fields, and use the schema of the context', async (
 });
 
 it('the check of stored entities gives a migration the fields that were dropped', async () => {
-  const [storage, wipe] = [createMemoryStorage(), { context: () => ({}) }];
+  const storage = createMemoryStorage();
+  const wipe = { context: () => ({}) };
   const machine = chart(({ input }) => input);
   await (await storedBy(machine, { credit: 42 }, storage)).stop();
   const kind = await storedBy(machine, undefined, storage, by(wipe));

@@ -26,7 +26,8 @@ const FOLDER = fileURLToPath(new URL('fixtures/counter', import.meta.url));
 const ADD = { type: 'Add' };
 
 async function setUp() {
-  const [directory, clock] = [await emptyDirectory(), createVirtualClock()];
+  const directory = await emptyDirectory();
+  const clock = createVirtualClock();
   const network = createMemoryNetwork({ serialise: true });
   const fileOf = (node: string) => join(directory, `${node}.jsonl`);
   const start = async (node: string, options: object = {}): Promise<System> => {
@@ -51,7 +52,8 @@ async function setUp() {
 describe('a correct run is valid', () => {
   it.each([[['a', 'b']], [['b']]])('while another node observes, watches and asks; files of %j', async (nodes) => {
     const { clock, recorded, validate } = await setUp();
-    const [a, b] = [await recorded('a'), await recorded('b')];
+    const a = await recorded('a');
+    const b = await recorded('b');
     await b.spawn('counter', counter);
     const seen: unknown[] = [];
     a.at('b')
@@ -68,7 +70,8 @@ describe('a correct run is valid', () => {
   it('with membership and a topic', async () => {
     const { clock, recorded, validate } = await setUp();
     const membership = swim({ seeds: ['a'] });
-    const [a, b] = [await recorded('a', { membership }), await recorded('b', { membership })];
+    const a = await recorded('a', { membership });
+    const b = await recorded('b', { membership });
     for (const name of ['one', 'two']) {
       await b.spawn(name, counter);
       b.cluster?.topics.subscribeActor('news', `${name}@b`);
@@ -82,7 +85,8 @@ describe('a correct run is valid', () => {
   it('with injected duplicates and reordering, but not with a duplicate that no fault explains', async () => {
     const { clock, network, fileOf, recorded, validate } = await setUp();
     const transport = createFaultyTransport(network.transport(), { clock, seed: 1 });
-    const [a, b] = [await recorded('a', { transport }), await recorded('b')];
+    const a = await recorded('a', { transport });
+    const b = await recorded('b');
     await b.spawn('counter', counter);
     const links = [
       { kind: 'duplicate', chance: 0.5 } as const,
@@ -111,7 +115,8 @@ describe('a correct run is valid', () => {
 describe('recordTrace', () => {
   it('continues the file of a node that restarts, whoever has subscribed before', async () => {
     const { clock, start, record, recorded, validate } = await setUp();
-    const [a, storage] = [await recorded('a'), createMemoryStorage()];
+    const a = await recorded('a');
+    const storage = createMemoryStorage();
     for (const isWatched of [false, true]) {
       const b = await start('b', { storage });
       if (isWatched) b.trace$.subscribe();
@@ -145,7 +150,8 @@ describe('recordTrace', () => {
 
   it('may begin while an actor runs and has messages in its mailbox', async () => {
     const { clock, start, record, recorded, validate } = await setUp();
-    const [a, b] = [await recorded('a'), await start('b')];
+    const a = await recorded('a');
+    const b = await start('b');
     const actor = await b.spawn('counter', counter);
     actor.subscribe(({ context }) => context.count === 1 && queueMicrotask(() => void record(b)));
     for (let count = 0; count < 200; count++) a.send('counter@b', ADD);
@@ -191,7 +197,8 @@ it.each([
   ['encodeTrace', (record: TraceRecord) => encodeTrace(record), /TRACE_INCOMPLETE[\s\S]*recordTrace/],
 ])('a file with a plain header is judged by what it holds: %s', async (_, encode, verdict) => {
   const { clock, fileOf, start, validate } = await setUp();
-  const [b, lines] = [await start('b'), [JSON.stringify(traceHeader())]];
+  const b = await start('b');
+  const lines = [JSON.stringify(traceHeader())];
   b.trace$.subscribe((record) => lines.push(encode(record)));
   await b.spawn('counter', counter);
   b.send('counter@b', ADD);

@@ -55,7 +55,8 @@ async function lockModule(more = ''): Promise<string> {
 
 describe('with workers on a NATS server', () => {
   it('sim, mutants and check print and write the same as without workers', exhaustive, async (context) => {
-    const [url, directory] = [await server(context), await emptyDirectory()];
+    const url = await server(context);
+    const directory = await emptyDirectory();
     await worker(url, LOCK, LOCK_WRONG, '2pc');
     const save = join(directory, 'run.json');
     const seeds = ['--seeds', '1..9', '--seconds', '20', '--faults', 'delay', '--save', save, '--no-shrink'];
@@ -138,7 +139,8 @@ describe('with workers on a NATS server', () => {
     'a worker refuses a task with a module path, and exits if its protocol module changes on disk',
     exhaustive,
     async (context) => {
-      const [url, module] = [await server(context), await lockModule()];
+      const url = await server(context);
+      const module = await lockModule();
       const helper = await worker(url, module);
       const built = await builtCode();
       const protocol = built.protocolFingerprintOf({ name: 'lock', reference: { module } });

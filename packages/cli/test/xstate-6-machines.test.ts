@@ -214,7 +214,8 @@ export const specification = defineSpecification({ name: 'order', roles });`,
 
   it('synod replay refuses a machine that has moved to XState 6', async () => {
     const folder = app();
-    const [file, run] = [join(folder, 'five.ts'), join(folder, 'run.json')];
+    const file = join(folder, 'five.ts');
+    const run = join(folder, 'run.json');
     const properties = "[{ name: 'unpaid', kind: 'always', holds: ({ value }) => value !== 'paid' }]";
     const machine = `${MACHINE.replace('xstate6', 'xstate')}\nexport const order = createMachine(chart);`;
     writeFileSync(file, `${machine}\nexport const properties = ${properties};`);

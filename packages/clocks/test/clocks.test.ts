@@ -168,7 +168,8 @@ describe('hybrid logical clocks', () => {
 describe('version vectors', () => {
   it('keep concurrent versions and drop superseded ones', () => {
     const first = vectorTick({}, 'a');
-    const [left, right] = [vectorTick(first, 'a'), vectorTick(first, 'b')];
+    const left = vectorTick(first, 'a');
+    const right = vectorTick(first, 'b');
     const copies = [first, left, right, { ...left }].map((version, at) => ({ version, at }));
     const latest = latestVersions(copies, ({ version }) => version);
     expect(latest.map(({ at }) => at)).toEqual([1, 2]);

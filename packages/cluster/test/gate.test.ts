@@ -13,7 +13,9 @@ const envelope = (from: string, to: string, id: string): Envelope => ({
 
 /** A gate of n1 with a network that only records sent messages, and a clock that stands still. */
 async function gated() {
-  const [out, into, lost]: [string[], string[], string[]] = [[], [], []];
+  const out: string[] = [];
+  const into: string[] = [];
+  const lost: string[] = [];
   let events: TransportEvents | undefined;
   const transport: Transport = {
     start: async (_, given) => {

@@ -16,7 +16,9 @@ const info = { paused: false, group: null, pid: null, api: null, ended: null, se
 async function cluster(size: number, { down = [] as readonly string[], fails = [] as SynodError[] } = {}) {
   const directory = await emptyDirectory();
   const roster = new NodeRoster(directory, { cluster: 'kv', nodes: initialNodeNames(size), founders: [] });
-  const [up, log, told] = [new Set(roster.names), [] as string[], [] as string[]];
+  const up = new Set(roster.names);
+  const log = [] as string[];
+  const told = [] as string[];
   for (const node of down) up.delete(node);
   const reports = new NodeReports({ names: () => roster.names, tell: (text) => void told.push(text), led: () => {} });
   let members = { voters: roster.names, learners: [] as string[] };

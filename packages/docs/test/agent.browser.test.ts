@@ -69,7 +69,8 @@ describe.skipIf(lacksPostgres)('a run of the agent', () => {
   it('survives a kill in mid-stream with one charge, and costs a page at most five times its answer', async (context) => {
     const { balance, startServer } = await deploy(600_000);
     const server = await startServer();
-    const [ann, max] = [await visit(context, server.url, 'ann'), await visit(context, server.url, 'max')];
+    const ann = await visit(context, server.url, 'ann');
+    const max = await visit(context, server.url, 'max');
     const shownTexts = await recordElements(ann.page.locator('main'), '.answer');
     await ann.start('A letter');
     await expect.poll(ann.answer).toContain('\n20. ');

@@ -10,7 +10,8 @@ import { exampleOf } from '../src/reference/api-example.ts';
 import { namesByImport, withInstalledImports } from '../src/reference/api-names.ts';
 import { snippets } from '../src/snippets.ts';
 
-const [current, deprecated] = [namesByImport('public'), namesByImport('deprecated')];
+const current = namesByImport('public');
+const deprecated = namesByImport('deprecated');
 
 describe('the public API', () => {
   const all = snippets();

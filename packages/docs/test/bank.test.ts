@@ -244,7 +244,8 @@ async function pauseInTransfer(bank: Bank, pools: Pools, instance: string, outco
   const prefix = sample?.id.replace(/\d+$/, '') ?? expect.fail(`${instance} did not answer`);
   for (;;) {
     bank.signal(instance, 'SIGSTOP');
-    const [onA, onB] = [await preparedIds(pools.a, prefix), await preparedIds(pools.b, prefix)];
+    const onA = await preparedIds(pools.a, prefix);
+    const onB = await preparedIds(pools.b, prefix);
     for (const id of onA) {
       const { decision } = await recordOf(pools, id);
       if (outcome === 'commit' ? decision === 'commit' : decision === null && !onB.includes(id)) return id;

@@ -117,7 +117,8 @@ describe('the guide to Next.js', { tags: 'exhaustive' }, () => {
 
   it.skipIf(lacksPostgres)('serves the page from an instance with host: false', async (context) => {
     const database = `DATABASE_URL=${(await startPostgres()).url}`;
-    const [host, client] = [await startNext(database), await startNext(`${database} ROLE=client`)];
+    const host = await startNext(database);
+    const client = await startNext(`${database} ROLE=client`);
     const { page } = await open(context, client.url);
     for (const name of ['Create', 'Add', 'Pay']) await page.getByRole('button', { name }).click();
     await page.getByText('paid, items: 1').waitFor();

@@ -90,11 +90,13 @@ async function deploy(context: TestContext) {
   await outputOf(folder, 'vite build');
   const instances = await Promise.all(['a', 'b', 'c'].map((name) => startInstance(folder, url, name)));
   const addresses = instances.map(({ tap }) => tap.authority);
-  const [proxy, database] = [await startProxy(context, addresses), await openDatabase(url)];
+  const proxy = await startProxy(context, addresses);
+  const database = await openDatabase(url);
   await database.untilThreeOwners();
   const creation = { method: 'PUT', headers: { authorization: 'Bearer ann', 'idempotency-key': 'new' } };
   await eventually(async () => expect((await fetch(`${proxy}/api/orders/17`, creation)).status).toBe(201));
-  const [ann, max] = [await signIn(context, proxy, 'ann'), await signIn(context, proxy, 'max')];
+  const ann = await signIn(context, proxy, 'ann');
+  const max = await signIn(context, proxy, 'max');
   return { folder, instances, database, ann, max };
 }
 
@@ -226,7 +228,8 @@ it.skipIf(lacksPostgres)(
     const cents = 850 * tea + 1200 * cup + 3400 * pot;
     expect(await database.order()).toMatchObject({ states: ['refunded'], fields: { cents } });
 
-    const [toAnn, toMax] = [receivedBy(ann, folder), receivedBy(max, folder)];
+    const toAnn = receivedBy(ann, folder);
+    const toMax = receivedBy(max, folder);
     for (const card of Object.values(CARDS)) expect(toAnn).toContain(`"card":"${card}"`);
     for (const { text } of max.clicks) if (text) expect(toMax).toContain(`"note":"${text}"`);
     expect(toAnn).not.toMatch(/\bnote\b|confidential/);

@@ -29,7 +29,8 @@ async function failureOf(command: string, ...edits: readonly Edit[]): Promise<st
 }
 
 describe("the shop's check", () => {
-  const [ACCESS, ONCE] = ['Only a manager can refund', 'No card is charged twice'];
+  const ACCESS = 'Only a manager can refund';
+  const ONCE = 'No card is charged twice';
   const STOCK = 'Each item is in the stock or in the order';
   const keyPerRetry: Edit[] = [
     ['order.ts', 'context: { id, declines,', 'context: { failures, id, declines,'],

@@ -71,8 +71,10 @@ describe('synod new --app', () => {
   }, 900_000);
 
   it('packs a clone as npm does', async () => {
-    const [tarball, folder] = [await packTarball(), await emptyDirectory()];
-    const [gitignore, packed] = [join(folder, '.gitignore'), join(folder, 'synod.tgz')];
+    const tarball = await packTarball();
+    const folder = await emptyDirectory();
+    const gitignore = join(folder, '.gitignore');
+    const packed = join(folder, 'synod.tgz');
     expect(await synodJson('new', folder, '--app')).toMatchObject({
       folder,
       files: expect.arrayContaining([gitignore, packed]),
@@ -135,7 +137,8 @@ describe('the page "Deploy"', () => {
       return JSON.parse(await compose.type(`${at(port)} || ${at(port === 3001 ? 3002 : 3001)}`)).view;
     };
     for (const id of ids) await request(3001, id, '-X PUT');
-    let [rounds, isReplaced] = [0, false];
+    let rounds = 0;
+    let isReplaced = false;
     async function addTeas() {
       for (; !isReplaced; rounds++)
         for (const [at, id] of ids.entries())

@@ -22,7 +22,8 @@ async function start(
   inheritAsyncContext?: boolean,
 ) {
   const test = new TestInstances();
-  const [seen, elsewhere] = [[] as string[], new Set<unknown>()];
+  const seen = [] as string[];
+  const elsewhere = new Set<unknown>();
   const look = () => void elsewhere.add(scope.getStore()?.name);
   const actions = [assign(() => look() ?? {}), look];
   const actor = fromPromise<unknown, { label: string; parent: AnyActorRef }>(async ({ input, signal }) => {

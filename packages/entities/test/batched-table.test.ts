@@ -65,7 +65,8 @@ describe.each([
   });
 
   test('for all rows causes few calls, spares the lease, and ends with the outage', async () => {
-    let [isDown, calls] = [true, 0];
+    let isDown = true;
+    let calls = 0;
     const store = await failingFor(() => isDown && ++calls > 0, fault);
     const sendAll = () => numberedIds(500).map((id) => store[method](id));
     for (let round = 0; round < 5; round++)

@@ -43,7 +43,8 @@ test('lists and counts select by fields and times, and wake no entity', async ()
   await world.settle(first.get('0').send({ type: 'PASS' }));
   const passed = (await world.settle(first.list().next())).value || undefined;
   await world.settle(first.get('2').send({ type: 'PAY' }));
-  const [claims, time] = [await deploy({ fields }), new Date(Number(passed?.updatedAt) - 50)];
+  const claims = await deploy({ fields });
+  const time = new Date(Number(passed?.updatedAt) - 50);
   expect(await world.ids(claims.list({ where: { country: 'UK', due: null }, after: '0' }))).toEqual(['1']);
   expect(await world.ids(claims.list({ state: 'review', enteredBefore: time }))).toEqual(['0', '1']);
   expect(await world.ids(claims.list({ enteredBefore: time, updatedBefore: time }))).toEqual(['1']);
@@ -81,7 +82,8 @@ test('wrong conditions are refused, but a query of 0.3.0 may have further keys',
 
 test('a query reports the entities that lack a new field, until migrateAll has filled it', async () => {
   const { world, deploy } = await threeClaims({});
-  const [claims, query] = [await deploy({ fields }), { where: { country: 'UK' } }];
+  const claims = await deploy({ fields });
+  const query = { where: { country: 'UK' } };
   await expect(world.ids(claims.list(query))).rejects.toThrow('migrateAll');
   await world.settle(claims.get('0').send({ type: 'PASS' }));
   expect(await world.ids(claims.list(query))).toEqual(['0']);
@@ -95,7 +97,8 @@ test('a query reports the entities that lack a new field, until migrateAll has f
 
 test('a served list does not wait for the count of entities that lack its field, but fails if it is misspelt', async () => {
   const { world, deploy } = await threeClaims({ store: localStore() });
-  let [counting, release] = [Promise.resolve(), () => {}];
+  let counting = Promise.resolve();
+  let release = () => {};
   const store: EntityStore = {
     ...localStore(),
     async open(options) {

@@ -16,7 +16,8 @@ const lamp = createMachine({
 /** Opens two hosts, and follows them from one of them or from a client. */
 async function follow(role = 'host') {
   const world = new TestInstances();
-  const [a, b] = [await world.open('a', lamp), await world.open('b', lamp)];
+  const a = await world.open('a', lamp);
+  const b = await world.open('b', lamp);
   const follower: Pick<Entities, 'name'> = role === 'host' ? a : await world.open('c', lamp, { host: false });
   const seen: string[] = [];
   partsOfEntities.get(follower)?.changes.follow(({ changes, isComplete }) => {

@@ -45,7 +45,8 @@ it.each([
 ] as const)('an entity whose %s ends each process after %i ms is parked, and its neighbours run', async (cause, ms) => {
   const test = new TestInstances();
   const running = new Set<string>();
-  let [isDead, isRepaired] = [false, false];
+  let isDead = false;
+  let isRepaired = false;
   const die = () => {
     isDead = true;
     test.storeFault = () => 'hangs';
@@ -131,7 +132,8 @@ it('a backlog of messages does not lengthen the watch of their receiver', async 
 });
 
 it('a callback that throws during a restore is started again', async () => {
-  const [test, listen] = [new TestInstances(), vi.fn()];
+  const test = new TestInstances();
+  const listen = vi.fn();
   const machine = job(fromCallback(listen));
   await test.settle((await test.open('a', machine)).get('1').create({ id: '1', ms: 1 }));
   await test.clock.advance(100);

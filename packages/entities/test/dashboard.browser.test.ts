@@ -12,7 +12,8 @@ const open = useBrowser();
 it('the dashboard explains each stuck order, and resumes those with one error', {
   tags: 'exhaustive',
 }, async (context) => {
-  const [{ system, orders }, inspector] = [await openStuckOrders(21), await startInspector()];
+  const { system, orders } = await openStuckOrders(21);
+  const inspector = await startInspector();
   const { publishUrl: url, publisherToken: token } = inspector;
   const entities = { history: true, actions: true };
   const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$, entities });

@@ -16,7 +16,8 @@ it('an event that times out before it has left for its owner is never applied', 
         machine: journalMachine,
         store: { open: async () => table },
       });
-    const [a] = [await open('a'), await open('b')];
+    const a = await open('a');
+    await open('b');
     await world.sleep(10_000);
     const journals = [...'abcdefgh'].map((id) => a.get(id));
     await Promise.all(journals.map((journal) => journal.create()));

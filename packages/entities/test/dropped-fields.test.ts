@@ -27,7 +27,9 @@ const recoverFrom = (version: number): Migration => ({ recover: (old, dropped) =
 
 /** An app whose entity "ann" has a context. Each deployment starts a new system on the same storage. */
 async function stored(context: object, common: Partial<EntitiesOptions> = {}) {
-  const [clock, logs, rows] = [createVirtualClock(), [] as string[], new Map<string, Uint8Array | null>()];
+  const clock = createVirtualClock();
+  const logs = [] as string[];
+  const rows = new Map<string, Uint8Array | null>();
   const store: EntityStore = {
     ...localStore(),
     async open(options) {
@@ -107,7 +109,8 @@ describe('a field that a migration drops without saying so', () => {
 
   it('survives an export and an import', async () => {
     const { app, deploy, start } = await stored({ credit: 42 });
-    const [{ system, kind }, file] = [await deploy(wipe), join(newDirectory(), 'export.jsonl')];
+    const { system, kind } = await deploy(wipe);
+    const file = join(newDirectory(), 'export.jsonl');
     await kind.migrateAll();
     await exportEntities({ system, to: file });
     app.storage = createMemoryStorage();

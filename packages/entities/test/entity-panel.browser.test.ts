@@ -28,7 +28,8 @@ const order = createMachine(
 it('an operator reads a history, follows a message to a parked entity, and resumes it', {
   tags: 'exhaustive',
 }, async (context) => {
-  const [test, inspector] = [new TestInstances(), await startInspector()];
+  const test = new TestInstances();
+  const inspector = await startInspector();
   onTestFinished(() => inspector.stop());
   let isDown = true;
   const count = fromPromise(async () => (isDown ? Promise.reject(new Error(MARKUP)) : 1));

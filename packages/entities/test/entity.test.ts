@@ -225,7 +225,8 @@ it('takes its types from the machine', () => {
 });
 
 it('an evicted entity takes no step when it is reloaded', async () => {
-  const [test, actions] = [new TestInstances(), vi.fn()];
+  const test = new TestInstances();
+  const actions = vi.fn();
   const machine = createMachine({
     id: 'parent',
     invoke: { src: fromTransition((state) => state, 0), onSnapshot: { actions } },

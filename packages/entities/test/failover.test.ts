@@ -14,7 +14,8 @@ const notesOf = async (test: TestInstances, journal: Entity<typeof journalMachin
 it('an instance that joins gets shards, and one that shuts down hands over without a failed request', async () => {
   const test = new TestInstances();
   const a = await test.open('a', journalMachine);
-  let [isDone, longestMs] = [false, 0];
+  let isDone = false;
+  let longestMs = 0;
   const write = async (id: string) => {
     await a.get(id).create();
     for (let count = 1; !isDone; count++) {
@@ -74,7 +75,9 @@ it('requests and watches outlast the death of a node of the replicated store', a
   const test = new TestInstances();
   const open = (node: string) =>
     test.open(node, journalMachine, { store: undefined, peers: ['a', 'b', 'c'].filter((peer) => peer !== node) });
-  const [a, , c] = [await open('a'), await open('b'), await open('c')];
+  const a = await open('a');
+  await open('b');
+  const c = await open('c');
   await test.until(() => c.status().shards > 0);
   await test.settle(Promise.all(IDS.map((id) => a.get(id).create())));
   const noted = Promise.all(IDS.map((id) => a.get(id).waitFor(({ context }) => context.notes.length > 0)));

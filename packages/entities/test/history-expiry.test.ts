@@ -19,7 +19,8 @@ test.each([
   const { t, entity } = await start({ email: 'old@example.com', text: 'x'.repeat(2_000) }, OPTIONS);
   await t.settle(Promise.all([entity.send(set({ email: 'new' })), entity.send({ type })]));
   await t.clock.advance(2 * MINUTE);
-  const [records, before] = [await historyOf(t, entity), await storedRow(t)];
+  const records = await historyOf(t, entity);
+  const before = await storedRow(t);
   expect(records[0]?.kind).toBe('created');
   await t.clock.advance(2 * MINUTE);
   const { sequence, at, context } = records.at(-1) ?? {};
@@ -35,7 +36,8 @@ test('many records expire in few commits, and a reader that is overtaken goes on
   await t.settle(Promise.all(range(1_100).map((n) => entity.send(set({ n })))));
   await t.clock.advance(MINUTE);
   await t.settle(entity.send(set({ isYoung: true })));
-  const [reader, commits] = [entity.history(), t.commits];
+  const reader = entity.history();
+  const commits = t.commits;
   await t.settle(reader.next());
   await t.clock.advance(1.5 * MINUTE);
   expect(t.commits - commits).toBe(2);

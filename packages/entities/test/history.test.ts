@@ -134,7 +134,8 @@ test('the largest events and contexts fit into commits of 2 MiB', async () => {
   const blobs = range(3).map(() => new Uint8Array(randomBytes(990_000)));
   const { t, claims, entity } = await start();
   const table = t.tables.get('claim') as EntityTable;
-  const [commit, sizes] = [table.commit.bind(table), [] as number[]];
+  const commit = table.commit.bind(table);
+  const sizes = [] as number[];
   table.commit = (writes) => {
     const parts = writes.flatMap(({ data, history }) => [
       data,

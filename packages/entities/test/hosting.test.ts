@@ -21,7 +21,8 @@ async function open(config: (say: (text: string) => () => void) => object, idleM
   // The trace computes the remaining delay of a timer with `Date.now`.
   vi.spyOn(Date, 'now').mockImplementation(() => Math.floor(test.clock.now()));
   // The answers have their own list, because their order among the other lines depends on microtasks.
-  const [lines, answers] = [[] as string[], [] as string[]];
+  const lines = [] as string[];
+  const answers = [] as string[];
   const say = (text: string) => () => void lines.push(text);
   await test.start('a', { log: ({ code, text }) => lines.push(`log ${code}: ${text}`) });
   const system = test.nodes.system('a');
@@ -46,7 +47,8 @@ async function open(config: (say: (text: string) => () => void) => object, idleM
     },
     /** Collects the entity's trace records without their clocks and charts. Message ids are numbered from 0. */
     trace() {
-      const [records, ids] = [[] as string[], new Set<unknown>()];
+      const records = [] as string[];
+      const ids = new Set<unknown>();
       system.trace$.subscribe((record) => {
         const { v, seq, node, at, clock, chart, receivedAt, id, ...rest } = record as unknown as Record<
           string,
@@ -326,7 +328,8 @@ it('a refusal does not wait for the undo of the next event', async () => {
 
 it('an overdue timer that sends a message does not fail during a slow start of its instance', async () => {
   const test = new TestInstances();
-  let [updates, tries] = [0, 0];
+  let updates = 0;
+  let tries = 0;
   const idle = { after: { 1000: { guard: () => ++tries > 0, actions: sendToEntity('job', '1', { type: 'HELLO' }) } } };
   const machine = createMachine({ id: 'job', initial: 'idle', states: { idle } });
   await test.settle((await test.open('a', machine)).get('1').create());

@@ -15,7 +15,8 @@ const ID = '<b>ann</b>@example.com/17 ü';
 it('a read-only page lists entities, and follows one through eviction and a move', {
   tags: 'exhaustive',
 }, async (context) => {
-  const [test, inspector] = [new TestInstances(), await startInspector()];
+  const test = new TestInstances();
+  const inspector = await startInspector();
   onTestFinished(() => inspector.stop());
   const publish = (node: string, entities = true) => {
     const { trace$ } = test.nodes.system(node);

@@ -95,7 +95,8 @@ export class TestInstances extends VirtualTime {
       const methods = (['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const).map((method) => [
         method,
         async (...values: [never]) => {
-          const [fault, call] = [this.storeFault(node, method), () => table[method]?.(...values)];
+          const fault = this.storeFault(node, method);
+          const call = () => table[method]?.(...values);
           if (method === 'commit') this.commits++;
           await (fault === 'hangs' ? new Promise(() => {}) : this.sleep(1));
           if (fault === 'slow') return this.sleep(300).then(async () => call());

@@ -173,7 +173,8 @@ describe('keptMessages', () => {
       onTestFinished(() => system.shutdown());
       return system;
     };
-    const [source, target] = [await start('source'), await start('target')];
+    const source = await start('source');
+    const target = await start('target');
     const options = { name: 'payer', machine: payerOf([]), shards: 2 };
     await entities({ system: source, name: 'account', machine: account, shards: 2 });
     const payers = await entities({ system: source, ...options });
@@ -195,7 +196,8 @@ describe('keptMessages', () => {
 });
 
 describe('a rejected message', () => {
-  const [NOT_TAKEN, MISSING] = ['EVENT_NOT_TAKEN', 'ENTITY_NOT_FOUND'];
+  const NOT_TAKEN = 'EVENT_NOT_TAKEN';
+  const MISSING = 'ENTITY_NOT_FOUND';
 
   it.each<[string, string[], object, string[], string[]]>([
     ['a guard refuses it', BOTH, {}, [`entity.notTaken ${NOT_TAKEN}`], []],

@@ -30,7 +30,8 @@ function writer() {
 }
 
 async function start() {
-  const [world, { machine, call }] = [new TestInstances(), writer()];
+  const world = new TestInstances();
+  const { machine, call } = writer();
   const runs = await world.open('a', machine);
   for (const id of ['1', '2']) await world.settle(runs.get(id).create());
   call(0).append('one');
@@ -67,7 +68,8 @@ it('the text is kept although the write of the step fails at first', async () =>
 });
 
 it('a child machine keeps the text of its promise', async () => {
-  const [world, { machine: src, call }] = [new TestInstances(), writer()];
+  const world = new TestInstances();
+  const { machine: src, call } = writer();
   const texts: string[] = [];
   const onSnapshot = {
     actions: ({ event }: { event: object }) => void texts.push(Object(event).snapshot.context.text),

@@ -192,7 +192,8 @@ it('a kept result precedes the event that a callback sends as it starts', async 
 
 describe('the output of another promise', () => {
   const start = async (mailMs: number, options = {}) => {
-    const [charge, mail] = [counter(), vi.fn(() => test.sleep(mailMs).then(() => 'sent'))];
+    const charge = counter();
+    const mail = vi.fn(() => test.sleep(mailMs).then(() => 'sent'));
     const of = (bug?: Bug) => parallelOf({ mail: stepOf('mail', mail), charge: stepOf('charge', charge, bug) });
     await park(of('assignment'), options);
     return async () => {

@@ -43,7 +43,8 @@ it('lists a resent message with its version until it is delivered', async () => 
 });
 
 it('lists all that is needed to send a message without a version by hand', async () => {
-  const [world, sending] = [new TestInstances(), { input: { owner: 'ann' } }];
+  const world = new TestInstances();
+  const sending = { input: { owner: 'ann' } };
   const old = await newBank(sending, world);
   await world.settle(old.payers.get('p').create().then(old.payers.close));
   const { payers, open, list } = await newBank(sending, world);
@@ -124,7 +125,8 @@ it('stores the version of a receiver that opens after the step, while the messag
 it('creates no entity while the kind of its receiver is opening', async () => {
   const world = new TestInstances();
   await world.start('n1');
-  const [system, store] = [world.nodes.system('n1'), localStore()];
+  const system = world.nodes.system('n1');
+  const store = localStore();
   const machine = createMachine({ entry: sendToEntity('account', 'a', CREDIT) });
   const payers = await entities({ system, store, name: 'payer', machine });
   const slow: typeof store = { open: (table) => world.sleep(3_000).then(() => store.open(table)) };

@@ -31,7 +31,8 @@ class WithStandby extends TestInstances {
   async addTable(name: string, schema: string): Promise<void> {
     const open = async () =>
       localStore().open({ system: await createSystem({ node: 'db', clock: this.clock }), name, shards: 16 });
-    const [primary, standby] = [await open(), await open()];
+    const primary = await open();
+    const standby = await open();
     const epoch = () => `${schema} ${this.isPromoted}`;
     const current = () => {
       if (this.blocked === name) throw new Error('connection lost');

@@ -30,7 +30,8 @@ async function put(orders: Entities, places: Record<string, string>): Promise<vo
 }
 
 async function read(orders: Entities, query: EntityListQuery) {
-  const [list, rows] = [orders.list(query), []] as [ReturnType<Entities['list']>, ListedEntity[]];
+  const list = orders.list(query) as ReturnType<Entities['list']>;
+  const rows: ListedEntity[] = [];
   for await (const row of list) rows.push(row);
   return { rows, ids: rows.map(({ id }) => id), incomplete: list.incomplete };
 }

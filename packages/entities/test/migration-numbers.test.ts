@@ -9,7 +9,8 @@ const toAmount = (item: { prise: number }) => ({ amount: item.prise });
 
 /** Stores an entity and an actor with a context. Returns a function that restarts with migrations. */
 async function stored(context: object) {
-  const [storage, logs] = [createMemoryStorage(), [] as string[]];
+  const storage = createMemoryStorage();
+  const logs = [] as string[];
   const machine = createMachine({ context: () => context, on: { TOUCH: {} } });
   let stop = async () => {};
   onTestFinished(() => stop());

@@ -17,7 +17,8 @@ const chart = (context: object, ms = 600_000) =>
       paid: { type: 'final' },
     },
   });
-const [first, second] = [chart({ euros: 9 }), chart({ cents: 0, tags: [] }, 30_000)];
+const first = chart({ euros: 9 });
+const second = chart({ cents: 0, tags: [] }, 30_000);
 const toCents = ({ euros }: { euros: number }) => ({ cents: 100 * euros });
 const upgrade = { version: 2, migrate: { 1: { context: toCents, delays: { 600000: 30_000 } } } };
 const broken = { version: 2, migrate: { 1: { context: () => JSON.parse('planted') } } };
@@ -54,7 +55,8 @@ it('a read shows a new field of the context without a new version', async () => 
 it('migrateAll stores all entities with their new timers, reports progress, and keeps none in memory', async () => {
   const ids = range(150).map(String);
   const { test, deploy } = await stored(...ids, 'LISTEN', 'PAY');
-  const [carts, onProgress] = [await deploy(second, upgrade), vi.fn()];
+  const carts = await deploy(second, upgrade);
+  const onProgress = vi.fn();
   await expect(test.settle(carts.migrateAll({ signal: AbortSignal.abort('stop') }))).rejects.toBe('stop');
   expect(await test.settle(carts.migrateAll({ onProgress }))).toEqual({ checked: 152, migrated: 152, failed: 0 });
   expect([onProgress.mock.calls.map(([{ checked }]) => checked), carts.status().active]).toEqual([[100, 152], 1]);
@@ -65,7 +67,8 @@ it('migrateAll stores all entities with their new timers, reports progress, and 
 
 it('migrateAll fails if onProgress rejects', async () => {
   const { test, deploy } = await stored('PAY');
-  const [carts, onProgress] = [await deploy(second, upgrade), () => Promise.reject('no display')];
+  const carts = await deploy(second, upgrade);
+  const onProgress = () => Promise.reject('no display');
   await expect(test.settle(carts.migrateAll({ onProgress }))).rejects.toBe('no display');
 });
 

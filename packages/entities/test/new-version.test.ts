@@ -12,7 +12,8 @@ type AnySums = { context: Record<string, number> };
 const chart = (config: object, actors = {}): AnyStateMachine =>
   createMachine({ id: 'account', context: { amount: 5 }, ...config }, { actors });
 const times = (factor: number) => (old: Sum) => Object.assign(old, { amount: old.amount * factor });
-const [cents, back] = [times(100), times(0.01)];
+const cents = times(100);
+const back = times(0.01);
 
 async function stored(first: AnyStateMachine) {
   const test = new TestInstances();

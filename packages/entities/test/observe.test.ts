@@ -16,7 +16,8 @@ async function samplesOf(observer: EntitiesObserver): Promise<Record<string, num
 
 it('counts requests, commits and undelivered messages by name, until it is stopped', async () => {
   const test = new TestInstances();
-  const [orders, journals] = [await test.open('a', orderMachine), await test.open('a', journalMachine)];
+  const orders = await test.open('a', orderMachine);
+  const journals = await test.open('a', journalMachine);
   const observer = observeEntities(orders, journals);
   await test.until(() => orders.status().shards === 16);
   await test.settle(Promise.all(['1', '2'].map((id) => orders.get(id).create({ items: [] }))));
@@ -83,7 +84,8 @@ it("a caller's trace includes the commit, whether the owner is local or remote",
     for (const api of [trace, context, propagation]) api.disable();
   });
   const test = new TestInstances();
-  const [a, b] = [await test.open('a', orderMachine), await test.open('b', orderMachine)];
+  const a = await test.open('a', orderMachine);
+  const b = await test.open('b', orderMachine);
   for (const each of [a, b]) observeEntities(each);
   await test.clock.advance(10_000);
   await test.settle(a.get('private').create({ items: [] }));

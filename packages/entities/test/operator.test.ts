@@ -22,7 +22,8 @@ it.for(['step', 'new owner'])(
     const add = () => instances.settle(counters.get('1').send({ type: 'ADD' }));
     const table = instances.tables.get('counter') as EntityTable;
     const refusals: number[] = [];
-    let [arrive, proceed] = [ignore, ignore];
+    let arrive = ignore;
+    let proceed = ignore;
     const arrived = new Promise<void>((resolve) => {
       arrive = resolve;
     });

@@ -7,11 +7,9 @@ import { callerOf, sendToEntity, withCaller } from '../src/index.ts';
 import { range, TestInstances } from './instances.ts';
 
 const APPROVE = { type: 'APPROVE' };
-const [TAKEN, UNHANDLED, REFUSED] = [
-  { taken: true },
-  { taken: false, guards: [] },
-  { taken: false, guards: ['isManager'] },
-];
+const TAKEN = { taken: true };
+const UNHANDLED = { taken: false, guards: [] };
+const REFUSED = { taken: false, guards: ['isManager'] };
 
 const claim = setup({
   guards: { isManager: ({ event }) => callerOf(event) === 'manager', isOpen: () => true },

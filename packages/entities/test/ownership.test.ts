@@ -65,7 +65,8 @@ class Deployment {
 
 async function pair() {
   const deployment = new Deployment();
-  const [a, b] = [await deployment.start('a'), await deployment.start('b')];
+  const a = await deployment.start('a');
+  const b = await deployment.start('b');
   await deployment.clock.advance(2_500);
   return { deployment, clock: deployment.clock, a, b };
 }
@@ -123,7 +124,8 @@ describe('hand-over', () => {
 
   it('gives shards to an older version only when no newer one is left', async () => {
     const deployment = new Deployment();
-    const [a, b] = [await deployment.start('a', { version: 2 }), await deployment.start('b')];
+    const a = await deployment.start('a', { version: 2 });
+    const b = await deployment.start('b');
     await deployment.clock.advance(3_000);
     expect(b.tokens.size).toBe(0);
     await deployment.within(1_100, a.ownership.handOver());

@@ -17,7 +17,8 @@ function follow({ progress$ }: Pick<Entity, 'progress$'>) {
 
 /** One run on the host "a", and a subscriber on another instance. */
 async function start(options = {}) {
-  const [world, made] = [new TestInstances(), reportingRuns()];
+  const world = new TestInstances();
+  const made = reportingRuns();
   const host = await world.open('a', made.machine, options);
   const run = (await world.open('web', made.machine, { host: false })).get('1');
   await world.settle(run.create());
@@ -29,7 +30,8 @@ async function start(options = {}) {
 
 it('reports arrive as increments, cause no write, and reach a late subscriber', async () => {
   const { world, run, call, latest, all } = await start({ historyMs: 60_000 });
-  const [{ commits }, item] = [world, { line: 1 }];
+  const { commits } = world;
+  const item = { line: 1 };
   expect(all).toEqual([{}]);
   call().append('one ');
   call().push(item);

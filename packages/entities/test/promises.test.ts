@@ -203,7 +203,8 @@ describe('a stored promise', () => {
   });
 
   it('does not start after its deadline under `persist`', async () => {
-    const [charge, clock] = [vi.fn(never), createVirtualClock()];
+    const charge = vi.fn(never);
+    const clock = createVirtualClock();
     const codes: string[] = [];
     const system = await createSystem({
       node: 'a',
@@ -254,7 +255,9 @@ describe('a stored promise', () => {
 
   it('waits until the app has opened its other kinds', async () => {
     await test.start('a');
-    const [system, store, charge] = [test.nodes.system('a'), localStore(), vi.fn(never)];
+    const system = test.nodes.system('a');
+    const store = localStore();
+    const charge = vi.fn(never);
     const options = { system, store, name: 'order', machine: orderWith(charge), handOverMs: 0 };
     const before = await entities(options);
     await before.get('1').create();

@@ -70,7 +70,9 @@ describe('an instance that others cannot reach', () => {
 
 it('requests go around a cut link, and no shard moves', async () => {
   const world = new JournalInstances();
-  const [a, b, c] = [await world.join('a'), await world.join('b'), await world.join('c')];
+  const a = await world.join('a');
+  const b = await world.join('b');
+  const c = await world.join('c');
   const before = ownersSeenBy(a);
   world.deliveries = dropping(/b>c|c>b/);
   for (const journals of [b, c]) await world.noteAll(journals);
@@ -82,7 +84,8 @@ it('requests go around a cut link, and no shard moves', async () => {
 
 it('nobody gives way to an instance that has crashed', async () => {
   const world = new JournalInstances();
-  const [, b] = [await world.join('a', { leaseMs: 30_000 }), await world.join('b')];
+  await world.join('a', { leaseMs: 30_000 });
+  const b = await world.join('b');
   const before = ownersSeenBy(b);
   await world.kill('a');
   await world.clock.advance(29_000);
@@ -101,7 +104,8 @@ it('two processes with one node name are reported, and the first serves', async 
 
 it.each(['refused', 'hangs'] as const)('an instance gives up its shards while its loads fail: %s', async (fault) => {
   const world = new JournalInstances();
-  const [a, b] = [await world.join('a'), await world.join('b')];
+  const a = await world.join('a');
+  const b = await world.join('b');
   const shares = shardCounts(a, b);
   world.storeFault = (node, method) => (node === 'a' && method === 'load' ? fault : undefined);
   await world.noteAll(b);

@@ -26,7 +26,9 @@ const load = async (code: string, options?: Partial<EntitiesOptions>) =>
   entities({ system: await start(), name: 'note', machine: machineOf(code), ...options });
 
 it('keeps one system for each name, until it stops or fails to start', async () => {
-  const [failed, first, second] = [start({ seed: -1 }), start(), start()];
+  const failed = start({ seed: -1 });
+  const first = start();
+  const second = start();
   await expect(failed).rejects.toThrow('seed');
   const system = await first;
   expect(await second).toBe(system);
@@ -71,7 +73,8 @@ it('resumes an entity that did not fit an earlier load, but none that has failed
   const loadWith = (initial: string) =>
     load('a', { machine: createMachine({ initial, states: { [initial]: { on: { BREAK: 'broken' } }, broken } }) });
   const notes = await loadWith('open');
-  const [note, failed] = [notes.get('1'), notes.get('2')];
+  const note = notes.get('1');
+  const failed = notes.get('2');
   await Promise.all([note.create(), failed.create()]);
   await failed.send({ type: 'BREAK' });
   await clock.advance(60_000);
@@ -89,9 +92,11 @@ it('resumes an entity that did not fit an earlier load, but none that has failed
 it('keeps watchers, metrics and messages working, and emits each event once', async () => {
   const first = await load('a');
   const sender = (await load('x', { name: 'sender' })).get('1');
-  const [note, observer] = [first.get('1'), observeEntities(first)];
+  const note = first.get('1');
+  const observer = observeEntities(first);
   await Promise.all([note.create(), sender.create()]);
-  const [seen, emitted]: [string[], string[]] = [[], []];
+  const seen: string[] = [];
+  const emitted: string[] = [];
   const watching = note.snapshots$.forEach(({ context }) => void seen.push(context.text));
   const waiting = note.waitFor(({ context }) => context.text === 'bb');
   first.emitted$.subscribe(({ event }) => emitted.push(`first ${event.type}`));
@@ -109,7 +114,8 @@ it('keeps watchers, metrics and messages working, and emits each event once', as
 });
 
 it('finishes a running promise that calls its own kind, without running it again', async () => {
-  let [runs, proceed] = [0, () => {}];
+  let runs = 0;
+  let proceed = () => {};
   const gate = new Promise<void>((resolve) => (proceed = resolve));
   const src = fromPromise(async (): Promise<void> => {
     runs++;
@@ -138,7 +144,8 @@ it('names this process if it already has the port or the entities', async () => 
 
 it('lists kept messages during a reload', async () => {
   const { keptMessages } = await load('a');
-  const [reloaded, firsts] = [load('b'), [] as Promise<{ done?: boolean }>[]];
+  const reloaded = load('b');
+  const firsts = [] as Promise<{ done?: boolean }>[];
   for (const _ of range(100)) await firsts.push(keptMessages.list().next());
   await reloaded;
   expect((await Promise.all(firsts)).every(({ done }) => done)).toBe(true);

@@ -86,7 +86,8 @@ it('the batches of a turn share a message, and a slow entity does not delay the 
 describe('a request of a newer version', () => {
   it('moves only its own shard to that version, which keeps it', async () => {
     const world = new JournalInstances();
-    const [a, b] = [await world.join('a'), await world.join('b', { version: 2 })];
+    const a = await world.join('a');
+    const b = await world.join('b', { version: 2 });
     const [share = 0] = shardCounts(a);
     expect(share).toBeGreaterThan(1);
     for (const id of world.journalIds)
@@ -98,7 +99,8 @@ describe('a request of a newer version', () => {
 
   it('fails definitely if that version does not run', async () => {
     const world = new JournalInstances();
-    const [a, client] = [await world.join('a'), await world.join('script', { version: 2, host: false })];
+    const a = await world.join('a');
+    const client = await world.join('script', { version: 2, host: false });
     const before = ownersSeenBy(a);
     await expect(world.settle(client.get('1').create(undefined, { timeoutMs: 1_000 }))).rejects.toMatchObject({
       definite: true,

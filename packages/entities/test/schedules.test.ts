@@ -9,12 +9,15 @@ import { type AnyStateMachine, assign, createMachine, type EventObject, fromProm
 import { entities } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 
-const [HOUR, DAY] = [3_600_000, 86_400_000];
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const START = Date.UTC(2027, 2, 1);
 
 /** Each deployment is a new system on the same storage. */
 function startApp() {
-  const [clock, storage, logs] = [createVirtualClock(START), createMemoryStorage(), [] as LogEntry[]];
+  const clock = createVirtualClock(START);
+  const storage = createMemoryStorage();
+  const logs = [] as LogEntry[];
   let system: System | undefined;
   const stop = async () => system?.shutdown();
   onTestFinished(stop);
@@ -90,7 +93,8 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
   const expected = (all: number[], some: number[]) => (catchUp ? [all, []] : [some, ['SCHEDULE_SKIPPED']]);
 
   it('after downtime, also if that comes again while it catches up', async () => {
-    const [app, job] = [startApp(), jobOf(catchUp, { runMs: HOUR })];
+    const app = startApp();
+    const job = jobOf(catchUp, { runMs: HOUR });
     await (await app.deploy(job)).get('1').create();
     await app.deploy(job, 3 * DAY);
     await app.clock.advance(HOUR / 2);
@@ -112,7 +116,8 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
     ['reentered', { target: 'waiting', reenter: true }],
   ])('after another timer has %s its state before its first time', async (_, remind) => {
     const delays = { remind: () => (Date.now() === START ? HOUR : 100 * DAY) };
-    const [app, job] = [startApp(), jobOf(catchUp, { after: { remind }, delays })];
+    const app = startApp();
+    const job = jobOf(catchUp, { after: { remind }, delays });
     await (await app.deploy(job)).get('1').create();
     const jobs = await app.deploy(job, 5 * HOUR);
     await app.clock.advance(DAY);
@@ -132,10 +137,8 @@ describe.each([true, false])('a schedule with catchUp: %s', (catchUp) => {
   });
 
   it('in a child of a persisted actor', async () => {
-    const [app, parent] = [
-      startApp(),
-      chart({ invoke: { id: 'job', src: 'job' } }, { actors: { job: jobOf(catchUp) } }),
-    ];
+    const app = startApp();
+    const parent = chart({ invoke: { id: 'job', src: 'job' } }, { actors: { job: jobOf(catchUp) } });
     await (await app.restart()).spawn('parent', parent, { persist: true });
     await app.clock.advance(3 * HOUR + 500);
     const actor = await (await app.restart(2 * DAY + HOUR)).spawn('parent', parent, { persist: true });
@@ -222,7 +225,8 @@ describe('a promise whose state an overdue timer leaves', () => {
     [0, ['charge'], []],
     [5 * HOUR, [], ['ENTITY_PROMISE_ABANDONED']],
   ])('is logged by an entity (%i ms of downtime)', async (downMs, expected, codes) => {
-    const [app, charges] = [startApp(), []];
+    const app = startApp();
+    const charges: unknown[] = [];
     await (await app.deploy(contractOf(charges))).get('1').create();
     await app.deploy(contractOf(charges), downMs);
     await app.clock.advance(DAY);
@@ -230,7 +234,8 @@ describe('a promise whose state an overdue timer leaves', () => {
   });
 
   it('is logged by a persisted actor', async () => {
-    const [app, charges] = [startApp(), []];
+    const app = startApp();
+    const charges: unknown[] = [];
     await (await app.restart()).spawn('job', contractOf(charges), { persist: true });
     await (await app.restart(5 * HOUR)).spawn('job', contractOf(charges), { persist: true });
     await app.clock.advance(DAY);
@@ -239,7 +244,8 @@ describe('a promise whose state an overdue timer leaves', () => {
 });
 
 it('an expression from the context with ? as its month is logged', async () => {
-  const [app, delays] = [startApp(), { nightly: cron(() => '0 3 * * ? *', { timeZone: 'UTC' }) }];
+  const app = startApp();
+  const delays = { nightly: cron(() => '0 3 * * ? *', { timeZone: 'UTC' }) };
   await (await app.deploy(jobOf(false, { delays }))).get('1').create();
   expect(app.codes()).toEqual(['SCHEDULE_AMBIGUOUS']);
 });
@@ -255,7 +261,8 @@ it('a metric shows how late timers are', async () => {
 });
 
 it.each([true, false])('checkUpgrade compares the steps of a schedule with catchUp: %s', async (catchUp) => {
-  const [app, job] = [startApp(), jobOf(catchUp)];
+  const app = startApp();
+  const job = jobOf(catchUp);
   const jobs = await app.deploy(job, 0, { historyMs: 30 * DAY });
   await jobs.get('1').create();
   await app.clock.advance(2 * DAY);

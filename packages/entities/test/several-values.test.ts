@@ -103,7 +103,8 @@ describe.each([
 describe.skipIf(lacksPostgres)('PostgreSQL', () => {
   it('lists and counts by several values, and reads one page of the index for each', async () => {
     const { url } = await startPostgres();
-    const [pool, admin] = [postgresPool(url), postgresPool(url)];
+    const pool = postgresPool(url);
+    const admin = postgresPool(url);
     const statements: string[] = [];
     pool.on('connect', (client) => {
       const query = client.query.bind(client) as (...values: unknown[]) => unknown;
@@ -132,7 +133,8 @@ describe.skipIf(lacksPostgres)('PostgreSQL', () => {
 });
 
 it('an entity counts once for the old and the new name of its state', async () => {
-  const [world, store] = [new TestInstances(), localStore()];
+  const world = new TestInstances();
+  const store = localStore();
   const machineIn = (initial: string) => createMachine({ id: 'job', initial, states: { [initial]: {} } });
   await world.settle((await world.open('a', machineIn('open'), { store })).get('1').create());
   await world.shutdown('a');

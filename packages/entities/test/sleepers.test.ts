@@ -8,7 +8,8 @@ import { observeEntities } from '../src/observe/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
 
-const [MINUTE, HOUR] = [60_000, 3_600_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
 
 const subscription = (active: object, name = 'active', actors = {}): AnyStateMachine =>
   createMachine(

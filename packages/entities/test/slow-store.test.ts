@@ -37,7 +37,8 @@ class SlowInstance extends VirtualTime {
         ...options,
         system: await createSystem({ node: 'db', clock: this.clock }),
       });
-      const [load, commit] = [table.load.bind(table), table.commit.bind(table)];
+      const load = table.load.bind(table);
+      const commit = table.commit.bind(table);
       table.load = (ids) => this.sleep(this.delayMs.load).then(() => load(ids));
       table.commit = (writes) => this.sleep(this.delayMs.commit).then(() => commit(writes));
       return table;
@@ -139,7 +140,8 @@ describe('during slow commits', () => {
   });
 
   it('a shutdown stores each event that a callback has sent', async () => {
-    let [sent, stored] = [0, 0];
+    let sent = 0;
+    let stored = 0;
     const src = fromCallback(({ sendBack }) => {
       const tick = () => {
         sent++;

@@ -61,7 +61,8 @@ function jobOf(work: Work, { id = 'charge', beside = [] as object[], paid = () =
 }
 
 async function host(machine: AnyStateMachine, pool: PostgresPool, options: Partial<EntitiesOptions> = {}) {
-  const [nodes, logs] = [new MemoryNodes({}), [] as string[]];
+  const nodes = new MemoryNodes({});
+  const logs = [] as string[];
   const system = await nodes.start('a', { log: ({ code }) => void logs.push(code) });
   onTestFinished(() => nodes.shutdown());
   const store = postgresStore(pool, { otherPools: [admin] });
@@ -99,7 +100,8 @@ function interceptingPool(url: string, intercept: (send: () => Promise<unknown>)
 }
 
 async function crashAfterCommit(machine: AnyStateMachine): Promise<void> {
-  const [committed, crashed] = [gate(), gate()];
+  const committed = gate();
+  const crashed = gate();
   const pool = interceptingPool(server.url, (send) =>
     send()
       .finally(committed.open)
@@ -234,7 +236,8 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
       });
 
       test('fails an attempt the fifth time', async () => {
-        const [work, actors] = [vi.fn(addAndLose), { charge: { attempts: 2, backoffMs: 0 } }];
+        const work = vi.fn(addAndLose);
+        const actors = { charge: { attempts: 2, backoffMs: 0 } };
         expect(await run(work, await connect(), { actors })).toEqual(LOST);
         expect([await count(), work.mock.calls.length]).toEqual([0, 10]);
       });
@@ -341,7 +344,8 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
   });
 
   test.for(['event', 'deletion'])('the result precedes any %s during the commit', async (cause) => {
-    const [paid, answered] = [vi.fn(), gate()];
+    const paid = vi.fn();
+    const answered = gate();
     const pool = interceptingPool(server.url, (send) => {
       void (cause === 'event' ? job.send({ type: 'CANCEL' }) : job.delete()).then(answered.open);
       return count().then(send);
@@ -373,7 +377,8 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     const fail = () => {
       throw new Error('no');
     };
-    const [work, paid] = [vi.fn(add), vi.fn().mockImplementationOnce(fail).mockImplementationOnce(fail)];
+    const work = vi.fn(add);
+    const paid = vi.fn().mockImplementationOnce(fail).mockImplementationOnce(fail);
     const { job } = await host(jobOf(work, { paid }), postgresPool(server.url));
     await job.create(undefined);
     await until(() => expect(paid).toHaveBeenCalledTimes(3));
@@ -424,7 +429,9 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
 
   test.for(['READ COMMITTED', 'REPEATABLE READ'])('a deposed host cannot commit under %s', async (level) => {
     const work: Work = (args) => args.client.query(`SET TRANSACTION ISOLATION LEVEL ${level}`).then(() => add(args));
-    const [paused, resumed, refused] = [gate(), gate(), vi.fn()];
+    const paused = gate();
+    const resumed = gate();
+    const refused = vi.fn();
     const pool = interceptingPool(server.url, (send) => {
       paused.open();
       const sent = resumed.opened.then(send);

@@ -150,7 +150,8 @@ describe.skipIf(lacksPostgres)('an overdue timer', { timeout: 90_000 }, () => {
 
   it('of a burst shares its look into the inbox with others', async () => {
     const due = Date.now() + 3_600_000;
-    let [offsetMs, fired] = [0, 0];
+    let offsetMs = 0;
+    let fired = 0;
     const machine = createMachine(
       { after: { due: { actions: () => void fired++ } } },
       { delays: { due: deadline(() => due) } },
@@ -160,7 +161,8 @@ describe.skipIf(lacksPostgres)('an overdue timer', { timeout: 90_000 }, () => {
     await first.system.shutdown();
     const { subs } = await start(machine, { ...systemClock, wall: () => Date.now() + offsetMs });
     const inbox = partsOfEntities.get(subs)?.owner.inbox as BatchedInbox;
-    const [looks, queries] = [vi.spyOn(inbox, 'load'), vi.spyOn(inbox.store, 'load')];
+    const looks = vi.spyOn(inbox, 'load');
+    const queries = vi.spyOn(inbox.store, 'load');
     offsetMs = due - 500 - Date.now();
     await expect.poll(() => fired, SLOWLY).toBe(1_000);
     expect(looks.mock.calls.length).toBeGreaterThan(500);

@@ -132,7 +132,9 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     async (way, { skip }) => {
       skip(way !== 'directly' && lacksPgbouncer);
       const { sender, itemsOf, logs } = await start({}, way === 'directly' ? server.url : await startPgbouncer(server));
-      const [late, undone, whole] = [await begin(), await begin(), await begin()];
+      const late = await begin();
+      const undone = await begin();
+      const whole = await begin();
       await sender.send(late, '1', add('late'));
       await sender.send(undone, '1', add('undone'));
       await sender.create(whole, '1', ['first']);
@@ -249,7 +251,8 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
 
   it('comes from Drizzle, Kysely and a trigger, with its values, key and caller', async () => {
     const { sender, lists } = await start({ historyMs: 60_000 });
-    const [id, rich] = [`it's "ü" \\ \x01`, new Map([['\0', { at: new Date(5), big: 2n ** 70n }]])];
+    const id = `it's "ü" \\ \x01`;
+    const rich = new Map([['\0', { at: new Date(5), big: 2n ** 70n }]]);
     await drizzle(admin).transaction((tx) =>
       sender.send((...query) => tx.execute(drizzleSql(...query)), id, add(rich), { input: [] }),
     );

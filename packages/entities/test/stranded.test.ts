@@ -10,7 +10,8 @@ import { CustomStore } from './upgrade/custom-store.ts';
 
 const machineOf = (state: string) =>
   createMachine({ id: 'order', initial: state, states: { [state]: {} }, on: { PAY: { actions: () => {} } } });
-const [cart, bag] = [machineOf('cart'), machineOf('bag')];
+const cart = machineOf('cart');
+const bag = machineOf('bag');
 const V2 = { version: 2, migrate: { 1: { states: { cart: 'bag' } } } };
 
 const shop = createMachine({ id: 'shop', on: { TELL: { actions: sendToEntity('order', '1', { type: 'PAY' }) } } });
@@ -84,7 +85,8 @@ describe.each(STORES)('on the %s store, a host reports without a request', (kind
     const { restart, expectLog, expectView } = await site();
     // The sender remembers the version of the closed receiver, and keeps its message.
     let open = await restart();
-    const [shops, orders] = [await open(shop), await open(cart, { version: 2 })];
+    const shops = await open(shop);
+    const orders = await open(cart, { version: 2 });
     await orders.close();
     await shops.get('s').create();
     await shops.get('s').send({ type: 'TELL' });

@@ -4,7 +4,8 @@ import { assign, createMachine, fromPromise, setup } from 'xstate';
 
 // A shop with orders that are stuck for different reasons. The manual's picture shows it too.
 
-const [MINUTE, DAY] = [60_000, 86_400_000];
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 
 interface Order {
   readonly id: number;
@@ -73,7 +74,8 @@ export async function openStuckOrders(healthy: number) {
   await orders.migrateAll();
 
   const place = async (id: number, types: readonly string[], zip: string | null = 'LS1 4AP') => {
-    const [order, by] = [orders.get(String(id)), `user ${id % 400}`];
+    const order = orders.get(String(id));
+    const by = `user ${id % 400}`;
     await order.create({ id, zip, country: ['UK', 'IE', 'FR'][id % 3] ?? '', total: (id * 37) % 200 }, { by });
     for (const [index, type] of types.entries()) {
       if (zip && types[index - 1] === 'PAY') await order.waitFor((snapshot) => snapshot.matches('paid'));

@@ -46,7 +46,8 @@ const EFFECTS: Record<string, (work: () => undefined) => AnyActorLogic> = {
 describe.each(['an entity', 'a persisted machine'])('%s stops and restores without ending the process', (kind) => {
   it.each(Object.entries(EFFECTS))('if its %s throws', async (_, logicOf) => {
     const test = new TestInstances();
-    let [isBroken, throws] = [false, 0];
+    let isBroken = false;
+    let throws = 0;
     const src = logicOf(() => {
       if (isBroken) throw new Error(`failure ${++throws}`);
     });

@@ -17,7 +17,8 @@ import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
 import { range, TestInstances } from './instances.ts';
 
-const [MINUTE, DAY] = [60_000, 86_400_000];
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 
 /** No scan of all rows falls into the bursts. */
 const DUE = 12 * MINUTE;
@@ -53,7 +54,8 @@ async function site({ callMs = 1, nextMs = DAY, calling = {} } = {}, options: Pa
   const until = (time: number) => t.clock.advance(time - t.clock.now());
   const active = async () => Number(/^synod_entities_active\{.*\} (\d+)$/m.exec(await metrics())?.[1]);
   function watchStore() {
-    const [load, commit] = [vi.spyOn(table, 'load'), vi.spyOn(table, 'commit')];
+    const load = vi.spyOn(table, 'load');
+    const commit = vi.spyOn(table, 'commit');
     return {
       loads: () => load.mock.calls.flatMap(([ids]) => ids),
       writes: () => commit.mock.calls.flatMap(([writes]) => writes),

@@ -16,7 +16,8 @@ import {
 } from 'xstate';
 import { type Entities, entities, sendToEntity } from '../src/index.ts';
 
-const [HOUR, DAY] = [3_600_000, 86_400_000];
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 const START = Date.UTC(2027, 2, 1);
 const END = START + 31 * DAY;
 
@@ -27,7 +28,8 @@ const chart = (config: object, implementations = {}): AnyStateMachine =>
 
 /** A host whose machine can be replaced, and whose time of day can be set apart from its timers. */
 async function startHost() {
-  const [virtual, logs] = [createVirtualClock(START), [] as LogEntry[]];
+  const virtual = createVirtualClock(START);
+  const logs = [] as LogEntry[];
   let offsetMs = 0;
   const clock: Clock = { ...virtual, wall: () => virtual.now() + offsetMs };
   const system = await createSystem({ node: 'a', clock, log: (entry) => logs.push(entry) });
@@ -280,7 +282,8 @@ describe('a deadline', () => {
   });
 
   it('serves raise and sendTo, also in enqueueActions', async () => {
-    const [host, event] = [await startHost(), { type: 'DUE' }];
+    const host = await startHost();
+    const event = { type: 'DUE' };
     const entry = [
       raise(event, { delay: 'periodEnd' as never }),
       sendTo(({ self }) => self, event, { delay: delays.asDate }),
@@ -441,7 +444,8 @@ describe('an invalid delay', () => {
 });
 
 it('a migration that turns a date into an invalid one is refused', async () => {
-  const [host, machine] = [await startHost(), chart({ context: () => ({ start: new Date(START) }) })];
+  const host = await startHost();
+  const machine = chart({ context: () => ({ start: new Date(START) }) });
   await (await host.deploy(machine)).create();
   const context = (old: { strat: Date }) => ({ start: new Date(old.strat) });
   const snapshot = await (await host.deploy(machine, { version: 2, migrate: { 1: { context } } })).getSnapshot();
@@ -452,7 +456,9 @@ it('a migration that turns a date into an invalid one is refused', async () => {
 });
 
 it('Date follows the clock in steps and migrations, but not in promises and callbacks', async () => {
-  const [host, RealDate, realNow] = [await startHost(), Date, Date.now];
+  const host = await startHost();
+  const RealDate = Date;
+  const realNow = Date.now;
   const seen: Record<string, boolean> = {};
   const note = (place: string) => {
     seen[place] = Date.now() === START + DAY && new Date().toISOString().startsWith('2027-03-02T00:00:00');

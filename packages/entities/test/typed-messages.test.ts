@@ -45,7 +45,8 @@ it('two kinds send typed messages to each other', async () => {
     },
   });
   const test = new TestInstances();
-  const [seats, entity] = [await test.open('a', seat), (await test.open('a', order)).get('17')];
+  const seats = await test.open('a', seat);
+  const entity = (await test.open('a', order)).get('17');
   await test.settle(Promise.all([entity.create(), entity.send({ type: 'PICK', seat: 'A' })]));
   await test.settle(entity.waitFor((snapshot) => snapshot.matches('seated')));
   expect((await test.settle(seats.get('A').getSnapshot()))?.context).toEqual({ row: 12 });

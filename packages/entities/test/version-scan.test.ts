@@ -9,7 +9,8 @@ import { observeEntities } from '../src/observe/index.ts';
 import { isSideRowId } from '../src/values/ids.ts';
 import { range, TestInstances } from './instances.ts';
 
-const [MINUTE, DAY] = [60_000, 86_400_000];
+const MINUTE = 60_000;
+const DAY = 86_400_000;
 
 const plan = (paused: object = {}): AnyStateMachine =>
   createMachine({
@@ -21,7 +22,8 @@ const plan = (paused: object = {}): AnyStateMachine =>
   });
 
 /** In version 2, a paused plan gains a timer, and the migration of a broken one fails. */
-const [first, second] = [plan(), plan({ after: { [DAY]: 'active' } })];
+const first = plan();
+const second = plan({ after: { [DAY]: 'active' } });
 const context = (old: { isBroken: boolean }) => (old.isBroken ? JSON.parse('planted') : old);
 const V2 = { version: 2, migrate: { 1: { context } } };
 

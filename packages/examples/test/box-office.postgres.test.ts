@@ -45,7 +45,8 @@ describe.skipIf(lacksPostgres)('a service on PostgreSQL', { tags: 'exhaustive' }
     if (isExhaustive) it('passes with one client', () => propertyTest(boxOffice, { ...optionsFor(bug), runs: 10 }));
 
     it.for(isExhaustive ? [1, 2, 3] : [3])('fails with three clients and seed %i', async (seed, { annotate }) => {
-      const [start, found] = [performance.now(), new AbortController()];
+      const start = performance.now();
+      const found = new AbortController();
       // A seed does not fix the timing, so the test allows far more runs than it needs. It skips the shrinking.
       const { failure, runs } = await explore(
         boxOffice,

@@ -29,7 +29,8 @@ const branchOf = (children: readonly SortedKeys[]): Branch => ({
 
 /** Counts the sorted `keys` that satisfy `isBefore`, by binary search. These keys must precede all others. */
 function search(keys: Leaf, isBefore: (key: string) => boolean): number {
-  let [low, high] = [0, keys.length];
+  let low = 0;
+  let high = keys.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(keys[middle] as string)) low = middle + 1;

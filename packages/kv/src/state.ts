@@ -101,7 +101,8 @@ function derivedOf(state: KvState): Derived {
   const known = (state as { readonly [DERIVED]?: Derived })[DERIVED];
   if (known) return known;
   const keys: string[] = [];
-  let [bytes, expiring] = [0, 0];
+  let bytes = 0;
+  let expiring = 0;
   keyEntriesOf(state).forEach((entry, key) => {
     keys.push(key);
     bytes += entryBytes(key, entry);

@@ -39,7 +39,8 @@ describe('a backup', () => {
       .node('n1')
       .watch({ prefix: '' }, 0)
       .subscribe((change) => changes.push(change));
-    let [acknowledged, isOver] = [0, false];
+    let acknowledged = 0;
+    let isOver = false;
     const write = async (node: KvNode, writer: number) => {
       for (let count = 0; !isOver; count++) {
         const key = `${writer}-${count % 50}`;

@@ -95,10 +95,13 @@ class SimulatedStore {
  * The faults change every 20 s, and three of those minutes have no writes.
  */
 async function simulate(seed: number, { keepsOneHealthy }: { keepsOneHealthy: boolean }) {
-  const [store, random] = [new SimulatedStore(), streamOf(seed)];
+  const store = new SimulatedStore();
+  const random = streamOf(seed);
   const below = (count: number) => Math.floor(random.next() * count);
   const client = createKvClient({ endpoints: [1, 2, 3].map((port) => `http://127.0.0.1:${port}`), fetch: store.fetch });
-  const [watched, errors, writes] = [[] as unknown[], [] as string[], new Map<string, SynodError | null>()];
+  const watched = [] as unknown[];
+  const errors = [] as string[];
+  const writes = new Map<string, SynodError | null>();
   const error = ({ code }: SynodError) => void errors.push(code);
   const watch = client.watch({ key: 'k' }, 0).subscribe({ next: ({ value }) => watched.push(value), error });
   const lease = client.keepAlive(1).subscribe({ error });
@@ -166,7 +169,8 @@ it.each([
   { condition: 'killed', code: 'KV_UNREACHABLE' },
   { condition: 'unready', code: 'KV_NOT_READY' },
 ] as const)('a watch waits a minute while all nodes are $condition, and then fails', async ({ condition, code }) => {
-  const [store, error] = [new SimulatedStore(), vi.fn()];
+  const store = new SimulatedStore();
+  const error = vi.fn();
   createKvClient({ endpoints: ['http://127.0.0.1:1'], fetch: store.fetch })
     .watch({ key: 'k' }, 0)
     .subscribe({ error });

@@ -26,7 +26,8 @@ it('a change does not touch the 1,000 watches that it does not match, and still 
 });
 
 it('after 30,000 evicted changes, the feed refuses watches that missed one, and accepts watches of other keys', () => {
-  const [feed, random] = [createFeed(), streamOf(1)];
+  const feed = createFeed();
+  const random = streamOf(1);
   const changes = Array.from({ length: 30_000 }, (_, at) => ({
     key: `busy/${random.next()}`,
     revision: at + 1,

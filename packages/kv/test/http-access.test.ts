@@ -99,7 +99,8 @@ describe('users with tokens', () => {
   });
 
   it("nobody can use up the sequence numbers of another user's session, through whichever node", async () => {
-    const [one, other] = [await serve(), await serve({}, 1)];
+    const one = await serve();
+    const other = await serve({}, 1);
     const { clientId } = JSON.parse((await one.ask('root', 'POST /v1/sessions')).text);
     const first = { 'synod-client': `${clientId}`, 'synod-sequence': '1', 'synod-answered-below': '1' };
     expect(expectProblem(await other.ask('shop', 'PUT /v1/kv/cart/x', first)).code).toBe('KV_SESSION_EXPIRED');
@@ -159,7 +160,9 @@ describe('users with tokens', () => {
 });
 
 describe('users with certificates', async () => {
-  const [nodes, clients, strangers] = [await createAuthority(), await createAuthority(), await createAuthority()];
+  const nodes = await createAuthority();
+  const clients = await createAuthority();
+  const strangers = await createAuthority();
   const tls = { ...(await nodes.issue('n1')), ca: clients.ca };
 
   function clientOf(url: string, shown: object = {}, more: object = {}) {

@@ -84,7 +84,8 @@ describe('conditions (RFC 9110, 13.1)', () => {
     const server = createKvServer({ node: { ...bound, node: 'n2', revision: 0, leader$: node.leader$ } as never });
     await server.start();
     onTestFinished(() => server.stop());
-    const [path, headers] = ['/v1/kv/wrapped', { 'if-none-match': '*' }];
+    const path = '/v1/kv/wrapped';
+    const headers = { 'if-none-match': '*' };
     const put = () => request(server.url, { method: 'PUT', path, headers, body: 'mine' });
     expect([(await put()).status, (await put()).status]).toEqual([201, 412]);
     expect((await request(server.url, { path })).text).toBe('mine');

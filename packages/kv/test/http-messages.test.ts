@@ -134,7 +134,8 @@ describe('headers', () => {
   it('are the same for HEAD and GET', async () => {
     await http.cluster.node('n1').put('head', 'grüße');
     for (const path of ['/v1/kv/head', '/v1/kv/nothing', '/v1/kv/%zz']) {
-      const [get, head] = [await request(url, { path }), await request(url, { method: 'HEAD', path })];
+      const get = await request(url, { path });
+      const head = await request(url, { method: 'HEAD', path });
       expect({ ...head.headers, date: '' }).toEqual({ ...get.headers, date: '' });
       expect({ status: head.status, text: head.text }).toEqual({ status: get.status, text: '' });
     }

@@ -33,7 +33,8 @@ const rejection = (promise: Promise<unknown>) =>
 describe('requests', () => {
   it('are served by any node', async () => {
     const { cluster, settle } = await virtual();
-    const [leader, follower] = [cluster.leader() as string, others(cluster.leader() as string)[0]];
+    const leader = cluster.leader() as string;
+    const follower = others(cluster.leader() as string)[0];
     const { revision } = await settle(cluster.node(follower).put('a', '1'));
     expect(revision).toBeGreaterThan(0);
     expect(await settle(cluster.node(leader).get('a'))).toEqual({ value: '1', revision });

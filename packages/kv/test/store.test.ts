@@ -75,7 +75,8 @@ describe('the store', () => {
         const model = new Map<string, { value: string; revision: number }>();
         const [, responses] = run(commands);
         for (const [at, { key, ...rest }] of commands.entries()) {
-          const [index, present] = [at + 1, model.get(key)];
+          const index = at + 1;
+          const present = model.get(key);
           const refused = 'expected' in rest && rest.expected !== (present?.revision ?? 0);
           if (rest.type === 'get')
             expect(responses[at]).toEqual(present ? { type: 'value', ...present } : { type: 'absent' });

@@ -12,7 +12,8 @@ it.each([
   const { cluster, servers, stop } = await createHttpCluster({ node: { raft: { snapshotBytes: 512 } } });
   onTestFinished(stop);
   const first = servers.n1?.url as string;
-  let [url, isOpen] = [first, false];
+  let url = first;
+  let isOpen = false;
   const client = createKvClient({
     endpoints: [first],
     async fetch(target, init) {

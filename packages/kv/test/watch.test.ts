@@ -24,7 +24,8 @@ describe('watch', () => {
   it('shows writes of a key or a prefix as this node applies them, in order', async () => {
     const virtual = await VirtualCluster.create();
     const { cluster } = virtual;
-    const [writer, watcher] = [cluster.node('n1'), cluster.node('n2')];
+    const writer = cluster.node('n1');
+    const watcher = cluster.node('n2');
     const before = await virtual.settle(writer.put('a/1', 'before'));
     await virtual.until(() => watcher.revision >= before.revision);
     const [key, prefix, all, other] = [{ key: 'a/1' }, { prefix: 'a/' }, { prefix: '' }, { key: 'a/' }].map((filter) =>

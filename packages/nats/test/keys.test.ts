@@ -45,7 +45,8 @@ const LOGINS: Record<string, () => { config: string; right: Login; wrong: Login 
     };
   },
   'a credentials file': () => {
-    const [operator, account] = [nkeys.createOperator(), nkeys.createAccount()];
+    const operator = nkeys.createOperator();
+    const account = nkeys.createAccount();
     const limits = { subs: -1, data: -1, payload: -1 };
     const credsBy = (issuer: KeyPair, user = nkeys.createUser()) => {
       const block = (name: string, text: string) => `-----BEGIN ${name}-----\n${text}\n------END ${name}------\n\n`;
@@ -83,7 +84,8 @@ describe('a node logs in', () => {
       const { ca, cert, key } = await authority.issue('test');
       return { ca: temporaryFile(ca), cert: temporaryFile(cert), key: temporaryFile(key) };
     };
-    const [own, foreign] = [await files(await createAuthority()), await files(await createAuthority())];
+    const own = await files(await createAuthority());
+    const foreign = await files(await createAuthority());
     const config = `tls { cert_file: "${own.cert}", key_file: "${own.key}", ca_file: "${own.ca}", verify: true }`;
     const url = (await startNatsServer(context, { config })).url.replace('nats:', 'tls:');
     await deliver(await natsNode('n1', url, own), await natsNode('n2', url, own), 1);
@@ -115,7 +117,8 @@ describe('a node logs in', () => {
 
   it('without revealing its NATS token to other nodes', async (context) => {
     const { url } = await startNatsServer(context, { config: `authorization { token: "${SECRET}" }` });
-    const [n1, n2] = [await natsNode('n1', url, { token: SECRET }), await natsNode('n2', url, { token: SECRET })];
+    const n1 = await natsNode('n1', url, { token: SECRET });
+    const n2 = await natsNode('n2', url, { token: SECRET });
     const listener = await plainClient(url, { token: SECRET });
     const heard: string[] = [];
     listener.subscribe('synod.>', { callback: (_, message) => void heard.push(message.string()) });
@@ -126,7 +129,8 @@ describe('a node logs in', () => {
   });
 
   it('with a new key, without a restart', { tags: 'exhaustive' }, async (context) => {
-    const [first, second] = [nkeys.createUser(), nkeys.createUser()];
+    const first = nkeys.createUser();
+    const second = nkeys.createUser();
     const only = (user: KeyPair) => `authorization { users: [{ nkey: ${user.getPublicKey()} }] }`;
     const server = await startNatsServer(context, { config: only(first) });
     const nkey = temporaryFile(seedOf(first));

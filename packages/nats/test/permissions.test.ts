@@ -18,7 +18,8 @@ const as = (user: string) => ({ cluster: 'shop', user, password: 'secret' });
 /** Two nodes, and a client with the rights of n3 that has dialled n1. */
 async function cluster(context: TestContext) {
   const { url } = await startNatsServer(context, { config });
-  const [n1, n2] = [await natsNode('n1', url, as('n1')), await natsNode('n2', url, as('n2'))];
+  const n1 = await natsNode('n1', url, as('n1'));
+  const n2 = await natsNode('n2', url, as('n2'));
   const client = await plainClient(url, { user: 'n3', pass: 'secret' });
   const answers = client.subscribe('synod.shop.*.n3')[Symbol.asyncIterator]();
   const post = (body: object) => client.publish('synod.shop.n3.n1', packValue({ life: 'a', link: 'b', ...body }));

@@ -35,7 +35,8 @@ describe('a transport over NATS', () => {
       afterTest(() => created.shutdown());
       return created;
     };
-    const [one, two] = [await system('n.1'), await system('n.2')];
+    const one = await system('n.1');
+    const two = await system('n.2');
     const lamp = setup({}).createMachine({ initial: 'off', states: { off: { on: { Press: 'on' } }, on: {} } });
     const actor = await two.spawn('lamp', lamp);
     one.send('lamp@n.2', { type: 'Press' });
@@ -55,7 +56,8 @@ describe('a transport over NATS', () => {
   it('carries messages larger than max_payload, up to maxFrameBytes', async (context) => {
     const { url } = await startNatsServer(context, { config: 'max_payload: 1024' });
     const limit = { maxFrameBytes: 8_000 };
-    const [n1, n2] = [await natsNode('n1', url, limit), await natsNode('n2', url, limit)];
+    const n1 = await natsNode('n1', url, limit);
+    const n2 = await natsNode('n2', url, limit);
     const large = (size: number) =>
       envelope('n1', 'n2', { type: 'Large', ...{ bytes: Uint8Array.from({ length: size }, (_, at) => at % 251) } });
     n1.transport.send(large(7_800));
@@ -67,7 +69,8 @@ describe('a transport over NATS', () => {
 
   it('delivers queued messages after the server has restarted', async (context) => {
     const server = await startNatsServer(context);
-    const [n1, n2] = [await natsNode('n1', server.url), await natsNode('n2', server.url)];
+    const n1 = await natsNode('n1', server.url);
+    const n2 = await natsNode('n2', server.url);
     await deliver(n1, n2, 1);
     await server.stop();
     await eventually(() => expect(n1.noted('NATS_UNREACHABLE')).toHaveLength(1));
@@ -102,7 +105,9 @@ describe('two nodes with one name', () => {
 
   it('a copy of a storage stays out when the name is free again, but another storage does not', async (context) => {
     const { url } = await startNatsServer(context);
-    const [disk, copy, empty] = [createMemoryStorage(), createMemoryStorage(), createMemoryStorage()];
+    const disk = createMemoryStorage();
+    const copy = createMemoryStorage();
+    const empty = createMemoryStorage();
     const start = (storage = createMemoryStorage()) =>
       createSystem({ node: 'n1', storage, transport: createNatsTransport({ cluster: 'test', servers: url }) });
     const original = await start(disk);
@@ -133,7 +138,8 @@ describe('two nodes with one name', () => {
     await server.start(users('new'));
     await eventually(() => expect(old.noted('NATS_REFUSED')).toHaveLength(1));
     const login = { user: 'new', password: 'secret' };
-    const [n1, n2] = [await natsNode('n1', server.url, login), await natsNode('n2', server.url, login)];
+    const n1 = await natsNode('n1', server.url, login);
+    const n2 = await natsNode('n2', server.url, login);
     server.reload(users('old', 'new'));
     await eventually(() => expect(old.noted('NODE_TAKEN')).toHaveLength(1));
     old.transport.send(numberedEnvelope('n1', 'n2', 1));

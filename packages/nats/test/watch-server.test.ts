@@ -4,7 +4,9 @@ import { expect, it, vi } from 'vitest';
 import { watchServer } from '../src/watch-server.ts';
 
 it('a connection without pongs stays while messages arrive, and is replaced when they stop', async () => {
-  const [clock, stats, reconnect] = [createVirtualClock(), { inMsgs: 0 }, vi.fn(async () => {})];
+  const clock = createVirtualClock();
+  const stats = { inMsgs: 0 };
+  const reconnect = vi.fn(async () => {});
   const never = () => new Promise(() => {});
   watchServer({ stats: () => stats, rtt: never, closed: never, reconnect } as unknown as NatsConnection, clock);
   for (; stats.inMsgs < 60; stats.inMsgs++) await clock.advance(1_000);

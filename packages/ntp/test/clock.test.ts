@@ -68,10 +68,8 @@ describe('a clock', () => {
 
   it('does not follow a server that gets its time from this clock', async () => {
     let refid = 0;
-    const [server, loop] = [
-      await fakeServer(() => [right()]),
-      await fakeServer(() => [{ ...right(), stratum: 2, refid }]),
-    ];
+    const server = await fakeServer(() => [right()]);
+    const loop = await fakeServer(() => [{ ...right(), stratum: 2, refid }]);
     const clock = await startTestClock({ servers: [server, loop], serve: { port: 0 } });
     refid = refidOfServer('127.0.0.1', clock.address?.port ?? 0);
     await expect.poll(() => clock.servers[1]?.problem).toBe('has its time from this clock');

@@ -17,7 +17,8 @@ describe('SequenceComparer', () => {
   });
 
   it('compares dropped items again after a crash restores them', () => {
-    const [a, b] = [Sequence.from([1, 2, 3]), Sequence.from([1, 9, 3])];
+    const a = Sequence.from([1, 2, 3]);
+    const b = Sequence.from([1, 9, 3]);
     const known = agreements();
     expect(known.agree([a, b.drop(2)], 0, 1, 3)).toBe(true);
     expect(known.agree([a, b], 0, 1, 3)).toBe(false);

@@ -5,7 +5,9 @@ import { createActor, createMachine, SimulatedClock, setup } from 'xstate';
 import { cron } from '../src/cron.ts';
 import { deadline, dueAt } from '../src/index.ts';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 afterEach(() => void vi.useRealTimers());
 
 function spyOnWarnings() {
@@ -33,15 +35,14 @@ function dailyRuns(timeZone: string, time: string, from: number): number[] {
 describe('cron', () => {
   it('gives each schedule, zone and second its own next time', () => {
     const start = Date.UTC(2027, 0, 1);
-    const [utc, tokyo] = [cron('0 0 * * *', { timeZone: 'UTC' }), cron('0 0 * * *', { timeZone: 'Asia/Tokyo' })];
+    const utc = cron('0 0 * * *', { timeZone: 'UTC' });
+    const tokyo = cron('0 0 * * *', { timeZone: 'Asia/Tokyo' });
     const hourly = cron('0 * * * *', { timeZone: 'UTC' });
     const delays = [-1_000, -1, 0, 999].flatMap((ms) =>
       [utc, tokyo, hourly].map((each) => nextAfter(each, start + ms)),
     );
-    const [before, after] = [
-      [0, 15, 0],
-      [24, 15, 1],
-    ];
+    const before = [0, 15, 0];
+    const after = [24, 15, 1];
     expect(delays.map((time) => (time - start) / HOUR)).toEqual([...before, ...before, ...after, ...after]);
   });
 
@@ -148,7 +149,8 @@ describe('under createActor', () => {
     [cron('0 0 1 * *', { timeZone: 'UTC' }), 31 * DAY],
   ])('a time beyond the 24.8 days of setTimeout is kept (%#)', (due, ms) => {
     vi.useFakeTimers({ now: 0 });
-    const [own, clock] = [setTimeout, new SimulatedClock()];
+    const own = setTimeout;
+    const clock = new SimulatedClock();
     const other = { setTimeout: clock.setTimeout.bind(clock), clearTimeout: clock.clearTimeout.bind(clock) };
     const actors = [{}, { clock: other }].map((options) => createActor(waiting(due), options).start());
     const valuesAfter = (step: number) => {

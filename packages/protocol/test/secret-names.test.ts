@@ -12,7 +12,9 @@ const listed = (rule: string): string[] =>
 const isHidden = (name: string, redact?: string[]) => SecretPolicy.of(redact).hides([], {}, name, 'text');
 
 it('the built-in names follow the manual', () => {
-  const [endings, whole, others] = [listed('ends in'), listed('is'), listed('is not covered, such as')];
+  const endings = listed('ends in');
+  const whole = listed('is');
+  const others = listed('is not covered, such as');
   expect([endings.length, whole.length, others.length]).toEqual([21, 6, 5]);
   const forms = (name: string) => [name, `${name}s`, name.toUpperCase(), name.replace(/[A-Z]/, '_$&')];
   expect([...endings, ...whole].flatMap(forms).filter((name) => !isHidden(name))).toEqual([]);

@@ -34,7 +34,8 @@ function modelAfter({ start, all }: Model, each: { keep: number } | { drop: numb
 
 /** Returns each version that the operations produce, paired with its model. */
 function versions(operations: readonly Operation[]) {
-  let [sequence, model] = [Sequence.empty<object>(), { start: 0, all: [] } as Model];
+  let sequence = Sequence.empty<object>();
+  let model = { start: 0, all: [] } as Model;
   const all = [{ sequence, model }];
   for (const each of operations) {
     if ('append' in each) {
@@ -90,12 +91,10 @@ describe('a sequence', () => {
 
   it('finds the common prefix of independently built sequences', () => {
     const same = items(3_000);
-    const [a, b] = [
-      Sequence.from([...same, { serial: -1 }]),
-      Sequence.from(same)
-        .drop(100)
-        .append([{ serial: -1 }]),
-    ];
+    const a = Sequence.from([...same, { serial: -1 }]);
+    const b = Sequence.from(same)
+      .drop(100)
+      .append([{ serial: -1 }]);
     expect(Sequence.shared(a, b)).toBe(3_000);
   });
 

@@ -17,7 +17,8 @@ export type DisjointQuorums = readonly [a: readonly Node[], b: readonly Node[]];
  * @throws QuorumError `QUORUM_TOO_LARGE` when the answer requires listing all quorums of more than 20 members.
  */
 export function disjointQuorums(a: QuorumSystem, b: QuorumSystem): DisjointQuorums | undefined {
-  const [ours, theirs] = [counted(a), counted(b)];
+  const ours = counted(a);
+  const theirs = counted(b);
   if (ours && theirs && meets(ours, theirs)) return undefined;
   checkEnumerationLimit(membersOf({ kind: 'joint', systems: [a, b] }));
   const all = membersOf(b);
@@ -31,7 +32,8 @@ export function disjointQuorums(a: QuorumSystem, b: QuorumSystem): DisjointQuoru
 
 /** Whether every quorum of `a` intersects every quorum of `b`. Throws as `disjointQuorums` does. */
 export function intersects(a: QuorumSystem, b: QuorumSystem): boolean {
-  const [ours, theirs] = [counted(a), counted(b)];
+  const ours = counted(a);
+  const theirs = counted(b);
   return ours && theirs ? meets(ours, theirs) : disjointQuorums(a, b) === undefined;
 }
 

@@ -186,7 +186,8 @@ describe('intersects', () => {
 
 describe('readWrite', () => {
   it('returns the read and write quorums if they intersect', () => {
-    const [read, write] = [anyOf(['a', 'b', 'c'], 1), anyOf(['a', 'b', 'c'], 3)];
+    const read = anyOf(['a', 'b', 'c'], 1);
+    const write = anyOf(['a', 'b', 'c'], 3);
     expect(readWrite(read, write)).toEqual({ read, write });
   });
 

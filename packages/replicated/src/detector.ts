@@ -70,7 +70,8 @@ class Detector {
     const due = this.#clock.now() + ms;
     this.#timer = this.#clock.setTimer(() => {
       this.#timer = undefined;
-      const [now, context] = [this.#clock.now(), this.#before];
+      const now = this.#clock.now();
+      const context = this.#before;
       // A late timer means that this process was paused, which is no evidence against the leader.
       if (!follows(context) || now > due + this.#intervalMs / 2) return;
       const restMs = this.#heardAt + this.#patienceMs - now;

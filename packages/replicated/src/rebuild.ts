@@ -25,7 +25,8 @@ export function rebuildReplica(
   from?: string,
 ): Promise<void> {
   const { actor, errors } = replica;
-  const [name, node] = [actorOf(actor.address), nodeOf(actor.address)];
+  const name = actorOf(actor.address);
+  const node = nodeOf(actor.address);
   const failed = (reason: string) =>
     new SynodError('REPLICATED_REBUILD_FAILED', `${node} has not rebuilt "${name}", because ${reason}.`);
   const others = replica.members$.value.voters.filter((voter) => voter !== node);

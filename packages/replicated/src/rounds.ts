@@ -75,7 +75,8 @@ export class BatchScheduler {
     this.#patience?.cancel();
     this.#patience = undefined;
     const size = messages.reduce((sum, message) => sum + message.size(), 0);
-    let [waiting, holds] = [size, size >= this.#settings.many];
+    let waiting = size;
+    let holds = size >= this.#settings.many;
     if (holds) this.#large++;
     const hasRoom = size >= LINGER.least && size < LINGER.full * messages.length;
     const begunAt = this.#clock.now();

@@ -48,7 +48,8 @@ describe('without versions', () => {
 
   it('an old replica stops before a command of a new leader, still counts for the majority, and goes on with the new code', async () => {
     const { cluster, execute, read, deploy } = await start();
-    const [old, other] = [cluster.leader as Name, cluster.follower];
+    const old = cluster.leader as Name;
+    const other = cluster.follower;
     await cluster.kill(old);
     await deploy(newCode, ...cluster.nodes.keys());
     expect(await execute(other, 'new')).toBeNull();
@@ -77,7 +78,8 @@ describe('without versions', () => {
     const { cluster, execute, read, deploy } = await start();
     await deploy({ ...newCode, command: v.picklist(['first', 'old']) }, ...NAMES);
     await execute('a', 'old');
-    const [old, other] = [cluster.leader as Name, cluster.follower];
+    const old = cluster.leader as Name;
+    const other = cluster.follower;
     await deploy(newCode, other);
     expect(await execute(other, 'new')).toBe('REPLICATED_COMMAND_INVALID');
     await cluster.kill(old);
@@ -181,7 +183,8 @@ describe('with versions', () => {
     const { cluster, execute, read, deploy } = await start();
     await deploy({ initial: [], apply: (all, one) => [one === 'new' ? all : [...all, one], null] }, ...NAMES);
     await cluster.until(() => cluster.leader);
-    const [old, other] = [cluster.leader as Name, cluster.follower];
+    const old = cluster.leader as Name;
+    const other = cluster.follower;
     await deploy(version2, other);
     expect(await execute(old, 'new')).toBeNull();
     expect(await read(other)).toBe(OUTDATED);

@@ -125,7 +125,8 @@ describe('rebuild', () => {
     const { cluster, execute, read } = await start();
     cluster.delayMs = 10;
     await execute({ random: 'both' });
-    const [follower, lengths] = [cluster.node(cluster.follower), [] as number[]];
+    const follower = cluster.node(cluster.follower);
+    const lengths = [] as number[];
     follower.state$.subscribe(({ length }) => lengths.push(length));
     const rebuilding = follower.rebuild();
     for (let count = 0; count < 20; count++) await execute({});

@@ -95,7 +95,8 @@ it('a node whose peers are edited to leave out the majority says that the option
 
 it('a broken assertion halts a replica with its data, also across a restart', async () => {
   const { cluster, read } = await start();
-  const [name, leader] = [cluster.follower, cluster.leader as Name];
+  const name = cluster.follower;
+  const leader = cluster.leader as Name;
   await read(name);
   const { term, lastLogIndex } = cluster.node(name).status();
   const entries = [{ kind: 'noop', term: term + 1 }];

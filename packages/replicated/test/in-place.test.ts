@@ -76,7 +76,8 @@ describe.each([
   it('leaves no trace of a command that never commits', async () => {
     const { cluster, add, sums } = await start(create());
     await cluster.settle(add(1));
-    const [deposed, other] = [cluster.leader, cluster.follower];
+    const deposed = cluster.leader;
+    const other = cluster.follower;
     cluster.isCut = (from, to) => from === deposed || to === deposed;
     await expect(cluster.settle(add(100))).rejects.toMatchObject({ code: 'REPLICATED_TIMEOUT' });
     await cluster.settle(cluster.node(other).execute(1));

@@ -66,7 +66,8 @@ describe('changeMembers', () => {
 
   it.each(['running', 'stopped'])('adds a former leader with its disk, which was removed while %s', async (state) => {
     const { cluster, stateOf } = await start();
-    const [former, stays] = [cluster.leader as Name, cluster.node(cluster.follower)];
+    const former = cluster.leader as Name;
+    const stays = cluster.node(cluster.follower);
     if (state === 'stopped') await cluster.kill(former);
     await cluster.settle(stays.changeMembers({ remove: [former] }));
     await cluster.settle(stays.execute('later'));
@@ -77,7 +78,8 @@ describe('changeMembers', () => {
 
   it('removes a running member only if a majority of the resulting voters answers', async () => {
     const { cluster } = await start();
-    const [leader, dead] = [cluster.node(cluster.leader as Name), cluster.follower];
+    const leader = cluster.node(cluster.leader as Name);
+    const dead = cluster.follower;
     const remove = FOUNDERS.voters.filter((name) => name !== leader.node && name !== dead);
     await cluster.kill(dead);
     const error = await cluster.settle(leader.changeMembers({ remove }).catch((error: unknown) => error));
@@ -91,7 +93,8 @@ describe('changeMembers', () => {
 
   it('refuses the last of concurrent removals that would together leave no majority', async () => {
     const { cluster } = await start();
-    const [leader, dead] = [cluster.node(cluster.leader as Name), cluster.follower];
+    const leader = cluster.node(cluster.leader as Name);
+    const dead = cluster.follower;
     await cluster.start('d', { join: true });
     await cluster.settle(leader.changeMembers({ add: ['d'] }));
     await cluster.kill(dead);
@@ -103,7 +106,8 @@ describe('changeMembers', () => {
 
   it('removes a member as soon as another one has caught up on an empty disk', async () => {
     const { cluster } = await start();
-    const [leader, empty] = [cluster.node(cluster.leader as Name), cluster.follower];
+    const leader = cluster.node(cluster.leader as Name);
+    const empty = cluster.follower;
     await cluster.wipe(empty);
     await cluster.start(empty, { join: true });
     const remove = FOUNDERS.voters.filter((name) => name !== leader.node && name !== empty);
@@ -113,7 +117,8 @@ describe('changeMembers', () => {
 
   it('does not count a voter that answers but cannot write', async () => {
     const { cluster } = await start();
-    const [leader, failing] = [cluster.node(cluster.leader as Name), cluster.follower];
+    const leader = cluster.node(cluster.leader as Name);
+    const failing = cluster.follower;
     await cluster.clock.advance(1_000);
     vi.spyOn(internalsOf(cluster.system(failing)).host.storage, 'write').mockRejectedValue(storageFullError('here'));
     const remove = FOUNDERS.voters.filter((name) => name !== leader.node && name !== failing);

@@ -149,7 +149,8 @@ it('coordinate replaces its members, keeps the locks of those that stay, and mov
     const [leader, stays, dies] = await members(world);
     const lock = await stays.lock('x');
     await leader.singleton('one', createMachine({}));
-    const [d] = [await member(world, 'd'), await member(world, 'e')];
+    const d = await member(world, 'd');
+    await member(world, 'e');
     await stays.changeMembers({ add: ['d'] });
     const { address$ } = await d.singleton('one', createMachine({}));
     world.kill(dies.life);
@@ -169,7 +170,8 @@ it.each([
 ] as const)('lock fails on a removed %s, until the node is added again', (_, at) =>
   runScenario(LAN, async (world) => {
     const nodes = await members(world);
-    const [goes, stays] = [nodes[at], nodes[2]];
+    const goes = nodes[at];
+    const stays = nodes[2];
     await stays.lock('held');
     const waiting = goes.lock('held').catch((error: unknown) => error);
     await stays.changeMembers({ remove: [goes.node] });

@@ -208,7 +208,8 @@ describe('a recovered node with a rival', () => {
       await site.kill('b');
       await site.memory.start('b', {});
       const stored = async (name: string) => (await site.memory.storages.get(name)?.recover('replicated')) ?? {};
-      const [{ identity }, before] = [await stored('c'), await stored('b')];
+      const { identity } = await stored('c');
+      const before = await stored('b');
       const [last] = before.configurations as [object];
       const configurations = [{ ...last, learners: { 'replicated@a': null, 'replicated@c': identity } }];
       const changes = durableChanges(['configurations'], before, { configurations }) ?? [];
@@ -272,7 +273,8 @@ it('reuses no token, index or session when one backup is restored twice', async 
   const restore = await site.backUp();
   for (const _ of [1, 2]) {
     const clientId = await site.settle(site.node('a').items.openSession());
-    const [token, index] = [await site.token('other'), await site.add('a', 'lost')];
+    const token = await site.token('other');
+    const index = await site.add('a', 'lost');
     await site.clock.advance(1_000);
     await restore();
     await site.recover();

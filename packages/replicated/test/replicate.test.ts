@@ -188,7 +188,8 @@ it('several state machines with different names run on one system', async () => 
 it('a replica emits each applied command with its answer, and each state', async () => {
   const cluster = await ReplicatedTestCluster.start({ stateMachine: seats });
   const node = cluster.node(cluster.follower);
-  const [applied, states]: [unknown[], Seats[]] = [[], []];
+  const applied: unknown[] = [];
+  const states: Seats[] = [];
   node.applied$.subscribe(({ command, answer }) => applied.push([command.by, answer]));
   node.state$.subscribe((state) => states.push(state));
   await cluster.settle(cluster.node('a').execute(claim(1, 'ann')));

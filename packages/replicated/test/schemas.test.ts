@@ -10,7 +10,8 @@ import { type Name, ReplicatedTestCluster } from './cluster.ts';
 type Journal = StateMachine<unknown[], unknown, unknown>;
 
 const NAMES = ['a', 'b', 'c'] as const;
-const [INVALID, OUTDATED] = ['REPLICATED_COMMAND_INVALID', 'REPLICATED_CODE_OUTDATED'];
+const INVALID = 'REPLICATED_COMMAND_INVALID';
+const OUTDATED = 'REPLICATED_CODE_OUTDATED';
 
 /** It takes any command, so only the schema can refuse one. */
 const journal: Journal = { initial: [], apply: (all, one) => [[...all, one], one] };
@@ -115,14 +116,16 @@ describe.each([
   });
 
   it('lets old code apply known commands of new code, and stops it before an unknown one', async () => {
-    const [old, next] = [{ command: schemaOf('pay') }, { command: schemaOf('pay', 'refund') }];
+    const old = { command: schemaOf('pay') };
+    const next = { command: schemaOf('pay', 'refund') };
     const { cluster, execute, read, deploy } = await start(old);
     const first = cluster.follower;
     await deploy(next, first);
     expect(await execute(first, { type: 'pay', amount: '1' })).toMatchObject({ amount: 100 });
     expect(await execute(first, { type: 'refund', amount: '1' })).toBe(INVALID);
     await deploy(next, ...NAMES);
-    const [leader, rolledBack] = [cluster.leader as Name, cluster.follower];
+    const leader = cluster.leader as Name;
+    const rolledBack = cluster.follower;
     await deploy(old, rolledBack);
     expect(await read(rolledBack)).toHaveLength(1);
     await execute(leader, { type: 'refund', amount: '1' });

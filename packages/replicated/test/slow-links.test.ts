@@ -33,10 +33,12 @@ async function clusterOf(size: number, roundTripMs: number, raft: Partial<RaftSe
   const running = new Map<string, { system: System; replica: Replicated<Texts, Put, number> }>();
   const freeAt = new Map<string, number>();
   /** By receiver. */
-  const [bytesPerMs, received] = [new Map<string, number>(), new Map<string, number>()];
+  const bytesPerMs = new Map<string, number>();
+  const received = new Map<string, number>();
   const network = createMemoryNetwork({
     route: (envelope, deliver) => {
-      const [to, bytes] = [nodeOf(envelope.to), sizeOf(envelope.message)];
+      const to = nodeOf(envelope.to);
+      const bytes = sizeOf(envelope.message);
       const link = `${nodeOf(envelope.from)} ${to}`;
       const sentAt = Math.max(clock.now(), freeAt.get(link) ?? 0) + bytes / (bytesPerMs.get(to) ?? 100_000);
       freeAt.set(link, sentAt);

@@ -67,7 +67,8 @@ it('a restored state has the same values, order and shared objects', () => {
   const shared = new Set<string>();
   fc.assert(
     fc.property(states, (state) => {
-      const [tokens, restored] = [tokensOf(state), restore([...save(state)])];
+      const tokens = tokensOf(state);
+      const restored = restore([...save(state)]);
       expect(tokensOf(restored).join('\n') === tokens.join('\n')).toBe(true);
       expect(lossIn(state, restored)).toBeUndefined();
       const objects = state.filter((value) => typeof value === 'object' && value !== null);

@@ -165,8 +165,10 @@ describeBuilds('a schema that changes commands, beside $version', releasesFrom('
 
 describeBuilds('a snapshot with shared objects, beside $version', OLD_RELEASES, (release) => {
   it('is read from a new leader and from disk, and the replicas count as equal', async () => {
-    const [old, home] = [await load(release), await emptyDirectory()];
-    const [urls, codes] = [new Map<string, string | undefined>(), new Set<string>()];
+    const old = await load(release);
+    const home = await emptyDirectory();
+    const urls = new Map<string, string | undefined>();
+    const codes = new Set<string>();
     async function start(node: string, build: Build) {
       const peers = (peer: string) => urls.get(peer);
       const transport = build.createWebSocketTransport({ cluster: 'queue', peers, backoff: { maxMs: 100 } });
@@ -201,7 +203,8 @@ describeBuilds('a snapshot with shared objects, beside $version', OLD_RELEASES, 
 
 describeBuilds('groups of $version', OLD_RELEASES, (release) => {
   it('upgrade node by node, and keep each command and the order of tokens', async () => {
-    const [old, home] = [await load(release), await emptyDirectory()];
+    const old = await load(release);
+    const home = await emptyDirectory();
     const urls = new Map<string, string | undefined>();
     const running = new Map<string, Node>();
     async function start(node: string, build: Build) {
@@ -213,7 +216,8 @@ describeBuilds('groups of $version', OLD_RELEASES, (release) => {
       running.set(node, await startNode(build, home, node, transport));
       urls.set(node, transport.url);
     }
-    const [written, tokens]: [number[], number[]] = [[], []];
+    const written: number[] = [];
+    const tokens: number[] = [];
     /** Writes, reads and takes the lock through each node that runs. */
     async function work() {
       for (const { numbers, locks, read } of running.values()) {
@@ -245,8 +249,10 @@ describeBuilds('groups of $version', OLD_RELEASES, (release) => {
 describe('a recovered node beside 0.6.0', needsBuildOf('0.6.0'), () => {
   /** Three nodes of 0.6.0 that have one number. */
   async function createSite() {
-    const [old, home] = [await load(releasesFrom('0.6.0')[0] as OldRelease), await emptyDirectory()];
-    const [urls, running] = [new Map<string, string | undefined>(), new Map<string, Node>()];
+    const old = await load(releasesFrom('0.6.0')[0] as OldRelease);
+    const home = await emptyDirectory();
+    const urls = new Map<string, string | undefined>();
+    const running = new Map<string, Node>();
     const node = (name: string) => running.get(name) as Node;
     const logs: string[] = [];
     async function start(names: string, build: Build) {

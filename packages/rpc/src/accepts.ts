@@ -41,7 +41,8 @@ function rangeOf(part: Part): Accepts | undefined {
   const parts = flat(part);
   const bounds = (prefix: string) =>
     parts.filter(({ type }) => type.startsWith(prefix)).map(({ requirement }) => requirement as number);
-  const [least, most] = [Math.max(...bounds('min_')), Math.min(...bounds('max_'))];
+  const least = Math.max(...bounds('min_'));
+  const most = Math.min(...bounds('max_'));
   const isOf = (types: readonly string[]) => parts.every(({ type }) => types.includes(type));
   if (isOf(OF_STRINGS)) return (value) => typeof value === 'string' && value.length >= least && value.length <= most;
   if (!isOf(OF_NUMBERS)) return undefined;

@@ -4,7 +4,9 @@ import * as v from 'valibot';
 // The service of the tests. It is JavaScript, so that a worker can load it.
 
 /** Indexes of the counters that a server shares with its test. */
-export const [RUNS, STOPS, ITEMS] = [0, 1, 2];
+export const RUNS = 0;
+export const STOPS = 1;
+export const ITEMS = 2;
 
 export const procedures = {
   deposit: { output: v.number() },

@@ -11,7 +11,9 @@ import { all, bank, closing, connectBank, newCounters, outcomeOf, serveBank, soo
 
 /** A server and a client in virtual time. Messages whose types are in `lost` do not arrive. */
 async function world(limits: ServeOptions = {}, options: ConnectOptions = {}) {
-  const [clock, counters, lost] = [createVirtualClock(), newCounters(), new Set<string>()];
+  const clock = createVirtualClock();
+  const counters = newCounters();
+  const lost = new Set<string>();
   const server = await serve(bank, implement(counters), { clock, onError() {}, ...limits });
   const client = await connect(bank, server, { clock, lose: ({ type }) => lost.has(type), ...options });
   onTestFinished(async () => {
@@ -28,7 +30,8 @@ describe('an interface', () => {
   });
 
   async function open() {
-    const [logged, news] = [[] as unknown[], new Subject<string>()];
+    const logged = [] as unknown[];
+    const news = new Subject<string>();
     const price = (id: number) => {
       if (id === 0) throw new RpcError('SOLD_OUT', 'None is left.', { details: { id } });
       if (id === 1) throw new RpcError('DATABASE', 'secret');

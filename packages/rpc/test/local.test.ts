@@ -34,7 +34,8 @@ describe('a server in another thread', () => {
   it('is called through shared memory, by URL or by worker, and leaves no call hanging when it dies', async () => {
     const counters = newCounters();
     const { worker, url } = await startWorker(counters, { port: 0, token: TOKEN });
-    const [byUrl, byWorker] = [await connectBank(url), await connectBank(worker)];
+    const byUrl = await connectBank(url);
+    const byWorker = await connectBank(worker);
     expect([byUrl.via, byWorker.via]).toEqual(['shared-memory', 'shared-memory']);
     // Send concurrently, with sizes near the record limit and above the ring buffer's capacity.
     const sizes = [
@@ -121,8 +122,11 @@ describe('a ring', () => {
 
   it('continues when its counters wrap', () => {
     const memory = RingBuffer.allocate();
-    const [writer, reader] = [new RingBuffer(memory), new RingBuffer(memory)];
-    let [written, read, wrong] = [0, 0, 0];
+    const writer = new RingBuffer(memory);
+    const reader = new RingBuffer(memory);
+    let written = 0;
+    let read = 0;
+    let wrong = 0;
     while (written < 2 ** 32 / 250_000 + 100) {
       for (let room = writer.room(); room; room = writer.room()) {
         room[0] = written++;

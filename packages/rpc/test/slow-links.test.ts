@@ -25,7 +25,8 @@ const AT_ONCE = { semantics: 'at-least-once' } as const;
 
 describe.each(Object.entries(WAYS))('over %s on a slow link', (_, start) => {
   async function held() {
-    const [{ proxy, target }, clock] = [await start(), createVirtualClock()];
+    const { proxy, target } = await start();
+    const clock = createVirtualClock();
     const { call } = await connectBank(target, { clock, local: false });
     proxy.hold();
     return { proxy, clock, call };

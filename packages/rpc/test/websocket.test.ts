@@ -84,7 +84,8 @@ describe('a server', () => {
       serve(who, { me: (_, { caller }) => caller }, { port: 0, tokens: async (token) => `of ${token}` }),
     );
     const as = (token: string) => plain(url, { ...HELLO, token, client: 'the same for both of them' });
-    const [one, other] = [await as('one'), await as('other')];
+    const one = await as('one');
+    const other = await as('other');
     const call = { type: 'Call', ...ID, procedure: 'me', binding: (await one.ask({ type: 'Bind', ...ID })).binding };
     expect([await one.ask(call), await other.ask(call)]).toMatchObject([{ value: 'of one' }, { type: 'Unknown' }]);
     expect(await (await closing(connect(who, url, { token: async () => 'stub' }))).call.me()).toBe('of stub');
@@ -167,7 +168,8 @@ describe('a client that reconnects', () => {
   });
 
   it('to a restarted server retries only at-least-once calls', async () => {
-    const [before, after] = [newCounters(), newCounters()];
+    const before = newCounters();
+    const after = newCounters();
     const first = await serveBank(before, { port: 0 });
     let isDeaf = true;
     const { call } = await connectBank(first.url, { local: false, lose: ({ type }) => isDeaf && type === 'Result' });

@@ -153,7 +153,8 @@ export class SimActor {
     }
     if (host.recorder) {
       const taken = delivery?.envelope ? { event, envelope: delivery.envelope } : { event };
-      const [transitions, guards] = [this.#transitions, this.#guards];
+      const transitions = this.#transitions;
+      const guards = this.#guards;
       host.recorder.step(millis(host.now), this.address, taken, before, next.snapshot, transitions, guards);
     }
     if (next.snapshot !== before) {

@@ -106,7 +106,8 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
 
 /** Adds counts by name. Names are sorted, so the result does not depend on the order of the runs. */
 function added<Counts extends object>(a: Counts, b: Counts): Counts {
-  const [left, right] = [a, b] as Record<string, number>[];
+  const left = a as Record<string, number>;
+  const right = b as Record<string, number>;
   const names = Object.keys({ ...left, ...right }).sort();
   return Object.fromEntries(names.map((name) => [name, (left?.[name] ?? 0) + (right?.[name] ?? 0)])) as Counts;
 }

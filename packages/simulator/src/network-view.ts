@@ -15,7 +15,8 @@ export const networkViewOf = (cluster: SimCluster): NetworkView => ({
     return [...posted, ...unsent] as NetworkView['inFlight'];
   },
   connected(a, b) {
-    const [from, to] = [cluster.node(a), cluster.node(b)];
+    const from = cluster.node(a);
+    const to = cluster.node(b);
     return (
       !from ||
       !to ||

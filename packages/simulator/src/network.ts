@@ -104,7 +104,8 @@ export class SimNetwork {
   }
 
   #make(from: number, to: number): SimLink {
-    const [source, target] = [this.#nodes[from] as string, this.#nodes[to] as string];
+    const source = this.#nodes[from] as string;
+    const target = this.#nodes[to] as string;
     const kind = this.#overrides.size > 0 ? this.#overrides.get(pairOf(source, target)) : undefined;
     return new SimLink(
       kind ?? this.#defaults,

@@ -59,7 +59,8 @@ export function resolvePartition(
 export function blockedLinksOf(partition: ResolvedPartition): LinkCut {
   if ('ring' in partition) return ring(partition.ring);
   if ('from' in partition) {
-    const [from, to] = [new Set(partition.from), new Set(partition.to)];
+    const from = new Set(partition.from);
+    const to = new Set(partition.to);
     return (source, target) => from.has(source) && to.has(target);
   }
   const groups = partition.groups.map((group): Nodes => new Set(group));
@@ -72,7 +73,8 @@ function ring(order: readonly number[]): LinkCut {
   const places = new Map(order.map((node, place) => [node, place]));
   const last = order.length - 1;
   return (from, to) => {
-    const [a, b] = [places.get(from), places.get(to)];
+    const a = places.get(from);
+    const b = places.get(to);
     if (a === undefined || b === undefined) return false;
     const distance = Math.abs(a - b);
     return distance !== 1 && distance !== last;

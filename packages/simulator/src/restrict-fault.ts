@@ -10,7 +10,8 @@ export function restrictFaultToNodes(fault: Fault, keep: (names: readonly string
     const between = restrictShape(fault.between, keep);
     return between && { ...fault, between };
   }
-  const [from, to] = [fault.from && keep(fault.from), fault.to && keep(fault.to)];
+  const from = fault.from && keep(fault.from);
+  const to = fault.to && keep(fault.to);
   if (from?.length === 0 || to?.length === 0) return undefined;
   return { ...fault, ...(from && { from }), ...(to && { to }) };
 }
@@ -25,11 +26,13 @@ function restrictShape(
       return groups.length > 1 ? { ...between, groups } : undefined;
     }
     case 'bridge': {
-      const [left, right] = [keep(between.left), keep(between.right)];
+      const left = keep(between.left);
+      const right = keep(between.right);
       return left.length > 0 && right.length > 0 ? { ...between, left, right } : undefined;
     }
     case 'oneWay': {
-      const [from, to] = [keep(between.from), keep(between.to)];
+      const from = keep(between.from);
+      const to = keep(between.to);
       return from.length > 0 && to.length > 0 ? { ...between, from, to } : undefined;
     }
     case 'ring': {

@@ -109,7 +109,7 @@ class Shrinker {
     if (!this.#violation) return undefined;
     this.#maxEvents = Math.max(EVENT_LIMIT.least, EVENT_LIMIT.factor * this.#result.events);
     const before = this.#size(this.#best);
-    for (let [round, last] = [0, '']; last !== JSON.stringify(this.#best) && this.#mayContinue; round++) {
+    for (let round = 0, last = ''; last !== JSON.stringify(this.#best) && this.#mayContinue; round++) {
       last = JSON.stringify(this.#best);
       this.#time();
       this.#faults();

@@ -29,7 +29,8 @@ class Reads {
     let bits = before.up === after.up ? 0 : this.up;
     if (before.value !== after.value && !sameValue(before.value, after.value)) bits |= this.value;
     if (before.context === after.context) return bits;
-    const [old, now] = [before.context as Fields, after.context as Fields];
+    const old = before.context as Fields;
+    const now = after.context as Fields;
     bits |= this.all;
     for (let at = 0; at < this.#fields.length; at++) {
       const field = this.#fields[at] as string;
@@ -45,7 +46,8 @@ type Fields = Readonly<Record<string, unknown>>;
 function sameValue(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  const [left, right] = [a as Fields, b as Fields];
+  const left = a as Fields;
+  const right = b as Fields;
   for (const key in left) if (!sameValue(left[key], right[key])) return false;
   for (const key in right) if (!(key in left)) return false;
   return true;

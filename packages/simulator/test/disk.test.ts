@@ -56,7 +56,8 @@ describe('a disk', () => {
   });
 
   it('is slowed by the largest factor of its faults', () => {
-    const [usual, slow] = [disk(), disk()];
+    const usual = disk();
+    const slow = disk();
     slow.slowed.push(10, 50);
     usual.write(0, value(1));
     slow.write(0, value(1));
@@ -110,7 +111,8 @@ describe('the message of a step', () => {
 });
 
 describe('an early message', () => {
-  const [mouth, ear] = ['mouth@n1', 'ear@n2'] as const;
+  const mouth = 'mouth@n1' as const;
+  const ear = 'ear@n2' as const;
   const { act, types } = rulesFor<{
     context: { readonly said: number };
     event: { readonly type: 'say' | 'Early' | 'Late' };

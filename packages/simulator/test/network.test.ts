@@ -34,7 +34,8 @@ describe('a link without faults', () => {
       const { arrivals } = traffic(link({ latency: { minMs: 2, maxMs: 12, tail }, reorders: true }));
       return arrivals.map((at, sent) => at / 1_000 - sent).sort((a, b) => a - b);
     };
-    const [uniform, tailed] = [over(1), over(4)];
+    const uniform = over(1);
+    const tailed = over(4);
     for (const latencies of [uniform, tailed]) {
       expect(latencies[0]).toBeGreaterThanOrEqual(2);
       expect(latencies.at(-1)).toBeLessThanOrEqual(12);

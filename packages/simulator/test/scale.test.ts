@@ -80,7 +80,8 @@ const specification = defineSpecification({
 describe('ten thousand nodes', () => {
   it('need time and memory in proportion to the events, not to the pairs of nodes', { tags: 'exhaustive' }, () => {
     const names = Array.from({ length: 10_000 }, (_, index) => `n${index + 1}`);
-    const [left, right] = [names.slice(0, 5_000), names.slice(5_000)];
+    const left = names.slice(0, 5_000);
+    const right = names.slice(5_000);
     const schedule: Fault[] = [
       { kind: 'partition', atMs: 1_500, forMs: 1_000, between: { shape: 'groups', groups: [left, right] } },
       { kind: 'drop', atMs: 1_500, forMs: 1_000, from: left, chance: 0.5 },

@@ -55,7 +55,8 @@ export class VirtualTimers {
 
   /** The number of timers that are due by `time`. */
   #countUntil(time: number): number {
-    let [low, high] = [0, this.#timers.length];
+    let low = 0;
+    let high = this.#timers.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#timers[middle] as Timer).due <= time) low = middle + 1;

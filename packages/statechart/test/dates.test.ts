@@ -24,7 +24,8 @@ describe.each<[string, () => unknown]>([
   ['setSystemTime', () => vi.setSystemTime(1_000)],
 ])('with %s', (_, replaceDate) => {
   test('dates are recognised, whenever and wherever they were made', () => {
-    const [earlier, foreign] = [new Date(5), runInNewContext('new Date(5)')];
+    const earlier = new Date(5);
+    const foreign = runInNewContext('new Date(5)');
     replaceDate();
     expect([earlier, foreign, new Date(5)].map(isPlainDate)).toEqual([true, true, true]);
     expect([isDate(new Birthday()), isPlainDate(new Birthday())]).toEqual([true, false]);

@@ -93,7 +93,8 @@ describe('createPureMachine', () => {
 });
 
 describe('timers', () => {
-  const [source, other] = [{}, {}] as unknown as [PureActorRef, PureActorRef];
+  const source = {} as unknown as PureActorRef;
+  const other = {} as unknown as PureActorRef;
   const timer = (id: string, dueMs: number, more: Partial<PureTimer> = {}): PureTimer => ({
     token: {},
     source,

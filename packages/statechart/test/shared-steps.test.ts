@@ -11,7 +11,8 @@ it('computes the step for a frozen event once for each state, and other steps ea
   });
   const engine = compile(createMachine({ context: { count: 0 }, on: { ADD: { actions: add } } }));
   const step = shareSteps(engine);
-  const [constant, changing] = [Object.freeze({ type: 'ADD', by: 1 }), { type: 'ADD', by: 0 }];
+  const constant = Object.freeze({ type: 'ADD', by: 1 });
+  const changing = { type: 'ADD', by: 0 };
   const first = step(engine.initial(undefined).snapshot, changing).snapshot;
   let snapshot = first;
   for (let count = 1; count <= 9; count++) {

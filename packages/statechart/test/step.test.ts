@@ -79,7 +79,8 @@ describe('an engine', () => {
     const engine = createEngine(CHARTS.raised as AnyStateMachine);
     const { snapshot } = engine.initial();
     const before = JSON.stringify(snapshot);
-    const [first, second] = [engine.step(snapshot, { type: 'TOGGLE' }), engine.step(snapshot, { type: 'TOGGLE' })];
+    const first = engine.step(snapshot, { type: 'TOGGLE' });
+    const second = engine.step(snapshot, { type: 'TOGGLE' });
     expect(JSON.stringify(first.snapshot)).toBe(JSON.stringify(second.snapshot));
     expect(first.effects).toEqual(second.effects);
     expect(JSON.stringify(snapshot)).toBe(before);

@@ -123,7 +123,8 @@ async function forget(page: Page): Promise<void> {
 export async function recordElements(host: Locator, selector: string, attribute?: string) {
   const notes = await host.evaluateHandle(
     (element, { selector, attribute }) => {
-      const [root, seen] = [element.shadowRoot ?? element, new Set<string | null>()];
+      const root = element.shadowRoot ?? element;
+      const seen = new Set<string | null>();
       new MutationObserver(() => {
         for (const each of root.querySelectorAll(selector))
           seen.add(attribute ? each.getAttribute(attribute) : each.textContent);

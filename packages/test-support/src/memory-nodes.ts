@@ -36,7 +36,8 @@ export class MemoryNodes {
   }
 
   async start(node: string, options: Partial<SystemOptions>): Promise<System> {
-    const [clock, ms] = [this.#clock, this.#commitMs];
+    const clock = this.#clock;
+    const ms = this.#commitMs;
     const storage =
       this.storages.get(node) ?? createMemoryStorage(ms ? { commit: (done) => void clock.setTimer(done, ms) } : {});
     this.storages.set(node, storage);

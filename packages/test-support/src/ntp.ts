@@ -10,7 +10,9 @@ import { onTestFinished } from 'vitest';
  * the start of each millisecond. `timeOrigin` is inaccurate if the process started slowly.
  */
 function sampleOrigin(): number {
-  let [latest, ticks, before] = [0, 0, Date.now()];
+  let latest = 0;
+  let ticks = 0;
+  let before = Date.now();
   while (ticks < 10) {
     const now = Date.now();
     latest = Math.max(latest, now - performance.now());
@@ -31,7 +33,9 @@ export function clockOffsetOf(clock: { now(): number }): number {
   // The computer's clock may have been set since the last sample.
   origin = sampleOrigin();
   const looks = Array.from({ length: 100 }, () => {
-    const [before, now, after] = [trueTime(), clock.now(), trueTime()];
+    const before = trueTime();
+    const now = clock.now();
+    const after = trueTime();
     return { ahead: now - (before + after) / 2, took: after - before };
   });
   return looks.reduce((best, look) => (look.took < best.took ? look : best)).ahead;

@@ -100,7 +100,8 @@ describe('an app under Vite', { tags: ['exhaustive'] }, () => {
 
   it('recognises the errors, sequences and secrets of another copy', async () => {
     const edit = await devServer('local', 'vite');
-    const [{ synod: one, notes }, { synod: other }] = [await edit('a'), await edit('a', 'routes')];
+    const { synod: one, notes } = await edit('a');
+    const { synod: other } = await edit('a', 'routes');
     const error = await addToAll(notes).catch((cause) => cause);
     expect(error.constructor).not.toBe(one.SynodError);
     expect(one.isSynodError(error, 'ENTITY_NOT_FOUND')).toBe(true);

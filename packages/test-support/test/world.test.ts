@@ -10,7 +10,8 @@ const createWorld = () => new SimulatedWorld({ seed: 1, links: { megabits: 1, ro
 /** Two processes with bare sockets. `seen` has their events. */
 function createPair() {
   const { network, time } = createWorld();
-  const [a, b] = [network.attach('a', new VirtualProcess(time)), network.attach('b', new VirtualProcess(time))];
+  const a = network.attach('a', new VirtualProcess(time));
+  const b = network.attach('b', new VirtualProcess(time));
   const seen: string[] = [];
   const listen = (node: string, socket: SimulatedSocket) => {
     const record = (what: string) => () => void seen.push(`${node} ${what}`);

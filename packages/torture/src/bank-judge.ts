@@ -21,7 +21,8 @@ export function bankProblem(history: TortureHistory): string | undefined {
 
 function sumProblem({ balances }: Audit): string | undefined {
   if (balances.includes(null)) return `lacks account ${balances.indexOf(null)}`;
-  const [sum, total] = [balances.reduce((all: number, each) => all + Number(each), 0), ACCOUNT_COUNT * OPENING_BALANCE];
+  const sum = balances.reduce((all: number, each) => all + Number(each), 0);
+  const total = ACCOUNT_COUNT * OPENING_BALANCE;
   return sum === total ? undefined : `shows ${sum} in all accounts, not ${total}: ${balances.join(', ')}`;
 }
 

@@ -78,7 +78,8 @@ export const BASIC_FAULTS: Readonly<Record<string, FaultKind<BasicFaultTarget>>>
   reorder: {
     about: 'messages on links overtake each other',
     draw(draw, nodes) {
-      const [chance, withinMs] = [draw.whole(10, 100) / 100, draw.whole(10, 200)];
+      const chance = draw.whole(10, 100) / 100;
+      const withinMs = draw.whole(10, 200);
       return onLinks({ kind: 'reorder', from: draw.some(nodes), chance, withinMs });
     },
   },
@@ -91,7 +92,8 @@ export const FAULTS: Readonly<Record<string, FaultKind>> = {
     about: 'clocks jump ahead by up to 5 s, and run at 0.3 to 3 times the true speed',
     draw(draw, nodes) {
       const skewed = draw.some(nodes);
-      const [rate, jumpMs] = [draw.one([0.3, 0.6, 0.9, 1.1, 1.6, 3]), draw.whole(0, 5_000)];
+      const rate = draw.one([0.3, 0.6, 0.9, 1.1, 1.6, 3]);
+      const jumpMs = draw.whole(0, 5_000);
       const what = `skew ${skewed.join(', ')} to ${rate} times the true speed, ${jumpMs} ms ahead`;
       return { what, begin: (to) => to.skew(skewed, rate, jumpMs), end: (to) => to.skew(skewed, 1) };
     },
@@ -144,7 +146,8 @@ export const SHARD_FAULTS: Readonly<Record<string, FaultKind>> = {
   move: {
     about: 'moves a replica of a shard to another node',
     draw(draw, _names, _founders, shards) {
-      const [shard, chance] = [draw.whole(0, shards - 1), draw.between(0, 1)];
+      const shard = draw.whole(0, shards - 1);
+      const chance = draw.between(0, 1);
       return { what: `move shard ${shard}`, begin: (to) => to.move(shard, chance) };
     },
   },

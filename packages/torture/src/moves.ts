@@ -22,7 +22,8 @@ export async function moveRandomShard(
   try {
     const { shards, members } = await newClient(endpoints).status();
     const nodes = shards?.[shard]?.target ?? shards?.[shard]?.nodes ?? [];
-    const [from, to] = [one(nodes), one(members.voters.filter((node) => !nodes.includes(node)))];
+    const from = one(nodes);
+    const to = one(members.voters.filter((node) => !nodes.includes(node)));
     if (from === undefined || to === undefined) return undefined;
     await createKvAdmin({ endpoints, timeoutMs: MOVE_MS }).moveShard(shard, { from, to });
     return { type: 'move', shard, from, to, at: now() };

@@ -32,8 +32,10 @@ export function firstDifference(
   replayed: readonly TraceRecord[],
 ): TraceDifference | undefined {
   for (let index = 0; index < Math.max(recorded.length, replayed.length); index++) {
-    const [before, now] = [recorded[index], replayed[index]];
-    const [old, fresh] = [before && encodeTrace(before), now && encodeTrace(now)];
+    const before = recorded[index];
+    const now = replayed[index];
+    const old = before && encodeTrace(before);
+    const fresh = now && encodeTrace(now);
     if (old === fresh || (before && now && differsByHiddenState(before, now))) continue;
     return {
       index,
@@ -57,7 +59,8 @@ function differsByHiddenState(before: TraceRecord, now: TraceRecord): boolean {
 function describeDifference(index: number, before: TraceRecord | undefined, now: TraceRecord | undefined): string {
   if (!before) return `Only the replayed trace goes on with step ${index}, ${name(now)}.`;
   if (!now) return `The replayed trace ends before step ${index}, ${name(before)}.`;
-  const [old, fresh] = [before, now] as unknown as readonly Record<string, unknown>[];
+  const old = before as unknown as Record<string, unknown>;
+  const fresh = now as unknown as Record<string, unknown>;
   const others = Object.keys({ ...before, ...now }).filter((each) => each !== 'clock' && each !== 'seq');
   // Compare the type first and the vector clock last, because any difference changes the clock.
   const telling = ['type', 'node', 'at', ...others, 'clock', 'seq'];

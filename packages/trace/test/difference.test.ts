@@ -64,7 +64,8 @@ describe('the first difference of two traces', () => {
       'Only the replayed trace goes on with step 3, "timer.fired" of raft@n1 at 8 ms.',
     ],
   ])('%s', (_, replayed, index, message) => {
-    const [old, fresh] = [recorded[index], replayed[index]];
+    const old = recorded[index];
+    const fresh = replayed[index];
     expect(firstDifference(recorded, replayed)).toEqual({
       index,
       ...(old && { recorded: encodeTrace(old) }),

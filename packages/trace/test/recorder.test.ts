@@ -2,7 +2,8 @@ import type { Address, TraceRecord } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { Recorder } from '../src/index.ts';
 
-const [a, b]: readonly [Address, Address] = ['x@a', 'x@b'];
+const a: Address = 'x@a';
+const b: Address = 'x@b';
 
 describe('the recorder', () => {
   it("keeps each node's vector clock, and counts its records", () => {

@@ -32,7 +32,9 @@ const becomes = (at: number, actor: Address, state: string | object, changed = {
 const loses = (at: number, id: string, from: Address, to: Address, message: string) =>
   record(at, on(to), { type: 'drop', reason: 'fault', id, from, to, message });
 
-const [tm, a, b]: readonly [Address, Address, Address] = ['coordinator@tm', 'participant@a', 'participant@b'];
+const tm: Address = 'coordinator@tm';
+const a: Address = 'participant@a';
+const b: Address = 'participant@b';
 
 const commit: readonly TraceRecord[] = [
   spawn(tm, 'init'),

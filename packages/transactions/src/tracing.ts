@@ -52,7 +52,8 @@ function reportOf(all: readonly TransactionInDoubt[], now: number): InDoubtRepor
   const parts = oldest.map((part) => {
     // The text of an error stays out of the trace, because it may quote an operation.
     const { id, protocol, resource, state, decision, blocked, waitingFor, since, error } = part;
-    const [chart, failing] = [roles.indexOf(roleOf(part) as Protocol), error !== undefined];
+    const chart = roles.indexOf(roleOf(part) as Protocol);
+    const failing = error !== undefined;
     return { id, protocol, resource, chart, state, decision, blocked, failing, waitingFor, since };
   });
   return { now, parts, omitted: all.length - parts.length, charts: roles.map(({ machine }) => chartOf(machine)) };

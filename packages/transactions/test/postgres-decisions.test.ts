@@ -86,7 +86,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     });
 
     it('keeps the keys of two schemas apart', async () => {
-      const [one, other] = [await openStore(), await openStore(poolWith(), 'Other-app')];
+      const one = await openStore();
+      const other = await openStore(poolWith(), 'Other-app');
       await one.begin(record('1', 'key'));
       expect(await other.begin(record('2', 'key'))).toMatchObject({ id: '2' });
       expect(() => postgresDecisions(poolWith(), { schema: 'a"b' })).toThrow(/Invalid option schema/);
@@ -103,7 +104,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     });
 
     it('gives the same decision to instances that decide at once', async () => {
-      const [one, other] = [await openStore(), await openStore()];
+      const one = await openStore();
+      const other = await openStore();
       const ids = range(50).map(String);
       await Promise.all(ids.map((id) => one.begin(record(id))));
       const [commits, aborts] = await Promise.all([
@@ -120,7 +122,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       ['x', 'y'],
       ['y', 'x'],
     ])('does not deadlock when two batches have the old key %s and the new key %s', async ([old, fresh]) => {
-      const [one, other] = [await openStore(), await openStore()];
+      const one = await openStore();
+      const other = await openStore();
       await one.begin(record('1', old));
       const gate = new pg.Client(db.server.url);
       await gate.connect();
@@ -137,7 +140,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     });
 
     it('gives an overdue record to one instance, with its operations', async () => {
-      const [one, other] = [await openStore(), await openStore()];
+      const one = await openStore();
+      const other = await openStore();
       for (const id of ['overdue', 'own', 'renewed']) await one.begin(record(id, id, 0));
       await one.begin(record('leased'));
       await one.update({ id: 'renewed', leaseMs: HOUR_MS });
@@ -194,10 +198,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       ['', {}],
       [', although it cannot list them', { prepared: () => Promise.reject(new Error('the database restarts')) }],
     ] as const)('finish the transactions of a dead instance before the last one shuts down%s', async ([, options]) => {
-      const [dead, last] = [
-        await start({ isShared: true, vote: never, prepareTimeoutMs: 4_000 }),
-        await start({ isShared: true, ...options }),
-      ];
+      const dead = await start({ isShared: true, vote: never, prepareTimeoutMs: 4_000 });
+      const last = await start({ isShared: true, ...options });
       dead.add('key').catch(() => {});
       await expect.poll(gids, PATIENT).toHaveLength(1);
       await dead.nodes.kill('a');
@@ -210,7 +212,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
       const holder = await poolWith().connect();
       onTestFinished(() => holder.release(true));
       await holder.query(`BEGIN; ${ADD}`);
-      const [pool, seen] = [postgresPool(db.server.url, { max: 1 }), [] as number[]];
+      const pool = postgresPool(db.server.url, { max: 1 });
+      const seen = [] as number[];
       const resource = postgresResource<{ cents: number }>(pool, async (client, change) => {
         seen.push(change.cents++);
         await client.query('TABLE accounts');
@@ -240,7 +243,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
 
   describe('nodes with their own storages', () => {
     it('refuse a key that the other has applied, each time', async () => {
-      const [one, other] = [await start(), await start({ name: 'renamed' })];
+      const one = await start();
+      const other = await start({ name: 'renamed' });
       for (const key of ODD_TEXTS) {
         const { id } = await one.add(key);
         const taken = { code: 'TRANSACTION_KEY_TAKEN', definite: false, details: { id } };
@@ -291,7 +295,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     });
 
     it('bind an expired key again, and erase the other expired keys', async () => {
-      const [brief, other] = [await start({ keyTtlMs: 0 }), await start({ keyTtlMs: Number.MAX_SAFE_INTEGER })];
+      const brief = await start({ keyTtlMs: 0 });
+      const other = await start({ keyTtlMs: Number.MAX_SAFE_INTEGER });
       for (const key of 'abc') await brief.add(key);
       const { id } = await other.add('a');
       expect(await db.sql('SELECT id FROM synod_transactions.keys')).toEqual([id]);

@@ -132,7 +132,8 @@ describe.skipIf(lacksPostgres)('postgresResource under faults', { tags: ['exhaus
     const standby = await db.server.startStandby();
     onTestFinished(standby.close);
     const pool = postgresPool(standby.url);
-    const [bank, second] = [db.open(), resourceOn(pool)];
+    const bank = db.open();
+    const second = resourceOn(pool);
     await bank.prepare('1');
     await expect(second.prepare('2')).rejects.toThrow('read-only');
     expect(pool.totalCount).toBe(0);
@@ -146,7 +147,8 @@ describe.skipIf(lacksPostgres)('postgresResource under faults', { tags: ['exhaus
     expect((await pool.query('TABLE accounts')).rows).toEqual([{ cents: 1 }]);
 
     for (const level of ['off', 'local']) {
-      const [hasty, stop] = [db.open({ options: `-c synchronous_commit=${level}` }), new AbortController()];
+      const hasty = db.open({ options: `-c synchronous_commit=${level}` });
+      const stop = new AbortController();
       const preparing = hasty.prepare(level, () => {}, stop.signal);
       await db.waits('SyncRep');
       stop.abort(new Error('too late'));
@@ -221,7 +223,8 @@ describe.skipIf(lacksPostgres)('sessions', { tags: ['exhaustive'], timeout: 60_0
       while (pool.totalCount > 0) await new Promise(setImmediate);
     };
     await hang(connections.connect('rows', 5_000));
-    const [own, socket] = [pool.connect(), await next()];
+    const own = pool.connect();
+    const socket = await next();
     vi.advanceTimersByTime(3_600_000);
     pass(socket);
     const client = await own;
@@ -283,7 +286,8 @@ describe.skipIf(lacksPostgres)('sessions', { tags: ['exhaustive'], timeout: 60_0
         client_min_messages: 'error',
       },
     });
-    const [pool, local] = [postgresPool(url), postgresPool(url, { options: '-c synchronous_commit=local' })];
+    const pool = postgresPool(url);
+    const local = postgresPool(url, { options: '-c synchronous_commit=local' });
     const waiting = async (column = '') =>
       (await local.query(`SELECT ${column} FROM pg_stat_activity WHERE wait_event = 'SyncRep'`)).rowCount;
     const bank = resourceOn(pool);
@@ -326,7 +330,9 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
   const overtake = async (pool: pg.Pool) => expect(await run(pool, () => {})).toBe('commit');
 
   it.each([ADD, 'LOCK accounts'])('lets others pass 50 transactions that wait for %s', async (text) => {
-    const [pool, free, work] = [postgresPool(db.server.url), await hold(text), vi.fn(add)];
+    const pool = postgresPool(db.server.url);
+    const free = await hold(text);
+    const work = vi.fn(add);
     const waiters = Array.from({ length: 50 }, () => run(pool, work));
     await overtake(pool);
     const [sessions] = await db.sql("SELECT count(*)::int FROM pg_stat_activity WHERE application_name LIKE 'synod:%'");
@@ -358,7 +364,8 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
   });
 
   it('does not displace repeated work from the queue that forms when a long lock ends', async () => {
-    const [pool, free] = [postgresPool(db.server.url), await hold(ADD)];
+    const pool = postgresPool(db.server.url);
+    const free = await hold(ADD);
     const work = vi.fn<Work>(async (client) => {
       await client.query('TABLE accounts');
       await add(client);
@@ -375,8 +382,10 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
   it.skipIf(lacksPgbouncer)('resumes each waiter when its own lock is free, through PgBouncer', async () => {
     const lock = 'SELECT pg_advisory_xact_lock(7)';
     const pool = postgresPool(await startPgbouncer(db.server), { max: 2 });
-    const [freeRow, freeLock] = [await hold(ADD), await hold(lock)];
-    const [first, second] = [run(pool, add), run(pool, (client) => client.query(lock))];
+    const freeRow = await hold(ADD);
+    const freeLock = await hold(lock);
+    const first = run(pool, add);
+    const second = run(pool, (client) => client.query(lock));
     await overtake(pool);
     await freeLock();
     expect(await second).toBe('commit');
@@ -386,7 +395,8 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
 
   it('repeats statements with their first values, also failed ones, callbacks and those sent at once', async () => {
     await db.sql('CREATE TABLE notes (note json)');
-    const [pool, free] = [postgresPool(db.server.url, { max: 1 }), await hold(ADD)];
+    const pool = postgresPool(db.server.url, { max: 1 });
+    const free = await hold(ADD);
     const waiter = run(pool, async (client) => {
       const note = { tags: ['first'] };
       (await client.query('INSERT INTO notes VALUES ($1) RETURNING note', [note])).rows.pop();
@@ -400,7 +410,9 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
   });
 
   it('repeats work whose earlier result has changed, although it ignores the error, and aborts a waiter that is too late', async () => {
-    const [pool, free, stop] = [postgresPool(db.server.url, { max: 1 }), await hold(ADD), new AbortController()];
+    const pool = postgresPool(db.server.url, { max: 1 });
+    const free = await hold(ADD);
+    const stop = new AbortController();
     const reader = run(pool, async (client) => {
       const { rows } = await client.query('TABLE accounts');
       await client.query('UPDATE accounts SET cents = $1', [rows[0].cents + 10]).catch(() => {});
@@ -418,7 +430,8 @@ describe.skipIf(lacksPostgres)('waits for locks', { tags: ['exhaustive'], timeou
     ['a lock of its session', (client) => client.query('DO $$ BEGIN PERFORM pg_advisory_lock(8); END $$')],
     ['a value that cannot be copied', (client) => client.query('SELECT WHERE $1', [{ toPostgres: () => 'false' }])],
   ])('leaves its connection to a waiter with %s', async (_, first) => {
-    const [pool, free] = [postgresPool(db.server.url, { max: 2 }), await hold(ADD)];
+    const pool = postgresPool(db.server.url, { max: 2 });
+    const free = await hold(ADD);
     const plain = run(pool, add);
     await db.waits('transactionid');
     const special = run(pool, async (client) => {

@@ -43,7 +43,8 @@ describe.skipIf(lacksPostgres)('postgresResource in a host', { tags: ['exhaustiv
   });
 
   it('tells the caller of max_prepared_transactions', async () => {
-    const [tx, bank] = [await start(() => {}), db.open()];
+    const tx = await start(() => {});
+    const bank = db.open();
     for (const id of '1234') await bank.prepare(id, () => {});
     const { reason } = await tx.run({ 'sql@a': ADD });
     for (const id of '1234') await bank.abort(id);

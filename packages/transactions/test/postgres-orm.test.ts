@@ -15,7 +15,8 @@ import { ADD, add, sharedDatabase } from './postgres-support.ts';
 type Work = (client: pg.PoolClient, pool: pg.Pool) => unknown;
 type Tables = { accounts: { id: string; cents: number } };
 
-const [OUTSIDE, UNUSED] = ['POSTGRES_WORK_OUTSIDE', 'POSTGRES_CLIENT_UNUSED'];
+const OUTSIDE = 'POSTGRES_WORK_OUTSIDE';
+const UNUSED = 'POSTGRES_CLIENT_UNUSED';
 
 const accounts = pgTable('accounts', { id: text(), cents: integer() });
 const drizzleUpdate = (client: pg.Pool | pg.PoolClient) => drizzle({ client }).update(accounts).set({ cents: 1 });
@@ -31,7 +32,8 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   beforeAll(async () => void (await db.sql("ALTER TABLE accounts ADD id text DEFAULT 'ann'")));
 
   async function host(ledger: Resource, prepareTimeoutMs = 20_000) {
-    const [nodes, logged] = [new MemoryNodes({}), [] as string[]];
+    const nodes = new MemoryNodes({});
+    const logged = [] as string[];
     onTestFinished(() => nodes.shutdown());
     const system = await nodes.start('a', { log: ({ code }) => void logged.push(code) });
     const vote = { prepare: (_: string, agrees: boolean) => agrees, commit() {}, abort() {} };
@@ -77,7 +79,8 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   });
 
   it('logs a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
-    const [pool, other] = [postgresPool(db.server.url), postgresPool(db.server.url)];
+    const pool = postgresPool(db.server.url);
+    const other = postgresPool(db.server.url);
     const driver: pg.Pool = Object.getPrototypeOf(Object.getPrototypeOf(pool));
     const work = (client: pg.PoolClient) => Promise.resolve(add(client)).then(() => other.query('SELECT'));
     const { run, logged } = await host(postgresResource(pool, work, { otherPools: [other] }));
@@ -128,7 +131,8 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   });
 
   it("does not blame work for the app's other queries, or for its move to another connection", async () => {
-    const [pool, holder] = [postgresPool(db.server.url, { max: 1 }), db.open()];
+    const pool = postgresPool(db.server.url, { max: 1 });
+    const holder = db.open();
     const { run, logged } = await start(drizzleUpdate, pool);
     await holder.prepare('1');
     const result = run();

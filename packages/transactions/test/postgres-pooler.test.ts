@@ -11,7 +11,8 @@ describe.skipIf(lacksPostgres || lacksPgbouncer)('behind a pooler', { tags: ['ex
   const db = sharedDatabase();
 
   async function start(pool: pg.Pool, work: Work, store?: pg.Pool, prepareTimeoutMs = 20_000) {
-    const [nodes, logged] = [new MemoryNodes({}), [] as string[]];
+    const nodes = new MemoryNodes({});
+    const logged = [] as string[];
     onTestFinished(() => nodes.shutdown());
     const tx = await transactions({
       system: await nodes.start('a', { log: ({ code }) => void logged.push(code) }),
@@ -45,7 +46,8 @@ describe.skipIf(lacksPostgres || lacksPgbouncer)('behind a pooler', { tags: ['ex
 
   it('lets others pass the waiters for a lock, and lets its holder commit', async () => {
     const url = await startPgbouncer(db.server, { size: 4 });
-    const [holder, bank] = [resourceOn(postgresPool(url), 'holder'), resourceOn(postgresPool(url))];
+    const holder = resourceOn(postgresPool(url), 'holder');
+    const bank = resourceOn(postgresPool(url));
     await holder.prepare('0');
     const waiters = [...'123456'].map((id) => bank.prepare(id).then(() => bank.commit(id)));
     await db.waits('tuple');
@@ -58,7 +60,8 @@ describe.skipIf(lacksPostgres || lacksPgbouncer)('behind a pooler', { tags: ['ex
 
   it("lets the holder of a lock commit after the app's own queries have filled the pooler", async () => {
     const url = await startPgbouncer(db.server, { size: 3 });
-    const [holder, app] = [resourceOn(postgresPool(url), 'holder'), postgresPool(url)];
+    const holder = resourceOn(postgresPool(url), 'holder');
+    const app = postgresPool(url);
     const { run, logged } = await start(postgresPool(url), add);
     const waiting = () => db.sql("SELECT pid FROM pg_stat_activity WHERE wait_event_type = 'Lock'");
     await holder.prepare('0');

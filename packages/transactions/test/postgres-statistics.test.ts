@@ -72,7 +72,8 @@ describe.skipIf(lacksPostgres)('transactions in pg_stat_statements', { timeout: 
           return Reflect.apply(query, client, [first.text ? { ...first, text: `${first.text} /**/` } : first, ...rest]);
         };
       });
-      const [set, clear] = [vi.spyOn(globalThis, 'setTimeout'), vi.spyOn(globalThis, 'clearTimeout')];
+      const set = vi.spyOn(globalThis, 'setTimeout');
+      const clear = vi.spyOn(globalThis, 'clearTimeout');
       onTestFinished(() => void vi.restoreAllMocks());
       const bank = resourceOn(pool, `traced-${way}`);
       await bank.prepared();

@@ -118,7 +118,8 @@ describe.skipIf(lacksPostgres)('postgresResource', () => {
 
   it('commits while the only connection of the pool waits for its lock', async () => {
     const pool = postgresPool(db.server.url, { max: 1 });
-    const [bank, shop] = [resourceOn(pool), resourceOn(pool, 'shop')];
+    const bank = resourceOn(pool);
+    const shop = resourceOn(pool, 'shop');
     await bank.prepare('1');
     const waiting = [shop.prepare('2').then(() => shop.commit('2')), pool.query(ADD)];
     const queued = new AbortController();

@@ -85,8 +85,10 @@ const archiveOf = ({ version }: OldRelease, name: string) =>
 describe.each(releasesFrom('0.4.0'))('transactions that $version stored', (release) => {
   it.each(PROTOCOLS)('keep their keys, and a decided one commits: %s', async (protocol) => {
     const { directory, notes, offsetMs } = await releasedData(archiveOf(release, protocol), async (directory) => {
-      const [old, { stores, start, kill }] = [await load(release), await createDeployment(protocol, directory)];
-      const [oldA] = [await start('a', old), await start('b', old)];
+      const old = await load(release);
+      const { stores, start, kill } = await createDeployment(protocol, directory);
+      const oldA = await start('a', old);
+      await start('b', old);
       await oldA.run(ORDER, { key: 'first' });
       stores.b.before.commit = fails;
       oldA.run(ORDER, { key: 'open' }).catch(() => {});
@@ -97,7 +99,8 @@ describe.each(releasesFrom('0.4.0'))('transactions that $version stored', (relea
     const { stores, start } = await createDeployment(protocol, directory, offsetMs);
     fillStores(stores, notes);
     const ids = [...stores.b.applied.keys(), ...stores.b.held.keys()];
-    const [newA] = [await start('a', NEW_BUILD), await start('b', NEW_BUILD)];
+    const newA = await start('a', NEW_BUILD);
+    await start('b', NEW_BUILD);
     await expectCommitted(stores, ids);
     const repeated = [await newA.run(ORDER, { key: 'first' }), await newA.run(ORDER, { key: 'open' })];
     expect(repeated).toMatchObject(ids.map((id) => ({ id, decision: 'commit' })));
@@ -107,8 +110,10 @@ describe.each(releasesFrom('0.4.0'))('transactions that $version stored', (relea
 
   it('abort if they are undecided, with the quorums of their release', async () => {
     const { directory, notes, offsetMs } = await releasedData(archiveOf(release, 'undecided'), async (directory) => {
-      const [old, { stores, start, kill }] = [await load(release), await createDeployment('three-phase', directory)];
-      const [oldA, oldB] = [await start('a', old), await start('b', old)];
+      const old = await load(release);
+      const { stores, start, kill } = await createDeployment('three-phase', directory);
+      const oldA = await start('a', old);
+      const oldB = await start('b', old);
       stores.a.before.prepare = () => new Promise(() => {});
       oldA.run(ORDER).catch(() => {});
       await vi.waitUntil(() => oldB.inDoubt()[0]?.state.startsWith('wait'), 60_000);
@@ -132,7 +137,8 @@ it.skipIf(lacksPostgres).for(releasesFrom('0.5.0'))(
   'shared decisions of $version keep their keys, and their open transactions are taken over',
   async (release) => {
     const { directory, notes, offsetMs } = await releasedData(archiveOf(release, 'decisions'), async (directory) => {
-      const [stores, { url }] = [createStores(), await startPostgres()];
+      const stores = createStores();
+      const { url } = await startPostgres();
       const { system, tx } = await startInstance(await load(release), url, stores);
       await tx.run(SHARED_ORDER, { key: 'first' });
       stores.b.before.commit = fails;
@@ -147,7 +153,8 @@ it.skipIf(lacksPostgres).for(releasesFrom('0.5.0'))(
       savePostgres(url, directory);
       return { ids, content: contentOf(stores) };
     });
-    const [stores, { url }] = [createStores(), await startPostgres()];
+    const stores = createStores();
+    const { url } = await startPostgres();
     await restorePostgres(url, directory);
     // The clock of the database cannot be set, so the rows move in time instead.
     await postgresPool(url).query("UPDATE synod_transactions.decisions SET due = due - $1 * interval '1 ms'", [
@@ -164,7 +171,8 @@ it.skipIf(lacksPostgres).for(releasesFrom('0.5.0'))(
 
 describeBuilds('instances of $version', releasesFrom('0.5.0'), (release) => {
   it.skipIf(lacksPostgres)('share keys with new instances, which finish their open transactions', async () => {
-    const [stores, { url }] = [createStores(), await startPostgres()];
+    const stores = createStores();
+    const { url } = await startPostgres();
     const old = await startInstance(await load(release), url, stores);
     const { tx } = await startInstance(NEW_BUILD, url, stores);
     const { id: first } = await tx.run(SHARED_ORDER, { key: 'first' });
@@ -213,7 +221,8 @@ describe('nodes of 0.4.0', needsBuildOf('0.4.0'), () => {
   it('leave undecided three-phase transactions, which new nodes finish with the old quorums', async () => {
     const old = await load(release);
     const { stores, start, kill } = await createDeployment('three-phase');
-    const [oldA, oldB] = [await start('a', old), await start('b', old)];
+    const oldA = await start('a', old);
+    const oldB = await start('b', old);
     stores.a.before.prepare = () => new Promise(() => {});
     oldA.run(ORDER).catch(() => {});
     await vi.waitUntil(() => oldB.inDoubt()[0]?.state.startsWith('wait'), 60_000);
@@ -229,7 +238,8 @@ describe('nodes of 0.4.0', needsBuildOf('0.4.0'), () => {
   it('never take part in a transaction whose quorums count nodes', async () => {
     const old = await load(release);
     const { stores, start } = await createDeployment('three-phase');
-    const [newA] = [await start('a', NEW_BUILD), await start('b', NEW_BUILD)];
+    const newA = await start('a', NEW_BUILD);
+    await start('b', NEW_BUILD);
     stores.b.before.commit = fails;
     const open = newA.run(ORDER);
     await vi.waitUntil(() => stores.b.methods.includes('commit'), 60_000);

@@ -20,7 +20,8 @@ const door = createMachine({
     locked: { type: 'final' },
   },
 });
-const [subject, payloads] = [createSubject(door), createPayloads(door, { events: { ENTER: [{ count: 1 }] } })];
+const subject = createSubject(door);
+const payloads = createPayloads(door, { events: { ENTER: [{ count: 1 }] } });
 
 function verdictOf(observations: readonly (Observation | undefined)[]) {
   const validator = new LogValidator(subject, payloads);

@@ -6,7 +6,8 @@ import { mergeTraces, type NumberedRecord } from '../src/trace/read.ts';
 
 /** The traces of a server and of its one lasting client, after many other clients came and went. */
 async function traces() {
-  const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork();
   const start = async (node: string) => {
     const system = await createSystem({ node, clock, transport: network.transport(), log: false });
     onTestFinished(() => system.kill());
@@ -14,7 +15,8 @@ async function traces() {
     system.trace$.subscribe((record) => trace.push(record));
     return { system, trace };
   };
-  const [server, client] = [await start('server'), await start('client')];
+  const server = await start('server');
+  const client = await start('client');
   for (let count = 0; count < 40; count++) (await start(`v${count}`)).system.send('a@server', { type: 'Hello' });
   await clock.advance(0);
   server.system.send('a@client', { type: 'Hello' });

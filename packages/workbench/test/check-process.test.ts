@@ -15,7 +15,9 @@ const LOOPS = '{ on: { GO: { actions: assign(() => { for (;;); }) } } }';
 const showing = (id: string, rest = '') => moduleOf(`{ id: String(${id}), ...${SOUND} }`, rest);
 
 function checkerOf(files: Record<string, string>) {
-  const [folder, checker, types] = [appFolder(files), new CheckProcess(), new TypeProcess()];
+  const folder = appFolder(files);
+  const checker = new CheckProcess();
+  const types = new TypeProcess();
   onTestFinished(() => checker.stop());
   onTestFinished(() => types.stop());
   const check = (name: string, onNews = () => {}) =>

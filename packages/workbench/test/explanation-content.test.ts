@@ -26,7 +26,8 @@ import {
   parseCounterexample,
 } from '../src/saved-runs/counterexample-file.ts';
 
-const [A, B] = [address('peer', 'a'), address('peer', 'b')];
+const A = address('peer', 'a');
+const B = address('peer', 'b');
 const login = (password: string) => ({ password, db: `postgres://u:${password}@db/x` });
 type Context = ReturnType<typeof login>;
 type Login = { readonly type: 'Login'; readonly password: string };

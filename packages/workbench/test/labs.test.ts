@@ -161,10 +161,8 @@ describe('an inspector lab opened on a replay file', () => {
     const taken = await lab.take(lab.first, at, other.id);
     expect(lines(taken.records).slice(0, taken.shared)).toEqual(lines(file.trace).slice(0, taken.shared));
     expect(taken.records[taken.shared]).toMatchObject({ type: 'note', code: 'FORK' });
-    const [once, again] = [
-      await lab.goOn(taken, taken.records.length, {}),
-      await lab.goOn(taken, taken.records.length, {}),
-    ];
+    const once = await lab.goOn(taken, taken.records.length, {});
+    const again = await lab.goOn(taken, taken.records.length, {});
     expect(lines(once.records)).toEqual(lines(again.records));
     expect(lines(once.records).slice(0, taken.records.length)).toEqual(lines(taken.records));
     expect(lines(once.records).slice(taken.records.length)).not.toEqual(lines(file.trace).slice(taken.records.length));

@@ -8,7 +8,8 @@ import { loadRecording } from '../src/labs/open-run.ts';
 /** Records a saved run of a counter. `first` and `later` are the code of its id at the start and after each step. */
 async function record(first: string, later: string, last: object = { send: { type: 'INC' } }) {
   const folder = await emptyDirectory();
-  const [module, file] = [join(folder, 'counter.mjs'), join(folder, 'found.json')];
+  const module = join(folder, 'counter.mjs');
+  const file = join(folder, 'found.json');
   await writeFile(
     module,
     `import { assign, createMachine } from ${JSON.stringify(createRequire(import.meta.url).resolve('xstate'))};

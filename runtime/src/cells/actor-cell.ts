@@ -76,13 +76,15 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected fired?(timer: HostedTimer): void;
 
   setTimer(timer: HostedTimer, ms: number): Timer {
-    const [{ clock }, fire] = [this.host, () => this.postTimer(timer)];
+    const { clock } = this.host;
+    const fire = () => this.postTimer(timer);
     return inRealTime(() => (timer.isDeadline ? setTimerAt(clock, timer.dueAt, fire) : clock.setTimer(fire, ms)));
   }
 
   /** A promise whose deadline has passed does not start. */
   runPromise({ actor, args, create, hasMachineEnded }: PromiseStart): PromiseLike<unknown> {
-    const [timers, { signal }] = [this.dueTimers(), args];
+    const timers = this.dueTimers();
+    const { signal } = args;
     if (!timers) return create(args);
     const text = `The machine "${this.protocol.machine.id}" has left the state of its promise "${actor.id}" before the promise could start or restart, as happens if a timer is overdue after downtime.`;
     const report = () => hasMachineEnded() || this.warn('PROMISE_ABANDONED', text);
@@ -234,7 +236,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected take(entry: ArrivedMessage): void {
     this.host.tracer.tick();
     const receipt = entry.receipt as JournalReceipt | undefined;
-    const [by, refusal] = [receipt?.by, receipt?.refusal?.()];
+    const by = receipt?.by;
+    const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
     const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);

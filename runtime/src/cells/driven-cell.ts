@@ -189,7 +189,8 @@ export class DrivenCell extends ActorCell {
   undo(step: ActorStep): ActorStep | undefined {
     const { transaction, undone, previous } = step;
     const { type, entry, start, spawn } = step.cause;
-    const [{ live }, error] = [this, transaction.failure?.error];
+    const { live } = this;
+    const error = transaction.failure?.error;
     const isRefusable = !previous || !transaction.hasStarted;
     (undone ?? step).span?.end(error);
     if (this.hasEnded) return undefined;

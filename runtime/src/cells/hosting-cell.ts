@@ -174,7 +174,8 @@ export class HostingCell extends ActorCell {
   /** Handles a failed first step, and restores the previous content of the storage. */
   #undoStart(step: StepTransaction, { start, spawn }: StepCause, stored: Stored | undefined): void {
     const error = step.failure?.error;
-    const [{ storage }, name] = [this.host, this.name];
+    const { storage } = this.host;
+    const name = this.name;
     for (const each of [step, stored?.step]) each?.keep();
     if (!spawn) return this.fail(error);
     const isWritten = stored?.isWritten;

@@ -39,7 +39,8 @@ export function inspectableSystem(
     const observer = xstate.toObserver(inspector);
     const report = (fields: object) => observer.next?.({ rootId: sessionId, actorRef, ...fields } as never);
     const reportStep = ({ from, ...step }: InspectedStep) => {
-      const [event, snapshot] = [withoutSecrets(step.event, secrets), shown(step.snapshot)];
+      const event = withoutSecrets(step.event, secrets);
+      const snapshot = shown(step.snapshot);
       // The sender may be on another node, so only its address is known.
       report({ type: '@xstate.event', event, sourceRef: from && { id: from, sessionId: from } });
       report({ type: '@xstate.snapshot', event, snapshot });

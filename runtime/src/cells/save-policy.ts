@@ -11,7 +11,8 @@ const SMALLER_FORMS: readonly EncoderOptions[] = [
 ];
 
 /** An audit is slow. A machine gets one for its first steps, then at intervals, and when an actor leaves memory. */
-const [FIRST_AUDITS, AUDIT_INTERVAL] = [256, 64];
+const FIRST_AUDITS = 256;
+const AUDIT_INTERVAL = 64;
 
 /** Field names may be data, so the warnings of a machine are limited. */
 const MAX_WARNINGS = 100;

@@ -75,7 +75,8 @@ const stayIf = (stays: boolean): SplitDecision => (stays ? 'stay' : 'down');
 const byName = (a: SplitMember, b: SplitMember): number => (a.node < b.node ? -1 : 1);
 
 const byAge = (a: SplitMember, b: SplitMember): number => {
-  const [x, y] = [a.age ?? Number.POSITIVE_INFINITY, b.age ?? Number.POSITIVE_INFINITY];
+  const x = a.age ?? Number.POSITIVE_INFINITY;
+  const y = b.age ?? Number.POSITIVE_INFINITY;
   return x === y ? byName(a, b) : x - y;
 };
 

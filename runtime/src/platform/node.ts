@@ -51,7 +51,8 @@ export const describeLogged = (value: unknown): string => JSON.stringify(plainJs
 
 /** Hides the secrets in the text and the error of a log entry. */
 export function withoutLoggedSecrets<T extends { readonly text: string; readonly error?: unknown }>(entry: T): T {
-  const [policy, copies] = [SecretPolicy.of(), new SecretCopies()];
+  const policy = SecretPolicy.of();
+  const copies = new SecretCopies();
   const error = 'error' in entry && { error: redactThrown(entry.error, policy, copies) };
   return { ...entry, ...error, text: copies.quotation(policy.text(entry.text)) };
 }

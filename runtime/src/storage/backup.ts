@@ -94,7 +94,8 @@ async function copyUntilWhole(source: Source, draft: string): Promise<void> {
 }
 
 async function copyOnce({ directory, database, signal }: Source, draft: string): Promise<void> {
-  const [from, path] = [join(directory, 'data.mdb'), join(draft, 'data.mdb')];
+  const from = join(directory, 'data.mdb');
+  const path = join(draft, 'data.mdb');
   const acknowledged = readWitness(directory);
   const earlierLog = readIfExists(directory, 'redo.log');
   // The node may share the disk, so a backup that cannot fit must not fill it.

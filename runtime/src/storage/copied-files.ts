@@ -55,7 +55,8 @@ export interface CopyDraft {
  * @throws SynodError `STORAGE_CORRUPT`, `STORAGE_LOCKED`, `STORAGE_VERSION`, `STORAGE_FULL`, `STORAGE_UNAVAILABLE`.
  */
 export async function acceptCopy(directory: string): Promise<CopyDraft | undefined> {
-  const [path, draft] = [join(directory, 'data.mdb'), join(directory, 'synod-recovery.partial')];
+  const path = join(directory, 'data.mdb');
+  const draft = join(directory, 'synod-recovery.partial');
   const fail = (error: unknown): never => {
     throw damageErrorOf(path, error) ?? storageOpenError(directory, error);
   };

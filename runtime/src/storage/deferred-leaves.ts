@@ -85,7 +85,8 @@ export class DeferredLeaves {
   /** The index of the last bound at or below `key`, or -1. */
   #leafOf(key: Buffer): number {
     const text = key.toString('latin1');
-    let [low, high] = [0, this.#bounds.length];
+    let low = 0;
+    let high = this.#bounds.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if ((this.#bounds[middle] as string) <= text) low = middle + 1;

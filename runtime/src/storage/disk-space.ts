@@ -69,7 +69,8 @@ export class DiskSpaceReserve {
   async reserveForLog(bytes: number): Promise<boolean> {
     if (bytes <= this.#reservedForLog) return true;
     if (this.#isShort) return false;
-    const [most, changes] = [bytes + LOG_MARGIN_BYTES, this.#changes];
+    const most = bytes + LOG_MARGIN_BYTES;
+    const changes = this.#changes;
     try {
       await this.#reserve(pageBytes(this.#file.database), most, SPARE_BYTES);
     } catch {
@@ -130,7 +131,8 @@ export function maxBatchBytes(operations: readonly RecordOperation[]): {
   readonly bytes: number;
   readonly isSmall: boolean;
 } {
-  let [bytes, records] = [PATH_PAGES * PAGE_SIZE, 0];
+  let bytes = PATH_PAGES * PAGE_SIZE;
+  let records = 0;
   for (const operation of operations) {
     bytes += maxOperationBytes(operation);
     if (operation.record) records += operation.key.length + operation.record.length + NODE_BYTES;

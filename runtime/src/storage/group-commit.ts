@@ -65,7 +65,8 @@ export class GroupCommit {
   }
 
   #takeGroup(): CommitWork[] {
-    let [count, bytes] = [0, 0];
+    let count = 0;
+    let bytes = 0;
     for (const work of this.#queue) {
       bytes += work.bytes;
       if (count > 0 && (!work.shared || bytes > MAX_BATCH_BYTES)) break;

@@ -82,7 +82,7 @@ export const usedBytesOf = (file: string): number =>
 /** Whether the last transaction of `file` changed the record with the lowest key. @throws CorruptFileError */
 export function changedFirstRecord(file: string): boolean {
   const [one, other] = forBothMetas(file, ({ main, transaction }, fd) => {
-    for (let [page, depth] = [main.root, 1]; page !== undefined && depth <= MAX_DEPTH; depth++) {
+    for (let page = main.root, depth = 1; page !== undefined && depth <= MAX_DEPTH; depth++) {
       const found = readLmdbPage(fd, page);
       assertIntact(found.transaction <= transaction, `page ${page} is from the future`);
       const [first] = found.nodes;
@@ -103,7 +103,8 @@ interface Current extends LmdbMeta {
  * Returns the meta page that LMDB will use. Transactions alternate between the two, so their numbers are consecutive.
  */
 function currentMeta(fd: number, pages: number): Current {
-  const [even, odd] = [readMeta(fd, 0), readMeta(fd, 1)];
+  const even = readMeta(fd, 0);
+  const odd = readMeta(fd, 1);
   const fresh = even.transaction === 0 && odd.transaction === 0;
   const isCopy = even.transaction === 0 && even.main.root === undefined && odd.transaction > 0;
   const meta = even.transaction >= odd.transaction ? even : odd;
@@ -140,7 +141,8 @@ interface Walk {
 /** A bound of the keys of a page. Undefined: no bound. */
 type Bound = Buffer | undefined;
 
-const [USED, FREE] = [1, 2];
+const USED = 1;
+const FREE = 2;
 
 const hasPrefix = (key: Bound, prefix: Buffer): key is Buffer => prefix.every((byte, at) => key?.[at] === byte);
 
@@ -233,7 +235,8 @@ class Check {
       for (const [slot, node] of nodes.entries()) {
         if (node.kind !== 'branch') return;
         this.#use(node.child, 1);
-        const [from, to] = [slot === 0 ? low : node.key, nodes[slot + 1]?.key ?? high];
+        const from = slot === 0 ? low : node.key;
+        const to = nodes[slot + 1]?.key ?? high;
         const mayWait = deferrable && depth + 1 === tree.depth && this.#read > EAGER_PAGES;
         if (mayWait && hasPrefix(from, deferrable) && hasPrefix(to, deferrable)) deferred.add(node.child, from, to);
         else await visit(node.child, depth + 1, from, to);
@@ -293,6 +296,7 @@ class Check {
 
 function compareIntegers(a: Buffer, b: Buffer): number {
   if (a.length !== 8 || b.length !== 8) throw new CorruptFileError('a list of free pages has no transaction');
-  const [left, right] = [a.readBigUInt64LE(), b.readBigUInt64LE()];
+  const left = a.readBigUInt64LE();
+  const right = b.readBigUInt64LE();
   return left < right ? -1 : left > right ? 1 : 0;
 }

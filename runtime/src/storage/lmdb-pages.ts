@@ -11,10 +11,18 @@ export const PAGE_SIZE = 4096;
 const HEADER = 24;
 const NODE_HEADER = 8;
 const OVERFLOW_POINTER = 24;
-const [MAGIC, DATA_VERSION] = [0xbeefc0de, 2];
-const [BRANCH, LEAF, OVERFLOW, META] = [1, 2, 4, 8];
+const MAGIC = 0xbeefc0de;
+const DATA_VERSION = 2;
+const BRANCH = 1;
+const LEAF = 2;
+const OVERFLOW = 4;
+const META = 8;
 const BIG_DATA = 1;
-const [META_BODY, FREE_TREE, MAIN_TREE, LAST_PAGE, TRANSACTION] = [HEADER, 24, 72, 120, 128];
+const META_BODY = HEADER;
+const FREE_TREE = 24;
+const MAIN_TREE = 72;
+const LAST_PAGE = 120;
+const TRANSACTION = 128;
 const NO_PAGE = 2 ** 53;
 
 /** Thrown when a data file or log is structurally invalid. */
@@ -113,7 +121,8 @@ function readTree(bytes: Buffer): LmdbTree {
 export function readLmdbPage(fd: number, number: number): LmdbPage {
   const bytes = readPages(fd, number);
   const flags = bytes.readUInt16LE(18);
-  const [lower, upper] = [bytes.readUInt16LE(20), bytes.readUInt16LE(22)];
+  const lower = bytes.readUInt16LE(20);
+  const upper = bytes.readUInt16LE(22);
   assertIntact(word(bytes, 0) === number, `page ${number} has the wrong page number`);
   assertIntact(flags === BRANCH || flags === LEAF, `page ${number} is of the wrong kind`);
   assertIntact(
@@ -136,11 +145,9 @@ export function readLmdbPage(fd: number, number: number): LmdbPage {
 }
 
 function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, size: number] {
-  const [low, flags, keySize] = [
-    bytes.readUInt32LE(start),
-    bytes.readUInt16LE(start + 4),
-    bytes.readUInt16LE(start + 6),
-  ];
+  const low = bytes.readUInt32LE(start);
+  const flags = bytes.readUInt16LE(start + 4);
+  const keySize = bytes.readUInt16LE(start + 6);
   const data = start + NODE_HEADER + keySize;
   const key = bytes.subarray(start + NODE_HEADER, data);
   if (!isLeaf) return [{ kind: 'branch', key, child: low + flags * 2 ** 32 }, NODE_HEADER + keySize];
@@ -149,7 +156,8 @@ function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, siz
     return [{ kind: 'leaf', key, value: bytes.subarray(data, data + low) }, NODE_HEADER + keySize + low];
   }
   assertIntact(data + OVERFLOW_POINTER <= PAGE_SIZE, 'a node lies outside of its page');
-  const [page, pages] = [word(bytes, data), word(bytes, data + 16)];
+  const page = word(bytes, data);
+  const pages = word(bytes, data + 16);
   return [{ kind: 'big', key, size: low, page, pages }, NODE_HEADER + keySize + OVERFLOW_POINTER];
 }
 

@@ -62,7 +62,8 @@ export const tableReader = (file: LoggedFile, table: string): TableReader => ({
     return file.unchecked.isEmpty ? file.database.getKeysCount({ start, end: keyAfterPrefix(start) }) : undefined;
   },
   keys(prefix, from, limit) {
-    const [start, end] = [keyStart(table, from), keyAfterPrefix(keyStart(table, prefix))];
+    const start = keyStart(table, from);
+    const end = keyAfterPrefix(keyStart(table, prefix));
     // As Latin-1 text, keys sort in the order of their bytes.
     const logged = new Map(file.unapplied.flatMap((each) => each.between(start, end)));
     const found: string[] = [];

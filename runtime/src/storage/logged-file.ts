@@ -212,7 +212,8 @@ export class LoggedFile {
    */
   #startCheckpoint(): void {
     const operations = this.#pending;
-    const [number, identity] = [this.#number, this.#identity()];
+    const number = this.#number;
+    const identity = this.#identity();
     // Each batch says how much of the log it needs, so that a copy of the files can be checked.
     const partial = this.#identity(this.#file.log.id, this.#applied);
     this.#pending = new PendingOperations();
@@ -239,7 +240,9 @@ export class LoggedFile {
   #identity(log: string | null = this.#file.log.id, number = this.#number): RecordOperation {
     const { cluster } = this;
     const { node } = this.#file.identity;
-    const [format, incarnation, touched] = [STORAGE_FORMAT_VERSION, this.#incarnation, this.#number];
+    const format = STORAGE_FORMAT_VERSION;
+    const incarnation = this.#incarnation;
+    const touched = this.#number;
     const identity: StorageIdentity = { format, cluster, node, incarnation, number, touched, log };
     return { key: IDENTITY_KEY, record: encodeRecord(identity) };
   }

@@ -8,7 +8,8 @@ const NO_BYTES = new Uint8Array(0);
 
 /** The first of `count` positions that does not pass `isBefore`, or `count`. */
 function search(count: number, isBefore: (at: number) => boolean): number {
-  let [low, high] = [0, count];
+  let low = 0;
+  let high = count;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBefore(middle)) low = middle + 1;
@@ -47,7 +48,8 @@ export function createMemoryTable() {
   const reader: TableReader = {
     get: (key) => values.get(key),
     keys(prefixText, from, limit) {
-      const [prefix, found] = [sortableKey(prefixText), [] as string[]];
+      const prefix = sortableKey(prefixText);
+      const found = [] as string[];
       for (let { pageAt, keyAt } = locate(sortableKey(from)); pageAt < pages.length; pageAt++, keyAt = 0)
         for (const key of pages[pageAt]?.slice(keyAt) ?? [])
           if (!key.startsWith(prefix) || found.push(originalKey(key)) === limit) return found;

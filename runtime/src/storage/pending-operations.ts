@@ -31,7 +31,8 @@ export class PendingOperations {
 
   /** The operations from `start` to before `end`, unsorted, with their keys as Latin-1 text. */
   between(start: Buffer, end: Buffer): [string, RecordOperation][] {
-    const [low, high] = [start.toString('latin1'), end.toString('latin1')];
+    const low = start.toString('latin1');
+    const high = end.toString('latin1');
     const found: [string, RecordOperation][] = [];
     this.#operations.forEach((operation, key) => {
       if (key >= low && key < high) found.push([key, operation]);

@@ -62,8 +62,11 @@ export class RecordError extends Error {
 
 const MAX_FIELD_BYTES = 512;
 const INDEX_BYTES = 6;
-const [IDENTITY, FIELDS, END] = [0x00, 0x01, 0x00];
-const [HEAD, ITEM] = [0x00, 0x01];
+const IDENTITY = 0x00;
+const FIELDS = 0x01;
+const END = 0x00;
+const HEAD = 0x00;
+const ITEM = 0x01;
 
 export const IDENTITY_KEY: Buffer = Buffer.from([IDENTITY]);
 

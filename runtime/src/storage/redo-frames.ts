@@ -11,12 +11,10 @@ import type { RecordOperation } from './field-writes.ts';
  */
 
 export const LOG_MARK_BYTES = 8;
-const [SUM, LENGTH, NUMBER, FRAME_HEADER] = [
-  LOG_MARK_BYTES,
-  LOG_MARK_BYTES + 4,
-  LOG_MARK_BYTES + 8,
-  LOG_MARK_BYTES + 16,
-];
+const SUM = LOG_MARK_BYTES;
+const LENGTH = LOG_MARK_BYTES + 4;
+const NUMBER = LOG_MARK_BYTES + 8;
+const FRAME_HEADER = LOG_MARK_BYTES + 16;
 const OPERATION_HEADER = 6;
 
 /** Returns the size of the frame for these operations. */

@@ -90,7 +90,8 @@ export async function joinRedoLogs(readings: readonly Buffer[], id: string, afte
   const own = readings.filter((bytes) => bytes.subarray(0, title.length).equals(title));
   assertIntact(own.length > 0, 'its redo.log is missing, or is from another start of the node');
   const parts = [title];
-  let [number, highest] = [after, after];
+  let number = after;
+  let highest = after;
   for (const bytes of own) {
     await setImmediate();
     for (const frame of readRedoFrames(bytes, Buffer.from(id, 'hex'), number)) {

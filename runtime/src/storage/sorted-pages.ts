@@ -38,7 +38,8 @@ export function originalKey(sortable: string): string {
 /** The index of the last of `count` pages that starts at or before `key`, or 0. */
 function search(count: number, pageAt: (at: number) => Page | undefined, key: string): number {
   const bound = `${key}\x01`;
-  let [low, high] = [1, count];
+  let low = 1;
+  let high = count;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((pageAt(middle) as Page)[0] < bound) low = middle + 1;
@@ -60,7 +61,8 @@ const skip = (values: Uint8Array, at: number): number =>
 
 /** The offsets in a page at which `key` and its value are, or would be inserted. */
 function seek([keys, values]: Page, key: string): { keyAt: number; valueAt: number; isFound: boolean } {
-  let [keyAt, valueAt] = [0, 0];
+  let keyAt = 0;
+  let valueAt = 0;
   while (keyAt <= keys.length) {
     const end = keys.indexOf('\0', keyAt);
     const each = keys.slice(keyAt, end < 0 ? keys.length : end);
@@ -156,7 +158,8 @@ export const readPages = (groups: SortedPages): TableReader => ({
     return isFound ? page[1].subarray(valueAt + LENGTH_BYTES, skip(page[1], valueAt)) : undefined;
   },
   keys(prefixText, fromText, limit) {
-    const [prefix, from] = [sortableKey(prefixText), sortableKey(fromText)];
+    const prefix = sortableKey(prefixText);
+    const from = sortableKey(fromText);
     const found: string[] = [];
     for (let { groupAt, pageAt } = locate(groups, from); groupAt < groups.length; groupAt++, pageAt = 0)
       for (const [keys] of groups[groupAt]?.slice(pageAt) ?? [])
@@ -168,7 +171,8 @@ export const readPages = (groups: SortedPages): TableReader => ({
 
 /** The last `limit` keys with a prefix below `beforeText`, which has that prefix. The highest is first. */
 export function keysBefore(groups: SortedPages, prefixText: string, beforeText: string, limit: number): string[] {
-  const [prefix, before] = [sortableKey(prefixText), sortableKey(beforeText)];
+  const prefix = sortableKey(prefixText);
+  const before = sortableKey(beforeText);
   const found: string[] = [];
   for (let { groupAt, pageAt } = locate(groups, before); groupAt >= 0; groupAt--, pageAt = Infinity)
     for (const [keys] of groups[groupAt]?.slice(0, pageAt + 1).reverse() ?? [])

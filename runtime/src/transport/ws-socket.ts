@@ -126,7 +126,8 @@ export class WsSocket implements Socket {
   }
 
   send(frame: Uint8Array, written?: () => void): void {
-    const [socket, stream] = [this.#socket, this.#stream];
+    const socket = this.#socket;
+    const stream = this.#stream;
     // Writing directly to the stream keeps the order, because `ws` queues no frames without compression.
     if (stream && frame.length <= SMALL_FRAME_BYTES && socket.readyState === socket.OPEN)
       stream.write(encodeSmallFrame(frame, this.#hasDialled), written);

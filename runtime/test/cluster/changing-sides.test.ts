@@ -117,7 +117,8 @@ function drawSteps(seed: number, cutsAny: boolean) {
   const victims = [...core.splice(draw(5), 1), ...core.splice(draw(4), 1)];
   const stopped = new Set<string>();
   const steps = [...'fghij'].map((joiner) => {
-    const [kind, victim] = [draw(6), victims[draw(2)] as string];
+    const kind = draw(6);
+    const victim = victims[draw(2)] as string;
     if (kind === 0) return `start ${joiner}`;
     if (kind <= 2) return `cut ${victim}${cutsAny ? 'abcde'[draw(5)] : ''}`;
     if (stopped.delete(victim)) return `start ${victim}`;

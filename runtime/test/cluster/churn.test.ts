@@ -39,7 +39,8 @@ function world() {
 
 async function pair() {
   const all = world();
-  const [n1, n2] = [await all.start('n1'), await all.start('n2')];
+  const n1 = await all.start('n1');
+  const n2 = await all.start('n2');
   await all.clock.advance(2_000);
   return { ...all, n1, n2 };
 }

@@ -16,7 +16,8 @@ const membership = swim({ seeds: ['n1'], gossip: { intervalMs: 60_000 } });
 async function watched(count: number, splitBrain: SplitBrainStrategy) {
   const net = await cluster(count, { splitBrain, membership, isLight: true });
   const begin = net.clock.now();
-  const [stopped, died] = [new Map<string, number>(), new Map<string, number>()];
+  const stopped = new Map<string, number>();
+  const died = new Map<string, number>();
   for (const { name, system } of net.nodes) {
     void system.closed.then(() => stopped.set(name, net.clock.now() - begin));
     system.cluster.events$.subscribe((event) => {

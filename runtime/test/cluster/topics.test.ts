@@ -30,7 +30,9 @@ const trio = async () => {
 describe('a published message', () => {
   it('reaches all subscribers, in order, and goes once to each node that has one', async () => {
     const { clock, topics, listen, published } = await trio();
-    const [here, there, again] = [await listen('n1'), await listen('n2'), await listen('n2')];
+    const here = await listen('n1');
+    const there = await listen('n2');
+    const again = await listen('n2');
     topics('n1').publish('news', add(1));
     topics('n1').publish('news', add(2));
     expect(here.heard).toEqual([]);
@@ -42,7 +44,8 @@ describe('a published message', () => {
 
   it('reaches only current subscribers', async () => {
     const { clock, topics, listen, published } = await trio();
-    const [other, gone] = [await listen('n2', 'weather'), await listen('n3')];
+    const other = await listen('n2', 'weather');
+    const gone = await listen('n3');
     gone.subscription.unsubscribe();
     await clock.advance(0);
     topics('n1').publish('news', add(1));

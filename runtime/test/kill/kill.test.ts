@@ -11,10 +11,8 @@ import { pay } from './order.mjs';
 
 type History = [kind: string, payment: number][];
 
-const [AT_LEAST_ONCE, AT_MOST_ONCE] = [
-  ['promise', 'callback'],
-  ['action', 'emitted', 'message', 'dispatched'],
-];
+const AT_LEAST_ONCE = ['promise', 'callback'];
+const AT_MOST_ONCE = ['action', 'emitted', 'message', 'dispatched'];
 const KINDS = ['spawned', 'step', ...AT_LEAST_ONCE, ...AT_MOST_ONCE];
 
 /** Checks the documented guarantees of effects. */
@@ -38,7 +36,9 @@ function judge(history: History, payments: number): void {
  * in `fatal`.
  */
 async function simulate(seed: number, fatal: readonly number[]) {
-  const [clock, random, history] = [createVirtualClock(), streamOf(seed, 'disk'), [] as History];
+  const clock = createVirtualClock();
+  const random = streamOf(seed, 'disk');
+  const history = [] as History;
   const killedAt: string[] = [];
   let isUp = false;
   const report = (kind: string, payment = -1) => {
@@ -76,7 +76,8 @@ it('no effect runs before its step is stored, wherever the power fails', { tags:
 });
 
 it('no effect runs before its step is stored, across kill -9', { tags: ['exhaustive'] }, async () => {
-  const [directory, history] = [await emptyDirectory(), [] as History];
+  const directory = await emptyDirectory();
+  const history = [] as History;
   const program = fileURLToPath(new URL('process.mjs', import.meta.url));
   for (const kind of [...KINDS, 'none']) {
     const { stdout, stderr, signal } = spawnSync(process.execPath, [program, directory, '10', kind], {

@@ -26,7 +26,8 @@ async function roundIn(directory: string): Promise<number> {
 }
 
 async function running() {
-  const [directory, backups] = [temporary(), temporary()];
+  const directory = temporary();
+  const backups = temporary();
   const storage = onDisk(directory);
   const system = await createSystem({ node: 'n1', storage });
   onTestFinished(() => system.shutdown());
@@ -37,7 +38,8 @@ async function running() {
 describe('a backup', () => {
   it('is one moment with all acknowledged writes, while checkpoints and direct commits go on', async () => {
     const { storage, system, backups } = await running();
-    let [acknowledged, isOver] = [0, false];
+    let acknowledged = 0;
+    let isOver = false;
     const load = (async () => {
       while (!isOver) {
         await storage.write('a', round(acknowledged + 1));
@@ -47,7 +49,8 @@ describe('a backup', () => {
       }
     })();
     for (let count = 0; count < 15; count++) {
-      const [before, to] = [acknowledged, join(backups, `${count}`)];
+      const before = acknowledged;
+      const to = join(backups, `${count}`);
       await backUpStorage({ system, to });
       expect(await roundIn(to)).toBeGreaterThanOrEqual(before);
     }
@@ -133,7 +136,8 @@ async function moments() {
   const storage = onDisk(directory, { maxBytes: 16 * 1024 * 1024 });
   await storage.open('n1');
   const all: { files: Buffer[]; written: number; applied: number; isPartial: boolean }[] = [];
-  let [written, applied] = [0, 0];
+  let written = 0;
+  let applied = 0;
   const note = (isPartial = false) =>
     all.push({ files: FILES.map((name) => readFileSync(join(directory, name))), written, applied, isPartial });
   await storage.write('a', round(0));

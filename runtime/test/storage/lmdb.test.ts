@@ -132,7 +132,8 @@ describe('the directory', () => {
     [2, [1, [[3, 5]], 3, 0], [0, [[0, 2]], 'x']],
   ])('is upgraded from version %i, including its stale items', async (format, logHead, valueHead) => {
     const directory = temporary();
-    const [log, value] = [fieldPrefix('a', 'log'), fieldPrefix('a', 'value')];
+    const log = fieldPrefix('a', 'log');
+    const value = fieldPrefix('a', 'value');
     await writeRecords(directory, [
       [IDENTITY_KEY, { ...identity, format }],
       [headKey(log), logHead],

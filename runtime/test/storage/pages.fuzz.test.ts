@@ -32,7 +32,8 @@ async function contentOf(path: string) {
 
 it('damaged pages of LMDB are refused, or hold the same records', async () => {
   const directory = temporary();
-  const [bytes, path] = [await sound(directory), join(directory, 'copy.mdb')];
+  const bytes = await sound(directory);
+  const path = join(directory, 'copy.mdb');
   writeFileSync(path, bytes);
   const before = await contentOf(path);
   // A page's structural data is at its start and its end.

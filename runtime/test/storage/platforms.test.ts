@@ -72,7 +72,8 @@ describe('the lock of a directory with a long path, on macOS', () => {
   const cutPath = (directory: string, token: string) => join(directory, `${token}.sock`).slice(0, 104);
 
   it.each([95, 150])('respects the holder of an earlier release, with a path of %i bytes', async (bytes) => {
-    const [directory, token] = [directoryOf(bytes), '0123456789ab'];
+    const directory = directoryOf(bytes);
+    const token = '0123456789ab';
     const earlier = createServer((connection) => connection.destroy()).listen(cutPath(directory, token));
     onTestFinished(() => void earlier.close());
     writeFileSync(join(directory, 'lock'), JSON.stringify({ pid: 1, token }));

@@ -126,7 +126,8 @@ describe('the log of a storage that crashed', () => {
   it('opens without a truncated commit that was never acknowledged', async () => {
     const images = await crashImages();
     for (let last = images.length - 1; last > 0; last--) {
-      const [before, after] = [images[last - 1], images[last]] as [Image, Image];
+      const before = images[last - 1] as Image;
+      const after = images[last] as Image;
       const [start, end] = [before, after].map((image) => readFileSync(join(image.directory, 'redo.log')).length);
       cpSync(join(before.directory, 'witness'), join(after.directory, 'witness'));
       truncateSync(join(after.directory, 'redo.log'), Math.floor(((start as number) + (end as number)) / 2));
@@ -154,7 +155,8 @@ describe('the log of a storage that crashed', () => {
     ],
   ];
   it.each(damages)('is refused with its path in the error, and is not modified, when it %s', async (_, damage) => {
-    const [{ directory }, other] = [(await crashImages()).at(-1), (await crashImages()).at(-1)] as [Image, Image];
+    const { directory } = (await crashImages()).at(-1) as Image;
+    const other = (await crashImages()).at(-1) as Image;
     const path = join(directory, 'redo.log');
     damage(path, join(other.directory, 'redo.log'));
     const files = () =>

@@ -28,7 +28,8 @@ test.each([
   const model = new Map<string, string>();
   for (let round = 0; round < 80; round++) {
     const changes = Array.from({ length: 60 }, (): TableChange => {
-      const [key, value] = [`${below(700)}`, `${round},`.repeat(below(3) * below(900))];
+      const key = `${below(700)}`;
+      const value = `${round},`.repeat(below(3) * below(900));
       const isSet = round < 40 && below(5) > 0;
       if (isSet) model.set(key, value);
       else model.delete(key);
@@ -38,7 +39,9 @@ test.each([
     await table.read((reader) => {
       const keys = [...model.keys()].sort();
       for (const from of [`${below(700)}`, `${below(70)}`, `${below(7)}`]) {
-        const [prefix, limit, value] = [from.slice(0, below(3)), 1 + below(200), reader.get(from)];
+        const prefix = from.slice(0, below(3));
+        const limit = 1 + below(200);
+        const value = reader.get(from);
         expect(value && Buffer.from(value).toString()).toBe(model.get(from));
         expect(reader.keys(prefix, from, limit)).toEqual(
           keys.filter((key) => key >= from && key.startsWith(prefix)).slice(0, limit),

@@ -55,7 +55,8 @@ describe('a slow function tokens', () => {
 
   it('finishes its lookup, while further visitors wait or are replaced', async () => {
     const { calls, greet, first } = await busy();
-    const [second, third] = [await greet('page2', TOKEN), await greet('page3', TOKEN)];
+    const second = await greet('page2', TOKEN);
+    const third = await greet('page3', TOKEN);
     expect(await second.closed).toMatchObject({ reason: 'HANDSHAKE_BUSY' });
     expect(calls).toHaveLength(1);
     calls[0]?.('page1');

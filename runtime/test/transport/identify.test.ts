@@ -21,7 +21,8 @@ describe('a node that knows only an address', () => {
   });
 
   it('accepts the certificate of any member, and is refused with that of a stranger', async () => {
-    const [own, other] = [await createAuthority(), await createAuthority()];
+    const own = await createAuthority();
+    const other = await createAuthority();
     const { transport } = await startNode('n1', { clusterId: 'x7', trust: { ...(await own.issue('n1')), ca: own.ca } });
     const ask = async (by: typeof own, name: string) =>
       identifyNode(transport.url, { ...asker, trust: { ...(await by.issue(name)), ca: own.ca } });

@@ -14,7 +14,8 @@ async function join(network: MemoryNetwork, name: string) {
 async function pair(options: MemoryNetworkOptions = {}) {
   const waiting: (() => void)[] = [];
   const network = createMemoryNetwork({ schedule: (deliver) => void waiting.push(deliver), ...options });
-  const [n1, n2] = [await join(network, 'n1'), await join(network, 'n2')];
+  const n1 = await join(network, 'n1');
+  const n2 = await join(network, 'n2');
   const run = () => {
     for (const deliver of waiting.splice(0)) deliver();
   };
@@ -35,7 +36,8 @@ describe('the network in memory', () => {
 
   it('delivers in the next microtask unless told otherwise', async () => {
     const network = createMemoryNetwork();
-    const [n1, n2] = [await join(network, 'n1'), await join(network, 'n2')];
+    const n1 = await join(network, 'n1');
+    const n2 = await join(network, 'n2');
     n1.transport.send(numberedEnvelope('n1', 'n2', 1));
     expect(n2.received).toEqual([]);
     await Promise.resolve();

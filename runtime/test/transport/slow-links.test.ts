@@ -39,7 +39,8 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
   }
 
   async function pair(world: SimulatedWorld, wire?: NodeOptions['wire']) {
-    const [a, b] = [await start(world, 'a', wire), await start(world, 'b', wire)];
+    const a = await start(world, 'a', wire);
+    const b = await start(world, 'b', wire);
     await a.system.ask('sink@b', { type: 'Hello' });
     return { a, b };
   }
@@ -97,7 +98,8 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
 });
 
 it('a request that times out in a wrapper of the transport is never sent', async () => {
-  const [clock, network] = [createVirtualClock(), createMemoryNetwork()];
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork();
   const transport = createFaultyTransport(network.transport(), { clock });
   transport.setFaults({ groups: [], links: [{ kind: 'delay', addMs: [500, 500] }] });
   const a = await createSystem({ node: 'a', transport, clock });

@@ -19,9 +19,12 @@ import { createWebSocketTransport, type Trust, type WebSocketTransportOptions } 
 import { encodeHello } from '../../src/transport/codec.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
 
-const [ours, theirs] = [await createAuthority(), await createAuthority()];
-const [first, second] = [await ours.issue('n1'), await ours.issue('n2')];
-const [KEY, NEXT] = ['k'.repeat(32), 'n'.repeat(32)];
+const ours = await createAuthority();
+const theirs = await createAuthority();
+const first = await ours.issue('n1');
+const second = await ours.issue('n2');
+const KEY = 'k'.repeat(32);
+const NEXT = 'n'.repeat(32);
 const { ca } = ours;
 
 async function pair(one: Trust, other: Trust | undefined, options: Partial<WebSocketTransportOptions> = {}) {

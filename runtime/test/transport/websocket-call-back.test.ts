@@ -82,7 +82,8 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
   );
 
   it('does not call the URL that a client claims', async () => {
-    const [server, other] = [await startNode('server', { tokens }), await startNode('n2')];
+    const server = await startNode('server', { tokens });
+    const other = await startNode('n2');
     expect(await claim(server, 'n2', { url: other.transport.url, ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
     expect(other.notes).toEqual([]);
   });
@@ -97,7 +98,8 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
 
   it.each(['a', 'z'])('calls back the peer %s, which has tokens too', async (name) => {
     const start = network();
-    const [server, peer] = [await start('server', { tokens }), await start(name, { tokens })];
+    const server = await start('server', { tokens });
+    const peer = await start(name, { tokens });
     await deliver(peer, server);
     await deliver(server, peer);
     expect([server, peer].flatMap((node) => node.noted('HANDSHAKE_TOKEN'))).toEqual([]);
@@ -105,7 +107,8 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
 
   it('keeps one connection if both sides dial and call back at once', async () => {
     const start = network();
-    const [a, b] = [await start('a', { tokens }), await start('b', { tokens })];
+    const a = await start('a', { tokens });
+    const b = await start('b', { tokens });
     await Promise.all([deliver(a, b), deliver(b, a)]);
     expect([a, b].map((node) => node.noted('CONNECTION_OPEN').length)).toEqual([1, 1]);
   });
@@ -162,7 +165,8 @@ describe("a client that claims a peer's name", () => {
   it('is not called back while a change of the object tokens gives the name to a token', async () => {
     const start = network();
     const changing: Record<string, string> = {};
-    const [server] = [await start('server', { tokens: changing }), await start('n2')];
+    const server = await start('server', { tokens: changing });
+    await start('n2');
     changing[TOKEN] = 'n2';
     expect(await claim(server, 'n2')).toBe('HANDSHAKE_TOKEN');
     delete changing[TOKEN];
@@ -171,14 +175,16 @@ describe("a client that claims a peer's name", () => {
 
   it('gets nothing, while the call-back connects the real peer', async () => {
     const start = network();
-    const [server, peer] = [await start('server', { tokens }), await start('n2')];
+    const server = await start('server', { tokens });
+    const peer = await start('n2');
     expect(await claim(server, 'n2')).toBe('HANDSHAKE_DUPLICATE');
     await deliver(peer, server);
   });
 
   it.each(['ask 1', 'answer 1', ''])('is refused with the ticket "%s", and does not block the name', async (ticket) => {
     const start = network();
-    const [server, peer] = [await start('server', { tokens }), await start('n2', { tokens })];
+    const server = await start('server', { tokens });
+    const peer = await start('n2', { tokens });
     expect(await claim(server, 'n2', { ticket })).toBe('HANDSHAKE_TOKEN');
     await deliver(peer, server);
   });
@@ -199,7 +205,8 @@ describe("a client that claims a peer's name", () => {
   });
 
   it('does not shorten the timeout of the established connection', async () => {
-    const [start, clock] = [network(), createVirtualClock()];
+    const start = network();
+    const clock = createVirtualClock();
     const server = await start('server', { tokens, clock });
     await deliver(await start('n2'), server);
     const { socket, closed } = await rawClient(server.transport.url);

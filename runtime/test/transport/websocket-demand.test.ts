@@ -20,7 +20,8 @@ const acquaint = (...nodes: readonly TestNode[]) => {
 };
 
 const pair = async (options = {}) => {
-  const [n1, n2] = [await startNode('n1', options), await startNode('n2', options)];
+  const n1 = await startNode('n1', options);
+  const n2 = await startNode('n2', options);
   acquaint(n1, n2);
   return [n1, n2] as const;
 };
@@ -120,7 +121,8 @@ describe('an idle connection', () => {
         }, delayMs),
     };
     const backoff = { minMs: 1_000 };
-    const [n1, n2] = [await startNode('n1', { idleMs, clock, backoff }), await startNode('n2', { backoff })];
+    const n1 = await startNode('n1', { idleMs, clock, backoff });
+    const n2 = await startNode('n2', { backoff });
     acquaint(n1, n2);
     const arrived = () => receivedNumbers(n1) as readonly number[];
     for (let round = 1; round <= 10; round++) {

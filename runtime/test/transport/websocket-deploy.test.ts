@@ -24,7 +24,8 @@ import { advertisedHost } from '../../src/transport/hosts.ts';
 
 const token = randomUUID();
 const tokens = { [token]: 'visitor' };
-const [ours, theirs] = [await createAuthority(), await createAuthority()];
+const ours = await createAuthority();
+const theirs = await createAuthority();
 const { ca } = ours;
 const site = await ours.issue('site');
 const failure = (code: string) => expect.objectContaining({ code });

@@ -163,7 +163,8 @@ describe('attempts to connect', () => {
   });
 
   it('that find another cluster go on at once when the peer gets a new URL', async () => {
-    const [production, staging] = [await startNode('n2', { cluster: 'other' }), await startNode('n2')];
+    const production = await startNode('n2', { cluster: 'other' });
+    const staging = await startNode('n2');
     let url = production.transport.url;
     const n1 = await startNode('n1', { peers: () => url, backoff: { refusedMs: 3_600_000 } });
     n1.transport.send(numberedEnvelope('n1', 'n2', 1));

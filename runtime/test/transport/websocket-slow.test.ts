@@ -77,7 +77,8 @@ it('a rotation waits for a large message', async () => {
 });
 
 it('a peer cannot delay a renewal for longer than its limit', async () => {
-  const [clock, close] = [createVirtualClock(), vi.fn()];
+  const clock = createVirtualClock();
+  const close = vi.fn();
   const renewal = new ConnectionRenewal({
     clock,
     patienceMs: 5,

@@ -249,7 +249,8 @@ describe('a node that stops', () => {
 describe('with TLS', () => {
   const pem = (name: string) => readFileSync(new URL(`./fixtures/${name}`, import.meta.url));
   // A self-signed certificate for 127.0.0.1, made with openssl for these tests alone; valid from 2020 to 2120.
-  const [key, cert] = [pem('test-key.pem'), pem('test-cert.pem')];
+  const key = pem('test-key.pem');
+  const cert = pem('test-cert.pem');
 
   it("nodes exchange messages after verifying each other's certificates", async () => {
     const tls = {

@@ -34,7 +34,8 @@ import { EffectFacts, Fact } from './step-effects.tsx';
 /** Everything about the selected or latest event of an app. */
 export function EventDetails() {
   void appRuns.value;
-  const [event, run] = [currentEvent.value, shownRun.value];
+  const event = currentEvent.value;
+  const run = shownRun.value;
   return (
     <section class="pane event-details" aria-label="Event details">
       {event && run && event.index >= trace.value.first ? (

@@ -3,7 +3,8 @@ import { appRuns, shownRun, showRun } from '../../state/app-runs.ts';
 
 /** The name of the shown app. With several apps, browser tabs or page loads, it is a menu of their runs. */
 export function RunPicker() {
-  const [runs, shown] = [appRuns.value, shownRun.value];
+  const runs = appRuns.value;
+  const shown = shownRun.value;
   if (!shown) return null;
   const isNumbered = (worker: unknown) => runs.some(({ about }) => about.worker === worker && Number(about.tab) > 1);
   const nameOf = ({ node, about: { app = node, host, tab, worker } }: LoggedRun): string =>

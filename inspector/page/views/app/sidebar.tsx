@@ -15,7 +15,8 @@ const MAX_ENDED = 12;
 
 /** An app's tree of actors, and the context of the selected one. */
 export function AppSidebar() {
-  const [all, shown] = [appActors.value, shownAppActor.value];
+  const all = appActors.value;
+  const shown = shownAppActor.value;
   const ended = all.filter((actor) => actor.phase !== 'running' && actor !== shown).sort((a, b) => b.at - a.at);
   const hidden = new Set(ended.slice(MAX_ENDED));
   return (

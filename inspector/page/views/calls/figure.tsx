@@ -42,7 +42,8 @@ export function CallFigure({ timeline, height }: { timeline: CallTimeline; heigh
         ))}
         <line class="call-span call-waiting" x1={x(0)} x2={x(ms)} y1={CALLER} y2={CALLER} />
         {spans.map(({ part, atCaller, from, to }, at) => {
-          const [y, end] = [laneOf(atCaller), percent(Math.max(place(to), place(from) + 0.003))];
+          const y = laneOf(atCaller);
+          const end = percent(Math.max(place(to), place(from) + 0.003));
           return <line key={at} class={`call-span call-${part}`} x1={x(from)} x2={end} y1={y} y2={y} />;
         })}
         {arrows.map((arrow, at) => (

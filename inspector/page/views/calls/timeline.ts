@@ -92,7 +92,8 @@ export function callTimeline(trace: TraceStore, call: IndexedCall, cursor: numbe
     .filter(({ sent }) => sent <= ms);
   const spans = records.flatMap((index): CallSpan[] => {
     const { procedure, marshalled } = call.view;
-    const [label, here] = [trace.label(index), { atCaller: atCaller(index) }];
+    const label = trace.label(index);
+    const here = { atCaller: atCaller(index) };
     if (label === marshalled?.event) {
       const spent = numberOf(recordPayload(trace, index)[marshalled.ms]) ?? 0;
       return [{ ...here, part: 'marshalling', from: at(index) - spent, to: at(index) }];
@@ -112,7 +113,8 @@ export function callTimeline(trace: TraceStore, call: IndexedCall, cursor: numbe
  * because no message arrives before it is sent.
  */
 function clockOffset(there: readonly number[], back: readonly number[]): number {
-  const [most, least] = [Math.min(...there), -Math.min(...back)];
+  const most = Math.min(...there);
+  const least = -Math.min(...back);
   if (there.length === 0) return back.length === 0 ? 0 : least;
   if (back.length === 0) return most;
   return least <= 0 && most >= 0 ? 0 : (least + most) / 2;

@@ -87,7 +87,8 @@ export function useChartMap(given: Chart, label: string, { hasFigures = false, h
 
 /** A map below a bar that has `children` and the map's tools. */
 export function MapView({ map, notice, children }: ShownMap & { readonly children: ComponentChildren }) {
-  const [bar, frame] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const bar = useRef<HTMLDivElement>(null);
+  const frame = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     bar.current?.append(map.tools);
     frame.current?.append(map.area);

@@ -12,7 +12,8 @@ export const hasEntities = (): boolean => nodesByEntityType.value.size > 0;
 
 /** The dashboard of one entity type: its chart with counts, a list, and the selected entity. */
 export function EntitiesView() {
-  const [name, { id, filter }] = [shownEntityType.value, entitySelection.value];
+  const name = shownEntityType.value;
+  const { id, filter } = entitySelection.value;
   const { overview, counts, error } = entitySummaries.value.get(name) ?? {};
   useEffect(() => follow(true), []);
   const side = useRef<HTMLDivElement>(null);

@@ -35,7 +35,8 @@ interface PanelProps extends Pick<EntitiesProps, 'overview'> {
 }
 
 function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
-  const [{ name, id }, { chart, members }] = [source, overview];
+  const { name, id } = source;
+  const { chart, members } = overview;
   const { rows, hasOlder, loadOlder, error: historyError } = useHistory(source, entity);
   const [chosen, choose] = useState<EntityRow>();
   const selected = chosen ? (rows.find(({ sequence }) => sequence === chosen.sequence) ?? chosen) : rows.at(-1);

@@ -30,7 +30,8 @@ function Pages(props: ListProps) {
   /** The last entity of each earlier page. */
   const [cursors, setCursors] = useState<readonly Pick<FoundEntity, 'id' | 'enteredAt'>[]>([]);
   // The extra row shows whether there is a next page.
-  const [after, limit] = [cursors.at(-1), PAGE_ROWS + 1];
+  const after = cursors.at(-1);
+  const limit = PAGE_ROWS + 1;
   const { state, status, where = [] } = filter;
   const search = useEntityQuery(name, overview.permits && { kind: 'search', filter, after, limit });
   const list = useEntityQuery(

@@ -15,7 +15,8 @@ const dayOf = (at: number): string => new Date(at).toLocaleDateString('en-GB', {
 /** An entity's steps, oldest first. It stays scrolled to its end until the user scrolls away. */
 export function HistoryTable({ rows, selected, onSelect, onOlder }: TableProps) {
   const [unfolded, setUnfolded] = useState<readonly number[]>([]);
-  const [host, fromEnd] = [useRef<HTMLDivElement>(null), useRef(0)];
+  const host = useRef<HTMLDivElement>(null);
+  const fromEnd = useRef(0);
   const lines = foldFailures(rows, unfolded);
   const keepPlace = () =>
     host.current?.scrollTo(0, host.current.scrollHeight - host.current.clientHeight - fromEnd.current);

@@ -66,7 +66,8 @@ function Edges({ layers, current }: { layers: GraphLayout; current: number | und
   return (
     <g class="graph-edges">
       {layers.edges.map(({ from, to, texts }) => {
-        const [a, b] = [layers.states[from], layers.states[to]];
+        const a = layers.states[from];
+        const b = layers.states[to];
         if (!a || !b) return null;
         // Curve upward and sideways edges to distinguish them from downward ones.
         const bend = b.y > a.y ? 0 : 30;

@@ -23,7 +23,9 @@ const REST_MS = 120;
 /** The Lab view: the possible next steps, the branches and, for a small model, the state graph. */
 export function LabView() {
   const head = lab.value;
-  const [place, branch, length] = [cursor.value, shownBranchId.value, storedRecordRange.value.length];
+  const place = cursor.value;
+  const branch = shownBranchId.value;
+  const length = storedRecordRange.value.length;
   const isLoaded = labBranches.value.find(({ id }) => id === branch)?.records === length;
   const hasGraph = labGraph.value !== undefined;
   useEffect(() => {

@@ -19,6 +19,7 @@ export function notePreview(preview: StepPreview): void {
 
 /** Returns undefined unless the server has tried the present draft in the present state. */
 export function previewOf(choice: string): StepPreview | undefined {
-  const [draft, preview] = [drafts.value.get(choice), previews.value.get(choice)];
+  const draft = drafts.value.get(choice);
+  const preview = previews.value.get(choice);
   return draft && preview?.revision === revision.value && preview.value === draft.value ? preview : undefined;
 }

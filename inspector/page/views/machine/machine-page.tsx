@@ -21,7 +21,8 @@ const FEW_STATES = 3;
 
 /** The page of `synod inspect MODULE`, on which the user plays a machine. */
 export function MachinePage() {
-  const [state, machine] = [pageState.value, shownMachine.value];
+  const state = pageState.value;
+  const machine = shownMachine.value;
   usePlayKeys();
   return (
     <div class="machine-page">

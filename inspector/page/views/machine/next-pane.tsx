@@ -52,7 +52,8 @@ export function NextPane({ state: { view, input, selected } }: { state: MachineP
 
 function Choice({ choice }: { choice: MachineChoice }) {
   const { id, label, samples, branches } = choice;
-  const [draft, preview] = [drafts.value.get(id), previewOf(id)];
+  const draft = drafts.value.get(id);
+  const preview = previewOf(id);
   useEffect(() => {
     const timer = draft && setTimeout(() => requestPreview(id, draft.value), PREVIEW_MS);
     return () => clearTimeout(timer);

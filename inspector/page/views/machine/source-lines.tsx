@@ -9,7 +9,8 @@ let asked: { readonly key: string; readonly lines: Promise<readonly ChartLine[]>
 
 /** Links to a state or a transition of the shown chart. Shows nothing unless the line is certain. */
 export function ChartLink({ part }: { part: string }) {
-  const [machine, version] = [shownMachine.value, codeVersion.value];
+  const machine = shownMachine.value;
+  const version = codeVersion.value;
   const key = JSON.stringify([version, machine?.id, machine?.chart.id]);
   const [known, setKnown] = useState<{ readonly key: string; readonly lines: readonly ChartLine[] }>();
   useEffect(() => {

@@ -46,7 +46,8 @@ export function StateWays({ chart, id }: { chart: Chart; id: string }) {
       ({ state, transition }) => state.id !== id && path.includes(state) && !transition.targets.every(isInside),
     ),
   };
-  const [parent, kind] = [path.at(-2), path.at(-1)?.kind];
+  const parent = path.at(-2);
+  const kind = path.at(-1)?.kind;
   const isRoot = parent === chart.root;
   const isInitial = parent?.initial === id || (parent?.kind === 'parallel' && kind !== 'history');
   const takesEvents = kind !== 'history' && !(kind === 'final' && isRoot);

@@ -62,7 +62,8 @@ const covers = ({ x, y, width, height }: Rect, point: Point, more = 0): boolean 
  * Includes a straight line if the ports face each other.
  */
 function candidateCurves(from: Port, to: Port): { readonly curve: TileArrow['curve']; readonly least: number }[] {
-  const [across, aside] = [apart(from, to), from.aside + to.aside];
+  const across = apart(from, to);
+  const aside = from.aside + to.aside;
   const facing = (a: Port, b: Port): number => (a.dx * (b.x - a.x) + a.dy * (b.y - a.y)) / across;
   const direct = Math.min(facing(from, to), facing(to, from));
   const between = (t: number): Point => ({ x: from.x + t * (to.x - from.x), y: from.y + t * (to.y - from.y) });
@@ -81,7 +82,8 @@ function candidateCurves(from: Port, to: Port): { readonly curve: TileArrow['cur
 
 function pointsOn([a, b, c, d]: TileArrow['curve']): Point[] {
   return Array.from({ length: SAMPLES + 1 }, (_, at) => {
-    const [t, s] = [at / SAMPLES, 1 - at / SAMPLES];
+    const t = at / SAMPLES;
+    const s = 1 - at / SAMPLES;
     const mix = (axis: 'x' | 'y'): number =>
       s ** 3 * a[axis] + 3 * s * s * t * b[axis] + 3 * s * t * t * c[axis] + t ** 3 * d[axis];
     return { x: mix('x'), y: mix('y') };
@@ -97,10 +99,12 @@ export function routeArrows(
   if (edges.length > MAX_ARROWS) return [];
   const tile = (id: string) => tiles.get(id) as Rect;
   const span = ({ from, to }: OutlineEdge): number => apart(tile(from), tile(to));
-  const [all, arrows] = [[...tiles.values()], [] as TileArrow[]];
+  const all = [...tiles.values()];
+  const arrows = [] as TileArrow[];
   const used = new Set<number>();
   for (const edge of edges.toSorted((a, b) => span(a) - span(b))) {
-    const [source, target] = [tile(edge.from), tile(edge.to)];
+    const source = tile(edge.from);
+    const target = tile(edge.to);
     const ends = arrows.flatMap(({ curve }) => [curve[0], curve[3]]);
     const isCovered = (point: Point): boolean =>
       !covers({ x: 0, y: 0, ...bounds }, point, -2) ||
@@ -172,7 +176,8 @@ export function placeArrowLabels(
       return [0, -3, 3, -6, 6, -8, 8].flatMap((off) =>
         SIDES.map(([dx, dy]) => {
           const { x, y } = points[SAMPLES / 2 + off] as Point;
-          const [left, top] = [x + dx * (width / 2 + 4) - width / 2, y + dy * (height / 2 + 2) - height / 2];
+          const left = x + dx * (width / 2 + 4) - width / 2;
+          const top = y + dy * (height / 2 + 2) - height / 2;
           return { ...label, x: left, y: top, cost: Math.abs(off) + 4 * rows.length };
         }),
       );

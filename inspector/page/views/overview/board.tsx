@@ -25,7 +25,8 @@ import { layoutTiles, minGridHeight } from './tiles.ts';
 
 /** Font sizes in pixels, before scaling. */
 const TEXT = { title: 16, about: CHART_FONTS.plain.size, caption: 11 } as const;
-const [SIDE, TITLE] = [12, 32];
+const SIDE = 12;
+const TITLE = 32;
 /** The height in pixels reserved below a state's description for one row of actor chips and their captions. */
 const CHIP_ROW = 54;
 /** Maximum number of animated chips. More would move constantly, which is unreadable and slow. */

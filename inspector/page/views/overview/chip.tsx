@@ -37,15 +37,14 @@ export const svgButtonProps = (state: { 'aria-pressed': boolean } | { 'aria-expa
 export function ActorChip({ placed, edges }: { placed: PlacedChip; edges: readonly OutlineEdge[] }) {
   const { member, state, fit, captions, x, y } = placed;
   const { node, name, actor, up } = member;
-  const [isPaused, group, isPicked] = [
-    faults.value.paused.includes(node),
-    partitionLetter(node),
-    selectedChip.value === actor.address,
-  ];
+  const isPaused = faults.value.paused.includes(node);
+  const group = partitionLetter(node);
+  const isPicked = selectedChip.value === actor.address;
   const words = [`${name}: ${actorStatusText(actor, up)}`, isPaused && 'paused', group && `group ${group}`];
   const label = words.filter(Boolean).join(', ');
   const shape = (more: number) => {
-    const [width, height] = [fit.width + 2 * more, fit.height + 2 * more];
+    const width = fit.width + 2 * more;
+    const height = fit.height + 2 * more;
     return { x: -width / 2, y: -height / 2, width, height, rx: height / 2 };
   };
   const timer = Object.keys(fit.height >= 24 && !isPaused ? actor.timers : {}).find((id) =>

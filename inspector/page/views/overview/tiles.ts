@@ -56,7 +56,8 @@ export function layoutTiles(outline: ChartOutline, bounds: ElementSize): Readonl
   return new Map(
     outline.states.map(({ id }, at) => {
       const cell = cells[at] as number;
-      const [x, y] = [across.at(cell % columns), down.at(Math.floor(cell / columns))];
+      const x = across.at(cell % columns);
+      const y = down.at(Math.floor(cell / columns));
       return [id, { x, y, width: across.size, height: down.size }];
     }),
   );
@@ -70,10 +71,8 @@ function arranged({ states, edges }: ChartOutline, columns: number, rows: number
   const place = (id: string): number => states.findIndex((state) => state.id === id);
   const ends = edges.map(({ from, to }) => [place(from), place(to)] as const);
   const length = (a = 0, b = 0): number => {
-    const [dx, dy] = [
-      Math.abs((a % columns) - (b % columns)),
-      Math.abs(Math.floor(a / columns) - Math.floor(b / columns)),
-    ];
+    const dx = Math.abs((a % columns) - (b % columns));
+    const dy = Math.abs(Math.floor(a / columns) - Math.floor(b / columns));
     return (dx + dy) ** 1.5 + (Math.max(dx, dy) > 1 ? 1 : 0);
   };
   const cost = (order: readonly number[]): number =>

@@ -86,7 +86,8 @@ export class RequestIndex extends TraceScan {
   protected visit(index: number): void {
     const { trace } = this;
     const { commands, applied, number, status } = this.declared.request;
-    const [kind, label] = [trace.kind(index), trace.label(index)];
+    const kind = trace.kind(index);
+    const label = trace.label(index);
     if (kind !== 'send' && !(kind === 'emit' && label === applied)) return;
     if (kind === 'send' && !Object.hasOwn(commands, label) && !listOf(this.declared.request.answers).includes(label))
       return;

@@ -95,8 +95,10 @@ function replicationOf(
 export function passedStages(index: RequestIndex, command: TracedCommand, cursor: number): PassedStage[] {
   const { trace } = index;
   const { attempts, answer } = endOf(index, command, cursor);
-  const [begin, last] = [firstSendOf(command), attempts.at(-1)?.send ?? firstSendOf(command)];
-  const [client, leader] = [nodeOf(trace.actor(begin)), trace.other(last)];
+  const begin = firstSendOf(command);
+  const last = attempts.at(-1)?.send ?? firstSendOf(command);
+  const client = nodeOf(trace.actor(begin));
+  const leader = trace.other(last);
   const stages: PassedStage[] = [];
   const pass = (stage: PassedStage['stage'], record: number | undefined, text: string) => {
     if (record !== undefined && record < cursor) stages.push({ stage, record, at: trace.at(record), text });

@@ -43,7 +43,8 @@ export function RingDiagram({
   const wrong = nodesWithWrongSuccessor(ring);
   const chosen = nodes.find(({ node }) => node === selectedNode.value);
   const arrow = (kind: keyof typeof RING_ARROWS, from = '', to = '', number?: number) => {
-    const [start, end] = [ring.nodes.get(from), ring.nodes.get(to)];
+    const start = ring.nodes.get(from);
+    const end = ring.nodes.get(to);
     if (!start || !end || start === end) return null;
     const turns = [turnOf(start.place), turnOf(end.place)] as const;
     const { path, middle } = chordPath(...turns, radii);
@@ -108,7 +109,8 @@ function Dot({
 }) {
   const { node, up, actor, isMember } = ringNode;
   const isSelected = selectedNode.value === node;
-  const [dot, { x, y }] = [pointOnRing(turn, radii.ring), pointOnRing(turn, radii.ring + radii.node + 9)];
+  const dot = pointOnRing(turn, radii.ring);
+  const { x, y } = pointOnRing(turn, radii.ring + radii.node + 9);
   const isRight = turn < 0.5;
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the list of nodes selects by keyboard

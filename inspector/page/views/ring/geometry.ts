@@ -32,13 +32,15 @@ export interface RingRadii {
 export function arcPath(from: number, to: number, { ring, node }: RingRadii): string {
   const length = (to - from + 1) % 1;
   const clear = Math.min((node + 2) / (2 * Math.PI * ring), length * 0.45);
-  const [start, end] = [pointOnRing(from + clear, ring), pointOnRing(to - clear, ring)];
+  const start = pointOnRing(from + clear, ring);
+  const end = pointOnRing(to - clear, ring);
   return `M${start.x} ${start.y}A${ring} ${ring} 0 ${Number(length - 2 * clear > 0.5)} 1 ${end.x} ${end.y}`;
 }
 
 /** An SVG curve across the ring, bent towards the centre. */
 export function chordPath(from: number, to: number, { ring, node }: RingRadii) {
-  const [start, end] = [pointOnRing(from, ring - node - 3), pointOnRing(to, ring - node - 3)];
+  const start = pointOnRing(from, ring - node - 3);
+  const end = pointOnRing(to, ring - node - 3);
   const between = (share: number) => ({ x: (share * (start.x + end.x)) / 2, y: (share * (start.y + end.y)) / 2 });
   const control = between(0.6);
   return { path: `M${start.x} ${start.y}Q${control.x} ${control.y} ${end.x} ${end.y}`, middle: between(0.8) };

@@ -51,7 +51,8 @@ function lookupsNear(ring: RingModel, direction: -1 | 1): (RingLookup & { readon
 export function RingPanel() {
   const ring = shown.value;
   if (!ring) return null;
-  const [before, after] = [lookupsNear(ring, -1), lookupsNear(ring, 1)];
+  const before = lookupsNear(ring, -1);
+  const after = lookupsNear(ring, 1);
   const [latest] = before;
   const listed = [...before.toReversed(), ...after.slice(0, Math.max(2, MOST - before.length))].slice(-MOST);
   const wrong = nodesWithWrongSuccessor(ring).map(({ node }) => node);

@@ -52,7 +52,8 @@ export function ContextTree(props: TreeProps) {
   } = props;
   const opened = useSignal<TreeExpansion>({ open: new Set(), closed: new Set() });
   const current = useSignal<string | undefined>(undefined);
-  const [query, showsAll] = [useSignal(''), useSignal(false)];
+  const query = useSignal('');
+  const showsAll = useSignal(false);
   const { loaded, load, loadAll } = useLoadedParts(node);
   const search = query.value.trim().toLowerCase();
   const marked = props.marked?.map(treePathOf) ?? [];

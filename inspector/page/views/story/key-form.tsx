@@ -34,7 +34,8 @@ function statusOf({ control, key, result }: SentKeyRequest): readonly [tone: str
 
 /** Writes and reads a key of a live store, and shows how far the latest write has come. */
 export function KeyForm() {
-  const [canWrite, canRead] = [controls.value.includes('write'), controls.value.includes('read')];
+  const canWrite = controls.value.includes('write');
+  const canRead = controls.value.includes('read');
   if (recording.value || !(canWrite || canRead)) return null;
   const request = keyRequest.value;
   const [tone, text] = request ? statusOf(request) : ['', 'Write a key, and follow it in the story.'];

@@ -88,7 +88,8 @@ function Modes() {
 }
 
 function Headline() {
-  const [broken, current] = [violation.value, line.value];
+  const broken = violation.value;
+  const current = line.value;
   if (broken)
     return (
       <>

@@ -70,17 +70,20 @@ function Outages() {
 function Rows({ all, isSearch }: { all: readonly NarratedLine[]; isSearch: boolean }) {
   const host = useRef<HTMLDivElement>(null);
   const isAtEnd = useRef(true);
-  const [earlier, later] = [useSignal(PAGE), useSignal(PAGE)];
+  const earlier = useSignal(PAGE);
+  const later = useSignal(PAGE);
   const current = storyLines.value[currentStoryLineIndex.value];
   const middle = isSearch ? 0 : Math.max(0, currentStoryLineIndex.value);
-  const [from, to] = [Math.max(0, middle - earlier.value), middle + later.value];
+  const from = Math.max(0, middle - earlier.value);
+  const to = middle + later.value;
   const isLive = following.value && !recording.value;
   useLayoutEffect(() => {
     const list = host.current;
     if (list && isLive && isAtEnd.current) list.scrollTop = list.scrollHeight;
   }, [isLive, all]);
   useLayoutEffect(() => {
-    const [list, row] = [host.current, host.current?.querySelector<HTMLElement>('[aria-current]')];
+    const list = host.current;
+    const row = host.current?.querySelector<HTMLElement>('[aria-current]');
     if (!list || !row || isLive) return;
     const top = row.offsetTop - list.scrollTop;
     if (top < 0 || top + row.offsetHeight > list.clientHeight) list.scrollTop = row.offsetTop - list.clientHeight / 2;

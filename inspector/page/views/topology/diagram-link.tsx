@@ -37,7 +37,8 @@ interface LinkProps {
 /** Draws a link. Width shows the rate, colour the latency, and dashes a partition. */
 export function DiagramLink({ ends, places, busiest }: LinkProps) {
   const { from, to } = ends;
-  const [a, b] = [places.at.get(from), places.at.get(to)];
+  const a = places.at.get(from);
+  const b = places.at.get(to);
   if (!a || !b) return null;
   const link = traffic.value.links.get(linkKey(from, to));
   const curve = curveBetween(a, b, places.radius);
@@ -62,7 +63,8 @@ export function DiagramLink({ ends, places, busiest }: LinkProps) {
 /** Draws the links' statistics as labels above all links. */
 export function LinkLabels({ links, places }: { readonly links: readonly LinkEnds[]; readonly places: NodeLayout }) {
   const labels = links.flatMap((ends) => {
-    const [a, b] = [places.at.get(ends.from), places.at.get(ends.to)];
+    const a = places.at.get(ends.from);
+    const b = places.at.get(ends.to);
     if (!a || !b || !isLabelled(ends, places)) return [];
     const rows = labelOf(ends, traffic.value.links.get(linkKey(ends.from, ends.to)));
     if (rows.length === 0) return [];
@@ -110,7 +112,8 @@ const CLOSE = 190;
 function isLabelled({ from, to }: LinkEnds, places: NodeLayout): boolean {
   const link = selectedLink.value;
   if (link) return link.from === from && link.to === to;
-  const [a, b] = [places.at.get(from), places.at.get(to)];
+  const a = places.at.get(from);
+  const b = places.at.get(to);
   if (a && b && Math.hypot(a.x - b.x, a.y - b.y) < CLOSE) return false;
   if (selectedNodeOrActor.value !== undefined && places.at.size > 3)
     return (

@@ -15,9 +15,11 @@ import { isLinkShown } from './state.ts';
 import { linkKey } from './traffic.ts';
 
 /** At most `MOST` messages are drawn. They are labelled only if there are at most `MAX_NAMED`. */
-const [MOST, MAX_NAMED] = [60, 6];
+const MOST = 60;
+const MAX_NAMED = 6;
 /** The duration of a message's animation, and the minimum interval between two on one link. */
-const [TRAVEL_MS, APART_MS] = [600, 250];
+const TRAVEL_MS = 600;
+const APART_MS = 250;
 /** The fraction of its link that a lost message travels. */
 const LOST = 0.6;
 const RADIUS = 5.5;
@@ -25,7 +27,8 @@ const RADIUS = 5.5;
 const endsOf = () => (showsActorsAsNodes.peek() ? 'actor' : 'node');
 
 function curveOf({ from, to }: LinkMessage, places: NodeLayout): LinkCurve | undefined {
-  const [a, b] = [places.at.get(from), places.at.get(to)];
+  const a = places.at.get(from);
+  const b = places.at.get(to);
   return a && b && isLinkShown({ from, to }) ? curveBetween(a, b, places.radius) : undefined;
 }
 
@@ -71,7 +74,8 @@ function Travelling({ places }: { readonly places: NodeLayout }) {
     const leftAt = new Map<string, number>();
     let since = cursor.peek();
     return effect(() => {
-      const [until, now] = [cursor.value, performance.now()];
+      const until = cursor.value;
+      const now = performance.now();
       for (const flight of linkMessages(trace.peek(), since, until, endsOf())) {
         if (!host.current || host.current.childElementCount >= MOST) break;
         const key = linkKey(flight.from, flight.to);

@@ -26,9 +26,12 @@ export function linkMessages(
   const flights: LinkMessage[] = [];
   for (let index = until - 1; index >= Math.max(since, records.first, until - MAX_SCANNED); index--) {
     if (records.kind(index) !== 'send') continue;
-    const [from, to, end] = [endOf(records.actor(index)), endOf(records.other(index)), records.link(index)];
+    const from = endOf(records.actor(index));
+    const to = endOf(records.other(index));
+    const end = records.link(index);
     const isKnown = end >= records.first;
-    const [sent, whole] = [records.at(index), isKnown ? records.at(end) - records.at(index) : 0];
+    const sent = records.at(index);
+    const whole = isKnown ? records.at(end) - records.at(index) : 0;
     const gone = whole > 0 ? (records.at(until - 1) - sent) / whole : 0;
     // Stay clear of the link's ends, where the message would seem to be at a node.
     const share = end >= 0 && end < until ? 1 : 0.2 + 0.6 * Math.max(0, Math.min(1, gone));

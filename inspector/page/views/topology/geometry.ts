@@ -50,7 +50,8 @@ export const NAME_LINE_HEIGHT = 14;
 
 /** Positions a node's label outside the circle. `width` is that of its longest line. */
 export function placeNodeLabel({ radius, centre }: NodeLayout, at: DiagramPoint, lines: number, width: number) {
-  const [dx, dy] = [at.x - centre.x, at.y - centre.y];
+  const dx = at.x - centre.x;
+  const dy = at.y - centre.y;
   const length = Math.hypot(dx, dy) || 1;
   // Stay outside the disc's bounding square in every direction.
   const away = (radius + 3) / (Math.max(Math.abs(dx), Math.abs(dy)) / length || 1) + 6;
@@ -79,9 +80,11 @@ export interface LinkCurve {
 
 /** The curve between two nodes, bent to its right, from edge to edge. */
 export function curveBetween(a: DiagramPoint, b: DiagramPoint, radius: number): LinkCurve {
-  const [dx, dy] = [b.x - a.x, b.y - a.y];
+  const dx = b.x - a.x;
+  const dy = b.y - a.y;
   const length = Math.hypot(dx, dy) || 1;
-  const [ux, uy] = [dx / length, dy / length];
+  const ux = dx / length;
+  const uy = dy / length;
   const bow = Math.max(8, Math.min(30, length * 0.09));
   // Both ends lie a little to the right of the line between the centres.
   const aside = Math.min(radius * 0.4, bow * 0.4);

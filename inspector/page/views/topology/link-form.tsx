@@ -20,7 +20,8 @@ const FIELDS = [
 /** Shows a link's statistics and, if permitted, a form for its faults. */
 export function LinkForm({ ends }: { ends: LinkEnds }) {
   const { from, to } = ends;
-  const [source, target] = [shortAddress(from), shortAddress(to)];
+  const source = shortAddress(from);
+  const target = shortAddress(to);
   return (
     <section class="link-form" aria-label={`Link ${source} to ${target}`}>
       <h3>

@@ -13,7 +13,8 @@ const between = (a: DiagramPoint, b: DiagramPoint): number => Math.hypot(b.x - a
 
 /** Whether a stroke ends near its start, forming a loop. */
 export function isClosedStroke(line: readonly DiagramPoint[]): boolean {
-  const [first, last] = [line[0], line.at(-1)];
+  const first = line[0];
+  const last = line.at(-1);
   if (!first || !last || line.length < 3) return false;
   const length = line.reduce((sum, point, at) => sum + between(line[at - 1] ?? point, point), 0);
   return length >= SHORTEST && between(first, last) < length * OPEN;
@@ -21,7 +22,8 @@ export function isClosedStroke(line: readonly DiagramPoint[]): boolean {
 
 /** Splits the nodes by side of a line, or by inside and outside of a loop. Undefined if one side is empty. */
 export function partitionSides({ at }: NodeLayout, line: readonly DiagramPoint[]): PartitionSides | undefined {
-  const [start, end] = [line[0], line.at(-1)];
+  const start = line[0];
+  const end = line.at(-1);
   if (!start || !end) return undefined;
   const ring = isClosedStroke(line);
   if (!ring && between(start, end) < SHORTEST) return undefined;
@@ -49,7 +51,8 @@ function isWithin(ring: readonly DiagramPoint[], { x, y }: DiagramPoint): boolea
 
 /** The drawn stroke: a loop is unchanged, and a line is straightened and extended by `reach` pixels at each end. */
 export function displayedStroke(line: readonly DiagramPoint[], reach: number): readonly DiagramPoint[] {
-  const [start, end] = [line[0], line.at(-1)];
+  const start = line[0];
+  const end = line.at(-1);
   if (!start || !end || isClosedStroke(line)) return line;
   const length = between(start, end) || 1;
   const along = (way: number): DiagramPoint => ({

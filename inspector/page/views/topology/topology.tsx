@@ -153,7 +153,8 @@ function totals(): string {
       trafficWindow.value,
     )} sent over ${all.length} ${all.length === 1 ? 'link' : 'links'}`,
   ];
-  const [inFlight, lost] = [sum((link) => link.inFlight), sum((link) => link.lost)];
+  const inFlight = sum((link) => link.inFlight);
+  const lost = sum((link) => link.lost);
   if (inFlight > 0) parts.push(`${inFlight} in flight`);
   if (lost > 0) parts.push(`${lost} lost`);
   if (tokenPath.value) parts.push(tokenPathText(tokenPath.value, (address) => shortAddress(diagramNameOf(address))));

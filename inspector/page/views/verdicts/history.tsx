@@ -215,10 +215,12 @@ function Operation({
   right: number;
 }) {
   const { outcome, point, offends, stuck, records } = operation;
-  const [left, stop] = [Math.max(MARGIN, x(operation.invokedAt)), Math.min(right, x(end))];
+  const left = Math.max(MARGIN, x(operation.invokedAt));
+  const stop = Math.min(right, x(end));
   if (stop < MARGIN) return null;
   const width = Math.max(3, stop - left);
-  const [top, middle] = [row * ROW + 5, row * ROW + ROW / 2];
+  const top = row * ROW + 5;
+  const middle = row * ROW + ROW / 2;
   const text = wordsOfOperation(operation);
   const space = Math.floor((width - 14) / LETTER);
   const classes = ['operation', outcome, offends && 'offends', stuck && 'stuck'].filter(Boolean).join(' ');

@@ -37,7 +37,8 @@ export function AppSteps({ report: { property, deciding } }: { report: Violation
       <ol class="why-app-steps">
         {entries.map((entry, at) => {
           const { who, text, detail } = narrateAppEntry(entry);
-          const [isBreaking, isFirst] = [entry.index === breaking, whens[at] !== whens[at - 1]];
+          const isBreaking = entry.index === breaking;
+          const isFirst = whens[at] !== whens[at - 1];
           const source = sources.find(({ record }) => isAppEvent(entry) && entry.steps.includes(record));
           return (
             <li key={entry.index} class={isBreaking ? 'culprit' : undefined} ref={isBreaking ? culprit : null}>

@@ -8,7 +8,8 @@ import { exitedBy, type Microstep } from './microsteps.ts';
 
 /** A microstep's exit, transition and entry actions, in the order in which they run. */
 function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
-  const [before, after] = [activeStates(chart, from), activeStates(chart, to)];
+  const before = activeStates(chart, from);
+  const after = activeStates(chart, to);
   const transitions = taken.flatMap((ref) => transitionsByRef(chart).get(ref) ?? []);
   const exited = transitions.flatMap((placed) => exitedBy(chart, from, placed));
   const moved = statesIn(chart.root).filter(

@@ -91,7 +91,8 @@ function* problemsOf(
 ): Generator<Problem> {
   const ago = ({ at }: EntityRow) => formatAge(now - at);
   const lines = foldFailures(rows.filter(({ kind }) => kind !== 'migrated'));
-  const [previous, last] = [lines.at(-2), lines.at(-1)];
+  const previous = lines.at(-2);
+  const last = lines.at(-1);
   if (status === 'parked') {
     const isRecorded = last?.kind === 'parked';
     const failed =

@@ -23,7 +23,8 @@ export function guardsOf(record: TraceRecord): readonly TracedGuard[] {
 
 /** The condition that decided the composed guard at `at`. A guard comes after its conditions, and the last decided. */
 function decidingCondition(guards: readonly TracedGuard[], at: number): TracedGuard | undefined {
-  const [last, whole] = [guards[at - 1], guards[at]];
+  const last = guards[at - 1];
+  const whole = guards[at];
   return last?.transition === whole?.transition && last?.condition !== whole?.condition ? last : undefined;
 }
 

@@ -249,7 +249,8 @@ export class AppLog extends TraceScan {
   }
 
   #time(index: number): number {
-    const [run, at] = [this.#runOf(this.trace.node(index)), this.trace.at(index)];
+    const run = this.#runOf(this.trace.node(index));
+    const at = this.trace.at(index);
     if (!run) return at;
     run.startedAt ??= at;
     return at - run.startedAt;

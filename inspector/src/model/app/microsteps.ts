@@ -47,7 +47,8 @@ export type StepRoute = Readonly<Record<'left' | 'passed' | 'entered', readonly 
 
 export function routeOf(chart: Chart, from: unknown, microsteps: readonly Microstep[]): StepRoute {
   const stages = [from, ...microsteps.map(({ to }) => to)].map((value) => activeLeaves(chart, value));
-  const [before = [], after = []] = [stages[0], stages.at(-1)];
+  const before = stages[0] ?? [];
+  const after = stages.at(-1) ?? [];
   const hasMoved = (id: string) => stages.some((stage) => !stage.includes(id));
   return {
     left: before.filter(hasMoved),

@@ -193,7 +193,8 @@ const statesOf = (handlers: readonly PlacedTransition[]): readonly string[] => [
 function stay(event: AppEvent, chart: Chart): EventOutcome {
   const { changes, taken } = event;
   const handlers = handlersByRole(chart, event.type, taken);
-  const [own, outer] = [statesOf(handlers.taken), statesOf(handlers.overridden)];
+  const own = statesOf(handlers.taken);
+  const outer = statesOf(handlers.overridden);
   const overrides =
     outer.length > 0
       ? [`The handler in ${fullNames(chart, own)} overrides the one in ${fullNames(chart, outer)}.`]
@@ -246,7 +247,8 @@ function stay(event: AppEvent, chart: Chart): EventOutcome {
 }
 
 function noEffect(event: AppEvent, chart: Chart): EventOutcome {
-  const [who, actor] = [idleText(event), actorName(event.actor)];
+  const who = idleText(event);
+  const actor = actorName(event.actor);
   const handlers = handlersOf(chart, event.type);
   if (handlers.length === 0 && !event.type.startsWith('xstate.')) {
     const closest = closestEventType(chart, event.type);

@@ -30,7 +30,8 @@ const call = (name: string, ...args: unknown[]): string => sourceOf(new SourceCo
 /** Writes a Vitest test that replays one run of an app up to the `receive` or `drop` record at `index`. */
 export function replayTest(records: readonly TraceRecord[], index: number): ReplayTest {
   const tree = withMailboxOrder(recordsOfActorTree(records, index), records);
-  const [first, selected] = [tree[0], tree.find((each) => each.index === index)];
+  const first = tree[0];
+  const selected = tree.find((each) => each.index === index);
   if (!first || !selected) {
     const warning = "The trace no longer has this actor's start. Reload the app and repeat the steps.";
     return { code: `// ${warning}\n`, file: 'replay.test.ts', warnings: [warning] };

@@ -58,7 +58,8 @@ export function leavesWithRegions(words: string): string {
 /** Shortens a state text to `most` characters, first by keeping only the leaf states and their regions. */
 export function shortenStateText(words: string, most: number): string {
   if (words.length <= most) return words;
-  const [named, leaves] = [leavesWithRegions(words), endingsOf(words, 1)];
+  const named = leavesWithRegions(words);
+  const leaves = endingsOf(words, 1);
   const isBare = named.length > most && areDistinct(leaves);
   return truncateToFit(isBare ? leaves.join(', ') : named, ({ length }) => length <= most);
 }
@@ -109,10 +110,8 @@ export function stateHue(chart: Chart, value: unknown): number {
   const region = chart.root.kind === 'parallel' ? chart.root.states[0] : undefined;
   const { states } = region ?? chart.root;
   const key = topLevelStateText(region ? Object(value)[region.key] : value);
-  const [place, healthy] = [
-    states.findIndex((state) => state.key === key),
-    states.findIndex((state) => isHealthy(chart, state.key)),
-  ];
+  const place = states.findIndex((state) => state.key === key);
+  const healthy = states.findIndex((state) => isHealthy(chart, state.key));
   if (place < 0) return 0;
   const changed = healthy < 0 ? place : place === healthy ? GREEN : place === GREEN ? healthy : place;
   return HUES[changed % HUES.length] as number;

@@ -100,7 +100,8 @@ function ties(state: ChartState, wires: readonly SubgraphEdge[], { routes }: Siz
   const first = firstChild(state);
   const childOf = childByDescendant(state);
   const held = wires.flatMap(({ from, to, forward }) => {
-    const [source, target] = [childOf.get(from)?.id, childOf.get(to)?.id];
+    const source = childOf.get(from)?.id;
+    const target = childOf.get(to)?.id;
     return source === undefined || target === undefined || source === target ? [] : forward ? target : source;
   });
   const order = childrenOf(state, routes.lines).map(({ id }) => id);

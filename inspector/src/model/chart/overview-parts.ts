@@ -15,7 +15,12 @@ export interface OverviewContext {
   readonly measure: MeasureText;
 }
 
-const [LINE, BASELINE, ICON, TITLE, SIDE, GAP] = [15, 11.5, 17, 30, 12, 6];
+const LINE = 15;
+const BASELINE = 11.5;
+const ICON = 17;
+const TITLE = 30;
+const SIDE = 12;
+const GAP = 6;
 /** A label with more characters takes two lines. */
 const SHORT_LABEL = 16;
 /** The width of a line of notes or of children's names, unless their state is wider. */
@@ -78,7 +83,8 @@ export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewCon
 /** Places rows from left to right in lines. The number of those that find no room ends the last line. */
 function flow(rows: readonly TextRow[], width: number, top: number, measure: MeasureText): TextRow[] {
   const placed: TextRow[] = [];
-  let [x, line] = [0, 0];
+  let x = 0;
+  let line = 0;
   for (const [at, row] of rows.entries()) {
     const isFull = x > 0 && x + row.width > width;
     const isLast = isFull && line === MAX_NOTE_LINES - 1;

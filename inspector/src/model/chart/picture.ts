@@ -224,7 +224,8 @@ function roundedPath(points: readonly Point[]): string {
       const end = toward(point, before, HEAD - 1);
       return `L${round(end.x)} ${round(end.y)}`;
     }
-    const [into, out] = [toward(point, before, RADIUS), toward(point, next, RADIUS)];
+    const into = toward(point, before, RADIUS);
+    const out = toward(point, next, RADIUS);
     return `L${round(into.x)} ${round(into.y)}Q${round(point.x)} ${round(point.y)} ${round(out.x)} ${round(out.y)}`;
   });
   return `M${round(first.x)} ${round(first.y)}${parts.join('')}`;
@@ -238,7 +239,8 @@ function arrowheadPath(points: readonly Point[]): string {
   const [before, tip] = points.slice(-2);
   if (!before || !tip) return '';
   const length = Math.hypot(tip.x - before.x, tip.y - before.y) || 1;
-  const [dx, dy] = [(tip.x - before.x) / length, (tip.y - before.y) / length];
+  const dx = (tip.x - before.x) / length;
+  const dy = (tip.y - before.y) / length;
   const wing = (side: number): string =>
     `${round(tip.x - dx * HEAD - dy * side)} ${round(tip.y - dy * HEAD + dx * side)}`;
   return `M${wing(3)}L${round(tip.x)} ${round(tip.y)} ${wing(-3)}Z`;

@@ -125,7 +125,8 @@ function crowdedEdges(chart: Chart, all: readonly EdgeRoute[]): readonly EdgeRou
 const MAX_SPAN = 700;
 
 function spanOf({ points }: DrawnEdge): number {
-  const [start, end] = [points[0], points.at(-1)];
+  const start = points[0];
+  const end = points.at(-1);
   return start && end ? Math.hypot((end.x - start.x) / 1.5, end.y - start.y) : 0;
 }
 
@@ -135,7 +136,8 @@ export function longGroupsIn(edges: readonly DrawnEdge[], { lines }: ChartRoutes
   const groups = new Map(lines.map((line) => [keyOf(line), line.group]));
   const waysIn = edges.filter(({ from, to }) => from !== to).sort((a, b) => spanOf(a) - spanOf(b));
   return waysIn.flatMap((edge) => {
-    const [group, shortest = edge] = [groups.get(keyOf(edge)), waysIn.find(({ to }) => to === edge.to)];
+    const group = groups.get(keyOf(edge));
+    const shortest = waysIn.find(({ to }) => to === edge.to) ?? edge;
     return group && spanOf(edge) > MAX_SPAN && group !== groups.get(keyOf(shortest)) ? group : [];
   });
 }
@@ -143,7 +145,8 @@ export function longGroupsIn(edges: readonly DrawnEdge[], { lines }: ChartRoutes
 /** Returns the edge of a transition, if it can have one. No edge crosses the border of a parallel state. */
 function endsOf(chart: Chart, source: string, [target]: readonly string[], fallbacks: Fallbacks): Ends | undefined {
   if (target === undefined) return undefined;
-  const [outward, inward] = [pathToState(chart, source), pathToState(chart, target)];
+  const outward = pathToState(chart, source);
+  const inward = pathToState(chart, target);
   const depth = target === source ? outward.length - 2 : outward.findLastIndex((state) => inward.includes(state));
   const within = outward[depth];
   if (!within || within.id === target || within.kind === 'parallel') return undefined;
@@ -151,7 +154,8 @@ function endsOf(chart: Chart, source: string, [target]: readonly string[], fallb
   if (fallback === 'bare') return undefined;
   const endOf = (path: readonly ChartState[]) =>
     path.slice(depth + 1).find(({ kind }) => fallback || kind === 'parallel')?.id;
-  const [from = source, to = target] = [endOf(outward), endOf(inward)];
+  const from = endOf(outward) ?? source;
+  const to = endOf(inward) ?? target;
   return { kind: from === source ? 'transition' : 'hint', within: within.id, from, to };
 }
 

@@ -158,7 +158,8 @@ export function transitionRow(
   const isLabel = place === 'label';
   const kind = rowKind(transition);
   const icon = ICON_OF[kind] ?? (isLabel ? undefined : named.length > 0 ? 'out' : reenter ? 'again' : 'stay');
-  const [event, condition] = [eventLabel(transition), conditionOf(chart, transition)];
+  const event = eventLabel(transition);
+  const condition = conditionOf(chart, transition);
   const isLong = (...texts: readonly string[]) => isLabel && texts.join(' ').length > SHORT_LABEL;
   const trigger: Word[] = [
     { text: shorten(event), role: 'event' },

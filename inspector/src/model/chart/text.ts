@@ -78,7 +78,7 @@ function keepWords(text: string, length: number, rivals: readonly string[]): str
     if (!kept.has(at) && kept.add(at) && written().length > length) kept.delete(at);
     return kept.has(at);
   };
-  for (let [head, tail, round] = [0, words.length - 1, 0]; head <= tail && round < words.length; round++) {
+  for (let head = 0, tail = words.length - 1, round = 0; head <= tail && round < words.length; round++) {
     if (tryToKeep(tail)) tail--;
     if (tryToKeep(head)) head++;
   }

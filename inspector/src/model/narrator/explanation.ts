@@ -193,7 +193,8 @@ class Explainer {
     ];
     // A mutant's cause is known, so the faults and messages around the last step would only mislead.
     if (this.#diagnosis?.deciding?.comparedWith === 'original') return steps;
-    const [one, other] = [trace.node(earlier ?? later), trace.node(later)];
+    const one = trace.node(earlier ?? later);
+    const other = trace.node(later);
     const partition = this.#partition(later, one, other);
     const unheard = one === other || earlier === undefined ? [] : this.#unheard(earlier, later);
     const faults = partition ?? this.#faults(later, (index) => this.#is(index, RECORD_KIND_CODES.crash));
@@ -208,7 +209,8 @@ class Explainer {
 
   /** Describes a step: `c committed at step 9`. */
   #describeStep(step: number): string {
-    const [before, after] = [this.#wording.stateBefore(step), this.#trace.state(step)];
+    const before = this.#wording.stateBefore(step);
+    const after = this.#trace.state(step);
     const chart = this.#wording.actorOf(this.#trace.actor(step))?.chart;
     const book = chart && phrasebookOf(chart);
     const outcomes = Object.entries(book?.view.story?.outcomes ?? {});
@@ -235,7 +237,8 @@ class Explainer {
       const record = this.#trace.peekRecord(index);
       return record.type === 'transition' ? Object.keys(record.changed) : [];
     };
-    const [fields, actor] = [fieldsOf(step), this.#trace.actor(step)];
+    const fields = fieldsOf(step);
+    const actor = this.#trace.actor(step);
     const own = this.#near.filter(
       (at) => at < step && this.#is(at, RECORD_KIND_CODES.transition) && this.#trace.actor(at) === actor,
     );
@@ -249,7 +252,8 @@ class Explainer {
     const index = this.#near.findLast(isPartition);
     const record = index === undefined ? undefined : this.#trace.peekRecord(index);
     if (index === undefined || record?.type !== 'fault' || record.phase !== 'begin' || a === b) return undefined;
-    const [isCut, isCutBack] = [blocksLink(record.fault, a, b), blocksLink(record.fault, b, a)];
+    const isCut = blocksLink(record.fault, a, b);
+    const isCutBack = blocksLink(record.fault, b, a);
     if (!isCut && !isCutBack) return undefined;
     const [from, to] = isCut ? [a, b] : [b, a];
     return [{ role: 'fault', kind: 'separated', index, from, to, isMutual: isCut && isCutBack }];

@@ -5,7 +5,8 @@ import { joinWithAnd } from './phrases.ts';
 /** The records of one kind in the model step that contains the record `index`. */
 function inSameStep({ trace, unit }: Narrator, index: number, kind: string): number[] {
   if (unit !== 'step') return [];
-  const [from, to] = [trace.indexAt(trace.at(index)), trace.indexAt(trace.at(index) + 1)];
+  const from = trace.indexAt(trace.at(index));
+  const to = trace.indexAt(trace.at(index) + 1);
   return Array.from({ length: to - from }, (_, at) => from + at).filter((each) => trace.kind(each) === kind);
 }
 

@@ -137,7 +137,8 @@ export class Narrator extends TraceScan {
     const actor = this.#actors.get(trace.actor(index));
     if (!actor) return;
     const { book, phrases, state: before } = actor;
-    const [step, after] = [trace.number('step', index), trace.number('state', index)];
+    const step = trace.number('step', index);
+    const after = trace.number('state', index);
     actor.state = after;
     const isTold = this.#followWrites(index, book);
     if (before === after && (isTold || (step === 0 && this.unit === 'ms'))) return;
@@ -181,7 +182,8 @@ export class Narrator extends TraceScan {
 
   #note(index: number): void {
     const { trace } = this;
-    const [code, node] = [trace.label(index), trace.node(index)];
+    const code = trace.label(index);
+    const node = trace.node(index);
     if (code === NODE_DOWN || code === NODE_GONE) {
       const text = `${this.#titled(node)} ${code === NODE_GONE ? 'left the cluster' : 'went down'}`;
       this.#ends(index, text, code === NODE_GONE);

@@ -122,7 +122,8 @@ export class Phrasebook {
   /** Finds the phrase for a step. `before` and `after` are state texts. */
   step(before: string, after: string, taken: readonly string[]): StepPhrase {
     const transitions = taken.flatMap((ref) => this.#transitions.get(ref) ?? []);
-    const [from, to] = [stateKeys(before), stateKeys(after)];
+    const from = stateKeys(before);
+    const to = stateKeys(after);
     const fits = (occasion: string): boolean => {
       if (!occasion.includes('>')) return transitions.some(({ actions }) => actions.includes(occasion));
       const [source = '', target = ''] = occasion.split('>').map((path) => path.trim());

@@ -25,7 +25,8 @@ function arrivalOf({ trace, wording }: Narrator, index: number): number {
 
 /** The `send` record of the message that a step received. */
 export function messageOf(narrator: Narrator, index: number): number | undefined {
-  const [{ trace }, arrival] = [narrator, arrivalOf(narrator, index)];
+  const { trace } = narrator;
+  const arrival = arrivalOf(narrator, index);
   return [arrival < 0 ? -1 : trace.link(arrival)].find((send) => send >= trace.first);
 }
 

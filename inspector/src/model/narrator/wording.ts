@@ -90,7 +90,9 @@ export class RecordDescriber {
    * `instead` is the original's sentence.
    */
   stepAt(index: number, mutated?: MutatedStep): Narration & { readonly instead?: string | undefined } {
-    const [book, before, taken] = [this.#book(index), this.stateBefore(index), this.#trace.taken(index)];
+    const book = this.#book(index);
+    const before = this.stateBefore(index);
+    const taken = this.#trace.taken(index);
     const plain = { who: this.#who(index), text: withFullStop(this.#effects(index, before, mutated)) };
     if (!book) return plain;
     const phrase = book.step(before, this.#trace.state(index), taken);
@@ -118,7 +120,8 @@ export class RecordDescriber {
   /** Describes a step by its effects: `receives Request from n2, goes to critical and sends Reply to n2`. */
   #effects(index: number, before: string, mutated?: MutatedStep): string {
     const trace = this.#trace;
-    const [{ event, from }, after] = [this.#trigger(index), trace.state(index)];
+    const { event, from } = this.#trigger(index);
+    const after = trace.state(index);
     const receivers = new Map<string, string[]>();
     for (const at of sendsOfStep(trace, index))
       receivers.set(trace.label(at), [...(receivers.get(trace.label(at)) ?? []), this.named(trace.other(at))]);
@@ -273,7 +276,8 @@ export class RecordDescriber {
       const way = `goes from ${stateDifference(before, after)} to ${stateDifference(after, before)}`;
       return `${way} ${isTimer ? `after ${wait}` : `on ${what}`}`;
     }
-    const [changes, changed] = [this.changes(index), joinWithAnd(this.#changed(index).map(([field]) => field))];
+    const changes = this.changes(index);
+    const changed = joinWithAnd(this.#changed(index).map(([field]) => field));
     const effect = changes ? `sets ${changes}` : changed && `changes ${changed}`;
     return isTimer ? `${effect || 'acts'} after ${wait}` : `receives ${what}${effect && ` and ${effect}`}`;
   }

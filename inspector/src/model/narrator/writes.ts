@@ -100,7 +100,8 @@ export class WriteTracker {
   #reached(write: FollowedWrite, index: number, view: Phrasebook['view']): [Stage, string][] {
     const { request, log, health, quorums } = view;
     const { client = '', number = '', committed = '' } = request ?? {};
-    const [record, actor] = [this.#trace.peekRecord(index), this.#trace.actor(index)];
+    const record = this.#trace.peekRecord(index);
+    const actor = this.#trace.actor(index);
     const known = write.entries.get(actor);
     if (record.type === 'emit') {
       const applied = record.event.type === request?.applied && readTraceList(fieldsOf(record.event).entries);

@@ -70,8 +70,10 @@ export function messageArrowsInRange(
 ): SampledArrows {
   const { trace, sends, ends } = marks;
   const [first, last] = scale.range(from, to);
-  const [sendFrom, sendTo] = [sends.placeOf(first), sends.placeOf(last)];
-  const [endFrom, endTo] = [ends.placeOf(first), ends.placeOf(last)];
+  const sendFrom = sends.placeOf(first);
+  const sendTo = sends.placeOf(last);
+  const endFrom = ends.placeOf(first);
+  const endTo = ends.placeOf(last);
   let sampled = 1;
   while (sendTo - sendFrom > most * sampled) sampled *= 2;
   const all: MessageArrow[] = [];

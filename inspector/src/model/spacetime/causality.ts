@@ -111,7 +111,8 @@ export class Causality {
     const found: IndexRange[] = [];
     for (let incarnation = 0; incarnation + 1 < begins.length; incarnation++) {
       const to = begins[incarnation + 1] as number;
-      const [first, last] = [marks.placeOf(begins[incarnation] as number), marks.placeOf(to)];
+      const first = marks.placeOf(begins[incarnation] as number);
+      const last = marks.placeOf(to);
       if (first === last || !this.#knows(this.#clocked(marks, last - 1, first))) continue;
       const place = this.#split(marks, first, last, (index) => !this.#knows(index));
       found.push({ from: marks.at(place), to });
@@ -141,7 +142,9 @@ export class Causality {
       const index = this.#clocked(marks, place, first);
       return index === undefined || holds(index);
     };
-    let [low, high, step] = [first, last, 1];
+    let low = first;
+    let high = last;
+    let step = 1;
     const near = Math.max(first, Math.min(last - 1, marks.placeOf(this.selected)));
     if (test(near)) {
       for (low = near + 1; low + step <= last && test(low + step - 1); step *= 2) low += step;

@@ -174,7 +174,8 @@ export class EventIndex {
     const known = this.lanes.get(key);
     if (known) return known;
     const name = this.trace.names.text(key);
-    const [marks, losses] = [new IndexList(), new IndexList()];
+    const marks = new IndexList();
+    const losses = new IndexList();
     const lane: DiagramLane = { key, name, node, marks, losses, traffic: 0, isClocked: false };
     this.lanes.set(key, lane);
     return lane;

@@ -27,7 +27,8 @@ export class HitTester {
 
   /** The index of the record nearest to a point. Event symbols take priority over arrows. */
   at(x: number, y: number): number | undefined {
-    let [best, found]: [number, number | undefined] = [REACH, undefined];
+    let best: number = REACH;
+    let found: number | undefined;
     for (const hit of this.#all) {
       const isPoint = hit.x1 === hit.x2 && hit.y1 === hit.y2;
       const distance = distanceTo(hit, x, y) - (isPoint ? 2 : 0);
@@ -39,7 +40,8 @@ export class HitTester {
 
 /** The distance from a point to a line segment. */
 function distanceTo({ x1, y1, x2, y2 }: HitTarget, x: number, y: number): number {
-  const [dx, dy] = [x2 - x1, y2 - y1];
+  const dx = x2 - x1;
+  const dy = y2 - y1;
   const length = dx * dx + dy * dy;
   const share = length === 0 ? 0 : Math.max(0, Math.min(1, ((x - x1) * dx + (y - y1) * dy) / length));
   return Math.hypot(x - x1 - share * dx, y - y1 - share * dy);

@@ -98,7 +98,8 @@ export class LabelPlacer {
 }
 
 function crosses({ x1, y1, x2, y2 }: Obstacle, [left, top, right, bottom]: Box): boolean {
-  const [from, to] = [Math.max(left, Math.min(x1, x2)), Math.min(right, Math.max(x1, x2))];
+  const from = Math.max(left, Math.min(x1, x2));
+  const to = Math.min(right, Math.max(x1, x2));
   if (from > to) return false;
   const heights = x1 === x2 ? [y1, y2] : [from, to].map((x) => y1 + ((y2 - y1) * (x - x1)) / (x2 - x1));
   return Math.min(...heights) < bottom && Math.max(...heights) > top;

@@ -24,7 +24,8 @@ const CHARACTER = 6.5;
 
 /** Draws the legend below the diagram and returns its height. */
 function drawLegend(pen: DrawingSurface, spaceTime: SpaceTime, { width, height }: DiagramSize): number {
-  let [x, row] = [10, 0];
+  let x = 10;
+  let row = 0;
   const keys = messageLegendOf(spaceTime).map((key) => {
     const wide = 32 + key.words.length * CHARACTER;
     if (x > 10 && x + wide > width) [x, row] = [10, row + 1];

@@ -172,7 +172,8 @@ export class SpaceTime {
   /** Zooms to a range of records, with a small margin. */
   zoomTo(first: number, last: number): void {
     if (first < this.trace.first || last >= this.trace.length) return;
-    const [from, to] = [this.#scale.place(first), this.#scale.place(last)];
+    const from = this.#scale.place(first);
+    const to = this.#scale.place(last);
     if (to <= from) return;
     this.#isUntouched = false;
     this.isFollowing = false;

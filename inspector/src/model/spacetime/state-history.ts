@@ -57,7 +57,9 @@ export class StateHistory {
       kind !== RECORD_KIND_CODES.note
     )
       return;
-    const [node, actor, at] = [trace.number('node', index), trace.number('actor', index), trace.at(index)];
+    const node = trace.number('node', index);
+    const actor = trace.number('actor', index);
+    const at = trace.at(index);
     if (isState) {
       if (kind === RECORD_KIND_CODES.spawn || trace.weight(index) === 'rare' || !this.of(actor))
         this.add(node, actor, index, at, this.#mapState(trace.number('state', index)));

@@ -61,7 +61,8 @@ function pathOf(draw: (to: PathBuilder) => void): string {
       path += `M${n(x)} ${n(y)}h${n(width)}v${n(height)}h${n(-width)}z`;
     },
     circle: (x, y, radius) => {
-      const [r, across] = [n(radius), n(2 * radius)];
+      const r = n(radius);
+      const across = n(2 * radius);
       path += `M${n(x - radius)} ${n(y)}a${r} ${r} 0 1 0 ${across} 0a${r} ${r} 0 1 0 -${across} 0`;
     },
     close: () => {

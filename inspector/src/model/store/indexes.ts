@@ -41,7 +41,8 @@ export class IndexList {
    * The first position from `from` at which `isBefore` is false. Uses exponential search, so nearby results are cheap.
    */
   split(isBefore: (index: number) => boolean, from = 0): number {
-    let [low, step] = [from, 1];
+    let low = from;
+    let step = 1;
     while (low + step <= this.length && isBefore(this.at(low + step - 1))) {
       low += step;
       step *= 2;

@@ -15,7 +15,8 @@ const inFull: RecordFormatters = { named: (address) => address, stated: formatSt
 export function recordText(record: TraceRecord, { named, stated }: RecordFormatters = inFull): string {
   switch (record.type) {
     case 'spawn': {
-      const [verb, state] = [record.recovered ? 'recovers' : 'starts', stated(record.state)];
+      const verb = record.recovered ? 'recovers' : 'starts';
+      const state = stated(record.state);
       return `${named(record.actor)} ${verb}${state && ` as ${state}`}`;
     }
     case 'receive':

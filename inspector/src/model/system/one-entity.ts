@@ -32,7 +32,8 @@ export const ONE_ENTITY_QUERIES = [
   ...DEBUGGER_QUERIES,
 ] as const;
 
-const [words, anything] = [v.optional(v.string()), v.optional(v.unknown())];
+const words = v.optional(v.string());
+const anything = v.optional(v.unknown());
 const address = { name: v.string(), id: v.string() };
 
 const row = v.object({

@@ -26,7 +26,8 @@ function textOf(chart: Chart): string {
 
 /** Packs a system state, removing duplicate charts. */
 export function packSystem(system: SystemState): PackedSystem {
-  const [charts, places]: [Chart[], Map<string, number>] = [[], new Map()];
+  const charts: Chart[] = [];
+  const places: Map<string, number> = new Map();
   const place = (chart: Chart): number => {
     const known = places.get(textOf(chart));
     if (known !== undefined) return known;

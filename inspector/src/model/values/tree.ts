@@ -36,7 +36,8 @@ const isInner = (value: unknown): value is object => typeof value === 'object' &
 export function isJsonEqual(a: unknown, b: unknown, depth = 0): boolean {
   if (Object.is(a, b)) return true;
   if (!isInner(a) || !isInner(b) || Array.isArray(a) !== Array.isArray(b) || depth > MAX_VALUE_DEPTH) return false;
-  const [names, others] = [Object.keys(a), Object.keys(b)];
+  const names = Object.keys(a);
+  const others = Object.keys(b);
   return (
     names.length === others.length &&
     names.every((name) => Object.hasOwn(b, name) && isJsonEqual((a as Fields)[name], (b as Fields)[name], depth + 1))
@@ -69,11 +70,13 @@ function hasChildren(value: unknown): boolean {
 function comparable(now: unknown, before: unknown): ReadonlyMap<string, unknown> {
   const earlier = new Map(childValuesOf(before));
   const present = childValuesOf(now);
-  const [isNowCut, wasCut] = [isOmitted(present.get('…')), isOmitted(earlier.get('…'))];
+  const isNowCut = isOmitted(present.get('…'));
+  const wasCut = isOmitted(earlier.get('…'));
   if (isNowCut) for (const name of earlier.keys()) if (!present.has(name)) earlier.delete(name);
   if (wasCut) for (const [name, value] of present) if (!earlier.has(name)) earlier.set(name, value);
   if (!Array.isArray(now) || !Array.isArray(before)) return earlier;
-  const [hidden, hiddenBefore] = [leftOut(now), leftOut(before)];
+  const hidden = leftOut(now);
+  const hiddenBefore = leftOut(before);
   if (hidden === 0 && hiddenBefore === 0) return earlier;
   for (const name of earlier.keys()) if (Number(name) < hidden) earlier.delete(name);
   for (const [name, value] of present) if (name === '…' || Number(name) < hiddenBefore) earlier.set(name, value);
@@ -88,10 +91,12 @@ export const sizeOf = (value: unknown): number =>
 /** Whether two values differ in what was recorded of both. An omitted part has a new id in each record. */
 export function isKnownToDiffer(a: unknown, b: unknown, depth = 0): boolean {
   if (Object.is(a, b) || mayStandFor(a, b) || mayStandFor(b, a)) return false;
-  const [shape, other] = [shapeOf(a), shapeOf(b)];
+  const shape = shapeOf(a);
+  const other = shapeOf(b);
   if (!shape.content || !other.content || depth > MAX_VALUE_DEPTH) return !isJsonEqual(a, b);
   if (shape.kind !== other.kind || shape.title !== other.title || sizeOf(a) !== sizeOf(b)) return true;
-  const [left, right] = [childValuesOf(a), childValuesOf(b)];
+  const left = childValuesOf(a);
+  const right = childValuesOf(b);
   const isCut = isOmitted(left.get('…')) || isOmitted(right.get('…'));
   return [...left]
     .filter(([name]) => !isCut || (name !== '…' && right.has(name)))

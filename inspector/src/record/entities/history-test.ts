@@ -23,7 +23,8 @@ const MAX_LAST_CHECK = 200_000;
 /** Writes a Vitest test that repeats an entity's stored steps up to the record `sequence`. */
 export async function historyTest(source: EntitySource, id: string, sequence: number): Promise<ReplayTest> {
   for (const count of RECORD_COUNTS) {
-    let [steps, size] = [[] as StoredStep[], 0];
+    let steps = [] as StoredStep[];
+    let size = 0;
     await source.read(id, rangeFrom(sequence - count + 1), (step) => {
       // Earlier steps belong to another machine, or do not lead to this state.
       if (/^(start|created|migrated)$/.test(step.kind) || step.version !== steps[0]?.version) [steps, size] = [[], 0];
@@ -67,7 +68,9 @@ class HistoryTestWriter {
   }
 
   write(): ReplayTest {
-    const [{ name }, last, warnings] = [this.#source, this.#last, this.#warnings];
+    const { name } = this.#source;
+    const last = this.#last;
+    const warnings = this.#warnings;
     warnings.add(`Export the machine of the entities ${stringLiteral(name)}, and correct its import here.`);
     if (!this.#script.isRehearsed)
       warnings.add(
@@ -220,11 +223,13 @@ class HistoryTestWriter {
    * A field that the replay computes differently then gets its stored value, because later events may refer to it.
    */
   #checkContext(step: StoredStep, before: StoredStep | undefined): void {
-    const [stored, earlier] = [this.#contextOf(step), this.#contextOf(before)];
+    const stored = this.#contextOf(step);
+    const earlier = this.#contextOf(before);
     const replayed = this.#script.isRehearsed ? this.#contextOf(this.#script.snapshot('')) : stored;
     const varying: Record<string, unknown> = {};
     for (const field of Object.keys({ ...stored, ...replayed })) {
-      const [name, expected] = [decodeFieldName(field), withVaryingParts(stored[field], replayed[field])];
+      const name = decodeFieldName(field);
+      const expected = withVaryingParts(stored[field], replayed[field]);
       const checks = () => valueChecks(fieldCode(`${snapshotCode('')}.context`, name), expected);
       if (expected !== stored[field]) {
         varying[field] = stored[field];

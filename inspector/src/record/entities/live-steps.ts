@@ -37,7 +37,8 @@ export class LiveSteps {
 
   /** Takes a record of the entity's own actor. */
   next(record: TraceRecord): void {
-    const [before, open] = [this.#state, this.#open];
+    const before = this.#state;
+    const open = this.#open;
     if (record.type === 'spawn') {
       this.#state = { value: record.state, context: { ...Object(record.context) }, version: this.#source.version };
       this.#open = undefined;
@@ -77,7 +78,8 @@ export class LiveSteps {
   }
 
   #put({ before, refusal }: OpenStep, raw: EntityStep): void {
-    const [source, { error, event }] = [this.#source, raw];
+    const source = this.#source;
+    const { error, event } = raw;
     const shown = (text: string) => source.redactError(text, [before.context, event]);
     const step = {
       ...raw,

@@ -28,6 +28,7 @@ export async function historyRecord(source: EntitySource, id: string, sequence: 
     steps.set(step.sequence, step);
     return step.sequence < sequence;
   });
-  const [before, step] = [steps.get(sequence - 1), steps.get(sequence)];
+  const before = steps.get(sequence - 1);
+  const step = steps.get(sequence);
   return step ? recordOf(source, step, before, explainStoredRefusal(source, step, before), RECORD_SCALE) : null;
 }

@@ -16,7 +16,8 @@ function replayStepOf(
   isTimer: boolean,
   send: unknown,
 ): ActorStep | TimerStep {
-  const [path, child] = [target.join('/'), childOfResult(event.type)];
+  const path = target.join('/');
+  const child = childOfResult(event.type);
   if (isTimer) return { fire: event.type, ...(path && { of: path }) };
   if (child === undefined) return path ? stepOfEvent(send as AnyEventObject, path) : { send: send as AnyEventObject };
   const name = [...target, child].join('/');
@@ -52,7 +53,8 @@ export class TestScript {
 
   /** Creates the entity, or restores the state after `step`. The code is the options of `replayMachine`. */
   start(step: StoredStep, from: 'input' | 'snapshot'): Rehearsed {
-    const [source, { input, actor }] = [this.#source, step];
+    const source = this.#source;
+    const { input, actor } = step;
     const start =
       from === 'input'
         ? input !== undefined && redacted(source, { input })

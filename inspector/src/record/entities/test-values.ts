@@ -58,10 +58,8 @@ export function withVaryingParts(stored: unknown, replayed: unknown): unknown {
   if (typeof stored === 'string' && stored.includes(SECRET_PLACEHOLDER) && !isNullish(replayed) && replayed !== '')
     return stored;
   if (!stored || !replayed || typeof stored !== 'object' || typeof replayed !== 'object') return VARYING;
-  const [own, other] = [stored, replayed] as Record<string, unknown>[] as [
-    Record<string, unknown>,
-    Record<string, unknown>,
-  ];
+  const own = stored as Record<string, unknown>;
+  const other = replayed as Record<string, unknown>;
   if (isObject(own) !== isObject(other) || Object.keys(own).length !== Object.keys(other).length) return VARYING;
   const parts = Object.keys(own)
     .filter((key) => own.$ !== 'error' || key !== 'stack')

@@ -62,7 +62,8 @@ export class StepInference {
    */
   infer(observation: ObservedStateChange): InferredStep | undefined {
     const { root } = this.#definition;
-    const [before, after] = [known(root, observation.before), known(root, observation.after)];
+    const before = known(root, observation.before);
+    const after = known(root, observation.after);
     const leastTransitions = observation.changed || !isDeepStrictEqual(before, after) ? 1 : 0;
     let failed = 0;
     const candidates: (readonly boolean[])[] = [[]];

@@ -236,7 +236,8 @@ export class StatelyTranslator {
   }
 
   #transition(entry: TrackedActor, event: EventObject, snapshot: StatelySnapshot): void {
-    const [state, context] = [stateOf(snapshot), contextOf(snapshot)];
+    const state = stateOf(snapshot);
+    const context = contextOf(snapshot);
     const changed = changedFields(entry.context, context, isDeepStrictEqual);
     const transitions = this.#taken(entry, event, state, Object.keys(changed).length > 0);
     entry.state = state;

@@ -37,7 +37,8 @@ export function withRandomSettings<C extends Choices>(
         .filter(([name]) => !(name in fixed)),
     ) as Settings<C>;
   const common = { ...draw(1), ...fixed, ...pickEach(shared) };
-  const [unevenness, changeChance] = [stream.pick([0, 0.2, 0.6]), stream.pick([0, 0, 0.5])];
+  const unevenness = stream.pick([0, 0.2, 0.6]);
+  const changeChance = stream.pick([0, 0, 0.5]);
   const drawn = [`settings: ${JSON.stringify(common)}`];
   const used: Settings<C>[] = [];
   const members = given.map((member): Member => {

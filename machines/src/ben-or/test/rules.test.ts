@@ -8,7 +8,9 @@ import { benOr, specification } from '../index.ts';
 import type { Bit, Vote } from '../messages.ts';
 import { consensusCluster } from '../verify/cluster.ts';
 
-const [n1, n2, n3] = ['consensus@n1', 'consensus@n2', 'consensus@n3'] as const;
+const n1 = 'consensus@n1' as const;
+const n2 = 'consensus@n2' as const;
+const n3 = 'consensus@n3' as const;
 
 /** Processes that have started with these values. */
 class Group extends ScriptedProcesses {

@@ -2,7 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { Store } from '../../_shared/store/test/support.ts';
 import { replicaMembers, specification } from '../verify/specification.ts';
 
-const [P1, P2, P3] = ['store@n1', 'store@n2', 'store@n3'] as const;
+const P1 = 'store@n1' as const;
+const P2 = 'store@n2' as const;
+const P3 = 'store@n3' as const;
 const three = (conflicts: Parameters<typeof replicaMembers>[1] = 'lastDelivered') =>
   new Store(specification, replicaMembers(3, conflicts));
 

@@ -28,11 +28,9 @@ export const causality: readonly Property[] = [
       describeFirstPair(replicaContexts(nodes), (replica, other) =>
         describeFirst(replica.rows.values(), (row) => {
           const cause = other.rows.find(({ clock }) => happensBefore(clock, row.clock) && !hasApplied(replica, clock));
-          const [actor, shown, missing] = [
-            replica.self,
-            `“${row.key} = ${row.value}”`,
-            `“${cause?.key} = ${cause?.value}”`,
-          ];
+          const actor = replica.self;
+          const shown = `“${row.key} = ${row.value}”`;
+          const missing = `“${cause?.key} = ${cause?.value}”`;
           return (
             cause && {
               summary: `${actor} shows the write ${shown}, but lacks ${missing}, which came before it.`,

@@ -5,7 +5,8 @@ import type { Account } from '../bank.ts';
 import { bank, recorder } from '../index.ts';
 import type { RecorderContext } from '../rules.ts';
 
-const [p, q] = ['process@p', 'process@q'] as const satisfies readonly Address[];
+const p = 'process@p' as const satisfies Address;
+const q = 'process@q' as const satisfies Address;
 
 /** Two processes, as in the examples of the paper. Messages are controlled by the test, each channel in its order. */
 class Two extends ScriptedProcesses {

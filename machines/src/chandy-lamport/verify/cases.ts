@@ -1,6 +1,7 @@
 import type { Cases } from '@synod/protocol/internal/verify';
 
-const [self, peer] = ['recorder@n1', 'recorder@n2'];
+const self = 'recorder@n1';
+const peer = 'recorder@n2';
 const snapshot = { snapshot: 'first', members: [self, peer] };
 
 /**

@@ -76,7 +76,8 @@ const consistentCut: Property = {
 };
 
 function describeMoney(cut: Cut): Evidence | undefined {
-  const [total, balances] = [sum(cut.map(moneyIn)), sum(cut.map(([, { state }]) => state.balance))];
+  const total = sum(cut.map(moneyIn));
+  const balances = sum(cut.map(([, { state }]) => state.balance));
   if (total === cut.length) return undefined;
   const error = total < cut.length ? `${cut.length - total} is missing` : `${total - cut.length} is counted twice`;
   return {

@@ -230,7 +230,8 @@ describe('larger runs', { tags: 'exhaustive' }, () => {
           actor.send(request as never);
         });
     };
-    const [n8, n32] = [await start('n8'), await start('n32')];
+    const n8 = await start('n8');
+    const n32 = await start('n32');
     expect(await n8({ type: 'chord.put', ...item(24) })).toMatchObject({ owner: n(32) });
     expect(await n32({ type: 'chord.leave' })).toEqual({ type: 'left', kept: 0 });
     expect(await n8({ type: 'chord.lookup', key: keyAt(24) })).toMatchObject({ owner: n(8), item: item(24) });

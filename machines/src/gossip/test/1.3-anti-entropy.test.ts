@@ -6,7 +6,8 @@ import { at, compiled, exchange, Replica } from './support.ts';
 
 /** Two replicas, each with a fact of its own. */
 const pair = (input: ConstructorParameters<typeof Replica>[1] = {}): readonly [Replica, Replica] => {
-  const [a, b] = [new Replica(1, { peers: [at(2)], ...input }), new Replica(2, { peers: [at(1)], ...input })];
+  const a = new Replica(1, { peers: [at(2)], ...input });
+  const b = new Replica(2, { peers: [at(1)], ...input });
   a.put('k', 'a');
   b.put('k', 'b');
   return [a, b];

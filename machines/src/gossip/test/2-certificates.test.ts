@@ -5,7 +5,8 @@ const settings = { retentionRounds: 3, peers: [at(1), at(2)] };
 
 /** An owner, and a replica that has all its facts. */
 const pair = (): readonly [owner: Replica, other: Replica] => {
-  const [owner, other] = [new Replica(1, settings), new Replica(2, settings)];
+  const owner = new Replica(1, settings);
+  const other = new Replica(2, settings);
   owner.put('k', 'a');
   exchange(owner, other);
   return [owner, other];

@@ -18,7 +18,8 @@ const write = (version: number, key: string, value: string | null): Delta => ({
 
 describe('facts that come and go', () => {
   it('leave a bounded number of certificates, and room for new facts', () => {
-    const [owner, other] = [new Replica(1), new Replica(2)];
+    const owner = new Replica(1);
+    const other = new Replica(2);
     for (let id = 0; id < MAX_FACTS; id++) {
       session(owner, id);
       if (id % 200 === 0) exchange(other, owner);
@@ -41,7 +42,8 @@ describe('facts that come and go', () => {
   }
 
   it('do not restart a full fetch forever', () => {
-    const [{ owner, round }, other] = [busyOwner(), new Replica(2)];
+    const { owner, round } = busyOwner();
+    const other = new Replica(2);
     for (let count = 0; count < 2; count++) {
       round();
       exchange(other, owner);
@@ -63,7 +65,8 @@ describe('facts that come and go', () => {
   });
 
   it('do not hide the other facts during a full fetch', () => {
-    const [{ owner, round }, other] = [busyOwner(), new Replica(2)];
+    const { owner, round } = busyOwner();
+    const other = new Replica(2);
     for (let count = 0; count < 10; count++) exchange(other, owner);
     round();
     exchange(other, owner);
@@ -111,7 +114,8 @@ describe('a replica with a complete list of peers', () => {
     site.take({ type: 'gossip.peers', peers: nodes.map(at), complete: true });
 
   it('forgets all other owners, and neither names, requests nor accepts their facts', () => {
-    const [site, other] = [new Replica(2, { retentionRounds: 2 }), new Replica(3)];
+    const site = new Replica(2, { retentionRounds: 2 });
+    const other = new Replica(3);
     for (const each of [site, other]) each.learn(1, write(1, 'k', 'a'));
     expect(meet(site, 2, 3).emitted).toEqual([{ type: 'factChanged', node: 'n1', key: 'k', value: null }]);
     expect(site.tick().message).toMatchObject({ versions: [] });

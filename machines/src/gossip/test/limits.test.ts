@@ -106,7 +106,8 @@ describe('invalid puts', () => {
 
   it('a put beyond MAX_FACTS gets FACTS_TOO_MANY; accepted facts spread even to replicas with longer retention', () => {
     const most = { maxEntries: MAX_ITEMS_PER_MESSAGE, maxCharacters: 1e9 };
-    const [site, other] = [new Replica(1, { ...most, retentionRounds: 1 }), new Replica(2, most)];
+    const site = new Replica(1, { ...most, retentionRounds: 1 });
+    const other = new Replica(2, most);
     for (let fact = 0; fact < MAX_FACTS; fact++) site.put(`k${fact}`, 'v');
     expect(site.put('one more', 'v').codes).toEqual(['FACTS_TOO_MANY']);
     while (other.version('n1')?.[1] !== MAX_FACTS) exchange(other, site);

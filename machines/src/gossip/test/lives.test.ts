@@ -105,7 +105,8 @@ describe('claims about the receiving replica', () => {
     ['a later version', 1, 9],
     ['a later life', 5, 1],
   ])('%s than its own is refused with FACT_FORGED, and the real facts spread in a new epoch', (_, epoch, version) => {
-    const [site, other] = [new Replica(1, { peers: [at(2)] }), new Replica(2)];
+    const site = new Replica(1, { peers: [at(2)] });
+    const other = new Replica(2);
     site.put('k', 'mine');
     other.learn(3, delta('n1', epoch, 'forged', version));
     const said = site.learn(3, delta('n1', epoch, 'forged', version));
@@ -197,7 +198,8 @@ describe('owners that are gone (`gossip.forget`)', () => {
 
 describe('replicas that are equal', () => {
   it('count as equal only while they have the same facts, ignoring empty epochs', () => {
-    const [a, b] = [new Replica(1), new Replica(2)];
+    const a = new Replica(1);
+    const b = new Replica(2);
     const views = () =>
       [a, b].map(
         (site): NodeView => ({

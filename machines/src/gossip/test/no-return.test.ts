@@ -76,7 +76,8 @@ describe('a removed fact does not return', () => {
     });
 
     it('and an owner that has drawn an earlier epoch is heard at once', () => {
-      const [site, owner] = [afterReturn({ ...old, epoch: 5 }), new Replica(1)];
+      const site = afterReturn({ ...old, epoch: 5 });
+      const owner = new Replica(1);
       owner.put('new', 'v');
       exchange(site, owner);
       expect(site.facts('n1')).toEqual({ new: 'v' });

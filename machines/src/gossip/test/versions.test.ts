@@ -81,7 +81,8 @@ describe('Scuttlebutt: messages are bounded, and the rest comes with later round
     ['entries', { maxEntries: 3 }],
     ['characters', { maxCharacters: 10 }],
   ])('a limit on %s splits eight facts over several rounds', (_, settings) => {
-    const [owner, other] = [new Replica(1, { peers: [at(2)], ...settings }), new Replica(2, { peers: [at(1)] })];
+    const owner = new Replica(1, { peers: [at(2)], ...settings });
+    const other = new Replica(2, { peers: [at(1)] });
     for (let key = 0; key < 8; key++) owner.put(`k${key}`, 'abc');
     const sizes: number[] = [];
     for (let round = 0; round < 4 && sizes.at(-1) !== 8; round++) {

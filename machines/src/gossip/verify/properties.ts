@@ -77,7 +77,8 @@ const describeCopy = (
   isWrong: (own: OwnerFacts, copy: OwnerFacts | undefined) => boolean,
 ) =>
   describeFirstPair(replicas(nodes), (owner, { actor, context }) => {
-    const [own, copy] = [ownLife(owner), context.lives.get(owner.context.owner)];
+    const own = ownLife(owner);
+    const copy = context.lives.get(owner.context.owner);
     if (!own || !isWrong(own, copy)) return undefined;
     const [written, held] = [own, copy].map((life) =>
       listOf([...(life ? told(life) : [])].map((fact) => fact.join(' = '))),

@@ -4,7 +4,9 @@ import type { DetectorContext, DetectorInput } from '../context.ts';
 import { detectorCluster, MONITORED_ADDRESS } from '../verify/cluster.ts';
 import { specification } from '../verify/specification.ts';
 
-export const [q1, q2, q3]: readonly Address[] = ['detector@q1', 'detector@q2', 'detector@q3'];
+export const q1: Address = 'detector@q1';
+export const q2: Address = 'detector@q2';
+export const q3: Address = 'detector@q3';
 
 /** A process, and three detectors that watch it; its first heartbeat is on the way. */
 export class DetectorGroup extends ScriptedProcesses {

@@ -16,7 +16,8 @@ import {
 import { ALICE, Realm } from './realm.ts';
 
 const FILES = serviceAddress('files');
-const [TGS_EXCHANGE, AP_EXCHANGE] = ['KRB_TGS_REQ KRB_TGS_REP', 'KRB_AP_REQ KRB_AP_REP'];
+const TGS_EXCHANGE = 'KRB_TGS_REQ KRB_TGS_REP';
+const AP_EXCHANGE = 'KRB_AP_REQ KRB_AP_REP';
 
 const failed = (code: string) => ({ type: 'kerberos.failed', code });
 
@@ -173,7 +174,8 @@ describe('§3.3, the ticket-granting service exchange', () => {
 describe('§2.3, renewable tickets', () => {
   it('a renewal gives the same lifetime again and a new session key, until `renewTill`', () => {
     const realm = new Realm({ client: { lifetimeMs: 10 * HOUR_MS, renewableMs: 20 * HOUR_MS } }).loggedIn();
-    const [start, first] = [realm.now, realm.alice.context.tgt?.key];
+    const start = realm.now;
+    const first = realm.alice.context.tgt?.key;
     const renewed = () =>
       realm
         .wait(6 * HOUR_MS)
@@ -199,7 +201,8 @@ describe('§2.3, renewable tickets', () => {
 });
 
 describe('§6 and §7.5.1, encryption', () => {
-  const [key, claim] = [modelKeyFor('a'), { cname: 'alice', ctime: 1, subkey: modelKeyFor('b') }];
+  const key = modelKeyFor('a');
+  const claim = { cname: 'alice', ctime: 1, subkey: modelKeyFor('b') };
   const sealed = seal(AP_AUTHENTICATOR, key, claim, 'entropy');
 
   it('decryption fails for a wrong key, a wrong key usage or altered ciphertext', () => {

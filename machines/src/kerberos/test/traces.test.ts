@@ -68,15 +68,21 @@ class Keys extends Set<string> {
 
 /** A realm on three nodes. */
 async function realm(keys: Keys) {
-  const [network, trace, log] = [createMemoryNetwork({ serialise: true }), [] as TraceRecord[], [] as LogEntry[]];
+  const network = createMemoryNetwork({ serialise: true });
+  const trace = [] as TraceRecord[];
+  const log = [] as LogEntry[];
   const start = async (node: string) => {
     const system = await createSystem({ node, transport: network.transport(), log: (entry) => log.push(entry) });
     onTestFinished(() => system.kill());
     system.trace$.subscribe((record) => trace.push(record));
     return system;
   };
-  const [kdc, server, laptop] = [await start('kdc'), await start('server'), await start('laptop')];
-  const [key, alice, files] = [randomKey(), randomKey(), randomKey()];
+  const kdc = await start('kdc');
+  const server = await start('server');
+  const laptop = await start('laptop');
+  const key = randomKey();
+  const alice = randomKey();
+  const files = randomKey();
   keys.note({ keys: [key, alice, files] });
   await kdc.spawn('as', authenticationServer, { input: { key, keys: { alice } } });
   await kdc.spawn('tgs', ticketGrantingServer, { input: { key, keys: { files } } });

@@ -15,7 +15,8 @@ import { clientAddress, modelKeyFor, serviceAddress } from './realm.ts';
 // Requests that cover every path through the servers' charts. They are listed here because the test generator cannot
 // produce encrypted data.
 
-const [entropy, key] = [modelKeyFor('entropy'), modelKeyFor('session')];
+const entropy = modelKeyFor('entropy');
+const key = modelKeyFor('session');
 const stamp = { from: clientAddress('alice'), entropy, wall: 0 };
 const clock = { type: 'kerberos.clock', offsetMs: HOUR_MS };
 

@@ -54,7 +54,8 @@ function membersOf({ forgeries, services = ['files'], isService, times = [0] }: 
     ...Object.fromEntries(services.map((sname) => [sname, key])),
     ...modelKeysFor(isService ? [MALLORY] : []),
   };
-  const [cnames, client] = [['alice', MALLORY], [clientAddress('alice')]];
+  const cnames = ['alice', MALLORY];
+  const client = [clientAddress('alice')];
   const input: Omit<IntruderInput, 'self' | 'seed'> = {
     keys: [modelKeyFor(MALLORY)],
     vocabulary: { cnames, snames: Object.keys(keys), times },

@@ -34,7 +34,8 @@ export const simulations: readonly Simulation[] = [
     nodes: { default: 2, min: 1, max: 5 },
     clients: { default: 2, min: 1, max: 8 },
     configure: ({ nodes, clients }) => {
-      const [cnames, snames] = [upTo(clients).map((user) => `c${user}`), upTo(nodes).map((node) => `n${node}`)];
+      const cnames = upTo(clients).map((user) => `c${user}`);
+      const snames = upTo(nodes).map((node) => `n${node}`);
       return {
         members: [
           ...kdcMembers(modelKeysFor(cnames), modelKeysFor(snames)),

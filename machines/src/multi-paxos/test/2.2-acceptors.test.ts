@@ -66,7 +66,8 @@ describe('§2.2 phase 1b: an acceptor promises a ballot unless it has promised a
 
   it('answers a duplicate Prepare again', () => {
     const replica = passive();
-    const [first, again] = [replica.deliver(n2, prepare(b(1))), replica.deliver(n2, prepare(b(1)))];
+    const first = replica.deliver(n2, prepare(b(1)));
+    const again = replica.deliver(n2, prepare(b(1)));
     expect(again.sends).toEqual(first.sends);
     expect(again.after.promised).toBe(first.after.promised);
   });

@@ -11,7 +11,8 @@ describe('over any schedule of messages, timeouts, losses and crashes', () => {
     { size: 5, length: 250, runs: fewRuns(100) },
   ];
   it.each(few(table))('$size replicas agree, and converge after the faults end', ({ size, length, runs }) => {
-    let [chosen, words] = [0, 0];
+    let chosen = 0;
+    let words = 0;
     const settings = fc.record({
       window: fc.constantFrom(1, 2, 256),
       maxEntries: fc.constantFrom(1, 2, 256),

@@ -1,6 +1,7 @@
 import type { Cases } from '@synod/protocol/internal/verify';
 
-const [self, peer] = ['multi-paxos@n1', 'multi-paxos@n2'];
+const self = 'multi-paxos@n1';
+const peer = 'multi-paxos@n2';
 const foreign = { ballot: { round: 1, proposer: peer }, from: peer };
 
 /** Cases for generated tests: a replica that is its own majority, and an Accept that tells of a chosen slot. */

@@ -103,7 +103,8 @@ function describeDisagreement(nodes: readonly NodeView[]): Evidence | undefined 
 const oneValue = (nodes: readonly NodeView[]): boolean =>
   pairs(replicas(nodes)).every(([{ context: a }, { context: b }]) =>
     everySlot(1, Math.min(lastSlot(a.log), lastSlot(b.log)), (slot) => {
-      const [ours, theirs] = [proposalInSlot(a.log, slot), proposalInSlot(b.log, slot)];
+      const ours = proposalInSlot(a.log, slot);
+      const theirs = proposalInSlot(b.log, slot);
       return !ours || !theirs || !sameBallot(ours.ballot, theirs.ballot) || sameEntry(ours.entry, theirs.entry);
     }),
   );
@@ -155,7 +156,8 @@ const promiseKept = (before: Replica, after: Replica): boolean =>
 /** A learned value never changes. */
 function chosenStays(before: Replica, after: Replica): boolean {
   if (before.role !== 'replica') return true;
-  const [was, is] = [before.context, after.context];
+  const was = before.context;
+  const is = after.context;
   if (is.chosenThrough < was.chosenThrough) return false;
   const same = Sequence.shared(was.log, is.log);
   return everySlot(same + 1, was.chosenThrough, (slot) => sameEntry(entryIn(was, slot), entryIn(is, slot)));

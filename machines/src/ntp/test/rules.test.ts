@@ -8,7 +8,10 @@ const right = () => ({});
 describe('§8: the on-wire protocol', () => {
   it('θ = ((T2−T1)+(T3−T4))/2, and δ = (T4−T1)−(T3−T2)', () => {
     const clock = startClock(1_000, 0);
-    const [t1, t2, t3, at] = [1_000, 1_110, 1_120, 30];
+    const t1 = 1_000;
+    const t2 = 1_110;
+    const t3 = 1_120;
+    const at = 30;
     const taken = sampleFromResponse(clock, at, [t1, t2, t3]);
     expect([offsetFromSample(clock, at, taken), taken.delay]).toEqual([100, 20]);
   });

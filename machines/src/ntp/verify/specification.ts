@@ -69,7 +69,8 @@ const bestSample: Property = {
   source: '§10: of the last eight samples of a server, the one is used that can be wrong by least',
   kind: 'step',
   holds: ({ context }, after) => {
-    const [was, { clock, usedAt, system, servers }] = [context as NtpContext, after.context as NtpContext];
+    const was = context as NtpContext;
+    const { clock, usedAt, system, servers } = after.context as NtpContext;
     if (usedAt === was.usedAt || system.at === was.system.at) return true;
     const samples = servers.find(({ address }) => address === system.refid)?.samples ?? [];
     const errors = samples.map((each) => maxSampleError(was.clock, clock.at, each));
@@ -92,12 +93,14 @@ const noStepOnASpike: Property = {
   source: '§12: a clock that is set is set again only when an offset above 128 ms has lasted',
   kind: 'step',
   holds: ({ value, context }, after) => {
-    const [was, { clock }] = [context as NtpContext, after.context as NtpContext];
+    const was = context as NtpContext;
+    const { clock } = after.context as NtpContext;
     const isStep = Math.abs(read(clock, clock.at) - read(was.clock, clock.at)) > 1e-3;
     return !isStep || /.SET/.test(String(value)) || (value === 'SPIK' && clock.at - was.first.at >= was.stepoutMs);
   },
   evidence: (before, { actor, context }) => {
-    const [was, { clock }] = [before.context as NtpContext, context as NtpContext];
+    const was = before.context as NtpContext;
+    const { clock } = context as NtpContext;
     const jump = read(clock, clock.at) - read(was.clock, clock.at);
     return {
       summary: `The clock of ${actor} jumps by ${jump.toFixed(0)} ms before the offset has lasted ${was.stepoutMs} ms.`,

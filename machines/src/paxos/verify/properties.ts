@@ -131,9 +131,11 @@ export const paxosProperties: readonly Property[] = [
     kind: 'step',
     holds: (before, after) => {
       if (after.role !== 'acceptor') return true;
-      const [was, is] = [before.context as AcceptorContext, after.context as AcceptorContext];
+      const was = before.context as AcceptorContext;
+      const is = after.context as AcceptorContext;
       const isKept = compareBallots(is.promised, was.promised) >= 0;
-      const [earlier, later] = [was.accepted?.ballot ?? null, is.accepted?.ballot ?? null];
+      const earlier = was.accepted?.ballot ?? null;
+      const later = is.accepted?.ballot ?? null;
       return isKept && (sameBallot(earlier, later) || compareBallots(later, was.promised) >= 0);
     },
   },

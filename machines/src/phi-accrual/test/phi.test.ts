@@ -78,7 +78,8 @@ describe.each<TailDistribution>(['normal', 'logistic'])('with the %s tail distri
   it('φ grows without bound during a silence', () => {
     fc.assert(
       fc.property(silence, silence, estimate, (a, b, given) => {
-        const [short, long] = [Math.min(a, b), Math.max(a, b)];
+        const short = Math.min(a, b);
+        const long = Math.max(a, b);
         return phiOf(short, given, tail) <= phiOf(long, given, tail) * (1 + 1e-12);
       }),
     );

@@ -74,7 +74,8 @@ export const phiProperties: readonly Property<PhiContext>[] = [
       nodes.every(({ context: { passed: _, ...silent } }) => {
         const context = { ...silent, passed: null };
         const from = context.lastAt ?? 0;
-        const [suspicious, more] = [silenceUntil(context, 'threshold'), silenceUntil(context, 'failThreshold')];
+        const suspicious = silenceUntil(context, 'threshold');
+        const more = silenceUntil(context, 'failThreshold');
         return (
           context.lastAt === null || (suspicious < more && phi(context, from + suspicious) < phi(context, from + more))
         );

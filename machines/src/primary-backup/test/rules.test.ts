@@ -6,7 +6,9 @@ import { specification } from '../index.ts';
 import { primaryBackupMembers } from '../verify/model.ts';
 import { latestView } from '../verify/properties.ts';
 
-const [S1, S2, S3] = ['store@n1', 'store@n2', 'store@n3'] as const;
+const S1 = 'store@n1' as const;
+const S2 = 'store@n2' as const;
+const S3 = 'store@n3' as const;
 
 class Servers extends Store {
   constructor(nodes: number, settings: Partial<ServerSettings> = {}) {

@@ -7,7 +7,8 @@ import { failOverProperty, freshReads, latestView, nothingLost, sameData } from 
 
 /** Servers on n1, n2 and so on, and the view service on the node v. */
 export function primaryBackupMembers(nodes: number, settings: Partial<ServerSettings>): readonly Member[] {
-  const [servers, viewService] = [addressesOnNodes('store', nodes), 'views@v'] as const;
+  const servers = addressesOnNodes('store', nodes);
+  const viewService = 'views@v' as const;
   return [
     ...servers.map((address) => ({ address, role: 'server', input: { servers, viewService, ...settings } })),
     { address: viewService, role: 'viewService', input: { servers } },

@@ -54,7 +54,8 @@ export const swarm: Simulation = {
       { keys: 4, reads: 0.5, intervalMs: [1, 100] },
       { keys: 200, reads: 0.2, intervalMs: [1, 40] },
     ]);
-    const [patienceMs, echoes] = [stream.pick([300, 1_000]), stream.chance(0.7)];
+    const patienceMs = stream.pick([300, 1_000]);
+    const echoes = stream.chance(0.7);
     const all = primaryBackupMembers(nodes, { mode });
     const servers = withRandomSettings(stream, CHOICES, all.slice(0, nodes));
     const service = withRandomSettings(stream, SERVICE_CHOICES, all.slice(nodes));

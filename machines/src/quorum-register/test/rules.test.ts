@@ -5,8 +5,11 @@ import type { QuorumSettings } from '../context.ts';
 import { specification } from '../index.ts';
 import { quorumMembers } from '../verify/model.ts';
 
-const [A, B] = ['coordinator@a', 'coordinator@b'] as const;
-const [R1, R2, R3] = ['replica@n1', 'replica@n2', 'replica@n3'] as const;
+const A = 'coordinator@a' as const;
+const B = 'coordinator@b' as const;
+const R1 = 'replica@n1' as const;
+const R2 = 'replica@n2' as const;
+const R3 = 'replica@n3' as const;
 const three = (settings: Partial<QuorumSettings> = {}) => new Store(specification, quorumMembers(3, [A, B], settings));
 const copies = (store: Store) => [R1, R2, R3].map((replica) => storedValue(store.contextOf<StoreTable>(replica), 'x'));
 

@@ -18,7 +18,8 @@ export function quorumMembers(
   ];
 }
 
-const [A, B] = ['coordinator@a', 'coordinator@b'] as const;
+const A = 'coordinator@a' as const;
+const B = 'coordinator@b' as const;
 const NODES = { default: 3, min: 1, max: 5 };
 
 const modelConfiguration = (

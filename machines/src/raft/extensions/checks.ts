@@ -31,7 +31,8 @@ function checkRequest(checker: CommandChecker, request: Request): Request | stri
     if (request.checks.length !== inputs.length) return 'each command needs one check';
     return request.checks.map((check, at) => checker.refusalOf(inputs[at], check)).find(Boolean) ?? request;
   }
-  const [commands, checks]: [unknown[], CommandCheck[]] = [[], []];
+  const commands: unknown[] = [];
+  const checks: CommandCheck[] = [];
   for (const input of inputs) {
     const result = checker.check(input);
     if ('refusal' in result) return result.refusal;

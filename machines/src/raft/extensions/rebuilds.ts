@@ -63,7 +63,8 @@ const rebuildActions = (stateMachine: StateMachine) => ({
   requestSnapshot: act('rebuild.request', (server, request) => {
     const { leader, currentTerm: term, lastApplied } = server;
     if (leader === null) return {};
-    const [source, index] = [request.source, Math.max(request.index, lastApplied)];
+    const source = request.source;
+    const index = Math.max(request.index, lastApplied);
     const message = { type: 'RequestSnapshot', term, source, index, ...identityFieldOf(server) } as const;
     return { change: { rebuildsFrom: source }, send: { to: leader, message } };
   }),

@@ -137,7 +137,8 @@ function rehearsalActions(stateMachine: StateMachine) {
    */
   function checkVersion(server: RaftContext, entry: Entry): Entry {
     if (entry.kind !== 'command') return entry;
-    const [since, version] = [stateMachine.since?.(entry.command) ?? 1, server.group?.version ?? 1];
+    const since = stateMachine.since?.(entry.command) ?? 1;
+    const version = server.group?.version ?? 1;
     if (since <= requiredVersion(server)) return version > 1 ? { ...entry, version } : entry;
     return { ...entry, error: `it needs version ${since}, which the node that has sent it does not have` };
   }

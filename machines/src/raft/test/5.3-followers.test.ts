@@ -91,7 +91,8 @@ describe('§5.3 a follower deletes what conflicts, and appends what it lacks', (
 
   it('two messages in the wrong order: the later is refused, and accepted when resent', () => {
     const server = follower({ currentTerm: 1 });
-    const [first, second] = [append(1, [0, 0], [1, 1]), append(1, [2, 1], [1])];
+    const first = append(1, [0, 0], [1, 1]);
+    const second = append(1, [2, 1], [1]);
     expect(only(server.deliver(n2, second), 'AppendEntriesReply').success).toBe(false);
     expect(only(server.deliver(n2, first), 'AppendEntriesReply').success).toBe(true);
     expect(only(server.deliver(n2, second), 'AppendEntriesReply')).toMatchObject({ success: true, matchIndex: 3 });

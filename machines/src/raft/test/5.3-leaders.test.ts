@@ -248,7 +248,8 @@ describe('dissertation §10.2.2: pipelining', () => {
   });
 
   it('a lost AppendEntries is sent again when the follower refuses the next', () => {
-    const [server, other] = [leader(), follower({ self: n2 })];
+    const server = leader();
+    const other = follower({ self: n2 });
     other.deliver(server.self, append(1, [0, 0], [1]));
     server.deliver(client, request('lost'));
     const heartbeat = sent(server.fire('heartbeatInterval'), 'AppendEntries')[0] as ReturnType<typeof append>;
@@ -261,7 +262,8 @@ describe('dissertation §10.2.2: pipelining', () => {
   });
 
   it('a lost answer is compensated by the answer to the next heartbeat', () => {
-    const [server, other] = [leader(), follower({ self: n2 })];
+    const server = leader();
+    const other = follower({ self: n2 });
     other.deliver(server.self, append(1, [0, 0], [1]));
     const heartbeat = sent(server.fire('heartbeatInterval'), 'AppendEntries')[0] as ReturnType<typeof append>;
     server.deliver(n2, only(other.deliver(server.self, heartbeat), 'AppendEntriesReply'));

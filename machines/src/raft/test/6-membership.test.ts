@@ -7,7 +7,8 @@ import { append, changeMembers, requestVote, success, vote } from './builders.ts
 import { type ClusterOptions, HistoryChecker, type RaftEnvelope, RaftTestCluster } from './cluster.ts';
 import { at, client, follower, inRole, leader, n2, n3, only, sent } from './support.ts';
 
-const [n4, n5] = [at('n4'), at('n5')];
+const n4 = at('n4');
+const n5 = at('n5');
 
 /** Three servers, the first of which leads, and two that wait to be added. */
 function cluster(options: ClusterOptions = {}) {
@@ -128,7 +129,8 @@ describe('§6: cluster membership changes', () => {
 
   it('a server uses the latest configuration in its log, and falls back to the previous one after a truncation', () => {
     const server = follower();
-    const [three, four] = [{ [at('n1')]: null, [n2]: null, [n3]: null }, { [n4]: null }];
+    const three = { [at('n1')]: null, [n2]: null, [n3]: null };
+    const four = { [n4]: null };
     const entry = { kind: 'configuration', term: 1, voters: three, learners: four } as const;
     server.deliver(n2, append(1, [0, 0], [1, entry]));
     expect(server.context.peers).toEqual([n2, n3, n4]);

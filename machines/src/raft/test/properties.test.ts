@@ -37,7 +37,8 @@ const broken = (nodes: readonly NodeView<RaftContext>[]): string[] =>
   raftProperties.filter((property) => property.kind !== 'step' && !property.holds(nodes)).map(({ name }) => name);
 
 describe('figure 3: each property can fail, and names what is wrong', () => {
-  const [a, b] = [word(1, 'a'), word(1, 'b')];
+  const a = word(1, 'a');
+  const b = word(1, 'b');
   const table: readonly [string, NodeView<RaftContext>[], readonly string[]][] = [
     ['two leaders of one term', world({ role: 'leader' }, { role: 'leader' }), ['Election Safety']],
     ['two leaders of two terms', world({ role: 'leader', term: 1 }, { role: 'leader', term: 2 }), []],

@@ -97,7 +97,8 @@ describe('a server is a pure function of its state and an event', () => {
 
   it('starts the same from the same input', () => {
     const input = { self: 'raft@n1', peers: ['raft@n2', 'raft@n3'], seed: 5 } as const;
-    const [a, b] = [engine.initial(input), engine.initial(input)];
+    const a = engine.initial(input);
+    const b = engine.initial(input);
     expect(text(a.snapshot)).toBe(text(b.snapshot));
     expect(a.effects).toEqual(b.effects);
   });

@@ -88,7 +88,9 @@ describe('figure 3: what Raft guarantees at all times, over any schedule of mess
   it.each(few(table))(
     'all properties hold with $size servers, and the logs converge after the faults end',
     ({ size, length, runs }) => {
-      let [commits, leaders, applied] = [0, 0, 0];
+      let commits = 0;
+      let leaders = 0;
+      let applied = 0;
       const schedule = fc.array(move(size), { minLength: length / 2, maxLength: length, size: 'max' });
       const settings = fc.record({
         maxEntries: fc.constantFrom(1, 2, 256),

@@ -94,7 +94,8 @@ export const outdatedLeaderPassesOn: Property = {
   source: '§5.4.1',
   kind: 'step',
   holds(before: NodeView, after: NodeView) {
-    const [was, is] = [before.context as RaftContext, after.context as RaftContext];
+    const was = before.context as RaftContext;
+    const is = after.context as RaftContext;
     const hasWon = is.votedFor === is.self && is.log.length > was.log.length;
     return !(hasWon || isLeader(before as Server)) || isLeader(after as Server) || is.commitIndex === is.log.length;
   },
@@ -106,8 +107,10 @@ export const lateRepliesRepeatNothing: Property = {
   source: '§7',
   kind: 'step',
   holds(before: NodeView, after: NodeView) {
-    const [was, is] = [before.context as RaftContext, after.context as RaftContext];
-    const [earlier, later] = [was.installing[SECOND_SERVER], is.installing[SECOND_SERVER]];
+    const was = before.context as RaftContext;
+    const is = after.context as RaftContext;
+    const earlier = was.installing[SECOND_SERVER];
+    const later = is.installing[SECOND_SERVER];
     return !earlier || !later || later.offset >= earlier.offset || (is.confirmed[SECOND_SERVER] ?? 0) > earlier.round;
   },
 };

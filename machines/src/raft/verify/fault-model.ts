@@ -42,7 +42,8 @@ export function mayLoseDisk(loss: DiskLoss): boolean {
   const all = loss.disks as unknown as DurableStates;
   const others = new Map([...all].filter(([server]) => server !== self));
   if (!loss.copy) return canElectLeader(others);
-  const [copy, present] = [loss.copy.get(self) as RaftDurableState | undefined, all.get(self)];
+  const copy = loss.copy.get(self) as RaftDurableState | undefined;
+  const present = all.get(self);
   if (!copy || !present) return false;
   const votersIn = (disk: RaftDurableState) => {
     const { voters, oldVoters } = latestConfiguration(disk);

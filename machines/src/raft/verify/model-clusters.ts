@@ -83,7 +83,8 @@ export const preVoteElections = (count: number) => ({
 /** A cluster in which the first server campaigns in odd terms and the last one in even ones, up to a last term. */
 export const rivalCandidates = (count: number, lastTerm: number, settings: Partial<RaftSettings> = {}) => {
   const { members, symmetry: _, ...rest } = modelCluster(count);
-  const [first, last] = [members[0]?.address, members.at(-1)?.address];
+  const first = members[0]?.address;
+  const last = members.at(-1)?.address;
   return {
     ...rest,
     members: members.map((member) => ({ ...member, input: { ...member.input, maxEntries: 1, ...settings } })),

@@ -41,7 +41,8 @@ class ReadLog {
 
   /** Records a step of a server. Returns whether its lease and its answers to reads are justified. */
   add({ number, before, after, event, sentAfter, sent }: ObservedStep): boolean {
-    const [old, server] = [(before ?? after) as Server, after as Server];
+    const old = (before ?? after) as Server;
+    const server = after as Server;
     this.#servers.set(server.actor, server.context);
     if (event) this.#note(number, old, event as RaftEvent, sentAfter);
     if (isLeader(server)) this.#term = Math.max(this.#term, server.context.currentTerm);
@@ -139,16 +140,15 @@ const copiesAreRefused: Oracle = {
       identity !== undefined && (identity === ancestor || descends(parents.get(identity), ancestor));
     return ({ before, after, recovered }) => {
       if (after.role !== 'server') return true;
-      const [old, now] = [(before?.context ?? recovered) as RaftContext | undefined, (after as Server).context];
+      const old = (before?.context ?? recovered) as RaftContext | undefined;
+      const now = (after as Server).context;
       if (old?.identity && now.identity && old.identity.starts < now.identity.starts)
         parents.set(keyOf(now.identity), keyOf(old.identity));
       if (now.identity && (!before || now.identity !== old?.identity)) present.set(after.actor, keyOf(now.identity));
       if (!old || !isLeader(after as Server) || old.configurations === now.configurations) return true;
       return otherServersIn(latestConfiguration(now), now.self).every((server) => {
-        const [was, is] = [
-          knownIdentityIn(latestConfiguration(old), server),
-          knownIdentityIn(latestConfiguration(now), server),
-        ];
+        const was = knownIdentityIn(latestConfiguration(old), server);
+        const is = knownIdentityIn(latestConfiguration(now), server);
         if (!was || !is) return true;
         return was.id === is.id ? descends(keyOf(is), keyOf(was)) : !descends(present.get(server), keyOf(was));
       });
@@ -197,7 +197,8 @@ const atLeaders = (
   evidence: ({ after, event }) =>
     `On ${describeEvent(event ?? {})} from ${Object(event).from}, the leader ${after.actor} ${mistake}.`,
   observe: () => (step) => {
-    const [before, after] = [step.before as Server | undefined, step.after as Server];
+    const before = step.before as Server | undefined;
+    const after = step.after as Server;
     if (after.role !== 'server' || !before || !step.event || !isLeader(before) || !isLeader(after)) return true;
     return holds(before.context, step.event as RaftEvent, after.context);
   },
@@ -263,7 +264,8 @@ const transferFreezesLog: Property = {
   source: 'dissertation §3.10',
   kind: 'step',
   holds: (before, after) => {
-    const [old, now] = [before.context as RaftContext, after.context as RaftContext];
+    const old = before.context as RaftContext;
+    const now = after.context as RaftContext;
     return !old.successor || !now.successor || now.log.length === old.log.length;
   },
 };

@@ -97,7 +97,8 @@ const describeConflict = (
   summarise: (one: string, other: string, index: number) => string,
 ) =>
   describeFirstPair(nodes, (one, other) => {
-    const [a, b] = [one.context.log, other.context.log];
+    const a = one.context.log;
+    const b = other.context.log;
     for (let at = Math.max(a.start, b.start); at < length(one, other); at++) {
       if (sameEntry(a.at(at), b.at(at))) continue;
       const facts = [one, other].flatMap(({ actor, context }) => [

@@ -72,7 +72,8 @@ const cluster = (name: string, about: string, variant: Variant = {}): Simulation
     clients: { default: 3, min: 1, max: 16 },
     configure: ({ nodes, clients }) => {
       const servers = upTo(nodes).map((node) => address('raft', `n${node}`));
-      const [founders, others] = [servers.slice(spare), servers.slice(0, spare)];
+      const founders = servers.slice(spare);
+      const others = servers.slice(0, spare);
       const joining = { peers: [], join: true, ...settings };
       const founding = (self: Address) => ({ peers: founders.filter((peer) => peer !== self), ...settings });
       const input = (self: Address) => (founders.includes(self) ? founding(self) : joining);

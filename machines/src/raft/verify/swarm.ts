@@ -68,7 +68,7 @@ function drawRequests(seed: number, name: string, servers: readonly Address[], s
   const stream = streamOf(seed, 'raft', name);
   const gapMs = stream.pick([200, 600, 2_000]);
   const requests: Timed[] = [];
-  for (let [turn, atMs] = [0, stream.integer(1, gapMs)]; atMs < seconds * 1_000; atMs += stream.integer(1, gapMs))
+  for (let turn = 0, atMs = stream.integer(1, gapMs); atMs < seconds * 1_000; atMs += stream.integer(1, gapMs))
     for (const request of FEATURES[name]?.(stream, servers, turn++) ?? []) requests.push({ ...request, atMs });
   return requests;
 }

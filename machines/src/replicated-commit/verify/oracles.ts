@@ -56,7 +56,8 @@ function describeCycle(edges: readonly (readonly [string, string])[], relation: 
  * are left out.
  */
 function conflictsOn({ done }: ShardContext): [string, string][] {
-  const [writer, readers] = [new Map<string, string>(), new Map<string, string[]>()];
+  const writer = new Map<string, string>();
+  const readers = new Map<string, string[]>();
   return done.flatMap(({ id, part: { reads, writes } }) => {
     const earlier = [
       ...[...reads, ...writes].flatMap((key) => writer.get(key) ?? []),

@@ -111,7 +111,8 @@ export class ShardEntry {
 
   step(role: CommitRole, id: string, event: Message & Readonly<Record<string, unknown>>, input?: object): void {
     const { self, index, records: before, decisions } = this.state;
-    const [name, { machine }] = [`${role} ${id}`, this.#hosted[role]];
+    const name = `${role} ${id}`;
+    const { machine } = this.#hosted[role];
     const step = { role, machine, record: before[name], event, index, coordinator: coordinatorAddressOf(id), input };
     const { record, sent } = this.#hosted.stepChart(step);
     const { [name]: _, ...others } = before;

@@ -41,7 +41,8 @@ function drawRequests(stream: RandomStream, shards: readonly Address[], load: Lo
     atMs += stream.integer(1, stream.chance(1 / load.burst) ? load.gapMs : 3);
     const chosen = stream.shuffle(shards).slice(0, stream.pick([1, 2, 2, 2, 3, shards.length]));
     const participants = shards.filter((each) => chosen.includes(each));
-    const [to, parts] = [participants[0] as Address, participants.map(() => drawPart(stream, load))];
+    const to = participants[0] as Address;
+    const parts = participants.map(() => drawPart(stream, load));
     const begin = { to, atMs, event: { type: 'transaction.begin', participants, parts } };
     const failure = { to, atMs: atMs + stream.integer(1, 20), event: { type: 'delivery.failed' } };
     return stream.chance(load.setbacks) ? [begin, failure] : [begin];
@@ -75,7 +76,9 @@ export const swarm: Simulation = {
   clients: { default: 0, min: 0, max: 0 },
   configure: ({ nodes, seed = 1, seconds = 60 }) => {
     const stream = streamOf(seed, 'replicated-commit', 'settings');
-    const [load, common, unevenness] = [drawLoad(stream), drawSettings(stream), stream.pick([0, 0.5])];
+    const load = drawLoad(stream);
+    const common = drawSettings(stream);
+    const unevenness = stream.pick([0, 0.5]);
     const members = upTo(nodes).map((node) => ({
       address: address('shard', `s${node}`),
       role: 'shard',

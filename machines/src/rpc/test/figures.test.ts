@@ -3,7 +3,8 @@ import { ScriptedProcesses } from '../../../test/support/processes.ts';
 import { callee, caller } from '../index.ts';
 import { CANCEL_EVENT, callEvent } from '../verify/model.ts';
 
-const [CALLER, CALLEE] = ['caller@c1', 'callee@n1'] as const;
+const CALLER = 'caller@c1' as const;
+const CALLEE = 'callee@n1' as const;
 
 /** A caller and a callee that have completed one call, so the caller has a binding. */
 class Pair extends ScriptedProcesses {

@@ -21,7 +21,8 @@ export const ownershipStoreMember = (shards: number): Member => ({ address: stor
 
 /** The instance and the server of one node. */
 export function instanceMembers(node: string, input: Partial<OwnerInput>, stepMs = 100): readonly [Member, Member] {
-  const [instance, server] = [address('owner', node), address('server', node)];
+  const instance = address('owner', node);
+  const server = address('server', node);
   return [
     { address: instance, role: 'instance', input: { store, server, ...input } },
     { address: server, role: 'server', input: { store, instance, stepMs } },

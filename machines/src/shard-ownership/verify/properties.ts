@@ -34,7 +34,8 @@ export const ownershipSafety: readonly Property[] = [
     kind: 'step',
     holds(before, after) {
       if (after.role !== 'store') return true;
-      const [old, now] = [before.context as OwnershipStoreContext, after.context as OwnershipStoreContext];
+      const old = before.context as OwnershipStoreContext;
+      const now = after.context as OwnershipStoreContext;
       return now.entities.every((entity, shard) => {
         const previous = old.entities[shard];
         if (entity === previous) return true;
@@ -130,7 +131,8 @@ export const freshTokens: Property = {
   kind: 'step',
   holds(before, after) {
     if (after.role !== 'server') return true;
-    const [old, now] = [before.context as WorkloadContext, after.context as WorkloadContext];
+    const old = before.context as WorkloadContext;
+    const now = after.context as WorkloadContext;
     return now.served.every(
       ({ shard, token, phase }) =>
         phase !== 'loading' ||

@@ -14,7 +14,8 @@ export const swarm: Simulation = {
   clients: { default: 0, min: 0, max: 0 },
   configure: ({ nodes, seed = 1, seconds = 30 }) => {
     const stream = streamOf(seed, 'shard-ownership', 'swarm');
-    const [shards, stepMs] = [stream.pick([1, 3, 8]), stream.pick([100, 400])];
+    const shards = stream.pick([1, 3, 8]);
+    const stepMs = stream.pick([100, 400]);
     const names = upTo(nodes).map((number) => `n${number}`);
     const pairs = names.map((node) => instanceMembers(node, { joinAfterMs: stream.pick([0, 0, 500, 2_000]) }, stepMs));
     const instances = withRandomSettings(
@@ -27,7 +28,8 @@ export const swarm: Simulation = {
       .slice(1)
       .filter(() => stream.chance(0.5))
       .flatMap((node) => {
-        const [to, atMs] = [address('owner', node), stream.integer(0, stream.pick([4_000, 30_000]))];
+        const to = address('owner', node);
+        const atMs = stream.integer(0, stream.pick([4_000, 30_000]));
         return [
           { to, atMs, event: { type: 'owner.refresh' } },
           { to, atMs: atMs + 20, event: { type: 'owner.leave' } },
@@ -35,7 +37,8 @@ export const swarm: Simulation = {
         ];
       });
     // For a while, the last instance is unfit, or the first start of each other one cannot reach it.
-    const [last, fromMs] = [address('owner', `n${nodes}`), stream.integer(0, seconds * 500)];
+    const last = address('owner', `n${nodes}`);
+    const fromMs = stream.integer(0, seconds * 500);
     const cut = Object.fromEntries(names.map((node) => [`${node}.1`, 'cut']));
     const fault = stream.pick([{}, { isFit: false }, { contacts: cut }]);
     const healthy = { type: 'owner.health', isFit: true, contacts: {} };

@@ -124,7 +124,8 @@ describe('§4.3 round-robin probes', () => {
   it.each([2, 5, 30])('each of %i members is probed once in a round, in another order each time', (count) => {
     const { one, target, sequence } = probing(count);
     const probed = [target];
-    let [to, number] = [target, sequence];
+    let to = target;
+    let number = sequence;
     while (probed.length < 3 * (count - 1)) {
       one.receive(to, ack(to, number)).fire('after.period');
       [to, number] = [one.sent[0]?.to as string, number + 1];

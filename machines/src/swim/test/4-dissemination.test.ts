@@ -104,7 +104,8 @@ describe('two processes of one name', () => {
   const living = (url: string) => member(0, { ...others, metadata: { url } });
 
   it('do not raise their incarnations forever: both report the conflict, and one yields', () => {
-    const [a, b] = [living('ws://a'), living('ws://b')];
+    const a = living('ws://a');
+    const b = living('ws://b');
     const refusals = { a: 0, b: 0 };
     const claims: string[] = [];
     for (let turn = 0; turn < 20; turn++) {

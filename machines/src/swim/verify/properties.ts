@@ -21,7 +21,8 @@ export const swimProperties: readonly Property<SwimContext>[] = [
     },
     evidence: (nodes) =>
       describeFirstPair(nodes, ({ actor, context }, other) => {
-        const [held, own] = [context.members.get(other.node)?.incarnation ?? 0, other.context.incarnation];
+        const held = context.members.get(other.node)?.incarnation ?? 0;
+        const own = other.context.incarnation;
         return (
           held > own && {
             summary: `${actor} lists ${other.node} with incarnation ${held}, but ${other.node} has only reached ${own}.`,

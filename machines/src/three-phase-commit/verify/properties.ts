@@ -58,7 +58,8 @@ export const atomicCommitment: readonly Property[] = [
     source: 'AC2: BHG §7.3',
     kind: 'step',
     holds: (before, after) => {
-      const [was, is] = [decisionOf(before as Process), decisionOf(after as Process)];
+      const was = decisionOf(before as Process);
+      const is = decisionOf(after as Process);
       return was === null || was === is;
     },
   },
@@ -90,7 +91,8 @@ function never(states: readonly string[], decision: 'commit' | 'abort'): Pick<St
   const isInState = (process: Process) => isOperational(process) && states.includes(stateName(process));
   const describe = (processes: readonly Process[]) => {
     const all = processes.filter((each) => decisionOf(each) === decision);
-    const [one, decided] = [processes.find(isInState), all.find(({ up }) => up) ?? all[0]];
+    const one = processes.find(isInState);
+    const decided = all.find(({ up }) => up) ?? all[0];
     if (!one || !decided) return undefined;
     return {
       summary: `${one.actor} is in ${stateName(one)}, but ${decided.actor} ${decided.up ? 'has decided' : 'would restart with the decision'} to ${decision}.`,

@@ -20,7 +20,8 @@ class Night extends ScriptedProcesses {
 
 describe('the generals paradox', () => {
   it('the sender of the last messenger cannot tell whether it arrived', () => {
-    const [arrived, captured] = [new Night(3), new Night(2)];
+    const arrived = new Night(3);
+    const captured = new Night(2);
     expect(captured.views[0]).toEqual(arrived.views[0]);
     expect(Object.values(arrived.states)).toEqual(['attacking', 'attacking']);
     expect(Object.values(captured.states)).toEqual(['attacking', 'staying']);

@@ -23,7 +23,8 @@ interface Decisions {
 
 /** The decisions found in any log, by transaction. A transaction is identified by its coordinator. */
 function decisions(nodes: Nodes): Decisions {
-  const [committed, aborted] = [new Set<string>(), new Set<string>()];
+  const committed = new Set<string>();
+  const aborted = new Set<string>();
   for (const { actor, value, context } of coordinators(nodes)) {
     if (context.committed) committed.add(actor);
     if (value === 'aborted' || context.aborted) aborted.add(actor);

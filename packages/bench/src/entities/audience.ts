@@ -18,7 +18,8 @@ interface Subscriber {
 
 function subscriberOf(response: IncomingMessage): Subscriber {
   const lines: string[] = [];
-  let [rest, wake] = ['', () => {}];
+  let rest = '';
+  let wake = () => {};
   response.setEncoding('utf8').on('data', (chunk) => {
     const events = (rest + chunk).split('\n\n');
     rest = events.pop() ?? '';
@@ -69,7 +70,8 @@ export class OrderAudience {
     const delays: number[][] = [];
     for (let at = 0; at < count; at++) {
       if (at % this.#orders.length === 0) await sleep(JOIN_MS);
-      const [order, start] = [this.#orderAt(at), performance.now()];
+      const order = this.#orderAt(at);
+      const start = performance.now();
       const type = ORDER_EVENTS[order.steps++ % ORDER_EVENTS.length];
       const [arrivals] = await Promise.all([
         unlessMissed(order.subscribers.map(({ receive }) => receive(order.steps))),

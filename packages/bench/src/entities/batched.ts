@@ -37,7 +37,8 @@ export async function startBatchedService({ databaseUrl }: OrderServerConfig): P
   let isGathering = false;
 
   function save(writes: readonly Write[]): Promise<pg.QueryResult> {
-    const [ids, revisions] = [writes.map(({ id }) => id), writes.map(({ revision }) => revision)];
+    const ids = writes.map(({ id }) => id);
+    const revisions = writes.map(({ revision }) => revision);
     const snapshots = writes.map(({ snapshot }) => snapshot).join('\n');
     return writes.length === 1
       ? pool.query({ name: 'one', text: SAVE_ONE, values: [ids[0], revisions[0], snapshots] })
@@ -69,7 +70,8 @@ export async function startBatchedService({ databaseUrl }: OrderServerConfig): P
         const order = orders.get(id);
         if (!order) throw new Error(`the order ${id} is missing`);
         order.actor.send(event);
-        const [answer, snapshot] = [order.actor.getSnapshot(), JSON.stringify(order.actor.getPersistedSnapshot())];
+        const answer = order.actor.getSnapshot();
+        const snapshot = JSON.stringify(order.actor.getPersistedSnapshot());
         waiting.push({ id, revision: ++order.revision, snapshot, resolve: () => resolve(answer) });
         void commit();
       }),

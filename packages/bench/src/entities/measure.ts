@@ -101,7 +101,8 @@ export async function measureEntityHistory(plan: EntitiesBenchPlan) {
       await load.warmUp(MANY_CLIENTS, plan.warmUp);
       return load;
     };
-    const [off, on] = [await start(false), await start(true)];
+    const off = await start(false);
+    const on = await start(true);
     const rounds = await takeTurns([off, on], plan, (load) => measureRound(load, MANY_CLIENTS, plan));
     const [plain, round] = rounds.map(medians) as [Round, Round];
     await off.deployment.stop();
@@ -165,7 +166,8 @@ export async function measureEntityLists(plan: EntitiesBenchPlan) {
       for (let round = 0; round < WARM_LIST_ROUNDS; round++) await measure();
       return { deployment, measure };
     };
-    const [few, many] = [await start(plan.listed), await start(10 * plan.listed)];
+    const few = await start(plan.listed);
+    const many = await start(10 * plan.listed);
     const times = await takeTurns([few, many], plan, ({ measure }) => measure());
     await Promise.all([few.deployment.stop(), many.deployment.stop()]);
     const [listMs, tenfoldMs] = times.map((each) => median(each)) as [number, number];

@@ -33,7 +33,8 @@ export async function probeLongHistory(orders: Orders, records: number): Promise
     while (steps < length) await Promise.all(Array.from({ length: Math.min(STEPS_AT_ONCE, length - steps) }, step));
     return { step, times: [] as number[] };
   };
-  const [long, short] = [await prepare('long', records), await prepare('short', SHORT_HISTORY)];
+  const long = await prepare('long', records);
+  const short = await prepare('short', SHORT_HISTORY);
   for (let turn = 0; turn < SHORT_HISTORY; turn++)
     for (const { step, times } of [long, short]) times.push(await timed(step));
   return median(long.times) / median(short.times);
@@ -88,7 +89,8 @@ export async function probeQueries(
     return heapUsed + arrayBuffers;
   };
   const before = retained();
-  let [peak, bytes] = [before, 0];
+  let peak = before;
+  let bytes = 0;
   const to = new Writable({
     write(chunk: Uint8Array, _encoding, done) {
       bytes += chunk.length;

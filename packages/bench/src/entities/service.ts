@@ -17,7 +17,8 @@ async function storeOf(pool: pg.Pool, { store, schema }: OrderServerConfig, peer
 
 export async function startEntitiesService(config: OrderServerConfig): Promise<OrderService> {
   const { node, ports, directory, leaseMs, idleMs } = config;
-  const [cluster, hasDisk] = ['bench', config.store !== 'postgres'];
+  const cluster = 'bench';
+  const hasDisk = config.store !== 'postgres';
   const peers = Object.keys(ports).filter((each) => each !== node);
   const urls = Object.fromEntries(peers.map((each) => [each, `ws://127.0.0.1:${ports[each]}`]));
   const system = await createSystem({

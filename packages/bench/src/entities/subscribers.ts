@@ -46,7 +46,8 @@ async function measureServer(server: string, subscribers: number, orders: number
   });
   plan.progress(`${server}, process ${child.pid}: ${subscribers} subscribers of ${orders} orders`);
   const audience = new OrderAudience(await answerOf(child), orders);
-  const [pids, warmUp] = [[child.pid as number], Math.min(subscribers, WARM_UP_SUBSCRIBERS)];
+  const pids = [child.pid as number];
+  const warmUp = Math.min(subscribers, WARM_UP_SUBSCRIBERS);
   await audience.join(warmUp);
   await audience.update(warmUp);
   audience.leave();

@@ -88,7 +88,8 @@ async function addressOf(command: ChildProcessByStdio<null, Readable, null>): Pr
 async function write(path: string, records: number, nodes: number): Promise<void> {
   const out = createWriteStream(path);
   const made = Array.from({ length: nodes }, (_, at) => new SyntheticNode(at + 1, nodes));
-  let [lines, count] = [[encodeTrace(traceHeader({}))], 0];
+  let lines = [encodeTrace(traceHeader({}))];
+  let count = 0;
   const add = (line: string) => {
     if (count++ < records) lines.push(line);
   };

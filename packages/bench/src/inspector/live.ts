@@ -34,7 +34,8 @@ export async function measureLiveView({ nodes, perSecond, seconds }: LiveViewLoa
     const load = promisify(execFile)(process.execPath, args);
     // Wait until all charts are drawn: that happens only once and must not count.
     await waitForText(page, '.status-bar', `${nodes} of ${nodes} nodes up`);
-    const [drawn, memory]: [number[], number[]] = [[], []];
+    const drawn: number[] = [];
+    const memory: number[] = [];
     for (let third = 0; third < 3; third++) {
       const frames = await watchFrames(page);
       await new Promise((resolve) => setTimeout(resolve, (seconds * 900) / 3));

@@ -53,7 +53,8 @@ export async function measureBackups(
 
 async function readBackup(client: KvClient) {
   const begun = performance.now();
-  let [bytes, firstByteMs] = [0, 0];
+  let bytes = 0;
+  let firstByteMs = 0;
   for await (const chunk of client.backup()) {
     firstByteMs ||= performance.now() - begun;
     bytes += chunk.length;
@@ -65,7 +66,8 @@ async function readBackup(client: KvClient) {
 async function observe(writer: KvClient, pids: readonly number[], work: Promise<unknown>): Promise<StoreLoad> {
   const done = work.then(() => true);
   const highest = async (sample: (count: number) => Promise<number>) => {
-    let [count, most] = [0, 0];
+    let count = 0;
+    let most = 0;
     do most = Math.max(most, await sample(count++));
     while (!(await Promise.race([done, setTimeout(SAMPLE_MS)])));
     return most;

@@ -17,7 +17,8 @@ export class HttpConnection {
    */
   request(method: 'GET' | 'POST' | 'PUT', path: string, body: string | null = null): Promise<string> {
     return new Promise((resolve, reject) => {
-      let [status, text] = [0, ''];
+      let status = 0;
+      let text = '';
       this.#client.dispatch(
         { method, path, body },
         {

@@ -102,7 +102,8 @@ function summary(rounds: readonly Pair<LoadResult>[]): Pick<ShardsReport['cases'
     cpuUs: median(rounds.map((both) => both[at].cpuUs)),
     errors: rounds.reduce((sum, both) => sum + both[at].errors, 0),
   });
-  const [one, eight] = [of(0), of(1)];
+  const one = of(0);
+  const eight = of(1);
   return { results: [one, eight], ratio: eight.perSecond / one.perSecond };
 }
 

@@ -8,8 +8,11 @@ import type { SharedResourceUse } from './shards.ts';
 
 /** The timing of `synod run kv`. */
 const raft = { electionTimeoutMs: [500, 1_000], heartbeatIntervalMs: 100 } as const;
-const [shards, seconds] = [Number(process.argv[2]), Number(process.argv[3])];
-const [CLIENTS, PUTS, IDLE_SECONDS] = [64, Math.ceil(6_400 * seconds), 3 * seconds];
+const shards = Number(process.argv[2]);
+const seconds = Number(process.argv[3]);
+const CLIENTS = 64;
+const PUTS = Math.ceil(6_400 * seconds);
+const IDLE_SECONDS = 3 * seconds;
 
 const names = ['n1', 'n2', 'n3'];
 const urls = new Map<string, string>();
@@ -47,7 +50,8 @@ commits = 0;
 await write();
 const commitsPer1000Puts = (1_000 * commits) / PUTS / names.length;
 await sleep(2_000);
-const [frames, messages] = [counted('framesSent'), counted('sent')];
+const frames = counted('framesSent');
+const messages = counted('sent');
 await sleep(1_000 * IDLE_SECONDS);
 const sharing: SharedResourceUse = {
   idleFramesPerSecond: (counted('framesSent') - frames) / IDLE_SECONDS / names.length,

@@ -8,7 +8,9 @@ export interface CurvePanel {
   readonly points: readonly DetectorQuality[];
 }
 
-const [WIDTH, HEIGHT, MARGIN] = [860, 400, 64];
+const WIDTH = 860;
+const HEIGHT = 400;
+const MARGIN = 64;
 
 /**
  * Draws false suspicions over detection time as SVG, with one panel per condition and one curve per detector.

@@ -32,7 +32,8 @@ export const SCALE_PLANS: readonly ScalePlan[] = [
 ];
 
 /** Length of the phase without faults, and of the phase in which members crash at random times. In milliseconds. */
-const [CALM_MS, CRASHING_MS] = [3_000, 10_000];
+const CALM_MS = 3_000;
+const CRASHING_MS = 10_000;
 
 /** Observation time after the last crash. The probability that a crashed member is not probed in this time is e⁻¹⁰. */
 const DETECTING_MS = 10_000;

@@ -88,7 +88,10 @@ function measureAlone(protocol: Protocol, members: number): number {
 /** Every member requests the resource again right after releasing it. The order of entries is random. */
 function measureContended(protocol: Protocol, members: number, seed: string): Pick<MutexRow, 'contended' | 'delay'> {
   const last = (ROUNDS + 1) * members;
-  let [entries, releasedAt, waited, before] = [0, 0, 0, 0];
+  let entries = 0;
+  let releasedAt = 0;
+  let waited = 0;
+  let before = 0;
   const world = new MutexSimulation(
     protocol,
     members,

@@ -28,7 +28,9 @@ export function describeMutex({ rows, maekawa }: MutexReport): string {
   ].join('');
 }
 
-const [WIDTH, HEIGHT, MARGIN] = [860, 380, 56];
+const WIDTH = 860;
+const HEIGHT = 380;
+const MARGIN = 56;
 
 const PANELS = [
   {

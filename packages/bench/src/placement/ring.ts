@@ -79,7 +79,8 @@ function perSecond(keys: readonly string[], lookUp: (key: string) => unknown): n
 export function measureLookups({ seed, quick, progress }: PlacementBenchOptions) {
   const nodes = named('node', quick ? 10 : 100, seed);
   const distinct = named('key', quick ? 1_000 : 200_000, seed);
-  const [ours, theirs] = [hashRing(nodes), new TheirRing(nodes)];
+  const ours = hashRing(nodes);
+  const theirs = new TheirRing(nodes);
   const owner = [(key: string) => ownerOf(ours, key), (key: string) => theirs.get(key)] as const;
   const cases = [
     ['owner, distinct keys', distinct, ...owner],

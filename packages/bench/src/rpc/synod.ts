@@ -23,7 +23,8 @@ export const rpcEndpoints: RpcEndpoints = {
   async connect(target) {
     const { call, stats } = await connect(bench, target ?? (await start({})));
     const costs = async () => {
-      const [server, client] = [await call.costs(), stats()];
+      const server = await call.costs();
+      const client = stats();
       return {
         marshallingMs: server.marshallingMs + client.marshallingMs,
         copiedBytes: server.copiedBytes + client.copiedBytes,

@@ -36,7 +36,8 @@ async function measure(restore: () => unknown): Promise<void> {
     globalThis.gc?.();
     return process.memoryUsage().heapUsed;
   };
-  const [before, begun] = [heap(), process.cpuUsage()];
+  const before = heap();
+  const begun = process.cpuUsage();
   await restore();
   const { user, system } = process.cpuUsage(begun);
   process.stdout.write(

@@ -41,7 +41,8 @@ export class Bank {
   }
 
   static async start(protocol: BankProtocol, processes: 1 | 3, { urls, clients, folder }: BankOptions): Promise<Bank> {
-    const [bank, root] = [new Bank(protocol), folder()];
+    const bank = new Bank(protocol);
+    const root = folder();
     const names = processes === 1 ? ['teller'] : ['teller', 'a', 'b'];
     const ledgers = { [`a@${names[1] ?? 'teller'}`]: urls[0], [`b@${names[2] ?? 'teller'}`]: urls[1] };
     const ports: Record<string, number> = {};

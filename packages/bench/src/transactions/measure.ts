@@ -94,7 +94,8 @@ export async function measureTransactionMemory(plan: TransactionsBenchPlan) {
       await bank.run({ count: count - bank.transfers });
       return (await bank.memory()).map((memory) => ({ protocol, transactions: bank.transfers, ...memory }));
     };
-    const [early, late] = [await after(Math.ceil(plan.count / 10)), await after(plan.count)];
+    const early = await after(Math.ceil(plan.count / 10));
+    const late = await after(plan.count);
     await audit(plan, [bank]);
     for (const [at, { node, heapMb }] of late.entries()) {
       const growthMb = heapMb - (early[at]?.heapMb ?? 0);

@@ -86,7 +86,8 @@ function longestPrefix(
         return open;
       });
   };
-  let [good, bad] = [0, answers.length];
+  let good = 0;
+  let bad = answers.length;
   while (bad - good > 1) {
     const middle = (good + bad) >> 1;
     if (orderUpTo(middle).found === false) bad = middle;

@@ -56,7 +56,8 @@ export class BitMatrixRelation {
   }
 
   #join(from: number, to: number): void {
-    const [target, source] = [from * this.#words, to * this.#words];
+    const target = from * this.#words;
+    const source = to * this.#words;
     const rows = this.#rows;
     for (let word = 0; word < this.#words; word++)
       rows[target + word] = (rows[target + word] as number) | (rows[source + word] as number);

@@ -68,7 +68,8 @@ export class Normaliser {
 
   /** Checks that a state and its normal form have the same successors, up to renaming. */
   #compare(given: StateVector, normal: StateVector): void {
-    const [a, b] = [this.#successors(given), this.#successors(normal)];
+    const a = this.#successors(given);
+    const b = this.#successors(normal);
     if (a.size === b.size && [...a].every((each) => b.has(each))) return;
     if (!this.#symmetry) {
       this.isApproximate = true;

@@ -39,8 +39,10 @@ export class OrderReduction {
     const { actors, inboxes, firstInbox } = this.#space;
     let least = Number.POSITIVE_INFINITY;
     for (const [index, actor] of actors.entries()) {
-      const [state, inbox] = [row[index] as number, row[firstInbox + index] as number];
-      const [ofStates, ofInboxes] = [this.#ofStates[index] as number[], this.#ofInboxes[index] as number[]];
+      const state = row[index] as number;
+      const inbox = row[firstInbox + index] as number;
+      const ofStates = this.#ofStates[index] as number[];
+      const ofInboxes = this.#ofInboxes[index] as number[];
       ofStates[state] ??= smallest(actor.content(state), this.#fields);
       ofInboxes[inbox] ??= smallest(
         (inboxes[index] as (typeof inboxes)[number]).at(inbox).all.map((event) => actor.event(event).message),

@@ -112,7 +112,8 @@ export class SymmetryReduction {
   #areSame(group: readonly number[], row: StateVector): boolean {
     for (let at = 1; at < group.length; at++) {
       const order = [...this.#nodes.keys()];
-      const [a, b] = [group[at - 1] as number, group[at] as number];
+      const a = group[at - 1] as number;
+      const b = group[at] as number;
       [order[a], order[b]] = [b, a];
       this.#at(order).apply(row, this.#other);
       if (this.#other.some((value, slot) => value !== row[slot])) return false;

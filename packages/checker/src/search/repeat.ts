@@ -19,7 +19,8 @@ export function isRepeatedCycleFair(
   const expansion = new StateExpansion(space);
   const possible = rows.slice(stem).map((row) => fairActions(expansion, row));
   for (let round = 1; round < CYCLE_ROUNDS; round++) {
-    const [first, last] = [round * cycle, (round + 1) * cycle];
+    const first = round * cycle;
+    const last = (round + 1) * cycle;
     const taken = new Set(actions.slice(stem + first, stem + last).map(({ fair }) => fair));
     for (const action of possible[first] ?? []) {
       const isAlways = possible.slice(first, last + 1).every((here) => here.has(action));

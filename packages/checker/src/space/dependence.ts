@@ -70,11 +70,13 @@ export class DependenceProbe {
       });
     const last = this.#drawsFor(`${event.type} ${JSON.stringify(before.value)}`);
     for (let draw = 1; draw <= (hasRandom || last === DRAWS ? last : 1); draw++) {
-      const [random, time] = [hasRandom ? draw : 0, this.#has('time') ? 0 : draw];
+      const random = hasRandom ? draw : 0;
+      const time = this.#has('time') ? 0 : draw;
       if (!differs(random, time)) continue;
       // A step that differs from its plain repetition shows nothing about the draw.
       if (differs(0, 0)) return;
-      const [byRandom, byTime] = [differs(random, 0), differs(0, time)];
+      const byRandom = differs(random, 0);
+      const byTime = differs(0, time);
       if (byRandom || !byTime) this.#add('random', event.type);
       if (byTime || !byRandom) this.#add('time', event.type);
       return this.ofStep(step, before, event, stepper);
@@ -96,7 +98,8 @@ export class DependenceProbe {
   #differs(step: HostStep, again: () => HostStep): boolean {
     try {
       const other = again();
-      const [a, b] = [step.snapshot.context, other.snapshot.context];
+      const a = step.snapshot.context;
+      const b = other.snapshot.context;
       if (a !== b)
         for (const field in b)
           if (a[field] !== b[field] && !this.#masked.has(field) && firstDifference(a[field], b[field], BY_VALUE))

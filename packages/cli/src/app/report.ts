@@ -73,7 +73,8 @@ export function adviceOnCases(reports: readonly AppReport[]): readonly string[] 
 }
 
 function describeProperty(property: AppResult['properties'][number]): readonly string[] {
-  const [{ verdict, isBrokenInWarning }, text] = [property, describeRule(property)];
+  const { verdict, isBrokenInWarning } = property;
+  const text = describeRule(property);
   if (verdict === 'violated') return [];
   if (isBrokenInWarning) return [`${paint('yellow', '!', process.stdout)} ${text}`];
   return [verdict === 'unknown' ? `? ${text}` : successLine(text)];

@@ -90,7 +90,8 @@ function withKey(call: JepsenCall, isIndependent: boolean): KeyedCall {
   const [first, asked] = split(begin);
   const hasAnswer = end?.type === 'ok' && (!isIndependent || isJepsenRead(begin) || isPair(end.value));
   const [second, answered] = hasAnswer ? split(end) : [undefined, null];
-  const [key, again] = [first ?? second, second ?? first];
+  const key = first ?? second;
+  const again = second ?? first;
   if (end && ednKeyName(key) !== ednKeyName(again))
     throw invalidLineError(
       end.line,

@@ -66,7 +66,8 @@ export class EdnReader {
   }
 
   *#inside(depth: number): Generator<{ readonly value: unknown; readonly line: number }> {
-    const [line, opener] = [this.#line, this.#next as string];
+    const line = this.#line;
+    const opener = this.#next as string;
     this.#take();
     while (this.#hasMore(depth) && this.#next !== CLOSERS.get(opener))
       yield { line: this.#line, value: this.value(depth + 1) };

@@ -28,7 +28,8 @@ export async function runInspector(
 /** Runs an inspector for apps until Ctrl-C. It keeps the port and the app token of its last run in this directory. */
 export async function inspectApps(port: number, output: Output): Promise<void> {
   const saved = await readAppAddress();
-  const [ownToken, receiverToken] = [given('SYNOD_APP_TOKEN'), given('SYNOD_RECEIVER_TOKEN')];
+  const ownToken = given('SYNOD_APP_TOKEN');
+  const receiverToken = given('SYNOD_RECEIVER_TOKEN');
   const appToken = ownToken ?? saved?.token;
   const tokens = { ...(appToken !== undefined && { appToken }), ...(receiverToken !== undefined && { receiverToken }) };
   try {

@@ -75,7 +75,8 @@ export function mutantJobsOf(
   const fileOf = (name: string, tool: MutantJob['tool']) => `${options.directory}/${protocol}/${name}.${tool}.json`;
   const mutated = wanted.flatMap((mutant): MutantJob[] => {
     const { name } = mutant;
-    const [check, simulate] = [checkOf(specification, mutant), simulateOf(specification, mutant)];
+    const check = checkOf(specification, mutant);
+    const simulate = simulateOf(specification, mutant);
     return [
       ...(check ? [{ ...base, ...check, mutant: name, file: fileOf(name, 'check') }] : []),
       ...(simulate ? [{ ...base, ...simulate, mutant: name, shrink: options.shrink, file: fileOf(name, 'sim') }] : []),

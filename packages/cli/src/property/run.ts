@@ -103,7 +103,8 @@ function report(
   verdict: Verdict,
   { machine, source, options, output, begun }: ReportContext,
 ): number {
-  const [{ seed }, { length }] = [explored, options];
+  const { seed } = explored;
+  const { length } = options;
   const wallSeconds = (realTime.now() - begun) / 1_000;
   const replays = save(machine, source, explored, options, output);
   const failures = explored.failures.map((failure, at) => ({ ...shownRun(failure), replay: replays[at] ?? null }));

@@ -47,7 +47,8 @@ export async function runSingleSeed(plan: SimPlan, output: Output): Promise<numb
     const begun = performance.now();
     const outcome = await simulateAndShrink(plan, seed, output, signal);
     const { result } = outcome;
-    const [story, explanation] = [plan.story ? outcome.story : undefined, explanationOf(outcome)];
+    const story = plan.story ? outcome.story : undefined;
+    const explanation = explanationOf(outcome);
     const about = { protocol: plan.specification.name, ...options, seed };
     if (!result) {
       const wallSeconds = (performance.now() - begun) / 1_000;

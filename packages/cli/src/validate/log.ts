@@ -50,7 +50,8 @@ export async function judgeLog(files: readonly string[], options: LogFileOptions
   const validator = new LogValidator(source.subject, source.payloads, { infer: options.infer });
   return interruptible(async (signal) => {
     const status = createStatusLine(output);
-    let [lines, empty] = [0, 0];
+    let lines = 0;
+    let empty = 0;
     for await (const line of readLines(file)) {
       if (line.trim() === '') empty++;
       const excess = /^\s*[[{]/.test(line) && exceededJsonLimit(line, MAX_LINE_DEPTH);

@@ -20,7 +20,9 @@ class Paced extends OperationRecorder {
 }
 
 let [{ apis }] = await first;
-const [recorder, keys, over] = [new Paced(), new KeyPool(), new AbortController()];
+const recorder = new Paced();
+const keys = new KeyPool();
+const over = new AbortController();
 const { signal } = over;
 process.on('message', (message) => {
   apis = message.apis ?? apis;

@@ -63,7 +63,9 @@ export class MixedCluster {
     const joiners = await Promise.all(['n2', 'n3'].map((node) => cluster.start(node, 'old', '--join', address)));
     for (const node of joiners) await node.saw(/NODE_JOINED/);
     expect(await waitForAgreement(cluster.#apis)).toBeUndefined();
-    const [recorder, keys, { signal }] = [cluster.#recorder, cluster.#keys, cluster.#over];
+    const recorder = cluster.#recorder;
+    const keys = cluster.#keys;
+    const { signal } = cluster.#over;
     cluster.#load = runClients({ seed: SEED, clients: 4, apis: () => cluster.#apis, recorder, keys, signal });
     onTestFinished(() => cluster.#endLoad());
     return cluster;

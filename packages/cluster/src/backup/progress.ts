@@ -10,7 +10,8 @@ export async function* withProgress(
   onEnd: (keys: number) => void = () => {},
 ): AsyncGenerator<Uint8Array, void> {
   let keys: number | undefined;
-  let [lines, bytes] = [0, 0];
+  let lines = 0;
+  let bytes = 0;
   let progress: ProgressBar | undefined;
   try {
     for await (const chunk of chunks) {

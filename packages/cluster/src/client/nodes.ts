@@ -21,7 +21,8 @@ const isLocal = (url: URL): boolean => isLoopback(url.hostname.replace(/^\[|]$/g
 /** Returns a member's API URL if it is safe to send a token there: HTTPS, or loopback if `endpoint` is loopback too. */
 export function safeApiUrlOf({ api }: KvMember, endpoint: string): string | null {
   if (api === null || !URL.canParse(api)) return null;
-  const [advertised, given] = [new URL(api), new URL(endpoint)];
+  const advertised = new URL(api);
+  const given = new URL(endpoint);
   return (isLocal(advertised) ? isLocal(given) : advertised.protocol === 'https:') ? api : null;
 }
 

@@ -15,7 +15,8 @@ export function* balanceFindings(
   const loads = nodes
     .map((node) => ({ node, held: shards.filter((each) => (each.target ?? each.nodes).includes(node)) }))
     .sort((a, b) => a.held.length - b.held.length);
-  const [least, most] = [loads[0], loads.at(-1)];
+  const least = loads[0];
+  const most = loads.at(-1);
   if (least && most && most.held.length - least.held.length > 1) {
     const { shard } = most.held.find((each) => !least.held.includes(each)) ?? {};
     yield warningFinding(

@@ -8,7 +8,8 @@ import { replicaFindings } from './replicas.ts';
 export function diagnose(examination: ClusterExamination): DoctorFinding[] {
   const { answering, silent } = examination;
   const statuses = answering.map(({ status }) => status);
-  const [groups, members] = [shardGroupsOf(statuses), storeMembersOf(statuses)];
+  const groups = shardGroupsOf(statuses);
+  const members = storeMembersOf(statuses);
   const asked = [...answering, ...silent].map(({ node }) => node);
   const ofGroups = groups.flatMap((group) =>
     groupFindings(group, examination).map((finding) => ({

@@ -26,7 +26,8 @@ const MAX_RANGE = 1_000;
 function range(text: string): string[] {
   const [, head, from, tail, to] = text.match(/^(.*?)(\d{1,9})\.\.(.*?)(\d{1,9})$/) ?? [];
   if (head === undefined) return [text];
-  const [first, last] = [Number(from), Number(to)];
+  const first = Number(from);
+  const last = Number(to);
   if ((tail !== '' && tail !== head) || last < first || last - first >= MAX_RANGE)
     throw invalid(`Invalid range of nodes "${text.slice(0, 50)}"; write a range like n1..n5.`);
   return Array.from({ length: last - first + 1 }, (_, at) => `${head}${first + at}`);

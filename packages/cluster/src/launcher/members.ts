@@ -230,7 +230,8 @@ export class HostedMembers implements ManagedCluster {
       // A new process does not know the active faults yet.
       if (worker.pid === undefined) await worker.ask({ act: 'network', faults: this.#activeFaults.network });
       const port = member.url === undefined ? 0 : Number(new URL(member.url).port);
-      const [seeds, rate] = [this.#seedsFor(node), this.#activeFaults.rateOf(node)];
+      const seeds = this.#seedsFor(node);
+      const rate = this.#activeFaults.rateOf(node);
       member.url = (await worker.ask({ act: 'start', node, seeds, port, rate })) ?? undefined;
     } catch (error) {
       member.ended = describeError(error);

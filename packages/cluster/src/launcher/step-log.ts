@@ -62,8 +62,12 @@ export async function* followSteps(path: string, signal: AbortSignal, maxBytes =
 
 /** Yields the lines of the current file, until it is deleted and read to its end. */
 async function* linesOf(path: string, signal: AbortSignal, maxBytes: number): AsyncGenerator<string> {
-  const [file, decoder, buffer] = [await open(path, 'a+'), new StringDecoder(), Buffer.alloc(65_536)];
-  let [position, rest, isDeleted] = [0, '', false];
+  const file = await open(path, 'a+');
+  const decoder = new StringDecoder();
+  const buffer = Buffer.alloc(65_536);
+  let position = 0;
+  let rest = '';
+  let isDeleted = false;
   try {
     while (!signal.aborted) {
       const { bytesRead } = await file.read(buffer, 0, buffer.length, position);

@@ -21,7 +21,9 @@ export const Mermaid = defineComponent({
   props: { source: { type: String, required: true } },
   setup(props) {
     const { isDark } = useData();
-    const [element, svg, isSeen] = [ref<Element>(), ref(''), ref(false)];
+    const element = ref<Element>();
+    const svg = ref('');
+    const isSeen = ref(false);
     const source = decodeURIComponent(props.source);
     let observer: IntersectionObserver | undefined;
     onMounted(() => {

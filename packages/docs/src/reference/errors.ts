@@ -11,7 +11,8 @@ const isSentence = (message: string): boolean => /^[A-Z].*\.$/s.test(message);
 
 /** The catalog of error codes with an anchor for each code, and with its messages as the source has them. */
 export function errorsPage(): string {
-  const [catalog, uses] = [read(ERRORS_FILE), codesInSource()];
+  const catalog = read(ERRORS_FILE);
+  const uses = codesInSource();
   const entries = parseErrorCatalog(catalog);
   const sections = entries.flatMap(({ code, group, meaning, remedy }, at) => {
     const messages = [...new Set(uses.get(code)?.flatMap(({ message }) => message ?? []))]

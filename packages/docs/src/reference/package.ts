@@ -7,7 +7,8 @@ import { apiPages } from './api.ts';
 import { cliPage } from './cli.ts';
 import { plainMarkdown } from './plain.ts';
 
-const [WRITTEN_FOR, OUT] = [`${DOCS}/reference`, '.package/reference'];
+const WRITTEN_FOR = `${DOCS}/reference`;
+const OUT = '.package/reference';
 
 // A build of the site may empty its own folder at the same time.
 const pages = await apiPages('.synod/api-entries');

@@ -59,7 +59,8 @@ async function scriptsBelow(folder: string): Promise<string> {
 
 /** Expects texts that survive minification in the server's bundles, and not in the page's. */
 export async function expectServerCodeOnlyIn(serverFolder: string, pageFolder: string): Promise<void> {
-  const [server, page] = [await scriptsBelow(serverFolder), await scriptsBelow(pageFolder)];
+  const server = await scriptsBelow(serverFolder);
+  const page = await scriptsBelow(pageFolder);
   const texts = ['isClerk', 'Only the customer', 'DATABASE_URL', 'xstate'];
   expect(texts.filter((text) => server.includes(text))).toEqual(texts);
   const found = [...texts, 'lmdb', 'ENTITY_CROSS_SITE', '/api/orders'].filter((text) => page.includes(text));

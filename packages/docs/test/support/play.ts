@@ -57,7 +57,8 @@ export async function followPage(file: string, blocks: readonly FencedBlock[], c
   let last = { output: '' };
   let isRunning = false;
   for (const { language, info, text, line } of blocks) {
-    const [at, path] = [`${file}:${line}`, join(folder, info)];
+    const at = `${file}:${line}`;
+    const path = join(folder, info);
     if (language === 'sh') {
       const script = text
         .replaceAll(EXAMPLE_DATABASE, databaseUrl)

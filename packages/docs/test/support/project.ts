@@ -60,7 +60,8 @@ export async function uninstall(): Promise<void> {
 
 /** Creates an empty app in which Synod is installed. */
 export async function installedApp(): Promise<string> {
-  const [app, { folder }] = [await emptyDirectory(), await sharedInstallation()];
+  const app = await emptyDirectory();
+  const { folder } = await sharedInstallation();
   await symlink(join(folder, 'node_modules'), join(app, 'node_modules'));
   await writeFile(join(app, 'package.json'), MANIFEST);
   return app;

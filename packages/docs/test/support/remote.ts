@@ -89,7 +89,8 @@ async function wire(host: SnippetHost): Promise<SnippetScope> {
 async function transports(host: SnippetHost): Promise<SnippetScope> {
   unused(host);
   const authority = await createAuthority();
-  const [first, next] = [await authority.issue('db1'), await authority.issue('db1')];
+  const first = await authority.issue('db1');
+  const next = await authority.issue('db1');
   return { ...first, ...withClusterKey, newKey: next.key, newCert: next.cert, token, createWebSocketTransport };
 }
 

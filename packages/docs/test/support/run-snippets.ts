@@ -97,7 +97,8 @@ const ASSUMPTIONS = [
 
 /** Compiles each snippet as a module of its own. */
 export async function typeErrorsOfSnippets(code: readonly Snippet[]): Promise<string[]> {
-  const [folder, { fillPlaceholders }] = [await installedApp(), await import('./evaluate.ts')];
+  const folder = await installedApp();
+  const { fillPlaceholders } = await import('./evaluate.ts');
   const files = new Map([['assumed.d.ts', ASSUMED.join('')]]);
   for (const each of code) files.set(`${at(each).replace(/\W/g, '-')}.${each.language}`, fillPlaceholders(each.text));
   for (const [name, text] of files) await writeFile(join(folder, name), text);

@@ -64,7 +64,8 @@ async function countRows(
   rollback: Rollback | undefined,
 ): Promise<EntityCounts> {
   const byState = onePerState(filters);
-  let [hasUnmigrated, unknown] = [false, 0];
+  let hasUnmigrated = false;
+  let unknown = 0;
   for (const filter of byState) hasUnmigrated ||= await gaps.hasUnmigrated(filter, true);
   const mayMiss = !!filters[0] && (await later.mayHide(filters[0], false));
   const groups = await groupAll(kindRows, filters, rollback);
@@ -106,7 +107,8 @@ export function catalogOf(
   const planner = new ListPlanner(settings, rows, table, served.index);
 
   async function* listRows({ after, ...query }: EntityListQuery = {}, markIncomplete: () => void) {
-    const [filters, order] = [filtersOfQuery(query), orderOfQuery(query)];
+    const filters = filtersOfQuery(query);
+    const order = orderOfQuery(query);
     const refusal = refusalInList(filters.length !== 1 || filters.some(needsDetails) || !!order, refuseCondition);
     checkOptions('list', query, CONDITIONS, { ...refusal, log: settings });
     if (!filters[0]) return;

@@ -83,10 +83,8 @@ export class VersionCensus {
    * of all its rows. It looks again unless there were none, whereas a list waits only for the first look.
    */
   async doubtsOf(filter: RowFilter, isCount: boolean): Promise<number> {
-    const [needsStates, needsFields] = [
-      isCount || filter.state !== undefined,
-      Object.keys(filter.where ?? {}).length > 0,
-    ];
+    const needsStates = isCount || filter.state !== undefined;
+    const needsFields = Object.keys(filter.where ?? {}).length > 0;
     if (!needsStates && !needsFields) return 0;
     const doubtsIn = (groups: readonly RowGroup[]) =>
       totalOf(groups.filter((group) => this.#isDoubtful(group, filter, needsStates, needsFields)));
@@ -115,7 +113,8 @@ export class VersionCensus {
 
   async #count(): Promise<Count> {
     const { clock, version } = this.#settings;
-    const [seal, began] = [this.#seal, clock.now()];
+    const seal = this.#seal;
+    const began = clock.now();
     const groups = (await groupRows(this.#stored, {})).filter(({ details }) => details?.version !== version);
     return { groups, seal, began, renewAt: clock.now() + pauseAfter(clock.now() - began, PACE) };
   }

@@ -55,7 +55,8 @@ export class QueryGaps {
     if (!needsDetails(filter)) return 0;
     const { clock, name, warn } = this.#settings;
     const { state, status } = filter;
-    const [key, fields] = [keyOf(filter), fieldsOf(filter)];
+    const key = keyOf(filter);
+    const fields = fieldsOf(filter);
     // The last result for this filter stays until the next one is known.
     for (const [other, check] of this.#checks) if (other !== key && !this.#holds(check)) this.#checks.delete(other);
     const known = this.#checks.get(key);

@@ -40,7 +40,8 @@ export function kindRowsOf(
   ownership: Ownership,
   shapes: ChangedShapes,
 ): KindRows {
-  const [stored, map] = [queriedTableOf(table, opened), new StateMap(settings)];
+  const stored = queriedTableOf(table, opened);
+  const map = new StateMap(settings);
   const census = new VersionCensus(settings, stored, ownership, map, shapes);
   const rows = map.hasMigrations ? migratedRows(stored, map, () => census.isCurrent) : stored;
   return { stored, rows, map, census, shapes };

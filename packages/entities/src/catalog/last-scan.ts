@@ -28,7 +28,8 @@ function fingerprintOfCode({ version, machine, migrate }: OwnerContext): string 
 
 export async function loadLastScan(host: EntityHost): Promise<LastScan> {
   const { context } = host;
-  const [code, at] = [fingerprintOfCode(context), Math.floor(context.wallTime())];
+  const code = fingerprintOfCode(context);
+  const at = Math.floor(context.wallTime());
   const location = { id: SCAN_ROW_ID, shard: 0, token: host.tokenOf(0) ?? 0 };
   const place: RowPlace = { host, location, epoch: undefined };
   const row = await context.table.load(SCAN_ROW_ID, { shard: 0, found: (_, { epoch }) => (place.epoch = epoch) });

@@ -61,9 +61,11 @@ export class LaterVersions {
 
   /** The highest version that has left rows behind after a rollback, or else this instance's own. */
   async #newestStored(): Promise<number> {
-    const [{ clock, version }, { shards }] = [this.#settings, this.#ownership.table$.value];
+    const { clock, version } = this.#settings;
+    const { shards } = this.#ownership.table$.value;
     if (!shards.some((shard) => shard.version > version)) return version;
-    const [tokens, last] = [shards.reduce((sum, { token }) => sum + token, 0), this.#counted];
+    const tokens = shards.reduce((sum, { token }) => sum + token, 0);
+    const last = this.#counted;
     if (last?.tokens === tokens && (last.newest === version || clock.now() < last.at + RECOUNT_MS)) return last.newest;
     const groups = await this.#rows.census.take();
     const newest = groups.reduce((highest, { details }) => Math.max(highest, details?.version ?? 0), version);

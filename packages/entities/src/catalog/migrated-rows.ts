@@ -65,7 +65,8 @@ async function orderedPageOf(stored: QueriedTable, map: StateMap, state: string,
 
 /** `isCurrent` tells that no row needs a migration. */
 export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () => boolean): QueriedTable {
-  const [search, groups] = [stored.search?.bind(stored), stored.groups?.bind(stored)];
+  const search = stored.search?.bind(stored);
+  const groups = stored.groups?.bind(stored);
   const migrated = (rows: readonly EntitySummary[]) => rows.map((row) => map.migrated(row));
 
   /** One page of the rows that are in `state` after their migration, and pass `filter`. */

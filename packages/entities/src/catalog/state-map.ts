@@ -136,10 +136,8 @@ export class StateMap {
       const value = Object.fromEntries(leaves.map((leaf) => [leaf, {}]));
       const snapshot = { value, status: isDone ? 'done' : 'active' } as ActorRecord['snapshot'];
       const active = migrateStateValue({ machine, migrations, snapshot, isOld: false, isMigrated: true });
-      const [paths, moved] = [
-        pathsOfValue(snapshot.value),
-        states.map((path) => migrations.reduce(migratedStatePath, path)),
-      ];
+      const paths = pathsOfValue(snapshot.value);
+      const moved = states.map((path) => migrations.reduce(migratedStatePath, path));
       const mayLeave = active.some(({ always }) =>
         always?.some(({ target }) => target?.some((to) => !active.includes(to))),
       );

@@ -129,7 +129,8 @@ export class StrandedMonitor {
   /** Logs what has changed. Returns whether anything is stranded. */
   #announce(found: Stranded): boolean {
     const { name, warn } = this.#context;
-    const [before, now] = [complaintsOf(name, this.#found), complaintsOf(name, found)];
+    const before = complaintsOf(name, this.#found);
+    const now = complaintsOf(name, found);
     this.#found = found;
     for (const text of now) if (!before.includes(text)) warn('ENTITY_STRANDED', text);
     if (before.length > 0 && now.length === 0)

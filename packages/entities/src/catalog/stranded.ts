@@ -87,7 +87,8 @@ async function findMessages(found: Stranded, { table, peers, shards }: OwnerCont
   const query = { shards: [...Array(shards).keys()], from: 0, until: 0, limit: LOAD_PAGE };
   for (let page = await table.call((store) => store.due(query)); ; ) {
     for (const row of await Promise.all(page.map(({ id }) => load(id)))) {
-      const [content, before] = [stateIfReadable(row), found.messages];
+      const content = stateIfReadable(row);
+      const before = found.messages;
       if (!row || !content) continue;
       for (const message of await loadOutbox(content, load)) {
         const receiver = peers.get(message.name);

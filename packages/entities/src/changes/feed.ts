@@ -100,7 +100,8 @@ export class ChangeFeed {
       void this.#askAll().then(() => resolve(timer.cancel()));
     });
     this.#timer = setTimerOrStandstill(clock, () => this.#round(), ROUND_MS);
-    const [changes, isComplete] = [this.#changes.splice(0), !this.#takeGap()];
+    const changes = this.#changes.splice(0);
+    const isComplete = !this.#takeGap();
     this.shapes.noteRound(changes, isComplete);
     for (const [listener, isKnown] of this.#listeners) {
       this.#listeners.set(listener, true);

@@ -99,7 +99,8 @@ export class EntityRouter {
     }
     for (const host of hosts) {
       if (this.#links.has(host.id)) continue;
-      const [nextNumber, relays] = [() => ++this.#bundles, () => this.#relaysTo(host)];
+      const nextNumber = () => ++this.#bundles;
+      const relays = () => this.#relaysTo(host);
       this.#links.set(host.id, new OwnerLink(this.#settings, host, nextNumber, relays));
     }
     this.#learnAddresses(hosts);

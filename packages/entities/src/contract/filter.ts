@@ -16,7 +16,8 @@ export const needsDetails = (filter: RowFilter): boolean =>
 export function predicateOf(filter: RowFilter): (row: EntitySummary) => boolean {
   const { state, status, lacks, version, error, enteredBefore } = filter;
   const { updatedBefore = Infinity, updatedAfter = -Infinity } = filter;
-  const [where, isDetailed] = [Object.entries(filter.where ?? {}), needsDetails(filter)];
+  const where = Object.entries(filter.where ?? {});
+  const isDetailed = needsDetails(filter);
   return (row) => {
     if (row.status === null || row.status !== (status ?? row.status)) return false;
     if (state !== undefined && !row.states.includes(state)) return false;

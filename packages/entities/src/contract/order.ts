@@ -30,7 +30,8 @@ export const compareIds = (a: string, b: string): number => Buffer.compare(Buffe
 
 function compareValues(a: RowPlace['value'], b: RowPlace['value']): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
-  const [first, second] = [sortKeyOf(a), sortKeyOf(b)];
+  const first = sortKeyOf(a);
+  const second = sortKeyOf(b);
   return first < second ? -1 : Number(first > second);
 }
 

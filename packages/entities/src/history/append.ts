@@ -62,7 +62,8 @@ export function appendRecord(
   const last = mayPatch && lastActorOf(kept, record.previous);
   const patch = last && packTransient(createPatch(last, actor));
   const isPatch = kept && patch && patch.length < whole.length / 2;
-  const [since, base] = [kept?.since ?? at, isPatch ? kept.base : sequence];
+  const since = kept?.since ?? at;
+  const base = isPatch ? kept.base : sequence;
   const body = isPatch ? patch : whole;
   const row = encodeRecord({ sequence, at, since, revision, status, entry, base, body }, actor);
   const mark: HistoryMark = {

@@ -44,7 +44,8 @@ export async function planExpiry(
   until: number,
 ): Promise<HistoryExpiry> {
   const expired: HistoryRow[] = [];
-  let [bytes, first] = [0, mark.next];
+  let bytes = 0;
+  let first = mark.next;
   let oldestAt: number | null = null;
   for await (const row of historyRows(table, id, mark.first, mark.next)) {
     if (row.at > until || expired.length === MAX_RECORDS || bytes > MAX_BYTES) {

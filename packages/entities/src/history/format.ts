@@ -8,7 +8,8 @@ import { decodeStored, packBytes, packTransient, storableText, unpackBytes } fro
 
 // The stored form of a history. The `data` of a record is MessagePack, and holds the whole actor or a patch.
 
-const [FORMAT, COMPRESSED_FORMAT] = [1, 2];
+const FORMAT = 1;
+const COMPRESSED_FORMAT = 2;
 
 /** The records of one write have at most this size, so that they fit into a commit beside the largest row. */
 export const MAX_HISTORY_BYTES = 1_036_000;

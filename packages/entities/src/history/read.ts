@@ -68,7 +68,8 @@ export async function* readHistory(
   for (const [option, value] of Object.entries({ after, last }))
     if (typeof value !== 'number' || value < 0 || Math.floor(value) !== value)
       throw entityInvalidError(`option ${option}: ${String(value)}`, 'use a whole number from 0 on');
-  const [rowId, label] = [rowIdOf(id), entityLabel(name, id)];
+  const rowId = rowIdOf(id);
+  const label = entityLabel(name, id);
   const mark = await loadMark(table, rowId, label);
   if (!mark) return;
   const wanted = Math.max(mark.first, after + 1, mark.next - last);

@@ -72,7 +72,9 @@ export class HostContacts {
   /** Call it with the members of each answer of the store. */
   follow(members: readonly OwnershipMember[]): void {
     const { clock, instance } = this.#settings;
-    const [now, before, isJunior] = [clock.now(), this.#contacts, this.#members.length > 0];
+    const now = clock.now();
+    const before = this.#contacts;
+    const isJunior = this.#members.length > 0;
     this.#members = members;
     this.#contacts = new Map();
     for (const member of members) {

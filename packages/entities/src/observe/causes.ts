@@ -43,10 +43,13 @@ export interface Cause {
 
 /** The most frequent causes among parked rows. */
 export async function countCauses(settings: EntitySettings, pages: AsyncIterable<readonly EntitySummary[]>) {
-  const [causes, causeOf] = [new Map<string, Cause>(), createCauseFinder(settings)];
+  const causes = new Map<string, Cause>();
+  const causeOf = createCauseFinder(settings);
   for await (const page of pages)
     for (const row of page) {
-      const [key, error, at] = [causeOf(row), row.details?.error ?? undefined, row.details?.updatedAt];
+      const key = causeOf(row);
+      const error = row.details?.error ?? undefined;
+      const at = row.details?.updatedAt;
       const cause = causes.get(key) ?? { key, example: row.id, error, count: 0, isVaried: false, firstAt: at };
       if (causes.size < MAX_COUNTED) causes.set(key, cause);
       cause.count++;

@@ -169,7 +169,8 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
 
 export async function findParked(entities: InspectedEntities, filter: DashboardFilter) {
   const ids: string[] = [];
-  let [total, bytes] = [0, 0];
+  let total = 0;
+  let bytes = 0;
   for await (const page of matchingPages(entities, { ...filter, status: 'parked' }))
     for (const { id } of page) {
       const [row] = filter.where?.length ? await entities.table.load([id]) : [];

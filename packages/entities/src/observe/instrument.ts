@@ -58,7 +58,8 @@ function observedRequest({ calls, owner, counts, histograms, spans }: ObservedPa
     const send = () => request(id, operation, ...rest);
     // A poll continues a watch, and lasts until the entity changes.
     if (operation.type === 'poll') return send();
-    const [label, began] = [operation.sender ? 'message' : operation.type, clock.now()];
+    const label = operation.sender ? 'message' : operation.type;
+    const began = clock.now();
     return reportOutcome(spans ? spans.request(label, operation, send) : send(), (outcome) => {
       counts.requests.add(label, outcome);
       histograms.requests.observe(clock.now() - began, `${name} ${label}`);
@@ -74,7 +75,8 @@ function observedStoreCall({ owner, counts, histograms, spans }: ObservedParts):
     let ended: ((outcome: string) => void) | undefined;
     let fenced: readonly string[] = [];
     const measure = <T>(operation: string, run: () => T, rowIds: readonly string[] = []): T => {
-      const [began, traced] = [clock.now(), spans?.storeCall(operation, rowIds)];
+      const began = clock.now();
+      const traced = spans?.storeCall(operation, rowIds);
       ended = (outcome) => {
         counts.storeCalls.add(operation, outcome);
         histograms.storeCalls.observe(clock.now() - began, `${name} ${operation}`);

@@ -45,14 +45,16 @@ async function rollbackOf({ name, access, opened, table }: StoredKind): Promise<
 }
 
 export async function countStored(kind: StoredKind, query: EntityListQuery) {
-  const [filter, rollback] = [filterOfQuery(query), await rollbackOf(kind)];
+  const filter = filterOfQuery(query);
+  const rollback = await rollbackOf(kind);
   return countsOfGroups(
     await (rollback ? groupPages(correctedPages(rollback, filter)) : groupRows(kind.opened, filter)),
   );
 }
 
 export async function* listStored(kind: StoredKind, query: EntityListQuery): AsyncGenerator<ListedEntity[]> {
-  const [filter, rollback] = [filterOfQuery(query), await rollbackOf(kind)];
+  const filter = filterOfQuery(query);
+  const rollback = await rollbackOf(kind);
   for await (const page of rollback ? correctedPages(rollback, filter) : pagesOfRows(kind.opened, filter))
     if (page.length > 0) yield page.map((row) => listedEntityOf(row, filter.state));
 }

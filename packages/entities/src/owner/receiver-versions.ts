@@ -27,7 +27,8 @@ export class ReceiverVersions {
   }
 
   of(name: string): number {
-    const [kind, closed] = [this.#kinds.get(name), this.#closed.get(name)];
+    const kind = this.#kinds.get(name);
+    const closed = this.#closed.get(name);
     if (closed !== undefined) return Math.min(closed, kind?.version ?? closed);
     return kind && !this.#expectsNewVersion(kind) ? kind.version : UNKNOWN_VERSION;
   }
@@ -35,7 +36,8 @@ export class ReceiverVersions {
   /** Call it when a kind begins to close. */
   closing(name: string): void {
     const { startUp, instance } = this.#settings;
-    const [kind, version] = [this.#kinds.get(name), this.of(name)];
+    const kind = this.#kinds.get(name);
+    const version = this.of(name);
     const isOfEarlierLoad = kind && startUp.holds(instance) && !startUp.holds(kind.instance);
     this.#closed.set(name, version);
     if (isOfEarlierLoad || version === UNKNOWN_VERSION) this.#awaited.add(name);

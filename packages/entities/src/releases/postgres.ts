@@ -91,7 +91,8 @@ export function postgresMigration(name: string, runSql: () => Promise<unknown>):
   }
 
   function living(members: readonly OwnershipMember[]): OwnershipMember[] {
-    const [now, before] = [performance.now(), seenAt];
+    const now = performance.now();
+    const before = seenAt;
     seenAt = new Map();
     return members.filter(({ id, heartbeat, leaseMs }) => {
       const key = `${id} ${heartbeat}`;

@@ -107,7 +107,8 @@ export class OwnerLink {
   /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */
   async #exchange(tries: BatchTry[], timeoutMs: number): Promise<void> {
     const { clock } = this.#settings;
-    const [deadline, delivery] = [clock.now() + timeoutMs, new RequestDelivery()];
+    const deadline = clock.now() + timeoutMs;
+    const delivery = new RequestDelivery();
     // A withdrawn batch takes its unsent bundle with it. The other batches are then tried again.
     const queue = { withdrawn: () => delivery.withdraw() };
     for (const attempt of tries) attempt.delivery.held(queue);
@@ -138,7 +139,8 @@ export class OwnerLink {
 
   /** An owner of 0.6.0 does not say who can read its snapshots, so only its own version and later ones may. */
   #resultsOf(packed: Uint8Array): EntityResult[] {
-    const [results, { version }] = [unpackResults(packed), this.owner];
+    const results = unpackResults(packed);
+    const { version } = this.owner;
     if (version <= this.#settings.version) return results;
     const readable = [version, version] as const;
     return results.map((result) =>
@@ -152,7 +154,8 @@ export class OwnerLink {
     const number = this.#nextNumber();
     const [floor = number] = this.#open.set(number, tries).keys();
     const { instance: caller, version } = this.#settings;
-    const [batches, tokens] = [tries.map(({ batch }) => batch), tries.map(({ token }) => token)];
+    const batches = tries.map(({ batch }) => batch);
+    const tokens = tries.map(({ token }) => token);
     return { caller, version, owner: this.owner.id, number, floor, batches, tokens };
   }
 

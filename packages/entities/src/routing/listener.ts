@@ -70,7 +70,8 @@ export class EntityListener {
 
   /** A client stays known after the table has dropped it, for as long as `#callers` has it. */
   #recognise(caller: string, node: string) {
-    const [key, member] = [`${node} ${caller}`, this.#members.get(caller)];
+    const key = `${node} ${caller}`;
+    const member = this.#members.get(caller);
     const tries = this.#callers.get(key) ?? new CallerTries();
     if (member?.node === node) tries.isClient = !isHostMember(member);
     const isKnown = tries.isClient || member?.node === node;

@@ -45,7 +45,8 @@ export function answersAfter(
       : kept.filter((each) => each.keptUntil > now && callers.mayRepeat(each.caller, each.sequence));
   const record = state.callers.at(-1);
   if (record?.revision !== state.revision || record.at < now - MAX_REQUEST_AGE_MS) return earlier;
-  const [caller, sequence] = [record.caller, record.applied.at(-1) as number];
+  const caller = record.caller;
+  const sequence = record.applied.at(-1) as number;
   const snapshot = callers.mayRepeat(caller, sequence) && storedSnapshotOf(state, record.outcome);
   return snapshot ? [{ caller, sequence, keptUntil: now + KEEP_MS, snapshot }, ...earlier] : earlier;
 }

@@ -49,7 +49,8 @@ export function recordChange(
   const records: MarkedRecord[] = [];
   let previous = before.actor;
   const add = (cause: HistoryEntry, state: EntityState) => {
-    const [actor, status] = [state.actor as ActorRecord, entityStatusOf(state) as EntityStatus];
+    const actor = state.actor as ActorRecord;
+    const status = entityStatusOf(state) as EntityStatus;
     const record = { entry: cause, at: Math.floor(now), revision: state.revision, status, actor, previous };
     const appended = appendRecord(draft.history, record, rules);
     records.push(appended);

@@ -9,7 +9,8 @@ import { promisesOf, timersOf } from './unfinished.ts';
 
 // Describes the work that an entity waits for. It needs no machine.
 
-const [MAX_MESSAGES, MAX_TYPE_LENGTH] = [10, 200];
+const MAX_MESSAGES = 10;
+const MAX_TYPE_LENGTH = 200;
 
 /** An event may be large, so each message is decoded once. */
 const types = new WeakMap<OutboxMessage, string>();

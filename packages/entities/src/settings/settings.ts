@@ -127,7 +127,8 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     host.warn(code, copies.quotation(policy.text(text)), logged);
   };
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
-  const [actors, startUp] = [readPromisePolicies(options), StartUp.of(system)];
+  const actors = readPromisePolicies(options);
+  const startUp = StartUp.of(system);
   const services = {
     system,
     actors,

@@ -65,7 +65,8 @@ export async function decodeExport(lines: AsyncGenerator<string, void>): Promise
 
 async function* decodeParts(lines: AsyncGenerator<string, void>, first: string): AsyncGenerator<StorePart, void> {
   const refusal = (why: string) => invalidExportError(`The export is ${why}; use another copy of it.`);
-  let [checksum, number] = [first, 1];
+  let checksum = first;
+  let number = 1;
   for await (const line of lines) {
     number++;
     checksum = checksumOf(checksum, line.slice(PREFIX_LENGTH));

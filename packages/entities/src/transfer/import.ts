@@ -48,7 +48,8 @@ export async function runImport(options: ImportEntitiesOptions): Promise<Transfe
     throw entityInvalidError('option from', 'use a path or a readable stream');
   const store = await chooseStore(options, 'restore');
   signal?.throwIfAborted();
-  const [lines, counter] = [readLines(options), new TransferCounter()];
+  const lines = readLines(options);
+  const counter = new TransferCounter();
   try {
     const parts = await decodeExport(lines);
     await store.restore(system, counter.count(restoresInbox(store) ? parts : refusingInbox(parts), options));

@@ -65,7 +65,8 @@ export function createPatch(from: unknown, to: unknown, isTest = false, depth = 
   if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
   if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
   if (depth > MAX_DEPTH && !isTest) return createPatch(from, to, true);
-  const [old, items] = [itemsOf(from), itemsOf(to)];
+  const old = itemsOf(from);
+  const items = itemsOf(to);
   const isResized = old.length !== items.length;
   if (isTest && isResized) return [to];
   const maxTail = isResized ? Math.min(old.length, items.length) : 0;

@@ -22,7 +22,8 @@ export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
   new StorageDecoder().value(value, [], traits);
 
 /** An argument's traits precede it in a MessagePack extension: a tag, four bytes of length, a type and the content. */
-const [EXTENSION_TAG, HEADER_BYTES] = [0xc9, 6];
+const EXTENSION_TAG = 0xc9;
+const HEADER_BYTES = 6;
 
 /** Leaves out traits that do not fit. */
 function withTraits(bytes: Uint8Array, traits: ValueTraits): Uint8Array {

@@ -18,7 +18,9 @@ import { machine, resultText, type SqlClient, writeText } from './entity.ts';
 
 // All that the replay knows of the real owner's interface.
 
-const [ID, SHARD, TIMEOUT_MS] = ['1', 0, 1];
+const ID = '1';
+const SHARD = 0;
+const TIMEOUT_MS = 1;
 
 export const CONNECTION_LOST = new Error('connection lost');
 export const DISK_FULL = storageFullError('db');

@@ -144,7 +144,8 @@ export class Replay {
     if (result?.type !== 'Result') return;
     const owner = this.#owners.get(nodeOf(event.from)) as Owner;
     const open = callOf(owner.calls, event.type, result.call);
-    const [{ call }, row] = [open, this.#row];
+    const { call } = open;
+    const row = this.#row;
     if (call.type === 'Commit' && result.outcome === 'done') this.#row = rowAfter(call.write);
     open.deliver = () => {
       if (call.type === 'Load' && result.row) call.answer(row, before.token);
@@ -160,7 +161,8 @@ export class Replay {
 
   async #compare(owner: Owner): Promise<void> {
     await owner.real.settle();
-    const [outputs, calls] = [owner.real.outputs.splice(0), owner.real.calls.splice(0)];
+    const outputs = owner.real.outputs.splice(0);
+    const calls = owner.real.calls.splice(0);
     // The network has no order, so neither have the outputs of one step.
     const [model, real] = [owner.sent.splice(0).flatMap(textOf), outputs].map((each) => each.sort().join('; '));
     if (model !== real) expect(real, `the real owner's outputs ${this.#place}`).toBe(model);

@@ -157,7 +157,8 @@ function recordingRoles(taken: string[]) {
 /** Removes the messages that the model declares stale. The checker does the same, and also verifies the claim. */
 function withoutStale({ actors, inboxes, firstInbox, configuration }: StateSpace, row: Int32Array): Int32Array {
   for (const [index, actor] of actors.entries()) {
-    const [{ view }, inbox] = [actor.state(row[index] as number), inboxes[index] as StateSpace['inboxes'][number]];
+    const { view } = actor.state(row[index] as number);
+    const inbox = inboxes[index] as StateSpace['inboxes'][number];
     const { all } = inbox.at(row[firstInbox + index] as number);
     const live = all.filter(
       (id) => !configuration.stale?.(view, actor.event(id).message as Message, actor.event(id).from as Address),
@@ -177,7 +178,8 @@ function withoutData(key: string, value: unknown): unknown {
 }
 
 function stepOf(space: StateSpace, expansion: StateExpansion, transitions: readonly string[]): Step {
-  const [actor, { outcome }] = [space.actors[expansion.actor], expansion];
+  const actor = space.actors[expansion.actor];
+  const { outcome } = expansion;
   if (!actor || !outcome || outcome.failure) throw new Error('The model has failed.', { cause: outcome?.error });
   const { event } = actor.event(expansion.event);
   const { role, context: before } = actor.state(expansion.before(expansion.actor)).view;

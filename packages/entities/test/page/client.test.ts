@@ -40,12 +40,14 @@ async function start(ids = ['1'], clientOptions = {}) {
     streams: [] as Fault[],
     flowing: Promise.resolve(),
   };
-  const [streams, writes] = [[] as Request[], [] as Request[]];
+  const streams = [] as Request[];
+  const writes = [] as Request[];
   const client = createEntityClient<Api>('http://localhost/notes/', {
     ...clientOptions,
     headers: async () => ({ authorization: net.user }),
     async fetch(url, init) {
-      const [request, isStream] = [new Request(url, init), url.endsWith('/-')];
+      const request = new Request(url, init);
+      const isStream = url.endsWith('/-');
       (isStream ? streams : writes).push(request);
       const forward = () => net.api(request);
       const response = await ((isStream ? net.streams : net.writes).shift() ?? forward)(forward);
@@ -65,7 +67,8 @@ async function start(ids = ['1'], clientOptions = {}) {
   }
   const pass = (ms: number, end = Date.now() + ms) => until(() => Date.now() >= end, Math.ceil(ms / 100));
   function watch(...args: Parameters<typeof client.get>) {
-    const [note, seen] = [client.get(...args), [] as (string | undefined)[]];
+    const note = client.get(...args);
+    const seen = [] as (string | undefined)[];
     const stop = note.subscribe(({ snapshot }) => void (seen.at(-1) !== snapshot?.text && seen.push(snapshot?.text)));
     onTestFinished(stop);
     return {
@@ -115,7 +118,8 @@ describe('writes', () => {
     const { net, watch, until, stored } = await start();
     const note = watch('1');
     net.writes = [applied(offline), html(403)];
-    const [first, second] = [note.send(add('a')), note.send(add('b'))];
+    const first = note.send(add('a'));
+    const second = note.send(add('b'));
     await until(note.isIdle, 50);
     await expect(first).rejects.toMatchObject({ status: 403, definite: false });
     await expect(second).rejects.toMatchObject({ code: 'ENTITY_WRITE_CANCELLED', definite: true });
@@ -311,7 +315,8 @@ describe('the stream', () => {
     options.caller.mockImplementation(async ({ headers }) =>
       headers.get('authorization') === net.user ? 'ann' : undefined,
     );
-    const [note, states] = [watch('1'), new Set<string>()];
+    const note = watch('1');
+    const states = new Set<string>();
     await until(note.isLive);
     onTestFinished(
       client
@@ -375,7 +380,8 @@ describe('the stream', () => {
   it('delivers while writes change the access faster than it opens', async () => {
     const given = [...'abcdefgh'];
     const { net, watch, until, notes, pass } = await start(['1', ...given]);
-    const [note, rows] = [watch('1'), given.map((id) => watch(id))];
+    const note = watch('1');
+    const rows = given.map((id) => watch(id));
     await until(() => rows.every((row) => row.isLive()));
     net.streams = Array(20).fill(slowLink);
     for (const [at, row] of rows.entries()) {
@@ -410,7 +416,8 @@ describe('the stream', () => {
   it('keeps its entities when further ones exceed the limit, and adds those when there is room', async () => {
     const { net, api, options, watch, until, notes, pass } = await start(['1', '2', '3']);
     options.maxSubscriptions = 20;
-    const [note, other] = [watch('1'), watch('2')];
+    const note = watch('1');
+    const other = watch('2');
     await until(() => note.isLive() && other.isLive());
     net.streams = Array(20).fill(slowLink);
     const extra = watch('3', { initial: await api.read('3', 'ann') });
@@ -441,7 +448,8 @@ describe('the stream', () => {
   it('serves the other entities beside an invalid id', async () => {
     const { watch, until } = await start();
     const invalid = ['', 'é'.repeat(513), '\0'.repeat(513), '\ud800', undefined].map((id) => watch(id as string));
-    const [note, longest] = [watch('1'), watch('😀'.repeat(256))];
+    const note = watch('1');
+    const longest = watch('😀'.repeat(256));
     await until(() => note.seen.length && longest.getState().error?.status === 404);
     expect(invalid.map((each) => each.getState().error?.code)).toEqual(Array(5).fill('ENTITY_INVALID'));
     await expect(invalid[3]?.create()).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
@@ -451,7 +459,9 @@ describe('the stream', () => {
 describe('the view', () => {
   it('does not go back for a late stream, a late answer or an old initial view', async () => {
     const { net, api, watch, until, notes, pass } = await start();
-    const [initial, stream, answer] = [await api.read('1', 'ann'), gate(), gate()];
+    const initial = await api.read('1', 'ann');
+    const stream = gate();
+    const answer = gate();
     net.flowing = stream.opened;
     const note = watch('1', { initial });
     await pass(20);
@@ -484,7 +494,8 @@ describe('the view', () => {
 
   it('stays after a creation that overtakes the stream', async () => {
     const { net, watch, until, pass } = await start([]);
-    const [note, stream] = [watch('1'), gate()];
+    const note = watch('1');
+    const stream = gate();
     net.flowing = stream.opened;
     await pass(20);
     await note.create();
@@ -495,7 +506,8 @@ describe('the view', () => {
 
   it('appears with the answer to a creation that the stream has overtaken', async () => {
     const { net, watch, until } = await start([]);
-    const [note, request] = [watch('1'), gate()];
+    const note = watch('1');
+    const request = gate();
     net.writes = [(forward) => request.opened.then(forward)];
     const created = note.create();
     await until(() => note.getState().error?.status === 404);
@@ -517,7 +529,8 @@ describe('the view', () => {
 
   it('goes with the access, and a late answer does not bring it back', async () => {
     const { net, watch, until, notes } = await start();
-    const [note, answer] = [watch('1'), gate()];
+    const note = watch('1');
+    const answer = gate();
     await until(note.isLive);
     net.writes = [answer.delay];
     void note.send(add('a'));
@@ -550,9 +563,11 @@ describe('the view', () => {
 
   it('does not survive a reset, and nor do writes', async () => {
     const { net, api, client, watch, until, writes, pass } = await start();
-    const [note, late] = [watch('1', { initial: await api.read('1', 'ann') }), gate()];
+    const note = watch('1', { initial: await api.read('1', 'ann') });
+    const late = gate();
     Object.assign(net, { writes: [late.delay], flowing: late.opened });
-    const [first, second] = [note.send(add('a')), note.send(add('b'))];
+    const first = note.send(add('a'));
+    const second = note.send(add('b'));
     await pass(20);
     net.user = 'bob';
     client.reset();

@@ -40,7 +40,8 @@ async function start() {
 
 it('the kinds of a page share one connection, also after its renewal', async () => {
   const { watch, pass, add, open } = await start();
-  const [note, memo] = [watch('notes'), watch('memos')];
+  const note = watch('notes');
+  const memo = watch('memos');
   for (const [text, ms] of [
     ['a', 100],
     ['aa', 400_000],
@@ -68,7 +69,8 @@ it('clients with other credentials share nothing', async () => {
 
 it('a kind whose handler refuses the user does not take the others with it', async () => {
   const { kinds, watch, pass, add } = await start();
-  const [note, memo] = [watch('notes'), watch('memos')];
+  const note = watch('notes');
+  const memo = watch('memos');
   await pass(100);
   kinds.memos.options.caller.mockResolvedValue(undefined);
   await pass(30_000);
@@ -80,7 +82,8 @@ it('a kind whose handler refuses the user does not take the others with it', asy
 it('a kind whose caller hangs is not live, and the others go on', async () => {
   const { kinds, watch, pass, add } = await start();
   vi.spyOn(console, 'warn').mockImplementation(() => {});
-  const [note, memo] = [watch('notes'), watch('memos')];
+  const note = watch('notes');
+  const memo = watch('memos');
   await pass(100);
   kinds.memos.options.caller.mockReturnValue(new Promise(() => {}));
   await Promise.all([add('notes', 'a'), add('memos', 'b')]);
@@ -90,7 +93,8 @@ it('a kind whose caller hangs is not live, and the others go on', async () => {
 
 it('a page goes on after a rollback to separate routes', async () => {
   const { kinds, net, watch, pass, add, open } = await start();
-  const [note, memo] = [watch('notes'), watch('memos')];
+  const note = watch('notes');
+  const memo = watch('memos');
   await pass(100);
   net.api = (request) => kinds[request.url.includes('memos') ? 'memos' : 'notes'].api(request);
   await pass(400_000);

@@ -59,7 +59,8 @@ async function start(initial: Partial<Task>[], maxSubscriptions?: number) {
   const world = new TestInstances();
   const fields = ({ context: { project, rank } }: { context: Task }) => ({ project, rank });
   const open = (node: string) => world.open(node, machine, { fields, shards: 4, idleMs: 5_000 });
-  const [a, b] = [await open('a'), await open('b')];
+  const a = await open('a');
+  const b = await open('b');
   await world.settle(world.sleep(10_000));
   await world.settle(Promise.all(initial.map((task, at) => a.get(`t${at}`).create(task))));
   const admins = new Set<string>();
@@ -264,7 +265,8 @@ describe('a live list', () => {
   it('follows rights that change without an entity', async () => {
     const { admins, connect, pass } = await start([{ rank: 2 }, { rank: 1 }, { reader: 'bob' }]);
     const { client, ofProject } = connect();
-    const [counted, guarded] = [ofProject(1), subscribed(createEntityList(client, 'forAdmins', { refreshMs: 1_000 }))];
+    const counted = ofProject(1);
+    const guarded = subscribed(createEntityList(client, 'forAdmins', { refreshMs: 1_000 }));
     for (const isAdmin of [false, true, false]) {
       admins[isAdmin ? 'add' : 'delete']('ann');
       await pass(2_000);
@@ -314,7 +316,8 @@ describe('a live list', () => {
   it("shows the page's own writes at once, with their state", async () => {
     const { connect, pass } = await start([{}]);
     const { client, ofProject } = connect();
-    const [rows, views] = [ofProject(), subscribed(createEntityList(client, 'all'))];
+    const rows = ofProject();
+    const views = subscribed(createEntityList(client, 'all'));
     const item = () => rows.getState().items?.[0];
     await pass(2_000);
     const event = { type: 'SET', to: { title: 'new' } } as const;

@@ -37,7 +37,8 @@ function expectNone(faults: readonly string[]): void {
 
 async function run(world: World): Promise<void> {
   const servers = new Servers(world);
-  const [balancer, operator] = [new Balancer(world, servers), new Operator(world, servers)];
+  const balancer = new Balancer(world, servers);
+  const operator = new Operator(world, servers);
   const subjects: Subject[] = KINDS.flatMap((kind) =>
     range(4).map((at) => ({ kind, id: `n${at}`, record: new EntityRecord(`${kind}/n${at}`, USERS) })),
   );
@@ -81,7 +82,8 @@ async function run(world: World): Promise<void> {
     if (every(60_000)) void operator.recreate(world.pick(subjects), anyOwner());
   }
 
-  const [faults, lasting] = [faultsOf(world, servers, balancer, pages), new Map<End, number>()];
+  const faults = faultsOf(world, servers, balancer, pages);
+  const lasting = new Map<End, number>();
   for (let nextAt = 0; faults.length > 0 || lasting.size > 0; await step()) {
     act();
     for (const [end, at] of lasting) if (at <= Date.now() && lasting.delete(end)) await end();

@@ -13,11 +13,13 @@ const ID = '0b9c1f6e-5d3a-4c7b-9e21-7a4f8d2c6b10';
 const BASE = 'http://localhost/api/runs';
 
 /** What HTTP/1.1 adds, in bytes. */
-const [HEADER_BYTES, CHUNK_BYTES] = [500, 8];
+const HEADER_BYTES = 500;
+const CHUNK_BYTES = 8;
 
 /** A page, its handler on one instance, and the run's owner on another. */
 async function start(options: object = {}) {
-  const [world, made] = [new TestInstances(), reportingRuns()];
+  const world = new TestInstances();
+  const made = reportingRuns();
   await world.open('a', made.machine);
   const runs = await world.open('web', made.machine, { host: false });
   await world.settle(runs.get(ID).create());
@@ -240,7 +242,8 @@ it('deltas lead from any view to any other', () => {
     { long, is: leaf },
   ]);
   const logs = [{ name: 'ask', id: '', attempt: 'a', text: long, items: [], value: 1, sets: 1, truncated: false }];
-  const [encoder, { decode }] = [new DeltaEncoder([]), createDeltaDecoder([])];
+  const encoder = new DeltaEncoder([]);
+  const { decode } = createDeltaDecoder([]);
   const sent = views.flatMap((first) => views.flatMap((second) => [first, second]));
   const received = sent.map((view, revision) => {
     const message = encoder.encode('1', JSON.stringify({ revision, view }), revision % 3 ? logs : []);

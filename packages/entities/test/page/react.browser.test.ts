@@ -180,7 +180,9 @@ it('reads a list anew only when the content of its parameters changes', { tags: 
 it('answers the writes of three windows that follow three kinds over HTTP/1.1', {
   tags: 'exhaustive',
 }, async (context) => {
-  const [a, b, c] = [await serveNotes('1'), await serveNotes('1'), await serveNotes('1')];
+  const a = await serveNotes('1');
+  const b = await serveNotes('1');
+  const c = await serveNotes('1');
   // The path /api/a has the name of its kind twice.
   const api = serveKinds({ a: a.api, b: b.api, c: c.api });
   const streams: AbortSignal[] = [];

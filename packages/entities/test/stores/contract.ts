@@ -27,7 +27,8 @@ const comparable = (rows: readonly EntityRow[]) =>
   sorted(rows).map((row) => ({ ...row, data: Buffer.from(row.data).toString('hex') }));
 
 async function allPages<Row>(read: (limit: number, last: Row | undefined) => Promise<readonly Row[]>): Promise<Row[]> {
-  const [limit, rows] = [7, [] as Row[]];
+  const limit = 7;
+  const rows = [] as Row[];
   for (;;) {
     const page = await read(limit, rows.at(-1));
     expect(page.length).toBeLessThanOrEqual(limit);

@@ -88,7 +88,8 @@ const expectIndex = async (table: EntityTable) =>
   expect(await table.list({ hint: { where: { customer: 'nobody' } }, limit: 1 })).toEqual([]);
 
 test('indexed lists of the local store equal those of a Map, also after restarts', async () => {
-  const [model, system] = [new Model(), await startStoreSystem(onDisk())];
+  const model = new Model();
+  const system = await startStoreSystem(onDisk());
   for (let start = 0; start < 3; start++) {
     const table = await openOrders(localStore(), system);
     await model.change(table, 700);
@@ -118,7 +119,8 @@ class Cluster extends VirtualTime {
 }
 
 test('indexed lists of a replica equal those of a Map after a lost write, a copy and a restart', async () => {
-  const [model, cluster] = [new Model(), new Cluster()];
+  const model = new Model();
+  const cluster = new Cluster();
   onTestFinished(async () => {
     for (const node of 'abc') await cluster.settle(cluster.nodes.kill(node));
   });
@@ -175,7 +177,9 @@ describe.skipIf(lacksPostgres)('PostgreSQL', () => {
   }
 
   test('two instances create one index, which changes no list and refuses no long value', async () => {
-    const [model, a, b] = [new Model(), await open('two'), await open('two')];
+    const model = new Model();
+    const a = await open('two');
+    const b = await open('two');
     await untilIndexes('two', [a.table, b.table], 'customer', [true]);
     await model.run(a.table);
     const customer = randomBytes(2_000).toString('hex');
@@ -185,7 +189,8 @@ describe.skipIf(lacksPostgres)('PostgreSQL', () => {
   });
 
   test('a waiting build holds up no commit and no shutdown, and its invalid index is repaired', async () => {
-    const [a, b] = [await open('crash'), await open('crash')];
+    const a = await open('crash');
+    const b = await open('crash');
     const blocker = await postgresPool(server.url).connect();
     await blocker.query('BEGIN; LOCK crash.entities IN ROW EXCLUSIVE MODE');
     await untilIndexes('crash', [a.table], 'customer', [false]);

@@ -36,7 +36,8 @@ describe.each([
 });
 
 test('rows, indexes and the number of shards are recovered from the log after a crash', async () => {
-  const [directory, crashed] = [newDirectory(), newDirectory()];
+  const directory = newDirectory();
+  const crashed = newDirectory();
   const system = await startStoreSystem(onDisk(directory));
   const table = await openOrders(localStore(), system);
   await table.commit([entityWrite('x', { wakeAt: 5 })]);

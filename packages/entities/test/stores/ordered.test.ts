@@ -105,7 +105,8 @@ class Model {
     await this.change(table, 300);
     for (const query of queriesOf(mayIndex)) {
       const { filter, order } = query;
-      const [found, changed]: [string[], string[]] = [[], []];
+      const found: string[] = [];
+      const changed: string[] = [];
       for (let after: OrderedQuery['after']; ; ) {
         const page = (await table.ordered?.({ ...query, after })) ?? expect.fail('no page');
         found.push(...page.map(({ id }) => id));
@@ -118,7 +119,8 @@ class Model {
         );
         changed.push(...(await this.change(table, 3)));
       }
-      const [wanted, isUnchanged] = [this.sorted(filter, order), (id: string) => !changed.includes(id)];
+      const wanted = this.sorted(filter, order);
+      const isUnchanged = (id: string) => !changed.includes(id);
       expect(found.filter(isUnchanged), JSON.stringify(query)).toEqual(wanted.filter(isUnchanged));
       expect((await table.ordered?.({ ...query, limit: 1_000 }))?.map(({ id }) => id)).toEqual(wanted);
     }
@@ -186,7 +188,8 @@ describe.skipIf(lacksPostgres)('PostgreSQL', () => {
   afterAll(() => server.close());
 
   async function openSchema(schema: string) {
-    const [pool, admin] = [postgresPool(server.url), postgresPool(server.url)];
+    const pool = postgresPool(server.url);
+    const admin = postgresPool(server.url);
     const statements: string[] = [];
     pool.on('connect', (client) => {
       const query = client.query.bind(client) as (...values: unknown[]) => unknown;
@@ -210,7 +213,8 @@ describe.skipIf(lacksPostgres)('PostgreSQL', () => {
   }
 
   test('orders like a sort in memory with and without indexes, which refuse no long text', async () => {
-    const [model, { table, indexes, buildIndexes }] = [new Model(), await openSchema('sorted')];
+    const model = new Model();
+    const { table, indexes, buildIndexes } = await openSchema('sorted');
     await model.compare(table, false);
     expect(await indexes()).toBe(0);
     await buildIndexes();

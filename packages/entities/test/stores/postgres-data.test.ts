@@ -56,8 +56,11 @@ async function* smallDump(then = async () => {}): AsyncGenerator<StorePart> {
 
 function testDump(): void {
   test('a dump shows one moment of all kinds in small parts, and a restore keeps all of it', async () => {
-    const [system, store, copy] = [await startStoreSystem(), storeOf(), storeOf('copy')];
-    const [orders, users] = [await openOrders(store), await store.open({ system, name: 'user', shards: 2 })];
+    const system = await startStoreSystem();
+    const store = storeOf();
+    const copy = storeOf('copy');
+    const orders = await openOrders(store);
+    const users = await store.open({ system, name: 'user', shards: 2 });
     const data = new Uint8Array(500_000);
     for (const id of numberedIds(5)) {
       const put = [...historyRows(1, 2), { sequence: 3, at: 1, record: '{}', data }];
@@ -81,7 +84,8 @@ function testDump(): void {
   });
 
   test('a dump gives up its connection when its reader leaves, or when the system stops', async () => {
-    const [system, pool] = [await startStoreSystem(), postgresPool(server.url)];
+    const system = await startStoreSystem();
+    const pool = postgresPool(server.url);
     const store = storeOf('synod', pool);
     await store.restore(system, smallDump());
     for await (const _ of store.dump(system)) break;
@@ -107,7 +111,8 @@ function testDump(): void {
 
 function testRestore(): void {
   test('neither a failed restore nor a dump creates the schema, and only one of two restores succeeds', async () => {
-    const [system, store] = [await startStoreSystem(), storeOf()];
+    const system = await startStoreSystem();
+    const store = storeOf();
     await expect(
       store.restore(
         system,
@@ -122,9 +127,11 @@ function testRestore(): void {
   });
 
   test('a restore refuses a running host, and fences a silent one', async () => {
-    const [system, store] = [await startStoreSystem(), storeOf()];
+    const system = await startStoreSystem();
+    const store = storeOf();
     const table = await openOrders(store);
-    let [heartbeat, refusal] = [0, undefined];
+    let heartbeat = 0;
+    let refusal: unknown;
     const beat = (leaseMs: number) =>
       table.updateOwnership({
         ...assignment(0, 0),
@@ -144,7 +151,8 @@ function testRestore(): void {
 function testUpgrade(): void {
   test('schema 1 can be counted and dumped, names its limit, and a client notices the migration', async () => {
     await admin.query(SCHEMA_1);
-    const [system, store] = [await startStoreSystem(), storeOf()];
+    const system = await startStoreSystem();
+    const store = storeOf();
     const table = await openOrders(store);
     await table.commit([entityWrite('x', { details: DETAILS })]);
     expect(await groupRows(table, { state: 'open' })).toEqual([{ status: 'active', states: ['open'], count: 1 }]);
@@ -171,7 +179,8 @@ function testUpgrade(): void {
 function testScans(): void {
   test('many slow counts use two connections', async () => {
     const pool = postgresPool(server.url);
-    const [table, locker] = [await openOrders(storeOf('synod', pool)), await admin.connect()];
+    const table = await openOrders(storeOf('synod', pool));
+    const locker = await admin.connect();
     onTestFinished(() => locker.release(true));
     await locker.query('BEGIN; LOCK synod.entities');
     const counts = Promise.all(numberedIds(20).map(() => groupRows(table, {})));

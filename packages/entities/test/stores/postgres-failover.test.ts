@@ -93,7 +93,8 @@ describe.skipIf(lacksPostgres)('the epochs of PostgreSQL', { timeout: 120_000 },
     async (name) => {
       if (name === 'database') await server.sql('CREATE DATABASE other');
       const pool = poolOf(name === 'database' ? server.url.replace(/postgres$/, 'other') : server.url);
-      const [near, far] = [postgresStore(poolOf()), postgresStore(pool, { schema: 'other' })];
+      const near = postgresStore(poolOf());
+      const far = postgresStore(pool, { schema: 'other' });
       const machine = createMachine({
         context: { credits: 0 },
         on: {

@@ -133,7 +133,9 @@ function testIdentity(creation: string): void {
       ['invoice'],
     ],
   ])('tables that were %s are refused', async (what, sql, names) => {
-    const [writer, reader, idle] = [await open(), await open(), await open()];
+    const writer = await open();
+    const reader = await open();
+    const idle = await open();
     await admin.query(sql);
     for (const name of names) await open(undefined, name);
     const changed = { code: 'POSTGRES_STORE_CHANGED' };
@@ -223,7 +225,8 @@ function testRows(): void {
 
   test('a load postpones the rows after the first megabyte', async () => {
     const { table } = await open();
-    const [ids, postponed] = [numberedIds(4), [] as string[]];
+    const ids = numberedIds(4);
+    const postponed = [] as string[];
     for (const id of ids) await table.commit([entityWrite(id, { data: new Uint8Array(600_000) })]);
     expect(await table.load(ids, (id) => postponed.push(id))).toHaveLength(2);
     expect(postponed).toEqual(['2', '3']);

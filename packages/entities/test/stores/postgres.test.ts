@@ -46,7 +46,8 @@ const settings = {
 const open = (url = server.url, config: pg.PoolConfig = {}) => openOrders(postgresStore(postgresPool(url, config)));
 
 async function openPairs(url: string, config: pg.PoolConfig = {}) {
-  const [system, store] = [await startStoreSystem(), postgresStore(postgresPool(url, config))];
+  const system = await startStoreSystem();
+  const store = postgresStore(postgresPool(url, config));
   const table = (name: string) => store.open({ system, name, shards: SHARDS });
   return (name: string) => Promise.all([table(name), table(name)]);
 }
@@ -128,7 +129,9 @@ function testFaults(): void {
 
   test('a commit that loses its connection is indefinite, and an assignment waits for it', async () => {
     const proxy = await startProxy();
-    const [table, other, blocker] = [await open(proxy.url), await open(), await admin.connect()];
+    const table = await open(proxy.url);
+    const other = await open();
+    const blocker = await admin.connect();
     onTestFinished(() => blocker.release(true));
     await table.commit([entityWrite('x')]);
     await blocker.query('BEGIN; LOCK synod.entities IN EXCLUSIVE MODE');
@@ -148,7 +151,8 @@ function testFaults(): void {
 
   test('a client that pauses before the last message of a commit holds no lock', async () => {
     const proxy = await startProxy();
-    const [table, other] = [await open(proxy.url), await open()];
+    const table = await open(proxy.url);
+    const other = await open();
     const sync = Buffer.from('S\0\0\0\x04');
     proxy.forward = (bytes) => (bytes.subarray(-sync.length).equals(sync) ? bytes.subarray(0, -sync.length) : bytes);
     const paused = table.commit([entityWrite('x')]).catch(() => 'unanswered');

@@ -15,7 +15,8 @@ const time = fc.constantFrom(0, 9, 10, 1_800_000_000_000, 1_800_000_000_001);
 const status = fc.constantFrom('active', 'done', 'parked');
 const value = fc.constantFrom(1, '1', 0.1 + 0.2, 1e21, false, null, 'null', ODD);
 const fields = (maxKeys: number) => fc.dictionary(fc.constantFrom(...NAMES), value, { maxKeys, noNullPrototype: true });
-const [version, error] = [fc.constantFrom(1, 2), fc.constantFrom('', ODD)];
+const version = fc.constantFrom(1, 2);
+const error = fc.constantFrom('', ODD);
 const rarely = <T>(arbitrary: fc.Arbitrary<T>, weight = 5) =>
   fc.oneof(arbitrary, { arbitrary: fc.constant(undefined), weight });
 
@@ -109,7 +110,8 @@ export function testQueryContract(create: CreateStore, queries = 120): void {
     }
     let answered = 0;
     for (const query of fc.sample(randomQuery, { numRuns: queries, unbiased: true })) {
-      const [wanted, found] = [rows.filter((row) => passes(row, query)), await searchAll(table, query)];
+      const wanted = rows.filter((row) => passes(row, query));
+      const found = await searchAll(table, query);
       expect(
         found.toSorted((a, b) => IDS.indexOf(a.id) - IDS.indexOf(b.id)),
         JSON.stringify(query),

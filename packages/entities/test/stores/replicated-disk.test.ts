@@ -186,7 +186,8 @@ test.each([...Array(6).keys()])(
   'seed %i: all nodes hold the same rows after crashes, lost disks and interrupted copies',
   { tags: ['exhaustive'] },
   async (seed) => {
-    const [cluster, random] = [await startCluster(), streamOf(seed)];
+    const cluster = await startCluster();
+    const random = streamOf(seed);
     await cluster.fill(40);
     cluster.delays = () => (random.chance(0.97) ? [1] : random.pick([[1, 1], [1, 400], [30]]));
     const ids = ['0.', 'ｚ', '😀'].flatMap((prefix) => numberedIds(20, prefix));

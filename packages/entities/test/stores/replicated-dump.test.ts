@@ -45,7 +45,8 @@ test('a dump under load shows one moment of all groups, also on a node with a sl
   ) as string;
   const writers = [...'abc'.replace(exporter, '')];
   nodes.node(exporter).storage.setFaults({ syncMs: [1, 30] });
-  let [isWriting, longestMs] = [true, 0];
+  let isWriting = true;
+  let longestMs = 0;
   const writing = writers.map(async (node) => {
     for (let revision = 1; isWriting; revision++)
       for (const name of NAMES) {

@@ -48,7 +48,8 @@ describe('the replicated store', { tags: ['exhaustive'] }, () => {
 
 test('a node with another number of shards can neither read nor write', async () => {
   const { start } = createNodes();
-  const [a, { table }] = [await start('a'), await start('b', {}, 8)];
+  const a = await start('a');
+  const { table } = await start('b', {}, 8);
   await a.table.commit([entityWrite('x')]);
   const mismatch = { code: 'ENTITY_SHARDS_MISMATCH', details: { stored: SHARDS, shards: 8 } };
   await expect(table.updateOwnership(assignment(0, 0))).rejects.toMatchObject(mismatch);
@@ -93,7 +94,9 @@ test('local rows in LMDB reach another node after recoverStore', async () => {
 test('a leader commits during its shutdown, and close hands leadership over', async () => {
   const { start } = createNodes();
   const slow = { raft: { electionTimeoutMs: [60_000, 60_000] } } as const;
-  const [a, b] = [await start('a'), await start('b', slow), await start('c', slow)];
+  const a = await start('a');
+  const b = await start('b', slow);
+  await start('c', slow);
   await a.table.commit([entityWrite('x')]);
   expect(a.store.status().order?.role).toBe('leader');
   a.system.beforeShutdown(() => a.table.commit([entityWrite('x', { revision: 2 })]).then(a.table.close));

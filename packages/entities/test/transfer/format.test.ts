@@ -92,7 +92,8 @@ it('names a newer format, a missing file and a missing method', async () => {
 it.for(['.jsonl', '.gz'])('writes a private %s file, and keeps it if a later export fails', async (ending) => {
   const to = temporaryFile('') + ending;
   expect(await exportEntities({ system, store: storeWith(PARTS), to })).toEqual(TOTALS);
-  const [before, files] = [readFileSync(to), readdirSync(dirname(to))];
+  const before = readFileSync(to);
+  const files = readdirSync(dirname(to));
   expect(statSync(to).mode & 0o777).toBe(0o600);
   expect(`${ending === '.gz' ? gunzipSync(before) : before}`).toContain('synod-entities');
   function* failing() {
@@ -116,7 +117,8 @@ it('waits for a stalled stream, and releases the store at the signal', async () 
       source.isReleased = true;
     }
   }
-  const [to, stop] = [new PassThrough(), new AbortController()];
+  const to = new PassThrough();
+  const stop = new AbortController();
   const { signal } = stop;
   const exporting = exportEntities({ system, store: storeWith(large()), to, signal }).catch(({ code }) => code);
   const importing = imported(new PassThrough(), signal);
@@ -139,13 +141,15 @@ it('writes through a symbolic link, also if its target is missing', async () => 
 });
 
 it('fails if onProgress rejects', async () => {
-  const [to, onProgress] = [temporaryFile('old'), () => Promise.reject('no display')];
+  const to = temporaryFile('old');
+  const onProgress = () => Promise.reject('no display');
   await expect(exportEntities({ system, store: storeWith(PARTS), to, onProgress })).rejects.toBe('no display');
   expect(readFileSync(to, 'utf8')).toBe('old');
 });
 
 it('ends a stalled export when the system has stopped', async () => {
-  const [system, to] = [await createSystem({ node: 'b' }), new Writable({ write() {} })];
+  const system = await createSystem({ node: 'b' });
+  const to = new Writable({ write() {} });
   const exporting = exportEntities({ system, store: storeWith(PARTS), to }).catch(({ code }) => code);
   await expect.poll(() => to.writableLength).toBeGreaterThan(0);
   await system.shutdown();

@@ -53,7 +53,8 @@ async function storesOf(type: string): Promise<() => Promise<[Place, ...Place[]]
   if (type === 'local') return async () => [{ system: await startSystem() }];
   if (type === 'replicated')
     return async () => {
-      const [nodes, names] = [new MemoryNodes({ serialise: true }), ['a', 'b', 'c']];
+      const nodes = new MemoryNodes({ serialise: true });
+      const names = ['a', 'b', 'c'];
       for (const name of names) await nodes.start(name, { log });
       onTestFinished(async () => void (await Promise.all(names.map((name) => nodes.kill(name)))));
       return names.map((name) => ({
@@ -106,14 +107,16 @@ it.for(['local', 'replicated', 'postgres'])(
     const more = async (goal = traffic.paid + 8) =>
       expect.poll(() => traffic.paid, { ...WITHIN, interval: 1 }).toBeGreaterThan(goal);
     await more();
-    const [acknowledged, chunks] = [traffic.paid, [] as Uint8Array[]];
+    const acknowledged = traffic.paid;
+    const chunks = [] as Uint8Array[];
     // Payments go on between any two parts of the export.
     const to = new WritableStream<Uint8Array>({ write: (chunk) => more().then(() => void chunks.push(chunk)) });
     expect(await exportEntities({ system: source[0].system, to })).toMatchObject({ kinds: { north: 4, south: 4 } });
     traffic.isOver = true;
     await Promise.all(payers);
 
-    const [target, from] = [await startStore(), temporaryFile('')];
+    const target = await startStore();
+    const from = temporaryFile('');
     writeFileSync(from, Buffer.concat(chunks.slice(0, -1)));
     await expect(importEntities({ ...target[0], from })).rejects.toMatchObject({ code: 'ENTITY_EXPORT_INVALID' });
     writeFileSync(from, Buffer.concat(chunks));
@@ -133,7 +136,9 @@ it.for(['local', 'replicated', 'postgres'])(
 );
 
 it('keeps deadlines, old keys, pages of unsent messages and history', { tags: 'exhaustive' }, async () => {
-  const [source, target, file] = [{ system: await startSystem() }, { system: await startSystem() }, temporaryFile('')];
+  const source = { system: await startSystem() };
+  const target = { system: await startSystem() };
+  const file = temporaryFile('');
   const south = await open(source, 'south', 'north');
   await south.get('a').create();
   await south.close();
@@ -157,7 +162,9 @@ it('keeps deadlines, old keys, pages of unsent messages and history', { tags: 'e
 });
 
 it('asks which store is meant if the kinds have several', async () => {
-  const [other, system, to] = [await startSystem(), await startSystem(), temporaryFile('')];
+  const other = await startSystem();
+  const system = await startSystem();
+  const to = temporaryFile('');
   const north = await open({ system }, 'north', 'south');
   await open(
     { system, store: { open: (options) => localStore().open({ ...options, system: other }) } },

@@ -56,7 +56,8 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
   it('survives an import by a role that may not migrate, which refuses messages from SQL', async () => {
     const { start, site, logs } = await createDeployment('restricted postgres', await loadOld());
     const { open, system } = await start('a', NEW_BUILD);
-    const [pool, from] = [postgresPool(site.databaseUrl), join(site.directory, 'export')];
+    const pool = postgresPool(site.databaseUrl);
+    const from = join(site.directory, 'export');
     const source = NEW_BUILD.postgresStore(pool, { schema: 'source' });
     const original = await open('order', machineOf(NEW_BUILD), { store: source });
     const wanted = [['a', (await original.get('a').create()).updatedAt]];
@@ -83,7 +84,8 @@ describe.skipIf(lacksPostgres)('the time of creation', needsBuildOf('0.5.0'), ()
     expect(await timesOf(orders)).toEqual(wanted);
     expect((await orders.list({ orderBy: 'updatedAt', descending: true }).next()).value).toMatchObject({ id: 'b' });
 
-    const [pool, file] = [postgresPool(site.databaseUrl), join(site.directory, 'export')];
+    const pool = postgresPool(site.databaseUrl);
+    const file = join(site.directory, 'export');
     const columnOf = async (schema: string) =>
       (await pool.query(`SELECT id, created_at::float8 FROM ${schema}.entities ORDER BY id`)).rows.map(Object.values);
     await NEW_BUILD.exportEntities({ system, store: NEW_BUILD.postgresStore(pool), to: file });

@@ -28,10 +28,8 @@ it('a host of 0.6.0 takes a kept output, and leaves a kept error to a new host',
     const actions = xstate.assign(({ event }) =>
       hasBug ? JSON.parse('') : { result: event.output ?? event.error.message },
     );
-    const [onDone, onError] = [
-      { target: 'paid', actions },
-      { target: 'failed', actions },
-    ];
+    const onDone = { target: 'paid', actions };
+    const onError = { target: 'failed', actions };
     const invoke = { src: 'charge', input: ({ context }: { context: { id: string } }) => context.id, onDone, onError };
     return xstate.setup({ actors: { charge } }).createMachine({
       context: ({ input }: { input: string }) => ({ id: input }),
@@ -39,7 +37,8 @@ it('a host of 0.6.0 takes a kept output, and leaves a kept error to a new host',
       states: { charging: { invoke }, paid: {}, failed: {} },
     } as never) as never;
   };
-  const [good, bad] = [range(20).map((at) => `good${at}`), range(20).map((at) => `bad${at}`)];
+  const good = range(20).map((at) => `good${at}`);
+  const bad = range(20).map((at) => `bad${at}`);
   const a = await (await start('a', NEW_BUILD)).open('invoice', invoiceOf(NEW_BUILD));
   for (const id of [...good, ...bad]) await a.get(id).create(id);
   await expect.poll(() => listedIds(a.list({ status: 'parked' })), PATIENCE).toHaveLength(40);
@@ -51,7 +50,8 @@ it('a host of 0.6.0 takes a kept output, and leaves a kept error to a new host',
     return shards[shardOfRow(id, SHARDS)]?.owner === members.find(({ node }) => node === 'b')?.id;
   };
   await expect.poll(() => b.status().shards > 0 && good.some(isOnB) && bad.some(isOnB), PATIENCE).toBe(true);
-  const [output, error] = [good.find(isOnB) as string, bad.find(isOnB) as string];
+  const output = good.find(isOnB) as string;
+  const error = bad.find(isOnB) as string;
   await expect(a.get(output).resume({ discardResults: true, timeoutMs: 2_000 })).rejects.toThrow(
     'would ignore discardResults',
   );

@@ -34,7 +34,8 @@ it.for(['local', 'postgres'])(
   'an operator reads, resumes and exports the %s store of 0.3.0, which can still use it',
   { ...needsBuildOf('0.3.0'), ...(lacksPostgres && { skip: true }) },
   async (type) => {
-    const [old, file] = [await loadOldBuild(), temporaryFile('')];
+    const old = await loadOldBuild();
+    const file = temporaryFile('');
     const pool = type === 'postgres' ? postgresPool((await startPostgres()).url) : undefined;
     const directory = pool ? undefined : `${file}.data`;
     const startOld = async (state: string, store: EntityStore | undefined = pool && old.postgresStore(pool)) => {

@@ -5,12 +5,14 @@ import { needsBuildOf, releasesFrom } from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 
-const [HOUR, DAY] = [3_600_000, 86_400_000];
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 describe.each(releasesFrom('0.6.0').slice(0, 1))('a schedule with catchUp', (release) => {
   it('repeats no run of a host of 0.6.0 that has taken over meanwhile', needsBuildOf('0.6.0'), async () => {
     const { createVirtualClock, createMemoryStorage } = NEW_BUILD.runtime;
-    const [clock, storage] = [createVirtualClock(Date.UTC(2027, 2, 1)), createMemoryStorage()];
+    const clock = createVirtualClock(Date.UTC(2027, 2, 1));
+    const storage = createMemoryStorage();
     const days: number[] = [];
     async function run({ runtime, xstate, cron, entities }: Build, options: { catchUp?: true }, ms: number) {
       const entry = () => days.push(new Date().getUTCDate());

@@ -58,7 +58,8 @@ export async function storedDeployment<Notes>(
   const archive = new URL(`released/${release.version}/${file}`, import.meta.url);
 
   const { directory, notes, offsetMs } = await releasedData(archive, async (directory) => {
-    const [old, site] = [await loadOldBuild(release), await createSite(writtenTo, directory)];
+    const old = await loadOldBuild(release);
+    const site = await createSite(writtenTo, directory);
     const { restart, stop, first } = instancesAt(site, 0);
     const written = await write(restart, old, site);
     if (source === 'exported') await old.exportEntities({ system: first().system, to: join(directory, EXPORT) });

@@ -42,7 +42,8 @@ describe('a precondition', () => {
 
   it('lets one of many writers at two instances win, and repeats its answer', async () => {
     const world = new TestInstances();
-    const [a, b] = [await world.open('a', claimMachine), await world.open('b', claimMachine)];
+    const a = await world.open('a', claimMachine);
+    const b = await world.open('b', claimMachine);
     await world.settle(a.get('1').create({ owner: 'ann' }));
     const apis = [claimsApi(a).api, claimsApi(b).api];
     const write = (key: number) =>

@@ -38,7 +38,8 @@ describe('a request', () => {
   });
 
   it('is checked by a union of schemas with the type', async () => {
-    const [type, cents] = [v.literal('ADD'), v.number()];
+    const type = v.literal('ADD');
+    const cents = v.number();
     const schema = v.union([v.object({ type, euros: cents }), v.object({ type, cents })]);
     const { call } = await servedClaims({ events: { ADD: schema } });
     expect((await call('ann', 'POST 1', ADD)).view).toEqual({ cents: 5 });
@@ -186,7 +187,8 @@ describe('a stream', () => {
 
   it('ends with a session before the next view, and with a role at the next heartbeat', async () => {
     const { claims, clock, roles, watch } = await servedClaims();
-    const [ann, meg] = [await watch('ann', '1'), await watch('meg', '1')];
+    const ann = await watch('ann', '1');
+    const meg = await watch('meg', '1');
     await Promise.all([ann(), meg()]);
     roles.delete('ann');
     await claims.get('1').send(ADD);
@@ -199,7 +201,8 @@ describe('a stream', () => {
 
   it('follows an id through creations, deletions and a final state', async () => {
     const { call, claims, clock, watch } = await servedClaims();
-    const [next, claim] = [await watch('ann', '1', '2'), claims.get('2')];
+    const next = await watch('ann', '1', '2');
+    const claim = claims.get('2');
     await Promise.all([next(), next()]);
     const beat = () => clock.advance(15_000);
     for (const [change, message] of [

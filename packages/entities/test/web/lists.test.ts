@@ -89,7 +89,8 @@ describe('a list', () => {
       const { get, logs } = await servedLists(5, { view, lists });
       return { page: await get('ann', `list=all&limit=${limit}`), logs };
     };
-    const [hidden, failed] = [await pageOf(() => false), await pageOf(throwSecret)];
+    const hidden = await pageOf(() => false);
+    const failed = await pageOf(throwSecret);
     expect(failed.page).toEqual(hidden.page);
     expect(failed.page.count).toBe(4);
     expect(failed.logs).toMatchObject([{ text: expect.stringContaining('The option "view"') }]);

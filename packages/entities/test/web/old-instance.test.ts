@@ -25,7 +25,8 @@ const RENAMING: Partial<EntitiesOptions> = {
     },
   },
 };
-const [APPROVE, TOO_NEW] = [{ type: 'APPROVE' }, { code: 'ENTITY_TOO_NEW' }];
+const APPROVE = { type: 'APPROVE' };
+const TOO_NEW = { code: 'ENTITY_TOO_NEW' };
 
 const apiOf = (claims: Entities, hiddenBy: string) =>
   serveEntities(claims, {
@@ -114,7 +115,8 @@ it('a write that was applied is never reported as without effect', async () => {
 
 it('a page finishes its write and becomes live once it reaches a new instance', async () => {
   const { world, current, api } = await deployment(true);
-  const [statuses, newApi] = [[] as number[], apiOf(current, 'isHidden')];
+  const statuses = [] as number[];
+  const newApi = apiOf(current, 'isHidden');
   const fetch = async (url: unknown, init?: RequestInit) => {
     const response = await (statuses.includes(503) ? newApi : api)(new Request(String(url), init));
     statuses.push(response.status);

@@ -18,7 +18,8 @@ async function awaitedClaims(ids: string[], host: boolean) {
 
 it.each([true, false])('a stream with host: %s soon sees a creation and a deletion elsewhere', async (host) => {
   const { claims, messageAfter } = await awaitedClaims(['1'], host);
-  const [claim, by] = [claims.get('1'), { id: 'meg', role: 'manager' }];
+  const claim = claims.get('1');
+  const by = { id: 'meg', role: 'manager' };
   expect(await messageAfter(claim.create({ owner: 'ann' }), 1_200)).toMatchObject({ view: { cents: 0 } });
   expect(await messageAfter(claim.send(ADD), 500)).toMatchObject({ view: { cents: 5 } });
   expect(await messageAfter(claim.send({ type: 'APPROVE' }, { by }), 500)).toMatchObject({ can: { LEAVE: false } });

@@ -79,7 +79,8 @@ export function messagesOf({ body }: Response) {
 
 /** Serves Ann's claim "1" through Hono, on a virtual clock. */
 export async function servedClaims(options: Partial<ServeOptions> = {}) {
-  const [clock, logs] = [createVirtualClock(), [] as LogEntry[]];
+  const clock = createVirtualClock();
+  const logs = [] as LogEntry[];
   const system = await createSystem({ node: 'a', clock, log: (entry) => logs.push(entry) });
   const claims = await entities({ system, name: 'claim', machine: claimMachine, shards: 2 });
   await claims.get('1').create({ owner: 'ann' });

@@ -28,7 +28,8 @@ export const TABLES = `
 
 const PRICE = 10;
 const QUOTA = 2;
-const [DONE, REFUSED] = [{ status: 200 }, { status: 409 }];
+const DONE = { status: 200 };
+const REFUSED = { status: 409 };
 
 // A request locks guests in the order of their names, and then one seat.
 const lockGuest = (sql: Sql, name: unknown) => sql('SELECT FROM guests WHERE name = $1 FOR UPDATE', name);

@@ -5,9 +5,14 @@ import type { SentVote, UndecidedRun } from './lasso.ts';
 import { coinLabel, type FlpReport } from './report.ts';
 import type { Trial } from './trials.ts';
 
-const [WIDTH, HEIGHT, LEFT, RIGHT] = [860, 560, 56, 16];
+const WIDTH = 860;
+const HEIGHT = 560;
+const LEFT = 56;
+const RIGHT = 16;
 /** In pixels: the y of the first process lane, the lane spacing, and the top of the plot. */
-const [LANES, LANE, PLOT] = [84, 44, 250];
+const LANES = 84;
+const LANE = 44;
+const PLOT = 250;
 const ROUNDS = 12;
 
 /** Draws the lasso, and below it how many of the simulated runs are still undecided after each round. */
@@ -59,7 +64,8 @@ function lassoShapes({ votes, cycle }: UndecidedRun): object[] {
     if (!first || round === last) return [sent];
     return [sent, ...arrowShape([x + 8, yOf(first.node)], [x + width - 8, yOf(node)], colourOf(first))];
   });
-  const [from, to] = [xOf(last), xOf(last - cycle.rounds)];
+  const from = xOf(last);
+  const to = xOf(last - cycle.rounds);
   const back: PlotPoint[] = [
     [from, bottom],
     [from, bottom + 20],

@@ -11,7 +11,12 @@ export interface BarPanel<Row> {
   of(row: Row): Partial<ByType>;
 }
 
-const [WIDTH, LEFT, RIGHT, TOP, ROW, GAP] = [920, 210, 120, 34, 32, 40];
+const WIDTH = 920;
+const LEFT = 210;
+const RIGHT = 120;
+const TOP = 34;
+const ROW = 32;
+const GAP = 40;
 const TYPES = ['reads', 'writes'] as const;
 
 /** One row for each store: its name, its bars in each panel, and the consistency that held. */

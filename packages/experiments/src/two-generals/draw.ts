@@ -5,7 +5,10 @@ import type { BoundResult, GeneralsReport } from './measure.ts';
 const [ALARM, MESSAGE] = COLOURS;
 const COLUMNS = 6;
 /** The width of a panel, the height of one messenger's arrow, and the top and bottom margins. */
-const [WIDTH, WAY, HEAD, FOOT] = [144, 28, 52, 56];
+const WIDTH = 144;
+const WAY = 28;
+const HEAD = 52;
+const FOOT = 56;
 
 /** Draws the run of each bound as a space-time diagram, with time downwards. */
 export function drawGenerals({ bounds }: GeneralsReport): string {
@@ -23,7 +26,8 @@ export function drawGenerals({ bounds }: GeneralsReport): string {
 function panel({ messengers, run, attacksAlone }: BoundResult, [middle, top]: PlotPoint, dawn: number): object[] {
   const xOf = (general: string) => middle + (general === 'A' ? -40 : 40);
   const lanes = ['A', 'B'].flatMap((general) => {
-    const [x, attacks] = [xOf(general), general === attacksAlone];
+    const x = xOf(general);
+    const attacks = general === attacksAlone;
     return [
       labelShape([x, top + 36], general),
       lineShape([

@@ -59,7 +59,8 @@ export async function readAliases(file: string, load: (file: string) => Promise<
     const module = Object(await load(path));
     return settingsOf(module.default ?? module);
   };
-  const [aliases, failures]: [Alias[], string[]] = [[], []];
+  const aliases: Alias[] = [];
+  const failures: string[] = [];
   for (const path of configs) {
     try {
       if (isViteConfig(path)) {

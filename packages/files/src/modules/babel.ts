@@ -80,7 +80,8 @@ export const globPlugin = ({ template }: Babel): object => ({
   pre({ path: program, opts: { sourceFileName } }: File) {
     const imports: Node[] = [];
     const importOf = (specifier: string, { eager, import: name = '*' }: GlobOptions) => {
-      const [from, field] = [JSON.stringify(specifier), name === '*' ? '' : `[${JSON.stringify(name)}]`];
+      const from = JSON.stringify(specifier);
+      const field = name === '*' ? '' : `[${JSON.stringify(name)}]`;
       if (!eager) return `() => import(${from}).then((module) => module${field})`;
       const local = `__glob${imports.length}`;
       imports.push(template.statement.ast(`import * as ${local} from ${from};`));

@@ -20,7 +20,8 @@ export function replaceMissingGlobal(file: string, error: unknown): boolean {
   if (!GLOBALS_OF_TOOLS.includes(name) && (mayNeedDom(file, error) || !isOfBrowsers(name))) return false;
   const paths = framesOf(error).map(({ path }) => path);
   const index = paths.findIndex((path) => !isLibrary(path));
-  const [own, called] = [paths[index], paths[index - 1]];
+  const own = paths[index];
+  const called = paths[index - 1];
   if (!own || !(called ? replacePackageOf(called, error) : replaceGlobalIn(own, name))) return false;
   forgetCompiled(markForReload(own));
   return true;

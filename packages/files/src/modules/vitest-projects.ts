@@ -54,7 +54,9 @@ export async function projectsFor(
   path: string,
   read: (path: string) => Promise<ViteConfig>,
 ): Promise<readonly Project[]> {
-  const [config, folder, home] = [await read(path), dirname(path), packageFolderOf(dirname(file))];
+  const config = await read(path);
+  const folder = dirname(path);
+  const home = packageFolderOf(dirname(file));
   const listed = config.test?.projects ?? [];
   const projects = listed.length > 0 ? [] : [projectOf(folder, config)];
   for (const entry of listed.filter((each) => typeof each !== 'string')) {

@@ -61,7 +61,9 @@ function leniently(text: string): { readonly value?: unknown; readonly fault?: J
 
 /** The offset of the bracket that opens the deepest level. */
 function deepestIn(text: string): number {
-  let [depth, deepest, offset] = [0, 0, 0];
+  let depth = 0;
+  let deepest = 0;
+  let offset = 0;
   for (const scanner = createScanner(text); scanner.getPosition() < text.length; ) {
     scanner.scan();
     const first = text.charAt(scanner.getTokenOffset());

@@ -49,7 +49,8 @@ export class BarrierQueue {
 
   async #serve(prefix: string, waiting: Set<Reader>): Promise<void> {
     while (waiting.size > 0) {
-      const [readers, begunAt] = [[...waiting], this.#clock.now()];
+      const readers = [...waiting];
+      const begunAt = this.#clock.now();
       waiting.clear();
       const { limit } = readers.reduce((a, b) => (a.limit.deadline > b.limit.deadline ? a : b));
       const readAll = () => Promise.allSettled(readers.map(async ({ work }) => work()));

@@ -82,7 +82,8 @@ export class CommitMessageRelay {
   ): Promise<TransactionProgress> {
     const id = first.id as string;
     const isEnough = (progress: TransactionProgress) => progress.state !== 'open' || progress.votes >= votes;
-    let [seen, cause] = [first.progress, undefined as unknown];
+    let seen = first.progress;
+    let cause = undefined as unknown;
     let wake = () => {};
     const listener = (progress: TransactionProgress | undefined) => {
       if (progress && !(seen && isEnough(seen))) seen = progress;

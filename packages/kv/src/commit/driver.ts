@@ -74,7 +74,8 @@ export class TransactionDriver {
       success: transaction.success.filter((each) => shardOf(each) === shard),
       failure: transaction.failure.filter((each) => shardOf(each) === shard),
     }));
-    const [home, begin] = [shards[0] as number, { type: 'transaction', shards, parts }] as const;
+    const home = shards[0] as number;
+    const begin = { type: 'transaction', shards, parts } as const;
     const harmless = isReadCommand({ type: 'transact', ...transaction });
     const first = await (harmless ? this.#harmless(home, begin, limit) : this.#shards.execute(home, begin, options));
     if (options.session && !harmless) this.#kept.acknowledge(options.session);
@@ -140,7 +141,8 @@ export class TransactionDriver {
     const progress = await this.#courier.follow(first, limit, harmless);
     if (progress.state === 'forgotten') throw forgotten(harmless);
     const outcome = progress as Exclude<TransactionProgress, { state: 'open' | 'forgotten' }>;
-    const [home, timer] = [homeShardOf(first.id as string), outcome.timer];
+    const home = homeShardOf(first.id as string);
+    const timer = outcome.timer;
     const release = () => this.#courier.post(home, { type: 'timeout', timers: [[...timer]] });
     // Only a client with a session of its own can retry the request.
     if (harmless || !session) release();

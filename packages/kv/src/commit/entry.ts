@@ -184,7 +184,9 @@ export class ShardEntryApplier {
     event: { readonly type: string; readonly [field: string]: unknown },
     input?: object,
   ): void {
-    const [machine, index, before] = [MACHINES[role], this.#index, this.#record(role, id)];
+    const machine = MACHINES[role];
+    const index = this.#index;
+    const before = this.#record(role, id);
     const coordinator = addressOf('coordinator', homeShardOf(id));
     const { record, entered, sent } = stepChart({ role, machine, record: before, event, index, coordinator, input });
     const next = record && { role, id, since: before?.since ?? index, ...record };
@@ -202,7 +204,8 @@ export class ShardEntryApplier {
   }
 
   #end(id: string | null): readonly [ShardState, CommitStepResult] {
-    const [state, shard] = [this.#state, this.#shard];
+    const state = this.#state;
+    const shard = this.#shard;
     // Adding to the queue cannot unblock anything.
     if (state.queue !== this.#before.queue && state.queue.length <= this.#before.queue.length) {
       const woken = new Set(unblockedWaiters(this.#before));

@@ -68,9 +68,11 @@ export function watchRoutes({ maxWatches, heartbeatMs, signal, health, onError }
     };
     // Nobody would read, or cancel, the stream.
     if (incoming.method === 'HEAD') return new Response(null, { headers });
-    let [present, state] = [() => position, (): KvWatchState => 'current'];
+    let present = () => position;
+    let state = (): KvWatchState => 'current';
     let keyRevision: (() => number | undefined) | undefined;
-    const [end$, outcome$] = [new Subject<void>(), new Subject<void>()];
+    const end$ = new Subject<void>();
+    const outcome$ = new Subject<void>();
     const open: OpenWatch = { isStalled: () => state() === 'stalled', fail: (error) => end$.error(error) };
     const changes$ = node
       .watch(filter, position, (positionOf, stateOf = state, keyRevisionOf = undefined) => {

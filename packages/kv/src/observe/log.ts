@@ -70,7 +70,8 @@ export function createKvLog(options: KvLogOptions): KvLog {
 
   return (entry) => {
     if (KV_LOG_LEVELS.indexOf(entry.level) < KV_LOG_LEVELS.indexOf(level)) return;
-    const [key, now] = [`${entry.code} ${entry.shard}`, clock.now()];
+    const key = `${entry.code} ${entry.shard}`;
+    const now = clock.now();
     let window = windows.get(key);
     if (!window || window.until <= now) {
       window = { until: now + WINDOW_MS, written: 0, folded: 0, last: entry };

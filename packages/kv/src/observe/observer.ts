@@ -43,7 +43,8 @@ export class NodeObserver {
   }
 
   start(): void {
-    const [node, running] = [this.#node, this.#running];
+    const node = this.#node;
+    const running = this.#running;
     const instruments = this.#options.system?.instruments ?? {};
     instruments.writing = this.#disk.writing;
     instruments.spans = this.#tracer && new RaftSpans(this.#tracer, node.node);

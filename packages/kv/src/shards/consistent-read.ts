@@ -64,7 +64,8 @@ export async function isPrefixUnchanged(
   { groups, copies }: Pick<ConsistentReadDeps, 'groups' | 'copies'>,
   { shard, prefix, revision }: PeerRequestOf<'unchanged'>,
 ): Promise<boolean | null> {
-  const [replica, feed] = [groups.voting(shard), copies(shard)?.feed];
+  const replica = groups.voting(shard);
+  const feed = copies(shard)?.feed;
   if (!replica || !feed) return null;
   await replica.catchUp({ timeoutMs: VALIDATION_MS });
   // A locked key may belong to a transaction whose other parts the reader has seen.

@@ -227,7 +227,8 @@ export class ShardGroups<State, Command, Response> implements Shards<State, Comm
 
   /** The leader according to the local replica, unless gossip reports a later term. */
   leaderOf(shard: number): Pick<ShardRoute, 'leader' | 'term'> {
-    const [own, reported] = [this.local(shard)?.context, this.routing.latest(shard)];
+    const own = this.local(shard)?.context;
+    const reported = this.routing.latest(shard);
     if (own && own.currentTerm >= (reported?.term ?? 0))
       return { leader: own.leader && nodeOf(own.leader), term: own.currentTerm };
     return reported ?? { leader: null, term: 0 };

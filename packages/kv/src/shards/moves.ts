@@ -52,7 +52,8 @@ export async function moveShard(
   const placement = () => placements(groups)[shard] as ShardPlacement;
   const areNames = [from, to].every((node) => typeof node === 'string' && isName(node));
   if (!areNames || (await directory.execute({ type: 'move', shard, from, to }, { timeoutMs: left() })) === null) {
-    const [held, all] = [placement().nodes.join(', '), directory.state.table.nodes.join(', ')];
+    const held = placement().nodes.join(', ');
+    const all = directory.state.table.nodes.join(', ');
     throw moveInvalid(`shard ${shard} is on ${held}; move it from one of these to another of the members ${all}`);
   }
   await directory.catchUp({ timeoutMs: left() }).catch(() => Promise.reject(movePending(shard, timeoutMs)));

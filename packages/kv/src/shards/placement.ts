@@ -55,7 +55,8 @@ export function placeReplicas(
   for (const held of shards)
     while (held.length < Math.min(replicas, nodes.length)) held.push(loads.add(loads.least(withoutNodes(nodes, held))));
   for (;;) {
-    const [from, to] = [loads.most(nodes), loads.least(nodes)];
+    const from = loads.most(nodes);
+    const to = loads.least(nodes);
     if (loads.of(from) - loads.of(to) <= 1) return shards.map((held) => held.sort());
     // `from` has more shards than `to`, so one can move. Prefer the shard that has lost the fewest of its replicas.
     const kept = (held: string[]) => held.filter((node) => before[shards.indexOf(held)]?.includes(node)).length;

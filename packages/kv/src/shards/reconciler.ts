@@ -107,7 +107,9 @@ export class ShardReconciler<State> {
    */
   async #move(): Promise<void> {
     const { system, directory, routing } = this.#parts;
-    const [shard, replica, term] = [this.#shard, this.#replica, this.#term];
+    const shard = this.#shard;
+    const replica = this.#replica;
+    const term = this.#term;
     await directory.catchUp();
     const { nodes, leaving, epoch } = this.#placement as ShardPlacement;
     if (!leaving || this.#term !== term) return;

@@ -186,7 +186,10 @@ function testApi(shards: number): void {
     await server.start();
     onTestFinished(() => server.stop());
     const as = (name: string) => createKvClient({ endpoints: [server.url], token: token(name), ...patient });
-    const [shop, guest, rival, root] = [as('shop'), as('guest'), as('rival'), as('root')];
+    const shop = as('shop');
+    const guest = as('guest');
+    const rival = as('rival');
+    const root = as('root');
     const { id } = await shop.grantLease(600_000);
     await shop.transact({
       compare: [{ key: 'config/a', exists: false }],

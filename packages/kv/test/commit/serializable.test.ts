@@ -86,14 +86,17 @@ class Load {
   }
 
   #draw(value: string): Input {
-    const [world, keys] = [this.#world, this.#keys];
-    const [chance, nothing] = [world.random(), { reads: [], expected: {}, writes: {} }];
+    const world = this.#world;
+    const keys = this.#keys;
+    const chance = world.random();
+    const nothing = { reads: [], expected: {}, writes: {} };
     if (chance < 0.2) return { ...nothing, by: 'single', reads: [world.pick(keys)] };
     if (chance < 0.35) return { ...nothing, by: 'single', writes: { [world.pick(keys.slice(2))]: value } };
     if (chance < 0.5) return { ...nothing, by: chance < 0.45 ? 'list' : 'backup', reads: keys.slice(0, 2) };
     if (chance < 0.6) return { ...nothing, by: 'transaction', reads: keys };
     const [first, second] = keys as [string, string];
-    const [compared, other] = [world.pick(keys), world.pick(keys.slice(2))];
+    const compared = world.pick(keys);
+    const other = world.pick(keys.slice(2));
     const expected = chance < 0.8 ? { [compared]: this.#seen[compared] ?? null } : {};
     return {
       by: 'transaction',

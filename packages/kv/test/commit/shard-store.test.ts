@@ -188,7 +188,8 @@ describe('the locks of a prepared transaction', () => {
 it.each(few([1, 2, 3, 4, 5, 6, 7, 8], 2))(
   'loss, duplicates, timeouts and snapshots leave no partial transaction and no record, seed %i',
   (seed) => {
-    const [logs, random] = [new Logs(), createSeededRandom(seed)];
+    const logs = new Logs();
+    const random = createSeededRandom(seed);
     const below = (count: number) => Math.floor(random() * count);
     const begun: CommitStepResult[] = [];
     for (let step = 0; step < 1_000; step++) {

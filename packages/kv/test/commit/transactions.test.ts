@@ -10,7 +10,8 @@ const get = (key: string) => ({ type: 'get', key }) as const;
 /** A store with a key on each of two shards, and a transaction that writes both. */
 async function prepared(options: Parameters<typeof ShardedTestCluster.create>[0] = {}) {
   const world = await ShardedTestCluster.create({ shards: 2, ...options });
-  const [[a], [b]] = [world.keysOf(0), world.keysOf(1)];
+  const [a] = world.keysOf(0);
+  const [b] = world.keysOf(1);
   const values = (name: string) =>
     world.settle(
       Promise.all([a, b].map(async (key) => (await world.node(name).get(key, { timeoutMs: 20_000 }))?.value)),

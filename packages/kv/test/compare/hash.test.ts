@@ -24,7 +24,8 @@ const shardWith = (context: unknown, lastCommit = 3) =>
 
 describe('the hash of a state', () => {
   it('does not depend on the order of keys or fields, or on a snapshot', () => {
-    const [one, other] = [storeOf({ a, b }), storeOf({ b, a })];
+    const one = storeOf({ a, b });
+    const other = storeOf({ b, a });
     expect([...itemsOfStore(one)]).not.toEqual([...itemsOfStore(other)]);
     const states = [one, other, snapshots.restore(snapshots.save(other))];
     expect(new Set(states.map((state) => hashOf(itemsOfStore(state)))).size).toBe(1);

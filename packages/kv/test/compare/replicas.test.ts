@@ -63,7 +63,8 @@ describe('the comparison of replicas', () => {
 
   it('compares every shard under writes and transactions, and names the shard that differs', async () => {
     const world = await ShardedTestCluster.create({ shards: 2, nodes: 4, ...ON_REQUEST, raft: { snapshotBytes: 1e9 } });
-    const [[a, other], [b]] = [world.keysOf(0, 2), world.keysOf(1)];
+    const [a, other] = world.keysOf(0, 2);
+    const [b] = world.keysOf(1);
     const { nodes, outsider } = world.around(0);
     const faulty = nodes[0] as string;
     const node = world.node(outsider);
@@ -137,7 +138,8 @@ describe('the comparison of replicas', () => {
   });
 
   it('is started over HTTP only by an admin', async () => {
-    const [admin, reader] = ['the-token-of-the-admin', 'the-token-of-the-reader'];
+    const admin = 'the-token-of-the-admin';
+    const reader = 'the-token-of-the-reader';
     const users = { admin: { tokens: [admin], admin: [''] }, reader: { tokens: [reader] } };
     const { ask } = await observedCluster({ users }, { node: ON_REQUEST });
     const post = async (token: string) => {

@@ -14,7 +14,8 @@ const LOST = { level: 'warning', code: 'LEADER_LOST', text: 'n2 no longer leads.
 
 describe('the log', () => {
   it('writes a line of JSON for each entry, and text at a terminal', () => {
-    const [piped, terminal] = [logging(), logging({ isTTY: true })];
+    const piped = logging();
+    const terminal = logging({ isTTY: true });
     for (const { log } of [piped, terminal]) log({ ...LOST, count: 10 });
     expect([...piped.lines, ...terminal.lines]).toEqual([
       '{"time":"1970-01-01T00:00:00.000Z","level":"warning","node":"n1","code":"LEADER_LOST","shard":3,"message":"n2 no longer leads.","count":10}\n',

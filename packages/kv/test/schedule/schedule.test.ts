@@ -43,7 +43,8 @@ describe('Raft under dropped, delayed, duplicated and reordered messages, partit
 });
 
 it.each(few([1, 7, 42, 137]))('seed %i gives the same trace twice, to the byte', async (seed) => {
-  const [first, second] = [await runSchedule({ seed, keepTrace: true }), await runSchedule({ seed, keepTrace: true })];
+  const first = await runSchedule({ seed, keepTrace: true });
+  const second = await runSchedule({ seed, keepTrace: true });
   expect(first.trace.length).toBeGreaterThan(1_000);
   expect(first.trace.join('\n') === second.trace.join('\n')).toBe(true);
 });

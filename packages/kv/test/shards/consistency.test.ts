@@ -94,7 +94,8 @@ it('the outcomes of transactions do not fill the quota, and are released when th
   const node = await store.start('n1');
   await store.calm();
   const raft = await spawn.mock.results[spawn.mock.calls.findIndex(([name]) => name === 'raft.0')]?.value;
-  const [[counter], [document]] = [store.keysOf(0), store.keysOf(1)];
+  const [counter] = store.keysOf(0);
+  const [document] = store.keysOf(1);
   await store.settle(node.put(document, 'x'.repeat(10_000)));
   const clientId = await store.settle(node.openSession());
   const success = [

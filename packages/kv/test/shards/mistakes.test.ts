@@ -4,7 +4,8 @@ import { ShardedTestCluster } from '@synod/test-support/kv/sharded-cluster';
 import { expect, it } from 'vitest';
 
 const LONG = { timeoutMs: 30_000 };
-const [FOUNDERS, LATER] = [['n1'], ['n2', 'n3', 'n4']];
+const FOUNDERS = ['n1'];
+const LATER = ['n2', 'n3', 'n4'];
 
 it('a store that its wiped founder has founded again stops serving, and gets no requests of the other nodes', async () => {
   const world = await ShardedTestCluster.create({ nodes: 1, shards: 2, replicas: 1 });

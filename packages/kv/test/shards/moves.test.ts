@@ -181,7 +181,8 @@ describe('members', () => {
 it('the idle groups of a node send their heartbeats at the same moments', async () => {
   const world = await ShardedTestCluster.create({ shards: 8 });
   await world.clock.advance(200);
-  const [moments, groups] = [new Set<number>(), new Set<string>()];
+  const moments = new Set<number>();
+  const groups = new Set<string>();
   world.loses = ({ from, message }) => {
     if (message.type !== 'AppendEntries') return false;
     moments.add(world.clock.now());

@@ -38,7 +38,8 @@ export class PendingTasks<T> {
   /** Reads tasks from the job until `window` are pending. Returns those that must be published to the stream. */
   unqueued(window: number, isStreamEmpty: boolean): readonly Pick<Entry<T>, 'payload' | 'isQueued'>[] {
     for (; !this.#next.done && this.#open.size < window; this.#next = this.#tasks.next()) {
-      const [number, task] = [this.#numbered++, this.#next.value];
+      const number = this.#numbered++;
+      const task = this.#next.value;
       this.#open.set(number, { task, payload: packValue({ number, task }), isQueued: false, attempts: new Map() });
     }
     if (isStreamEmpty) for (const entry of this.#open.values()) entry.isQueued = false;

@@ -59,7 +59,8 @@ export class NatsSocket implements Socket {
     // Small parts let the receiver see progress on a slow link.
     const size = Math.min(this.#host.partBytes(), PIECE_BYTES);
     for (let at = 0; at < frame.length; at += size) {
-      const [bytes, isLast] = [frame.subarray(at, at + size), at + size >= frame.length];
+      const bytes = frame.subarray(at, at + size);
+      const isLast = at + size >= frame.length;
       this.#host.post({ kind: 'part', to, link, sequence: this.#sent++, bytes, isLast });
     }
   }

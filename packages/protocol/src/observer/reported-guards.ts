@@ -13,7 +13,8 @@ export class ReportedGuards {
 
   microstep(microstep: XStateInspectionEvent & { type: '@xstate.microstep' }): readonly GuardOutcome[] {
     const { actorRef, event, snapshot } = microstep;
-    const [before, after] = [actorRef.getSnapshot(), snapshot] as unknown as readonly AnyMachineSnapshot[];
+    const before = actorRef.getSnapshot() as unknown as AnyMachineSnapshot;
+    const after = snapshot as unknown as AnyMachineSnapshot;
     if (!this.#anew || !before || !after) return [];
     return this.#anew.microstep(before, { event, snapshot: after, transitions: transitionsOf(microstep) });
   }

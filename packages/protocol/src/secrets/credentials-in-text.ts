@@ -52,7 +52,8 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
 function redact(text: string, level: number, scan: Scan): string {
   if (text.length < 5 || !MAY_HOLD_CREDENTIAL.test(text)) return text;
   if (level > MAX_ENCODINGS) return SECRET_PLACEHOLDER;
-  let [shown, at] = ['', 0];
+  let shown = '';
+  let at = 0;
   for (let start = matchAt(JSON_START, text, 0); start; start = matchAt(JSON_START, text, at)) {
     const json = redactJson(text, start.index, level, scan);
     shown += redactPlainText(text.slice(at, start.index), level, scan) + json.shown;
@@ -92,7 +93,9 @@ const isFormCredential = (name: string, value: unknown, scan: Scan): boolean =>
     .some((part) => scan.names?.(part) || isCredentialField({}, part, value));
 
 function redactForm(text: string, scan: Scan): string {
-  let [shown, copied, at] = ['', 0, 0];
+  let shown = '';
+  let copied = 0;
+  let at = 0;
   for (let field = matchAt(FORM_NAME, text, 0); field; field = matchAt(FORM_NAME, text, at)) {
     const [head, name = ''] = field;
     at = field.index + head.length;
@@ -135,7 +138,8 @@ function redactJson(
 ): { readonly shown: string; readonly end: number } {
   const around: Container[] = [];
   const shown: string[] = [];
-  let [current, end] = [container(false), start];
+  let current = container(false);
+  let end = start;
   let previous = '';
   const hides = (value: unknown) =>
     current.isCredential || scan.names?.(current.key) || isCredentialField(current.labels, current.key, value);

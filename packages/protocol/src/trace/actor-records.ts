@@ -77,7 +77,8 @@ export function stepRecord(
   transitions: readonly TransitionRef[],
   guards: readonly GuardOutcome[] = [],
 ): Event<'transition'> {
-  const [old, now] = [before.context as Record<string, unknown>, after.context as Record<string, unknown>];
+  const old = before.context as Record<string, unknown>;
+  const now = after.context as Record<string, unknown>;
   const changed: Record<string, unknown> = {};
   for (const field in now) if (!Object.is(old[field], now[field])) changed[field] = now[field];
   const record = { type: 'transition', actor, event, state: after.value, transitions, changed } as const;

@@ -133,7 +133,8 @@ class Schedule {
     const fault = checked(plannedFault(kind, factsIn(facts), node)) ?? checked({ kind, nodes: [node] });
     if (!fault) return undefined;
     const id = String(this.#planned.length);
-    const [begun, ended] = [new Set([node]), new Set<string>()];
+    const begun = new Set([node]);
+    const ended = new Set<string>();
     const planned = { id, text, kind, until: at + Number(forMs), fault, begun, ended };
     this.#planned.push(planned);
     return eventFor(planned, 'begin');

@@ -109,7 +109,8 @@ export class LiteralWriter {
   }
 
   #part(label: string, value: unknown, key: string, at: LiteralPosition): string {
-    const [indent, place] = [at.indent + 2, at.place === '' ? key : `${at.place}.${key}`];
+    const indent = at.indent + 2;
+    const place = at.place === '' ? key : `${at.place}.${key}`;
     return label + this.of(value, { indent, before: indent + label.length, place });
   }
 }

@@ -148,14 +148,16 @@ export class Sequence<T> implements Iterable<T> {
     let index = Math.max(a.start, b.start);
     if (a === b || index >= end) return end;
     if (!(#root in a && #root in b)) return sharedAcrossCopies(a, b, index, end);
-    let [one, other]: [Node, Node] = [a.#root, b.#root];
+    let one: Node = a.#root;
+    let other: Node = b.#root;
     const top = Math.min(a.#shift, b.#shift);
     for (let s = a.#shift; s > top; s -= BITS) one = one[0] as Node;
     for (let s = b.#shift; s > top; s -= BITS) other = other[0] as Node;
     // Each round descends to a leaf, skipping shared subtrees. Repeat, because after a drop, different nodes can hold
     // equal items.
     while (index < end) {
-      let [left, right] = [one, other];
+      let left = one;
+      let right = other;
       for (let shift = top; ; shift -= BITS) {
         const first = slotOf(index, shift);
         const stop = Math.min(left.length, right.length);

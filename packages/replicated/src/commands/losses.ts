@@ -29,7 +29,8 @@ export function lossIn(saved: unknown, restored: unknown, copies = new Map<objec
 }
 
 function lossInEntries(saved: object, restored: object, copies: Map<object, unknown>): string | undefined {
-  const [before, after] = [entriesOf(saved), entriesOf(restored)];
+  const before = entriesOf(saved);
+  const after = entriesOf(restored);
   if (before.length !== after.length) return OTHER_KEYS;
   for (const [at, [key, item]] of before.entries()) {
     const [newKey, newItem] = after[at] as Entry;

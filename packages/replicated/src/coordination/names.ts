@@ -137,7 +137,8 @@ type SavedPart = v.InferOutput<typeof savedPart>;
 const PART = 256;
 
 function* save({ count, held, runs }: LeaseTable): Generator<SavedPart> {
-  const [holdings, last] = [[...held], [...runs]];
+  const holdings = [...held];
+  const last = [...runs];
   for (let at = 0; at === 0 || at < Math.max(holdings.length, last.length); at += PART)
     yield { count, held: holdings.slice(at, at + PART), runs: last.slice(at, at + PART) };
 }

@@ -106,7 +106,8 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   });
   // Another `singleton` call on this node may be the one that runs the actor.
   following.add(local$.pipe(filter((local) => local.includes(name))).subscribe(begin));
-  let [startedAt, pauseMs] = [0, 0];
+  let startedAt = 0;
+  let pauseMs = 0;
   const job = (leadership: Leadership) => {
     startedAt = clock.now();
     return runActor(parts, definition, leadership, hasBegun);
@@ -193,7 +194,8 @@ async function ask<TReply extends Message>(
 ): Promise<TReply> {
   const deadline = clock.now() + timeoutMs;
   for (;;) {
-    const [to, delivery] = [present(), new RequestDelivery()];
+    const to = present();
+    const delivery = new RequestDelivery();
     const options: TrackedAskOptions = { timeoutMs: deadline - clock.now(), delivery };
     const moves = address$.subscribe(() => present() !== to && delivery.withdraw());
     try {

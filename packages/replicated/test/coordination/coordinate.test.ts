@@ -67,7 +67,9 @@ describe('arguments', () => {
   it('of the wrong kind are refused at once', async () => {
     const { a } = await cluster();
     const { system, elect, lock, singleton } = a;
-    const [job, machine, controller] = [() => {}, createMachine({}), new AbortController()];
+    const job = () => {};
+    const machine = createMachine({});
+    const controller = new AbortController();
     const valid = { system, peers: [], name: 'other' };
     const calls: [cause: string, call: (...given: never[]) => Promise<unknown>, ...given: unknown[]][] = [
       ['system', coordinate],
@@ -116,7 +118,8 @@ describe('arguments', () => {
   });
 
   it.each(['', ' '])('may be the blank text %j, with a warning', async (text) => {
-    const [blank, warned] = [text as never, [] as unknown[]];
+    const blank = text as never;
+    const warned = [] as unknown[];
     const { a, b, clock, settle } = await cluster(({ text }) =>
       warned.push(...(text.match(/\w+(?= of \w+ is blank)/) ?? [])),
     );
@@ -308,7 +311,8 @@ describe('work whose database is away', () => {
 
   it('a singleton that has ended is not started again by a node that was pausing', async () => {
     const { clock, settle, a, b } = await cluster();
-    const [broken, sound] = [reader(), reader()];
+    const broken = reader();
+    const sound = reader();
     broken.database.isUp = false;
     await settle(a.singleton('r', broken.machine, PARKS));
     await clock.advance(17_000);
@@ -332,7 +336,8 @@ describe('work whose database is away', () => {
 
   it('a singleton whose failure stops its system moves to another node', async () => {
     const { clock, settle, a, b } = await cluster();
-    const [broken, sound] = [reader(), reader()];
+    const broken = reader();
+    const sound = reader();
     await settle(a.singleton('r', broken.machine, { supervision: QUICKLY }));
     await settle(b.singleton('r', sound.machine));
     broken.database.isUp = false;

@@ -14,7 +14,8 @@ function job<T = string>() {
 describe('an election', () => {
   it('shares one listener among all calls that wait for the same signal, so Node warns of no leak', async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const names = Array.from({ length: 24 }, (_, index) => `job-${index}`);
     for (const name of names) void a.elect(name, job().run);
     await world.clock.advance(100);
@@ -42,7 +43,8 @@ describe('an election', () => {
 
   it("skips the job for a node's first call soon after a run elsewhere, and runs it for later calls", async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     expect(
       await soon(
         world,
@@ -106,7 +108,8 @@ describe('an election', () => {
 
   it('gives the error of a job to its caller, and does not run it again on the other nodes', async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const { run, runs } = job();
     const calls = Promise.allSettled([a.elect('nightly', run), b.elect('nightly', run)]);
     await world.clock.advance(100);
@@ -118,7 +121,8 @@ describe('an election', () => {
 
   it("is aborted by its caller's signal", async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const { run, runs } = job();
     const controllers = [new AbortController(), new AbortController()];
     const calls = [a, b].map((node, at) =>
@@ -138,7 +142,8 @@ describe('an election', () => {
 
   it('passes to another node at once when its node stops', async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const { run, runs } = job();
     const calls = [a.elect('leader', run), b.elect('leader', run)];
     await world.clock.advance(100);
@@ -181,7 +186,9 @@ describe('a job whose node stops', () => {
 
   it('is logged as done although its caller has aborted it too', async () => {
     const world = new LeaseTestCluster();
-    const [{ coordinator }, { run, runs }, caller] = [world.node('a'), job(), new AbortController()];
+    const { coordinator } = world.node('a');
+    const { run, runs } = job();
+    const caller = new AbortController();
     void coordinator.elect('x', run, { signal: caller.signal });
     await world.clock.advance(100);
     caller.abort();
@@ -195,7 +202,8 @@ describe('a job whose node stops', () => {
 describe('a job that outlasts its lease', () => {
   async function runOnThree(options: { once: boolean }, after: (signal: AbortSignal) => void) {
     const world = new LeaseTestCluster();
-    const [ran, results]: [string[], unknown[]] = [[], []];
+    const ran: string[] = [];
+    const results: unknown[] = [];
     for (const name of ['a', 'b', 'c']) {
       const { coordinator, block } = world.node(name);
       const run = async ({ signal }: Leadership) => {
@@ -259,7 +267,8 @@ describe('a job that outlasts its lease', () => {
     { fault: 'pause', options: {} },
   ])('leads again after each $fault, with $options', async ({ fault, options }) => {
     const world = new LeaseTestCluster();
-    let [cutUntil, runs] = [0, 0];
+    let cutUntil = 0;
+    let runs = 0;
     const { coordinator, block } = world.node('a', { delay: () => (world.clock.now() < cutUntil ? undefined : 1) });
     const lead = ({ signal }: Leadership) => {
       runs++;

@@ -24,7 +24,8 @@ describe('a lock', () => {
 
   it('passes to another node as soon as it is released, and is kept as long as it is held', async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const first = a.lock('x');
     await world.clock.advance(10);
     const held = await first;
@@ -66,7 +67,8 @@ describe('a lock', () => {
 
   it('names the holder on a timeout, and leaves nothing behind', async () => {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const first = a.lock('x');
     const second = b.lock('x', { timeoutMs: 500 });
     const third = b.lock('x', { timeoutMs: 600 });

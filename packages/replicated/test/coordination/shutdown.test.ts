@@ -4,7 +4,8 @@ import { LEASE_MS, LeaseTestCluster } from './world.ts';
 describe('a node that stops', () => {
   async function stopHolder() {
     const world = new LeaseTestCluster();
-    const [a, b] = [world.node('a').coordinator, world.node('b').coordinator];
+    const a = world.node('a').coordinator;
+    const b = world.node('b').coordinator;
     const events: string[] = [];
     const lock = a.lock('x');
     void b.lock('x').then(() => events.push('b holds'));

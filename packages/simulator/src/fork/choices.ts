@@ -55,7 +55,8 @@ export function performChoice(
   choice: string,
 ): boolean {
   const colon = choice.indexOf(':');
-  const [kind, which] = [choice.slice(0, colon), choice.slice(colon + 1)];
+  const kind = choice.slice(0, colon);
+  const which = choice.slice(colon + 1);
   if (kind === 'crash' || kind === 'restart') {
     const node = cluster.movable.find(({ name }) => name === which);
     if (!node || (kind === 'crash' ? !node.up : !node.mayRestart)) return false;

@@ -57,7 +57,8 @@ export function withPatchedGlobals<T>(work: () => T): T {
 
 /** Suspends the current step's virtual time and random numbers while `work` runs. */
 export function withRealEnvironment<T>(work: () => T): T {
-  const [{ step }, held] = [ambientState, holders];
+  const { step } = ambientState;
+  const held = holders;
   ambientState.step = undefined;
   try {
     return work();

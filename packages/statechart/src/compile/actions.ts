@@ -69,7 +69,8 @@ export class ActionCompiler {
   }
 
   #action(source: ActionSource, code: ChartFunction | undefined, place: string): CompiledAction {
-    const [id, actors] = [this.#machineId, this.#actors];
+    const id = this.#machineId;
+    const actors = this.#actors;
     if (!code || !('resolve' in code)) {
       const type =
         typeof source === 'string'

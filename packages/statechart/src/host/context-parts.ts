@@ -53,7 +53,8 @@ export function missingParts(
   found: (path: readonly string[], old: unknown) => void,
   path: readonly string[] = [],
 ): unknown {
-  const [parts, others] = [partsOf(before), partsOf(after)];
+  const parts = partsOf(before);
+  const others = partsOf(after);
   if (before === undefined) return undefined;
   if (!parts || !others || isList(before) !== isList(after)) {
     const isLost = after === undefined || !!parts?.length || (isLink(before) && !isLink(after));
@@ -89,7 +90,8 @@ const holds = (whole: unknown, some: unknown): boolean =>
 
 /** Puts dropped parts back into a copy of `value`, wherever that replaces no data. Lists are not merged. */
 export function withDropped(value: unknown, dropped: unknown): unknown {
-  const [own, parts] = [partsOf(value), partsOf(dropped)];
+  const own = partsOf(value);
+  const parts = partsOf(dropped);
   if (holds(dropped, value) || (value === null && parts)) return dropped;
   if (!own || !parts || isList(value) || isPlainObject(value) !== isPlainObject(dropped) || isList(dropped))
     return value;
@@ -101,7 +103,8 @@ export function withDropped(value: unknown, dropped: unknown): unknown {
 
 /** Gives a copy of `value` the fields that only `full` has. Returns `value` itself if there are none. */
 export function withDefaults(value: unknown, full: unknown): unknown {
-  const [own, parts] = [new Map(partsOf(value)), partsOf(full)];
+  const own = new Map(partsOf(value));
+  const parts = partsOf(full);
   if (value === undefined) return full;
   const changed = (parts ?? []).flatMap(([key, part]): Part[] => {
     const filled =

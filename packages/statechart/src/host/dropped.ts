@@ -106,7 +106,8 @@ export class ContextConverter {
   /** Returns what is lost without a declaration. */
   #compare(before: unknown, after: unknown, drops: readonly string[], place: Omit<ContextPath, 'path'>): unknown {
     for (const path of drops) {
-      const [old, still]: [unknown[], unknown[]] = [[], []];
+      const old: unknown[] = [];
+      const still: unknown[] = [];
       without(before, [path], old);
       without(after, [path], still);
       if (!path.endsWith('*') && still.some(Boolean) && isSame(old, still))

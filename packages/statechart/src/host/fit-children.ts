@@ -122,7 +122,9 @@ function moved(
 ) {
   const index = stateIndexOf(machine);
   const migrations: Migration[] = [];
-  let [id, src, isNamed] = [storedId, storedSrc, false];
+  let id = storedId;
+  let src = storedSrc;
+  let isNamed = false;
   const withState = (move: (stateId: string) => string) =>
     isInvoked ? id.replace(DEFAULT_ID, (_, position: string, stateId: string) => position + move(stateId)) : id;
   for (const migration of all) {

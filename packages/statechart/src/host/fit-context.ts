@@ -50,7 +50,8 @@ type SchemaFit = { readonly added?: readonly string[]; readonly doubt?: string }
  */
 export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): SchemaFit {
   const { machine, context } = snapshot;
-  const [schema, name] = [Object(machine.schemas).context?.['~standard'], `schemas.context of "${machine.id}"`];
+  const schema = Object(machine.schemas).context?.['~standard'];
+  const name = `schemas.context of "${machine.id}"`;
   if (!schema) return {};
   const result = resultOf(() => schema.validate(context));
   if (!result) return { doubt: `${name} throws or returns a promise, so it checks nothing; use a synchronous schema` };

@@ -6,7 +6,8 @@ type Numbers = ReadonlyMap<string, number>;
 
 /** The numbers and dates at any depth of a context, by path. */
 export function numbersIn(context: object): Numbers {
-  const [numbers, seen] = [new Map<string, number>(), new Set<unknown>()];
+  const numbers = new Map<string, number>();
+  const seen = new Set<unknown>();
   const visit = (owner: object, prefix: string): void => {
     if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
     seen.add(owner);
@@ -29,7 +30,8 @@ export const describeNaN = (path: string): string =>
  */
 export function addedNaN(before: Numbers, after: Numbers): string | undefined {
   const notNumbersOf = (numbers: Numbers) => [...numbers.keys()].filter((path) => Number.isNaN(numbers.get(path)));
-  const [old, all] = [notNumbersOf(before), notNumbersOf(after)];
+  const old = notNumbersOf(before);
+  const all = notNumbersOf(after);
   if (all.length <= old.length) return undefined;
   const added = all.filter((path) => !old.includes(path));
   // A number in place of a list's item is no fault of the migration. `checkUpgrade` generates such items.

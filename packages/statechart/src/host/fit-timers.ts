@@ -60,7 +60,8 @@ export function migrateTimers(
       const type = found.delay.eventType;
       present.push(found.delay);
       // A new name does not move a deadline. Only an entry such as `{ end: 'end' }` does.
-      const [isDeadline, isRenamed] = [hasDeadline(fitting, found.delay), found.oldKey !== undefined];
+      const isDeadline = hasDeadline(fitting, found.delay);
+      const isRenamed = found.oldKey !== undefined;
       const isChanged = found.isRenewed || (isRenamed && !(isDeadline && timer.isDeadline));
       kept.push({
         timer: { ...timer, id: type, event: { type } },

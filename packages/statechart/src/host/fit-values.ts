@@ -71,14 +71,16 @@ export function fitInput(
   contextAfter: (migrations: readonly Migration[]) => unknown,
 ): boolean {
   const { context, children, status, machine } = self._snapshot as AnyMachineSnapshot;
-  const [child, input] = [children[id]?.getSnapshot(), invoke?.definition.input];
+  const child = children[id]?.getSnapshot();
+  const input = invoke?.definition.input;
   if (status !== 'active' || child?.status !== 'active' || typeof input !== 'function') return true;
   const field = 'input' in child ? 'input' : 'context';
   if (migrations.every((each, at) => !convertsContext(each) || own[at]?.[field])) return true;
   // The child matches the context that has had only the migrations which convert the child too.
   const before = unlessThrown(() => contextAfter(migrations.map((each, at) => (own[at]?.[field] ? each : {}))));
   const drops = migrations.flatMap((each) => each.drops ?? []);
-  let [readsEvent, isJudged] = [false, false];
+  let readsEvent = false;
+  let isJudged = false;
   // The function may assert the type of its event, or branch on it.
   for (const type of ['xstate.init', ...machine.events]) {
     const event = anyEvent(type, () => {

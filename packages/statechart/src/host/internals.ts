@@ -4,7 +4,8 @@ import type { AnyActorLogic, AnyActorRef, AnyActorScope, AnyMachineSnapshot, Eve
 // change.
 
 /** Values of `_processingStatus`. */
-export const [RUNNING, STOPPED] = [1, 2];
+export const RUNNING = 1;
+export const STOPPED = 2;
 const NOT_STARTED = 0;
 
 export interface SystemInternals {

@@ -118,7 +118,8 @@ export class RestoredTimers {
 
   /** Starts the timer of a delay that an active state has gained. Returns false if its deadline has already fired. */
   add(source: InternalActor, delay: DelayedTransition): boolean {
-    const [id, order] = [delay.eventType, Number.MAX_SAFE_INTEGER];
+    const id = delay.eventType;
+    const order = Number.MAX_SAFE_INTEGER;
     const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule) ?? { delayMs: 0, dueAt: this.#now };
     const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
     const hasFired = this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix));

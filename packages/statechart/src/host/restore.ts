@@ -143,7 +143,8 @@ class Restoration implements RestoreResult {
     host: ActorHost,
     dropped: readonly DroppedFields[],
   ) {
-    const [from, to] = [record.machineVersion ?? 1, versions.version ?? 1];
+    const from = record.machineVersion ?? 1;
+    const to = versions.version ?? 1;
     if (record.version !== RECORD_VERSION)
       throw new Error(`its format has version ${record.version}, and this release reads version ${RECORD_VERSION}`);
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
@@ -209,7 +210,8 @@ class Restoration implements RestoreResult {
     const snapshot = this.#decoder.value({ ...stored, children: {} }, path, traits) as SnapshotRecord;
     const children = traitsByKey(parts?.get('children'));
     for (const [key, { snapshot: own, ...names }] of Object.entries(stored.children)) {
-      const [id, inner] = [unescapeText(key), traitsByKey(children?.get(key))?.get('snapshot')];
+      const id = unescapeText(key);
+      const inner = traitsByKey(children?.get(key))?.get('snapshot');
       const child = this.#decoder.value(names, path) as ChildRecord;
       snapshot.children[id] = { ...child, snapshot: this.#decode(own, [...path, id], inner) };
     }
@@ -267,10 +269,8 @@ class Restoration implements RestoreResult {
     if (status === 'error' && stored.status !== 'error') throw error;
     this.#actors.set(keyOf(plan.path), { actor, plan });
     for (const [{ id: key }, inner] of plan.children) {
-      const [child, { snapshot, id, unlisted, owner }] = [
-        children[key] as InternalActor,
-        stored.children[key] as ChildRecord,
-      ];
+      const child = children[key] as InternalActor;
+      const { snapshot, id, unlisted, owner } = stored.children[key] as ChildRecord;
       this.#collect(child, inner, snapshot);
       if (owner || this.contexts?.owners.has(inner.owner)) child.options.owner = inner.owner;
       if (id !== undefined) child.id = child._actorScope.id = id;

@@ -165,7 +165,8 @@ class Saving {
   #snapshot(actor: InternalActor, prefix: string): SnapshotRecord {
     const snapshot = this.#tree.snapshotOf(actor);
     if (isMachineSnapshot(snapshot)) return this.#machine(snapshot, this.#places.get(actor) as SaveLocation, prefix);
-    const [persisted, place] = [actor.logic.getPersistedSnapshot(snapshot), prefix.slice(0, -1)];
+    const persisted = actor.logic.getPersistedSnapshot(snapshot);
+    const place = prefix.slice(0, -1);
     if (snapshot.status === 'active') return this.#encoder.value(persisted, place) as SnapshotRecord;
     // The parent has already consumed the result, so drop it if it cannot be stored (an SDK's object, for example).
     return (this.#encoder.ifStorable(persisted, 0, place) ?? { status: snapshot.status }) as SnapshotRecord;

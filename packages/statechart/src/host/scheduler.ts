@@ -110,14 +110,17 @@ export class UndoableScheduler {
 
   /** With `catchUp`, returns the first run after the schedule's position. Otherwise logs if `next` skips that run. */
   #nextRun(machine: AnyStateMachine, until: DueAt<unknown>, args: unknown, next: Timing): Timing {
-    const [{ self }, { schedule }, doubt] = [args as { self: InternalActor }, next, until.doubtOf?.(args)];
+    const { self } = args as { self: InternalActor };
+    const { schedule } = next;
+    const doubt = until.doubtOf?.(args);
     if (doubt) this.#host.warn?.('SCHEDULE_AMBIGUOUS', doubt, { once: true });
     if (schedule === undefined) return next;
     // XState cancels the timers of the states that it leaves after it has computed the new delays.
     const running = this.#timersOf(self, schedule).map((timer) => this.#positionOf(timer));
     const position = Math.max(this.positions?.of(self)?.get(schedule) ?? -Infinity, ...running);
     if (position === -Infinity) return next;
-    const [dueAt, now] = [until(args, position), next.dueAt - next.delayMs];
+    const dueAt = until(args, position);
+    const now = next.dueAt - next.delayMs;
     if (until.catchUp) return { ...next, delayMs: Math.max(0, dueAt - now), dueAt };
     const text = `${delayLabelOf(machine, schedule)} skips a time that has passed during downtime or in another state; to make up for such times, give its cron catchUp: true.`;
     if (dueAt <= now) this.#host.warn?.('SCHEDULE_SKIPPED', text);
@@ -188,7 +191,8 @@ export class UndoableScheduler {
     this.#remove(armed);
     this.#replace(timer.source, timer.id);
     if (!timer.isDeadline) return true;
-    const [{ fired }, { time, dueAt }] = [this, timer];
+    const { fired } = this;
+    const { time, dueAt } = timer;
     this.advance(timer, dueAt);
     this.fired =
       time === undefined

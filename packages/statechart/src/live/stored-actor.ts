@@ -83,7 +83,8 @@ export class ActorStore {
     const timers: StoredTimer[] = [];
     for (const [scheduled, dueAt] of this.#timers()) {
       const { event, delay: delayMs, id } = scheduled;
-      const [source, target] = [paths.get(scheduled.source), paths.get(scheduled.target)];
+      const source = paths.get(scheduled.source);
+      const target = paths.get(scheduled.target);
       // Drop the timers of actors that have ended.
       if (source && target) timers.push({ source, target, id, event, delayMs, dueAt });
     }

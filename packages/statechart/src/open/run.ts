@@ -206,7 +206,8 @@ export class StepExecution implements ActionHost {
 
   #initialise(ref: PureActorRef): void {
     const { logic, options } = ref;
-    const [actor, scope] = [this.draft.get(ref), this.#shared.scopeOf(ref)];
+    const actor = this.draft.get(ref);
+    const scope = this.#shared.scopeOf(ref);
     assert(actor, 'an actor is adopted before it has a state');
     let snapshot: State;
     if (actor.kind === 'machine') {

@@ -22,7 +22,8 @@ export class Lockstep {
   }
 
   initial(input?: unknown): Both | undefined {
-    const [taken, takenToo]: [string[], string[]] = [[], []];
+    const taken: string[] = [];
+    const takenToo: string[] = [];
     const interpreted = attempt(() => this.#interpreted.initial(input, note(taken)));
     const compiled = attempt(() => this.#compiled.initial(input, note(takenToo)));
     expect(takenToo, 'the first state').toEqual(taken);
@@ -31,7 +32,8 @@ export class Lockstep {
 
   /** Undefined when both threw the same error. */
   step(before: Both, event: EventObject): Both | undefined {
-    const [taken, takenToo]: [string[], string[]] = [[], []];
+    const taken: string[] = [];
+    const takenToo: string[] = [];
     const interpreted = attempt(() => this.#interpreted.step(before.interpreted, event, note(taken)));
     const compiled = attempt(() => this.#compiled.step(before.compiled, event, note(takenToo)));
     const where = `${JSON.stringify(before.interpreted.value)} on ${canonical(event)}`;

@@ -20,7 +20,8 @@ function kept(stream) {
 }
 
 async function run(args) {
-  const [out, err] = [kept(process.stdout), kept(process.stderr)];
+  const out = kept(process.stdout);
+  const err = kept(process.stderr);
   process.exitCode = undefined;
   try {
     await runCommandLine(args);

@@ -113,7 +113,8 @@ export function startCommandWith(
   cwd?: string,
 ): StartedCommand {
   const child = spawn(program, args, { cwd, stdio: 'pipe', env: environment() });
-  let [out, err] = ['', ''];
+  let out = '';
+  let err = '';
   const watchers = new Set<() => void>();
   child.stdout.on('data', (chunk) => {
     out += chunk;

@@ -41,7 +41,8 @@ export class KeyWriter {
 
   async #write(): Promise<void> {
     for (let count = 0; !this.#stopped; count++) {
-      const [key, value] = [`${this.#prefix}-${count}`, String(count)];
+      const key = `${this.#prefix}-${count}`;
+      const value = String(count);
       this.begun.set(key, value);
       try {
         await this.#client.put(key, value);

@@ -10,7 +10,8 @@ const GAP_MS = 30;
  */
 export function createRunningClock(): Clock & { stop(): void } {
   let isStopped = false;
-  let [time, lookedAt] = [0, performance.now()];
+  let time = 0;
+  let lookedAt = performance.now();
   const now = () => {
     const at = performance.now();
     time += Math.min(at - lookedAt, GAP_MS);

@@ -34,7 +34,8 @@ export class SimulatedDisk {
   /** Copies the Raft groups of a stopped node to a new disk. */
   async copy(node: string): Promise<SimulatedDisk> {
     const copy = new SimulatedDisk();
-    const [source, target] = [this.#data, copy.#data];
+    const source = this.#data;
+    const target = copy.#data;
     await Promise.all([source.open(node), target.open(node)]);
     for await (const [actor] of source.scan?.('currentTerm', '') ?? []) {
       const fields = (await source.recover(actor)) ?? {};

@@ -30,7 +30,8 @@ export function injectNodeFault(
   fault: NodeFault,
   { node, other, process, forMs }: FaultTarget,
 ): Repair | undefined {
-  const [network, disk] = [world.network, world.disk(node)];
+  const network = world.network;
+  const disk = world.disk(node);
   switch (fault) {
     case 'cut link': {
       const isTwoWay = random.chance(0.7);

@@ -26,7 +26,8 @@ The default simulation is cluster.
   --verbose      prints the plan, faults, checks and logs
   --json         prints the result as JSON`;
 
-const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+const text = { type: 'string' } as const;
+const flag = { type: 'boolean' } as const;
 const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -86,7 +87,9 @@ async function main(): Promise<void> {
   const flags = `${values.plan ? ` --plan '${values.plan}'` : ''}${values.mutant ? ` --mutant ${values.mutant}` : ''}`;
   const counts: Record<string, number> = {};
   const violations: object[] = [];
-  let [runs, virtualHours, reportedAt] = [0, 0, Date.now()];
+  let runs = 0;
+  let virtualHours = 0;
+  let reportedAt = Date.now();
   const summary = () =>
     `${runs} seeds from ${firstSeed}, ${virtualHours.toFixed(1)} virtual hours, ${violations.length} violations`;
   do {

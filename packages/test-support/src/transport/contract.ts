@@ -50,7 +50,8 @@ export function testTransportContract(
   /** Creates two nodes that know each other. */
   async function pair(context: TestContext) {
     const begin = await network(context);
-    const [n1, n2] = [await begin('n1'), await begin('n2')];
+    const n1 = await begin('n1');
+    const n2 = await begin('n2');
     await sendFirst(n2, envelope('n2', 'n1', { type: 'Ready' }), () => expect(n1.received).toHaveLength(1));
     n1.received.length = 0;
     return { begin, n1, n2 };

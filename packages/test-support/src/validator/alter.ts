@@ -91,7 +91,8 @@ const exchange = (first: TraceLine['type'], second: TraceLine['type'], codes: re
       return line.type === first && next?.type === second && next.node === line.node ? [at] : [];
     }),
   make: (lines, at) => {
-    const [a, b] = [lines[at] as TraceLine, lines[at + 1] as TraceLine];
+    const a = lines[at] as TraceLine;
+    const b = lines[at + 1] as TraceLine;
     // Each keeps the other's time, so that time does not go back.
     return lines.with(at, { ...b, at: a.at }).with(at + 1, { ...a, at: b.at });
   },

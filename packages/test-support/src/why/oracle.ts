@@ -185,7 +185,8 @@ function judgeRow({ label, actual }: { label: string; actual: string }, index: n
 }
 
 function* judgeStep(index: number, text: string, run: TracedRun): Generator<Finding> {
-  const [step, cause] = [run.get('transition', index), run.get('receive', index - 1)];
+  const step = run.get('transition', index);
+  const cause = run.get('receive', index - 1);
   for (const [claim, node] of text.matchAll(/^([\w-]+)(?:, [^,]+,)? crashed/g))
     yield [claim, run.get('crash', index)?.node === node];
   if (!step || !cause) return yield ['a sentence', /^\S+: /.test(text) ? false : undefined];

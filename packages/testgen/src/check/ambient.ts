@@ -82,7 +82,8 @@ export function decidingPauses(app: App, state: AppState, step: AppStep): readon
     return taken && courseOf(taken) + conditions.map(({ outcome }) => outcome);
   };
   const pauses: number[] = [];
-  let [short, course] = [0, courseAfter(0)];
+  let short = 0;
+  let course = courseAfter(0);
   const seen = new Set([course]);
   for (const long of likelyPauses(app, state))
     while (short < long) {

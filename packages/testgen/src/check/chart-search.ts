@@ -145,7 +145,8 @@ export class ChartSearch {
 
   #take(from: Visit, step: AppStep): Visit | undefined {
     const { coverage } = this.#app;
-    const [{ clockReads }, conditions] = [VirtualEnvironment, this.conditions];
+    const { clockReads } = VirtualEnvironment;
+    const conditions = this.conditions;
     coverage.onCondition = ({ condition, outcome, fields }, { decision }) => {
       if (fields.length > 0) this.#planForm(from, step, decision);
       if (this.#novelty.seeCondition(condition.text, decision.place, outcome)) this.conditions++;
@@ -196,7 +197,8 @@ export class ChartSearch {
 
   #fillForm(start: Visit, steps: readonly AppStep[], decision: Decision): void {
     const { budget } = this.#app;
-    const [begun, wanted] = [budget.spent, this.#missingOutcomeOf(decision)];
+    const begun = budget.spent;
+    const wanted = this.#missingOutcomeOf(decision);
     if (wanted === undefined || this.#lostFormWork >= FORMS.lostWork) return;
     const filled = new FormSearch(this.#app, decision, wanted).run(start.state, steps);
     if (!filled) this.#lostFormWork += budget.spent - begun;
@@ -244,7 +246,8 @@ export class ChartSearch {
 
   #repeat(from: Visit, steps: readonly AppStep[], quantity: Quantity): void {
     const { budget } = this.#app;
-    const [begun, { clockReads }] = [budget.spent, VirtualEnvironment];
+    const begun = budget.spent;
+    const { clockReads } = VirtualEnvironment;
     const end = begun + Math.min(CYCLES.work, CYCLES.allWork - this.#cycleWork);
     let visit: Visit | undefined = from;
     let size = -Infinity;

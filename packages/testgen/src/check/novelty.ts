@@ -46,7 +46,9 @@ export class Novelty {
    * - `pair`: a state, an actor or a timer meets another such fact for the first time.
    */
   of(taken: AppTransition): 'chart' | 'value' | 'pair' | undefined {
-    const [active, happened, values] = [this.#activeIn(taken.state), this.#inStep(taken), this.#valuesIn(taken.state)];
+    const active = this.#activeIn(taken.state);
+    const happened = this.#inStep(taken);
+    const values = this.#valuesIn(taken.state);
     const all = [...active, ...happened, ...values];
     let isNewPair = false;
     for (const { partners } of active) {
@@ -55,7 +57,8 @@ export class Novelty {
       isNewPair ||= partners.size > size;
     }
     addWork(WORK.keptValue * active.length * all.length);
-    const [isNewInChart, isNewValue] = [see([...active, ...happened]), see(values)];
+    const isNewInChart = see([...active, ...happened]);
+    const isNewValue = see(values);
     if (isNewInChart) return 'chart';
     return isNewValue ? 'value' : isNewPair ? 'pair' : undefined;
   }

@@ -98,7 +98,8 @@ export class SmallModel implements SearchScope {
   }
 
   keyOf(state: AppState): string {
-    const [{ relevance }, { waits }] = [this.#app, this.#app.time];
+    const { relevance } = this.#app;
+    const { waits } = this.#app.time;
     const { timers, pauses, draws } = state.past;
     const time = waits?.length ? `${state.zone.nowMs},${timers},${pauses}` : '';
     return `${time}|${relevance.needsRandom ? draws : ''}|${this.#app.keyOf(state)}`;

@@ -65,7 +65,8 @@ class Stages {
   }
 
   async run(): Promise<StagedOutcome> {
-    const [app, quantities] = [this.#app, this.#quantities];
+    const app = this.#app;
+    const quantities = this.#quantities;
     app.time.resetWaits();
     const first = await this.#check.withWork(app, 'complete', () => searchCompletely(app, this.#check));
     this.#include(first);

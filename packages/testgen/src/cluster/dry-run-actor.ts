@@ -33,7 +33,9 @@ export class DryRunActor {
   }
 
   start(): DryRunStep {
-    const [{ protocol }, recovered, { role }] = [this.#stepper, this.#recovered, this.member];
+    const { protocol } = this.#stepper;
+    const recovered = this.#recovered;
+    const { role } = this.member;
     const transitions: TransitionRef[] = [];
     const step = startOf(this.#stepper, this.member, recovered, (_, taken) => transitions.push(...taken));
     const survived =
@@ -51,7 +53,8 @@ export class DryRunActor {
   }
 
   take(event: EventObject): DryRunStep {
-    const [before, { role }] = [viewOf(this.member, this.snapshot, true), this.member];
+    const before = viewOf(this.member, this.snapshot, true);
+    const { role } = this.member;
     const transitions: TransitionRef[] = [];
     const step = this.#stepper.take(this.snapshot, event, (_, taken) => transitions.push(...taken));
     return this.#adopt(step, targetsCoveredBy({ role, before, event, transitions }, this.#stepper.protocol));

@@ -78,7 +78,8 @@ class DryRun {
       return step.message !== undefined && this.#lose(this.#find(step));
     const given = this.#stimulus(step, actor);
     if (!given) return false;
-    const [before, unsent] = [actor.snapshot, this.#inFlight.length];
+    const before = actor.snapshot;
+    const unsent = this.#inFlight.length;
     this.#noteTaken(given.action, actor, actor.take(given.event), before);
     if (step.kind !== 'cutShort') return true;
     // The node crashes after it has sent only some messages. `sent` is their bit mask.

@@ -134,7 +134,8 @@ class ClusterPlayer {
 
   /** Compares a node with the expectation. `before` is the context that its changes refer to. */
   async #judge(step: number, what: string, node: RunningTestNode, expected: ClusterExpectation, before: Fields) {
-    const [sends, emits] = [node.sends.splice(0), node.emits.splice(0)];
+    const sends = node.sends.splice(0);
+    const emits = node.emits.splice(0);
     const changed = changedContextFields(before, node.snapshot.context, this.#cluster.configuration.ignored);
     const same = (field: string, wanted: unknown, actual: unknown) => {
       const looked = maskIgnoredValues(wanted, actual);

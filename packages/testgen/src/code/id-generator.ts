@@ -110,7 +110,8 @@ function returnsIds(fn: Callable, count: number): boolean {
   const args = Array<never>(count).fill(SIZE as never);
   const attempt = () => {
     const depth = filesOnStack().length;
-    const [first, second] = [fn(...args), fn(...args)];
+    const first = fn(...args);
+    const second = fn(...args);
     const file = environment.firstDraw?.at(-depth - 1);
     const isOfApp = file !== undefined && !/[/\\]node_modules[/\\]/.test(file);
     return !isOfApp && typeof first === 'string' && typeof second === 'string' && first !== second;

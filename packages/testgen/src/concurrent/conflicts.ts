@@ -10,7 +10,8 @@ import type { SubjectState } from '../steps/subject.ts';
 import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 
 /** How many states of a run, and how many pairs of commands in each, are rated. */
-const [STATES, PAIRS] = [5, 20];
+const STATES = 5;
+const PAIRS = 20;
 /** Maximum microtasks before a command. They shift commands against each other in a system that does no I/O. */
 const MAX_TICKS = 8;
 /** How often a client repeats a read, to see the middle of a slower command. */
@@ -123,7 +124,8 @@ export class ConflictChooser {
 
   /** Draws commands for a state: the run's own steps around it, valid events of each type, and events at boundaries. */
   #poolOf(prefix: ModelPath, near: readonly ModelEdge[]): readonly ModelEdge[] {
-    const [survey, random] = [this.#survey, this.#random];
+    const survey = this.#survey;
+    const random = this.#random;
     const valid = survey.eventTypes.flatMap((type) =>
       random.shuffle(survey.validEvents(type, prefix.world)).slice(0, 8),
     );
@@ -140,7 +142,8 @@ export class ConflictChooser {
   /** Takes two commands in both orders. The features describe their conflict, from coarse to fine. */
   #conflictOf(a: ModelEdge, b: ModelEdge) {
     const { graph } = this.#survey;
-    const [lateA, lateB] = [graph.step(b.taken.world, a.stimulus), graph.step(a.taken.world, b.stimulus)];
+    const lateA = graph.step(b.taken.world, a.stimulus);
+    const lateB = graph.step(a.taken.world, b.stimulus);
     if (!lateA || !lateB) return undefined;
     const kind = kindOfConflict(a, b, lateA, lateB);
     const both = (part: 'label' | 'behaviour') => [`${a[part]}>${lateA[part]}`, `${b[part]}>${lateB[part]}`].sort();

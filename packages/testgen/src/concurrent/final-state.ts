@@ -62,7 +62,8 @@ export class FinalObserver {
   }
 
   async #compare(order: Order, observesAgain: boolean): Promise<StateAfterRun> {
-    const [{ system, sightings }, expected] = [this.#played, expectationAfter(order)];
+    const { system, sightings } = this.#played;
+    const expected = expectationAfter(order);
     const observe = async (wanted?: Expectation) => {
       if (observesAgain)
         this.observed = accumulate(this.observed ?? {}, asRecord((await system.observe?.(wanted)) ?? NO_RECORD));

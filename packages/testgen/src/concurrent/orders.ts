@@ -51,7 +51,8 @@ export function findOrders(
   const object: SequentialObject<string, number, boolean> = {
     initial: '',
     apply(state, input) {
-      const [order, call] = [known.get(state) as Order, calls[input]];
+      const order = known.get(state) as Order;
+      const call = calls[input];
       // The observation never fits here, so that the checker visits every state in which it could be made.
       if (!call) orders.push(order);
       const next = call && extend(subject, system, order, call);

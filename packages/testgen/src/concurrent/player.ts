@@ -86,7 +86,8 @@ export async function playRace(player: SystemPlayer, race: Race, isQuick = false
 }
 
 async function sendAndJudge(player: SystemPlayer, world: SubjectState, played: PlayedSteps, progress: Progress) {
-  const [{ system, deadlineMs }, { commands }] = [played, progress];
+  const { system, deadlineMs } = played;
+  const { commands } = progress;
   if (!system.send)
     throw new SynodError('ADAPTER_INCOMPLETE', 'Clients send events, but the adapter has no method "send"; add it.');
   let { ids } = played;
@@ -112,7 +113,8 @@ async function sendAndJudge(player: SystemPlayer, world: SubjectState, played: P
   // The state after only some of the commands might fit by chance.
   const settleMs = system.settleMs ?? Math.min(deadlineMs, 2 * played.lag.ms);
   if (settleMs > 0) await realTime.sleep(settleMs);
-  const [observer, invokedAt] = [new FinalObserver(played), log.now()];
+  const observer = new FinalObserver(played);
+  const invokedAt = log.now();
   const { order, fits, compared, error, lagMs = 0 } = await observer.settle(orders);
   player.lagMs = Math.max(player.lagMs, lagMs);
   if (fits) Object.assign(progress, (compared || order.comparesResults) && { order });

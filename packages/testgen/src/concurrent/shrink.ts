@@ -16,7 +16,8 @@ import { playRace, type Race, type RaceResult } from './player.ts';
 /** How often a failing run is repeated to measure how often it fails. */
 export const REPEATS = 20;
 /** The limits of shrinking, in runs of the system and in time. */
-const [MAX_RUNS, MAX_MS] = [600, 20_000];
+const MAX_RUNS = 600;
+const MAX_MS = 20_000;
 /** Repeats of one race end after this time. */
 const MAX_REPEAT_MS = 10_000;
 

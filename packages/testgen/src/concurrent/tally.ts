@@ -47,7 +47,8 @@ export class RaceTally {
     const { decided, timeouts, undecided } = this;
     const pairs = [...this.#pairs.values()].sort();
     const neverOverlapped = eventTypes.filter((type) => !pairs.flat().includes(type));
-    const [commands, comparesResults] = [this.#commands, this.#comparesResults];
+    const commands = this.#commands;
+    const comparesResults = this.#comparesResults;
     return { clients, decided, commands, pairs, neverOverlapped, comparesResults, timeouts, undecided };
   }
 }

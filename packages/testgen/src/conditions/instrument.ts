@@ -145,7 +145,8 @@ function calleeOf(callee: AnyNode): readonly InstrumentedSite[] {
 /** Recognises `Math.min(a, b)`, `Math.max(a, b)`, `list.slice(-limit)` and `list.slice(0, limit)`. */
 function clampOf(node: AnyNode, textOf: (node: AnyNode) => string): InstrumentedSite | undefined {
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined;
-  const [{ object, property }, [first, second]] = [node.callee, node.arguments];
+  const { object, property } = node.callee;
+  const [first, second] = node.arguments;
   const [, name] = /^Math\.(min|max)$/.exec(textOf(node.callee)) ?? [];
   if (name && node.arguments.length === 2 && node.arguments.every(({ type }) => type !== 'SpreadElement')) {
     const reportTo = (test: Report) => (a: number, b: number) => {

@@ -53,7 +53,8 @@ function printWithReports(text: string, syntax: FunctionNode, sites: readonly Si
     node.type === 'SwitchStatement' && node.cases.some(({ test }) => test && indexes.has(test)) ? node : [],
   );
   const printInside = (node: AnyNode): string => {
-    let [code, at] = ['', node.start];
+    let code = '';
+    let at = node.start;
     // The key of a shorthand property overlaps its value.
     for (const child of node.type === 'Property' && node.shorthand ? [node.value] : astChildren(node)) {
       code += text.slice(at, child.start) + print(child);

@@ -137,7 +137,8 @@ export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests:
   };
   for (const { input, steps } of tests) add(graph.run(input, steps.map(stimulusOfStep)));
   for (const [at, side] of boundaries.sides.entries()) {
-    const [best, known] = [side.witness, tested.sides[at]?.witness];
+    const best = side.witness;
+    const known = tested.sides[at]?.witness;
     if (!best?.decides || (known?.decides && (known.offset === 0 || best.offset !== 0))) continue;
     add(best.path);
     yield { path: best.path, targets: [targetOfSide(side)] };

@@ -33,7 +33,8 @@ export function* findDependencies(
     if (Object.keys(taken.seen.context ?? {}).length === 0) continue;
     for (const use of uses.slice(0, MAX_RUNS))
       for (const [start, at] of joints(graph, change, use)) {
-        const [cause, path] = [lastEdgeOf(start), withSameTransitions(graph, start, use.edges.slice(at))];
+        const cause = lastEdgeOf(start);
+        const path = withSameTransitions(graph, start, use.edges.slice(at));
         const difference =
           path && differenceOf(lastEdgeOf(use), lastEdgeOf(path), start === change ? cause : undefined);
         if (!path || !difference) continue;

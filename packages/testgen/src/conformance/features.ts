@@ -26,7 +26,13 @@ function hash(text: string): number {
   return sum;
 }
 
-const [AFTER, FOLLOWS, SINCE, TIMES, REUSES, DESPITE, OUTLASTS] = [1, 2, 3, 4, 5, 6, 7];
+const AFTER = 1;
+const FOLLOWS = 2;
+const SINCE = 3;
+const TIMES = 4;
+const REUSES = 5;
+const DESPITE = 6;
+const OUTLASTS = 7;
 
 function sizeOf(value: unknown): number {
   if (value instanceof Map || value instanceof Set) return value.size;
@@ -87,7 +93,8 @@ const traitsOf = memoizeWeak((edge: ModelEdge) => {
   // Parallel regions count separately. Their combinations would otherwise take most of the steps.
   const leaves = leafPathsOf(from.value).map(hash);
   const place = isRefused ? (edge.taken.guards[0]?.transition ?? JSON.stringify(from.value)) : '';
-  const [behaviour, label] = [hash(place + edge.decision), hash(place + edge.label)];
+  const behaviour = hash(place + edge.decision);
+  const label = hash(place + edge.label);
   const kind = hash(edge.label);
   const effect = hash(
     isRefused ? `${label} ${edge.comparisons.at(-1)?.comparison.id} ${edge.isNearMiss}` : effectOfEdge(edge),

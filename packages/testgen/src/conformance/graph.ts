@@ -202,7 +202,8 @@ export class ModelGraph {
         (each) => `${each.comparison.id}=${each.outcome}${offsetFromBoundary(each, each.outcome) === 0 ? '!' : ''}`,
       ),
     ]);
-    const [isRefused, last] = [taken.transitions.length === 0, comparisons.at(-1)];
+    const isRefused = taken.transitions.length === 0;
+    const last = comparisons.at(-1);
     const isNearMiss = isRefused && (last ? this.decides({ from, stimulus, taken }, last) : taken.guards.length > 0);
     const decision = `${label} ${[...conditions].sort().join()} ${isNearMiss}`;
     const isUnhandled = isRefused && taken.guards.length === 0 && 'send' in stimulus;

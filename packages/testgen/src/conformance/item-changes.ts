@@ -26,7 +26,8 @@ export function itemChangesOf({ from, stimulus, taken }: ModelEdge): readonly It
     [...partsOfPayload(stimulus), ...partsOfValue(context)].some(({ value }) => isKey(value, key));
 
   function changesAt(name: string, was: unknown, is: unknown, depth: number): readonly ItemChange[] {
-    const [before, after] = [entriesOf(was), entriesOf(is)];
+    const before = entriesOf(was);
+    const after = entriesOf(is);
     if (!before || !after || depth > MAX_DEPTH) return [];
     if (after.size > 0 && contains(stimulus, is, MAX_DEPTH)) return [];
     const isList = Array.isArray(was);
@@ -37,7 +38,8 @@ export function itemChangesOf({ from, stimulus, taken }: ModelEdge): readonly It
     // An object counts as a record if its size changes, or if the step's data has the changed key as a value.
     if (isPlainObject(was) && verb === 'changes' && !touched.some(isPicked))
       return touched.flatMap((key) => changesAt(`${name}.${key}`, before.get(key), after.get(key), depth + 1));
-    const [old, updated] = [before.get(first), after.get(first)];
+    const old = before.get(first);
+    const updated = after.get(first);
     const isDistinct = (item: unknown) => (verb === 'changes' ? wouldChange(item, old, updated) : !isEqual(item, old));
     const kept = [...before.keys()].filter((key) => !touched.includes(key) && isDistinct(before.get(key)));
     const keeps =
@@ -58,7 +60,9 @@ export function itemChangesOf({ from, stimulus, taken }: ModelEdge): readonly It
  * the collections that it has copied, or else all of them if its assignments have changed nothing.
  */
 export function missedCollectionsOf({ from, taken }: ModelEdge): readonly { field: string; size: number }[] {
-  const [before, after, changed] = [fieldsOf(from.context), fieldsOf(taken.world.context), taken.seen.context];
+  const before = fieldsOf(from.context);
+  const after = fieldsOf(taken.world.context);
+  const changed = taken.seen.context;
   if (before === after) return [];
   const same = Object.entries(before).flatMap(([field, value]) => {
     const entries = Object.hasOwn(changed ?? {}, field) ? undefined : entriesOf(value);

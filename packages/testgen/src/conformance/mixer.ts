@@ -87,7 +87,8 @@ export class PayloadMixer {
     const other = random.pick(known);
     if (!Number.isSafeInteger(value) || !Number.isSafeInteger(other)) return other;
     if (random.chance(0.2)) return Number(value) + random.integer(1, 9);
-    const [low, high] = [Math.min(Number(value), Number(other)), Math.max(Number(value), Number(other))];
+    const low = Math.min(Number(value), Number(other));
+    const high = Math.max(Number(value), Number(other));
     // Half of the numbers are drawn on a logarithmic scale, so that a wide range also yields small ones.
     return random.chance(0.5) ? random.integer(low, high) : low + Math.round((high - low + 1) ** random.next()) - 1;
   }

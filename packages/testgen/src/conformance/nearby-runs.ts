@@ -43,7 +43,8 @@ export class NearbyRuns {
 
   /** Yields runs with fewer steps, with another payload, or with one more step. */
   *withOneChange(path: ModelPath): Runs {
-    const [stimuli, slots] = [stimuliOfPath(path), this.#slotsOf(path).toReversed()];
+    const stimuli = stimuliOfPath(path);
+    const slots = this.#slotsOf(path).toReversed();
     const run = (steps: readonly Stimulus[]) => this.#survey.graph.run(path.input, steps);
     for (const [at, size] of spansOf(path)) yield run(stimuli.toSpliced(at, size));
     for (const slot of slots)
@@ -58,7 +59,9 @@ export class NearbyRuns {
 
   /** Yields runs in which a payload has one more item, or in which steps are repeated with other values. */
   *withMoreItems(path: ModelPath): Runs {
-    const [stimuli, slots, last] = [stimuliOfPath(path), this.#slotsOf(path), lastEdgeOf(path)];
+    const stimuli = stimuliOfPath(path);
+    const slots = this.#slotsOf(path);
+    const last = lastEdgeOf(path);
     const picks = [...partsOfPayload(last.stimulus), ...partsOfValue(fieldsOf(last.from.context))];
     for (const slot of slots.slice(0, -1))
       for (const changed of withAnotherItem(slot, picks)) if (slot.allows(changed)) yield slot.runWith(changed);

@@ -32,7 +32,8 @@ export class IdRenumberer {
    */
   without(start: ModelPath, edges: readonly ModelEdge[], at: number, size: number): ModelPath {
     const renamed = new Map<string, Id | undefined>();
-    const [madeBefore, madeNow] = [this.#tracker(), this.#tracker()];
+    const madeBefore = this.#tracker();
+    const madeNow = this.#tracker();
     let path = start;
     for (const [index, original] of edges.entries()) {
       let isRemoved = index >= at && index < at + size;
@@ -60,7 +61,8 @@ export class IdRenumberer {
    */
   withKnownIds(given: GivenValues, planned: ModelPath, { seed, run }: { seed: number; run: number }): ModelPath {
     if (!this.isNeeded) return planned;
-    const [random, madeBy] = [streamOf(seed, `ids ${run}`), this.#tracker()];
+    const random = streamOf(seed, `ids ${run}`);
+    const madeBy = this.#tracker();
     const known = new Map<string, KindedId>();
     const learn = (ids: readonly KindedId[]) => {
       for (const each of ids) known.set(each.key, each);

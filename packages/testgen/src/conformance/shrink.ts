@@ -8,7 +8,8 @@ import type { ModelSurvey } from './survey.ts';
 import type { SystemMismatch } from './system.ts';
 
 /** Maximum runs of the real system to remove steps, and to shorten all waits. */
-const [MAX_TRIES, MAX_WAIT_TRIES] = [400, 100];
+const MAX_TRIES = 400;
+const MAX_WAIT_TRIES = 100;
 
 /** Plays something on the system. */
 type Attempt<T> = (candidate: T) => Promise<SystemMismatch | undefined>;
@@ -73,7 +74,8 @@ export async function shrinkMismatch(
   let [best = found] = await descend(found, candidatesOf, attempt, (tries) => tries > MAX_TRIES);
   let tries = 0;
   for (let at = best.test.steps.length - 1; graph.readsClock && at >= 0; at--) {
-    const [{ input }, stimuli] = [best.test, best.test.steps.map(stimulusOfStep)];
+    const { input } = best.test;
+    const stimuli = best.test.steps.map(stimulusOfStep);
     const stimulus = stimuli[at];
     if (!stimulus || !('wait' in stimulus)) continue;
     const waitFor = async (wait: number) => {
@@ -89,7 +91,8 @@ export async function shrinkMismatch(
 /** Yields candidates, first those whose last step does the same in the model as the failing step, shortest first. */
 function* shorterRuns(survey: ModelSurvey, test: UnnamedTestCase, ids: IdRenumberer): Generator<ModelPath> {
   const { graph } = survey;
-  const [start, stimuli] = [graph.start(test.input), test.steps.map(stimulusOfStep)];
+  const start = graph.start(test.input);
+  const stimuli = test.steps.map(stimulusOfStep);
   const edges = start ? graph.follow(start, stimuli).edges : [];
   const last = edges.at(-1);
   if (!start || !last) return;

@@ -185,7 +185,8 @@ export class ModelSurvey {
     if (!this.#targets.has(start))
       return world.status === 'active' && this.graph.subject.accepts(world).length > 0 ? this.behaviours.size : 0;
     return entryOf(this.#ahead, start, () => {
-      const [values, labels] = [new Set([start]), new Set<string>()];
+      const values = new Set([start]);
+      const labels = new Set<string>();
       for (const each of values)
         for (const [label, target] of this.#targets.get(each) ?? []) {
           labels.add(label);
@@ -224,7 +225,8 @@ export class ModelSurvey {
     const usedIn = this.cases.get(key)?.edges.at(-1);
     if ((!usedIn || (usedIn.isRefused && !isRefused)) && this.given.hasCases(stimulus, from)) this.cases.set(key, path);
     if (!isRefused && !this.behaviours.has(behaviour)) {
-      const [source, target] = [JSON.stringify(from.value), JSON.stringify(path.world.value)];
+      const source = JSON.stringify(from.value);
+      const target = JSON.stringify(path.world.value);
       this.#targets.set(source, (this.#targets.get(source) ?? new Map()).set(edge.label, target));
       this.#ahead.clear();
     }

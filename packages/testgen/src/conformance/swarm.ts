@@ -70,7 +70,8 @@ export class SwarmSteps {
   }
 
   #choose(path: ModelPath): ModelEdge | undefined {
-    const [{ graph, mixer, eventTypes }, random] = [this.#survey, this.#random];
+    const { graph, mixer, eventTypes } = this.#survey;
+    const random = this.#random;
     if (path.edges.length % this.#period === 0)
       this.#favourites = this.#someOf(eventTypes.filter((type) => !this.#favourites.includes(type)));
     const again = this.#repeats && random.chance(0.9) && this.#again(path);
@@ -93,7 +94,8 @@ export class SwarmSteps {
 
   /** Takes the last transition again, with another payload. */
   #again(path: ModelPath): ModelEdge | undefined {
-    const [{ graph, mixer }, last] = [this.#survey, path.edges.at(-1)];
+    const { graph, mixer } = this.#survey;
+    const last = path.edges.at(-1);
     if (!last || last.isRefused) return undefined;
     for (let tries = 0; tries < TRIES; tries++) {
       const edge = graph.take(path.world, mixer.vary(last.stimulus, path, this.#random));
@@ -103,7 +105,9 @@ export class SwarmSteps {
   }
 
   #draw(path: ModelPath, types: readonly string[]): Stimulus | undefined {
-    const [survey, random, { world }] = [this.#survey, this.#random, path];
+    const survey = this.#survey;
+    const random = this.#random;
+    const { world } = path;
     const choices = [...types, ...survey.graph.subject.pending(world)];
     if (choices.length === 0) return undefined;
     const choice = random.pick(choices);

@@ -68,7 +68,8 @@ export async function findMismatch(
 
 /** Rejects if the system has not stopped a short time after an abort. */
 function unlessStuck(played: Promise<void>, signal: AbortSignal): Promise<void> {
-  let [cancel, onAbort] = [() => {}, () => {}];
+  let cancel = () => {};
+  let onAbort = () => {};
   return new Promise<void>((resolve, reject) => {
     onAbort = () => {
       cancel = realTime.after(STOP_TIMEOUT_MS, () => reject(signal.reason));

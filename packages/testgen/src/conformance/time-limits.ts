@@ -14,7 +14,8 @@ export interface TimedRun {
 }
 
 /** Maximum runs to probe for each decision, and in all. */
-const [MAX_PROBES_PER_DECISION, MAX_PROBES] = [8, 200];
+const MAX_PROBES_PER_DECISION = 8;
+const MAX_PROBES = 200;
 /** Maximum successive limits of one step, such as "stale" and "expired". */
 const MAX_LIMITS = 3;
 /** Maximum lengths to test for a limit, such as a lifetime from a payload. */
@@ -150,7 +151,7 @@ export class TimeLimits {
   /** Repeats the last step until it has another effect, which shows how much of a quota has come back. */
   #withBurst(from: ModelPath): ModelPath {
     const last = lastEdgeOf(from);
-    for (let [path, left] = [from, MAX_BURST]; left > 0; left--) {
+    for (let path = from, left = MAX_BURST; left > 0; left--) {
       const { key } = path.world;
       path = this.#graph.follow(path, [last.stimulus]);
       if (lastEdgeOf(path).label !== last.label) return path;
@@ -161,7 +162,8 @@ export class TimeLimits {
 }
 
 function nameOf({ before, at }: TimeLimit): string {
-  const [early, late] = [lastEdgeOf(before), lastEdgeOf(at)];
+  const early = lastEdgeOf(before);
+  const late = lastEdgeOf(at);
   const flipped = late.comparisons.find(({ comparison, outcome, distance }, index) => {
     const earlier = early.comparisons[index];
     // An expired entry also changes which ids a search compares.

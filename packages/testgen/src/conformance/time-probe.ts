@@ -104,12 +104,14 @@ export class TimeProbe {
     // A timer may repeat, so the waits must grow gradually.
     const all = dueMs === undefined ? waits : [...waits, dueMs - 1, ...WAITS];
     const limits: TimeLimit[] = [];
-    let [short, known] = [0, resultAfter(0)];
+    let short = 0;
+    let known = resultAfter(0);
     for (const wait of all.filter((ms) => Number.isInteger(ms) && ms > 0 && ms <= MAX_WAIT).sort((a, b) => a - b)) {
       if (!this.after(wait)) break;
       while (short < wait && resultAfter(wait) !== known) {
         const ms = leastWait(short, wait, (each) => resultAfter(each) !== known);
-        const [before, at] = [this.after(ms - 1), this.after(ms)];
+        const before = this.after(ms - 1);
+        const at = this.after(ms);
         if (!before || !at || limits.push({ ms, before, at }) === most) return limits;
         [short, known] = [ms, resultAfter(ms)];
       }

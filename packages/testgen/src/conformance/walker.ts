@@ -37,7 +37,8 @@ function showsDependency({ edges }: ModelPath, { path, cause, isTimed }: StepDep
     const labelsOf = (steps: readonly ModelEdge[]) => steps.map(({ label }) => `${label};`).join('');
     return labelsOf(edges).includes(labelsOf(path.edges.slice(path.edges.lastIndexOf(cause) - 1)));
   }
-  const [at, wanted] = [edges.findIndex((edge) => exactStep(edge) === exactStep(cause)), exactStep(lastEdgeOf(path))];
+  const at = edges.findIndex((edge) => exactStep(edge) === exactStep(cause));
+  const wanted = exactStep(lastEdgeOf(path));
   return at >= 0 && edges.slice(at + 1).some((edge) => exactStep(edge) === wanted);
 }
 

@@ -3,7 +3,7 @@
  * A strategy lists its moves lazily, best first; a run ends without one.
  */
 export function* walk<T>(start: T, most: number, movesAfter: (last: T) => Iterable<T>): Generator<T> {
-  for (let [last, count] = [start, 0]; count < most; count++) {
+  for (let last = start, count = 0; count < most; count++) {
     const [move] = movesAfter(last);
     if (!move) return;
     yield move;

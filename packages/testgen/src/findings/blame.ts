@@ -46,7 +46,8 @@ function refusingMove(run: TakenRun, step: number): Blame | undefined {
 
 /** Undoes each change of the last step by itself. Returns the move whose change the property cannot bear. */
 function breakingMove(app: App, run: TakenRun, property: string, moves: readonly Move[]): Move | undefined {
-  const [{ state, step }, before] = [lastOf(run), run.at(-2)?.state];
+  const { state, step } = lastOf(run);
+  const before = run.at(-2)?.state;
   const earlier = ({ member, actor }: Move) => before?.worlds.get(member)?.open.actors.get(actor.ref)?.snapshot;
   const holdsWith = ({ member, actor }: Move, change: () => Partial<AnyMachineSnapshot>) =>
     unlessThrown(() => {
@@ -58,7 +59,8 @@ function breakingMove(app: App, run: TakenRun, property: string, moves: readonly
       return violations.every((each) => each.property !== property);
     });
   for (const move of moves.filter(earlier)) {
-    const [now, old] = [move.actor.snapshot.context, earlier(move)?.context];
+    const now = move.actor.snapshot.context;
+    const old = earlier(move)?.context;
     const own = moves.filter(({ actor }) => actor === move.actor);
     for (const field of differingFields(now, old)) {
       const decides = holdsWith(move, () => ({ context: { ...now, [field]: old[field] } }));
@@ -67,7 +69,9 @@ function breakingMove(app: App, run: TakenRun, property: string, moves: readonly
     }
   }
   return moves.findLast((move) => {
-    const [{ state: source }, [target], old] = [move.part, move.targets, earlier(move)];
+    const { state: source } = move.part;
+    const [target] = move.targets;
+    const old = earlier(move);
     if (!target || !old) return false;
     const { value = {}, context, children } = move.actor.snapshot;
     const wasActive = activeStates(old).some(({ id }) => id === source.id);
@@ -79,7 +83,8 @@ function breakingMove(app: App, run: TakenRun, property: string, moves: readonly
 
 /** Takes the branch of a state value that leads to `path` from `old`, and the other regions from `now`. */
 function withBranchOf(old: unknown, now: unknown, [key, ...rest]: readonly string[]): StateValue {
-  const [from, to] = [asRecord(old), asRecord(now)];
+  const from = asRecord(old);
+  const to = asRecord(now);
   const isShared = key !== undefined && [old, now].every((each) => isObject(each) && Object.hasOwn(each, key));
   return (isShared ? { ...to, [key]: withBranchOf(from[key], to[key], rest) } : old) as StateValue;
 }

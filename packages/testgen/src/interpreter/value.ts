@@ -145,7 +145,8 @@ export const itemsOf = (value: Value): Value => derived(without(ownOf(value, EAC
 export function deep(...values: readonly Value[]): Value {
   const all = either(...values);
   if (![...all.forms].some((form) => form instanceof Container)) return all;
-  const [forms, sources] = [new Set(all.forms), new Set(all.sources)];
+  const forms = new Set(all.forms);
+  const sources = new Set(all.sources);
   for (const form of forms) {
     if (!(form instanceof Container)) continue;
     const parts = either(form.own(EACH), form.keys(), form.whole() ?? NOTHING);

@@ -40,7 +40,8 @@ export async function machineOfExport(
   const attempts = given ? [given] : await (await import('./arguments.ts')).inferFactoryArguments(factory, file, name);
   const errors: unknown[] = [];
   for (const args of attempts) {
-    let [result, value]: unknown[] = [];
+    let result: unknown;
+    let value: unknown;
     try {
       result = callFactory(factory, args);
       value = await result;

@@ -26,7 +26,8 @@ export function isDetour(machine: AnyStateMachine, { operator, place }: MachineM
   // A computed delay could draw a random number, or throw only in the mutant.
   if (computedDelaysOf(wrong).length > 0) return false;
   if (!computedDelaysOf(right).every((name) => formulaOf(machine.implementations.delays[name]))) return false;
-  const [forth, back] = [passageOf(machine, right, wrong), passageOf(machine, wrong, right)];
+  const forth = passageOf(machine, right, wrong);
+  const back = passageOf(machine, wrong, right);
   return forth !== undefined && forth.text === back?.text && forth.isNegated !== back.isNegated;
 }
 

@@ -50,12 +50,14 @@ export function distinguishMutant(
   { payloads, values, limit, differing: also, direct = NO_CHILD_EVENTS }: DistinguishOptions,
 ): MutantComparison {
   const search = new StateSearch<Pair>();
-  const [ofRight, ofMutant] = [new RelevantContext(subject, { also }), new RelevantContext(mutant, { also })];
+  const ofRight = new RelevantContext(subject, { also });
+  const ofMutant = new RelevantContext(mutant, { also });
   /** Steps in which the original throws are ignored, because no test contains them. */
   const differs = (input: unknown, parent?: Pair, step?: Stimulus): boolean => {
     const take = (side: TestSubject, from?: SubjectState) =>
       stepOrErrorCode(() => (from && step ? side.step(from, step) : side.start(input)));
-    const [right, other] = [take(subject, parent?.right), take(mutant, parent?.mutant)];
+    const right = take(subject, parent?.right);
+    const other = take(mutant, parent?.mutant);
     if (typeof right === 'string') return false;
     if (typeof other === 'string' || canonical(right.seen) !== canonical(other.seen)) return true;
     const pair = { right: right.world, mutant: other.world, input, parent, step };

@@ -181,7 +181,8 @@ function extraTransitions(byEvent: ReadonlyMap<string, TransitionConfig>, index:
 }
 
 function ofActions(actions: readonly unknown[], at: IndexedState, of: 'entry' | 'exit'): readonly Mutation[] {
-  const [state, name] = [at.state.id, relativeStateName(at)];
+  const state = at.state.id;
+  const name = relativeStateName(at);
   return actions.map((action, position) => ({
     id: `drop-action ${state}#${of}/${position}`,
     operator: 'drop-action' as const,
@@ -195,7 +196,8 @@ function ofActions(actions: readonly unknown[], at: IndexedState, of: 'entry' | 
 }
 
 function ofDelay(delay: string, at: IndexedState): Mutation {
-  const [state, ms] = [at.state.id, Number(delay)];
+  const state = at.state.id;
+  const ms = Number(delay);
   if (!Number.isNaN(ms))
     return {
       id: `change-delay ${state} ${delay}`,

@@ -189,7 +189,8 @@ function judge(mutant: MachineMutant, trial: Trial): JudgedMutant {
 function reportOf(judged: readonly JudgedMutant[], suites: readonly Suite[]) {
   const counted = judged.filter(({ excluded }) => !excluded);
   const scoreOf = (isKilled: (mutant: JudgedMutant) => boolean) => {
-    const [killed, total] = [counted.filter(isKilled).length, counted.length];
+    const killed = counted.filter(isKilled).length;
+    const total = counted.length;
     return { killed, total, score: total === 0 ? 0 : killed / total };
   };
   return {

@@ -76,7 +76,8 @@ export class CheckSamples {
   }
 
   #choose({ values, needed, outcomes = 1, throwing = [] }: Ranking, context: unknown, limit: number) {
-    const [slot, partition] = [this.#slot, this.#partition];
+    const slot = this.#slot;
+    const partition = this.#partition;
     this.#keepId(values, context);
     const first = new Set(values.slice(0, needed));
     if (partition && first.size < limit)

@@ -18,7 +18,8 @@ export function keepsKinds(slot: PayloadSlot, payload: unknown, context: unknown
   return slot.model.computedKeys.every(({ key, value, owner }) => {
     const name = partAt(payload, key);
     if (typeof name !== 'string') return true;
-    const [held, stored] = [partAt(context, [...owner, name]), partAt(payload, value)];
+    const held = partAt(context, [...owner, name]);
+    const stored = partAt(payload, value);
     if (held == null || stored == null || kindOf(held) === kindOf(stored)) return true;
     return !allowsValue(slot, withPartAt(payload, key, `${name}?`));
   });

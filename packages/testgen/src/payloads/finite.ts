@@ -31,7 +31,8 @@ export function withFiniteValues(model: PayloadModel, machine: AnyStateMachine, 
   const byPath = memoizeWeak((_: FieldConstraint['draw']) => new Map<string, FieldConstraint>());
   const cached = (constraint: FieldConstraint): FieldConstraint =>
     entryOf(byPath(constraint.draw), encodeFieldPath(constraint.path), () => {
-      const [cache, { draw }] = [new PayloadCache(ids), limit(constraint)];
+      const cache = new PayloadCache(ids);
+      const { draw } = limit(constraint);
       return { ...constraint, draw: (look) => cache.ofParts(look, draw) };
     });
   return { ...model, ways: model.ways.map((solutions) => solutions.map((solution) => solution.map(cached))) };

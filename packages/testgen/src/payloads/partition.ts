@@ -45,7 +45,8 @@ export class Partition {
         if ((isEvent && (path === '' || path === '.type')) || this.#members.has(this.#classOf(path, value))) continue;
         if (this.#allows(replace(ANYTHING))) continue;
         for (const part of [value, null, undefined, ...emptyOf(value)]) {
-          const [key, member] = [this.#classOf(path, part), { path, value: part, example: replace(part) }];
+          const key = this.#classOf(path, part);
+          const member = { path, value: part, example: replace(part) };
           if (!this.#members.has(key) && this.#allows(member.example)) this.#members.set(key, member);
         }
       }

@@ -45,10 +45,8 @@ export function samplesForTests(slot: PayloadSlot, context: unknown, limit: numb
 
 /** Adds the throwing samples near the front, because random runs prefer early values. */
 export function samplesWithThrowing(slot: PayloadSlot, context: unknown, limit: number): readonly unknown[] {
-  const [samples, throwing] = [
-    samplesForTests(slot, context, limit),
-    throwingSamplesOf(slot, rankingOf(slot, context)),
-  ];
+  const samples = samplesForTests(slot, context, limit);
+  const throwing = throwingSamplesOf(slot, rankingOf(slot, context));
   return throwing.length > 0 ? samples.toSpliced(1, 0, ...throwing) : samples;
 }
 

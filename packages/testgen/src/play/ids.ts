@@ -271,7 +271,8 @@ export class IdBindings {
 
   #bind(binding: Binding): void {
     const { kind, model, system, origin } = binding;
-    const [known, owner] = [this.#byModel.get(keyOfId(model, kind)), this.#bySystem.get(keyOfId(system, kind))];
+    const known = this.#byModel.get(keyOfId(model, kind));
+    const owner = this.#bySystem.get(keyOfId(system, kind));
     if (known && known.origin !== 'invented') {
       if (known === owner && origin === 'value') this.#add(binding);
     } else if (!owner) {

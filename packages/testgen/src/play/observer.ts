@@ -124,7 +124,8 @@ const derivedIn = (code: string): number => code.split('credential.derived(').le
 
 function mismatchError(mismatches: readonly FieldMismatch[], step: number, where: string): StepFailed {
   const lines = mismatches.map(({ field, expected, actual }) => {
-    const [wanted, got] = [displayCompared(expected), displayCompared(actual)];
+    const wanted = displayCompared(expected);
+    const got = displayCompared(actual);
     // `actual` has the derived credentials that match.
     const hint = derivedIn(wanted) > derivedIn(got) ? DERIVED_HINT : '';
     return `\n  ${field}: expected ${wanted}, received ${got}${hint}`;

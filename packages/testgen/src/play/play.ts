@@ -153,7 +153,8 @@ async function perform(observer: StepObserver, step: TestStep, number: number, w
   observer.ids = ids;
   if (hasResults(system) && 'send' in step && !step.to) {
     const { state = before.state, context, refused, emitted = [] } = step;
-    const [event, after] = [eventWithCaller(step), { state, context: { ...before.context, ...context } }];
+    const event = eventWithCaller(step);
+    const after = { state, context: { ...before.context, ...context } };
     const expected = expectedOutcome(system, { event, accepted: !refused, before, after, emitted });
     if (expected.value !== anything || expected.threw) {
       const actual = await outcomeOf(() => applyStimulus(system, stimulus));

@@ -38,7 +38,8 @@ export class ValueReader {
     const from = this.#references.length;
     const value = this.#evaluate(node);
     if (typeof value !== 'object' || node.type === 'Identifier') return value;
-    let [text, at] = ['', node.start];
+    let text = '';
+    let at = node.start;
     for (const each of name ? this.#references.splice(from) : this.#references.slice(from)) {
       text += this.#source.slice(at, each.start) + this.#constants.get(each.name)?.text;
       at = each.end;

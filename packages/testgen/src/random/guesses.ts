@@ -138,9 +138,11 @@ function possibleFormOf(app: App, state: AppState, step: Stimulus): Stimulus | u
 }
 
 function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
-  const [{ step }, state] = [lastOf(run), run.at(-2)?.state];
+  const { step } = lastOf(run);
+  const state = run.at(-2)?.state;
   if (!state || !step || !('fail' in step)) return undefined;
-  const [invented, world] = [undescribedValueOf(app, state, step), state.worlds.get(app.main)];
+  const invented = undescribedValueOf(app, state, step);
+  const world = state.worlds.get(app.main);
   if (!world || !invented || canFail(invented.actor, world)) return undefined;
   return `a failure of ${titleOfActor(invented.actor)}, which its code does not show; if it can fail, give the cases ${invented.cases}`;
 }
@@ -179,7 +181,8 @@ function followInApp(app: App, { input, stimuli }: StimulusScript) {
       else impossible.push(stimulus);
       continue;
     }
-    const [untilMs, { guards }] = [nowMs + stimulus.wait, stimulus];
+    const untilMs = nowMs + stimulus.wait;
+    const { guards } = stimulus;
     for (; timer && timer.endMs <= untilMs; timer = nextTimer()) {
       nowMs = timer.endMs;
       if (!extendRun(app, run, { fire: timer.event.type, of: pathOf(timer.source), ...(guards && { guards }) })) break;

@@ -38,7 +38,8 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
   const explored = await explore(machine, withAdapter(machine, options as unknown as UntypedOptions));
   const { failures, seed } = explored;
   if (failures.length === 0) {
-    const [why, warnings] = [whyUnknown(explored), describeWarnings(explored)];
+    const why = whyUnknown(explored);
+    const warnings = describeWarnings(explored);
     const causes = explored.transitions?.covered === 0 ? explored.notes : [];
     if (why !== undefined) throw new SynodError('NOTHING_JUDGED', joinEscaped([why, ...causes, ...warnings]));
     // biome-ignore lint/suspicious/noConsole: a passing test has no other output

@@ -144,7 +144,8 @@ const pathsOf = ({ actors = [] }: Expectation): readonly string[] => actors.map(
 
 /** Reports a violation if XState and the random run reached different states. */
 function stateMismatch(seen: Expectation, world: SubjectState): MachineViolation | undefined {
-  const [expected, actual] = [canonical([world.value, world.status]), canonical([seen.state, seen.status])];
+  const expected = canonical([world.value, world.status]);
+  const actual = canonical([seen.state, seen.status]);
   if (expected === actual) return undefined;
   return {
     property: 'Runs under XState as it is explored',

@@ -19,7 +19,9 @@ import type { ExploreControl, ExploreOptions, PropertyFailure } from './explored
 /** The deadline of the first attempt to shrink. Each failing candidate costs a whole deadline. */
 const QUICK_DEADLINE_MS = 100;
 
-const [RUNS_PER_TRANSITION, MIN_RUNS, MAX_RUNS] = [5, 100, 500];
+const RUNS_PER_TRANSITION = 5;
+const MIN_RUNS = 100;
+const MAX_RUNS = 500;
 /** With concurrent clients there are this many times more runs, because each is short and tries only one race. */
 const CLIENT_RUNS = 3;
 

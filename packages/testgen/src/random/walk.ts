@@ -111,7 +111,8 @@ export class PropertyWalk {
 
   /** Explains the violation `found`, at which the run has stopped. */
   explain(): PropertyExplanation {
-    const [found, end] = [this.found, this.#end];
+    const found = this.found;
+    const end = this.#end;
     return found && end ? explainProperty(this.#settings.properties, found.broken, () => end) : {};
   }
 
@@ -147,7 +148,8 @@ export class PropertyWalk {
 
   /** Whether a random run could take such a step. It sends no unhandled event, and does not set a reducer's state. */
   isOffered(stimulus: Stimulus): boolean {
-    const [{ subject }, world] = [this.#settings, this.#world];
+    const { subject } = this.#settings;
+    const world = this.#world;
     if (!world || !this.#canTake(stimulus)) return false;
     if ('next' in stimulus)
       return world.actors.some(({ path, kind }) => path === stimulus.next && kind !== 'transition');
@@ -164,7 +166,8 @@ export class PropertyWalk {
     this.moves++;
     let rest = stimulus;
     while ('wait' in rest && this.#atMs + rest.wait > this.#monitor.deadlineMs) {
-      const [atMs, wait] = [this.#atMs, this.#world?.timers[0]?.dueMs];
+      const atMs = this.#atMs;
+      const wait = this.#world?.timers[0]?.dueMs;
       if (wait === undefined || atMs + wait > this.#monitor.deadlineMs) break;
       this.#takeWhole({ ...rest, wait });
       if (this.#atMs === atMs) break;
@@ -192,7 +195,8 @@ export class PropertyWalk {
   /** Lets the `step` properties judge each event that the state ignores. The run goes on without these events. */
   tryIgnoredEvents(): void {
     const { subject, payloads, properties } = this.#settings;
-    const [world, state] = [this.#world, this.#end?.after];
+    const world = this.#world;
+    const state = this.#end?.after;
     if (!world || !state || !this.isOpen) return;
     for (const property of properties) {
       const { name, kind } = property;
@@ -262,7 +266,8 @@ export class PropertyWalk {
   }
 
   #enter(taken: SubjectStep, stimulus?: Stimulus): void {
-    const [{ world }, coverage] = [taken, this.#settings.record?.coverage];
+    const { world } = taken;
+    const coverage = this.#settings.record?.coverage;
     coverage?.cover(coverage.take(undefined, stimulus, taken).covers);
     this.#world = world;
     if (this.keys.has(world.key)) return;

@@ -9,7 +9,8 @@ import { anything } from '../values/instance.ts';
 
 /** Adds to a test what the child machines do in each step. A value that differs between two runs matches any value. */
 export function withChildren(model: TestSubject, test: UnnamedTestCase): UnnamedTestCase {
-  const [one, other] = [childrenIn(model, test), childrenIn(model, test)];
+  const one = childrenIn(model, test);
+  const other = childrenIn(model, test);
   if (one.every((children) => children.length === 0)) return test;
   const at = (step: number) => ({ children: commonOf(one[step], other[step]) as (typeof one)[number] });
   const steps = test.steps.map((step, index) => ({ ...step, ...at(index + 1) }));

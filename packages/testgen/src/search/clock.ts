@@ -54,7 +54,8 @@ export class ClockProbe {
     let taken = stepOrErrorCode(() => this.#search.subject.start(input));
     return stimuli.flatMap((stimulus, at) => {
       if (typeof taken === 'string') return [];
-      const [{ world }, { clockReads }] = [taken, VirtualEnvironment];
+      const { world } = taken;
+      const { clockReads } = VirtualEnvironment;
       taken = stepOrErrorCode(() => this.#search.subject.step(world, stimulus));
       return VirtualEnvironment.clockReads > clockReads ? [[at, world] as const] : [];
     });

@@ -40,11 +40,13 @@ const actorsIn = (world: SubjectState | undefined) => (world as LazySubjectState
 
 /** Returns the old and new values of the changed context fields, in the machine and the children it already had. */
 function changedFields(before: SubjectState | undefined, after: SubjectState) {
-  const [were, are]: [unknown[], unknown[]] = [[], []];
+  const were: unknown[] = [];
+  const are: unknown[] = [];
   const compare = (old: unknown, context: unknown) => {
     if (old === context || !isObject(context)) return;
     for (const field in context) {
-      const [was, is] = [isObject(old) ? old[field] : undefined, context[field]];
+      const was = isObject(old) ? old[field] : undefined;
+      const is = context[field];
       if (was === is) continue;
       were.push(was);
       are.push(is);

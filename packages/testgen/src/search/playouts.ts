@@ -38,7 +38,8 @@ export class RandomPlayouts {
     this.worlds++;
     if (typeof start === 'string') return undefined;
     const stimuli: Stimulus[] = [];
-    const [favours, passed] = [new Map<string, number>(), new Set<string>()];
+    const favours = new Map<string, number>();
+    const passed = new Set<string>();
     const first: Move = { taken: start };
     for (const { stimulus, taken } of walk(first, bounds.depth, (last) =>
       this.#moves(last.taken.world, favours, passed),

@@ -27,7 +27,8 @@ function changeTitle(before: StateValue | undefined, after: StateValue): string 
   const keys = Object.keys(after);
   if (keys.length < 2) {
     const [key = ''] = keys;
-    const [inner, old] = [after[key], before[key]];
+    const inner = after[key];
+    const old = before[key];
     return inner === undefined || old === undefined ? stateValueTitle(after) : `${key}.${changeTitle(old, inner)}`;
   }
   const changed = keys.filter((key) => JSON.stringify(after[key]) !== JSON.stringify(before[key]));

@@ -73,7 +73,8 @@ const receiversOf = ({ callee }: RecordedCall, args: Arguments) => callee?.paren
 /** Whether a call leads to code that the summary does not cover, given the real receivers. */
 function isForeign(call: RecordedCall, args: Arguments): boolean {
   if (call.kind === 'foreign') return true;
-  const [receivers, key] = [receiversOf(call, args), String(call.callee?.key)];
+  const receivers = receiversOf(call, args);
+  const key = String(call.callee?.key);
   if (
     call.callee?.origin === 'outer' &&
     (call.kind === 'send' || key === 'getSnapshot') &&

@@ -163,7 +163,8 @@ export class SendUsage extends Usage {
   }
 
   override finalize<T>(work: () => T): T {
-    const [end, exits] = [this.#flow, this.#exits];
+    const end = this.#flow;
+    const exits = this.#exits;
     this.#exits = { ...NO_EXITS };
     for (const exit of EXITS.filter((each) => exits[each].last.length > 0)) {
       this.#flow = exits[exit];

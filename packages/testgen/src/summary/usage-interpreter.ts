@@ -291,7 +291,8 @@ export class UsageInterpreter extends Interpreter {
   #outer(node: AnyNode, scope: Scope): Reference | undefined {
     if (node.type !== 'Identifier' || scope.variable(node.name) || /^(undefined|NaN|Infinity)$/.test(node.name))
       return undefined;
-    const [{ name }, { owner }] = [node, scope];
+    const { name } = node;
+    const { owner } = scope;
     return this.site.at(owner).keep(name, () => {
       const variables = firstVariablesOf(owner);
       // Some getters of globals load a module or print a warning.

@@ -67,7 +67,8 @@ export interface EntityUpgradeReport {
   readonly added: readonly string[];
 }
 
-const [MAX_IDS, MAX_CAUSES] = [100, 200];
+const MAX_IDS = 100;
+const MAX_CAUSES = 200;
 
 class Findings {
   total = 0;
@@ -156,7 +157,8 @@ class EntityCheck {
   /** The findings omit the text of an error, which may quote a secret. */
   checkMessage({ receiver, id, version, values }: StoredMessage, name: string): void {
     const [old, next] = this.#releases;
-    const [isIncoming, what] = [receiver === name, `the message ${values.event.type} to "${receiver}"`];
+    const isIncoming = receiver === name;
+    const what = `the message ${values.event.type} to "${receiver}"`;
     const from = isIncoming ? version : (old.version ?? 1);
     const migrations = Object.entries(next.migrate ?? {}).flatMap(([key, each]) => (Number(key) >= from ? each : []));
     if (isIncoming) this.#storedNames.add(values.event.type);
@@ -177,7 +179,8 @@ class EntityCheck {
 
   /** An error may quote any part of a secret in any encoding, so its text comes from a restore without the secrets. */
   #causeWithoutSecrets(error: unknown, record: ActorRecord, entity: StoredEntity): string {
-    const [reason, redacted] = [reasonOfFailure(error), entity.redact(record)];
+    const reason = reasonOfFailure(error);
+    const redacted = entity.redact(record);
     const redactFields = (context: unknown) =>
       entity.redact({ ...record, snapshot: { ...record.snapshot, context: context as never } }).snapshot.context;
     const dropped = entity.dropped?.map((each) => ({ ...each, fields: redactFields(each.fields) }));

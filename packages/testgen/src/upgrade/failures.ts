@@ -49,7 +49,8 @@ export class Failures {
   }
 
   get result(): { readonly certain: string[]; readonly unchecked: string[] } {
-    const [certain, unchecked] = [new Map(this.#certain), new Map(this.#unchecked)];
+    const certain = new Map(this.#certain);
+    const unchecked = new Map(this.#unchecked);
     // Other values might have given the field, through the input or through a branch of the migration.
     const mayBranch = this.hasRestored && Object.values(this.#next.migrate ?? {}).some(convertsContext);
     const isExcused = this.#lacking.size > 0 && (mayBranch || initialFieldsOf(this.#before, this.#next).isOpen);

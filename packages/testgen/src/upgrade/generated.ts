@@ -64,8 +64,10 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
   const given = Array.isArray(inputs) ? inputs : [];
   const tried = [...given, ...generated];
   const contextsFor = (some: readonly unknown[]) => some.map(contextFor).filter(isObject);
-  const [contexts, real] = [contextsFor(tried), contextsFor(given)];
-  const [fields, optional]: [string[], string[]] = [[], []];
+  const contexts = contextsFor(tried);
+  const real = contextsFor(given);
+  const fields: string[] = [];
+  const optional: string[] = [];
   for (const field of Object.keys(contexts[0] ?? {})) {
     const hasValue = (context: (typeof contexts)[number]) => context[field] !== undefined;
     const all = [...contexts, ...contextsFor([{}, ...tried.map((input) => withoutField(input, field))])];

@@ -95,7 +95,8 @@ function compare(release: Release, { step }: StepToRepeat, taken: RepeatedStep, 
     };
   }
   if (!taken.actor) return SAME;
-  const [expected, actual] = [(migrated(release, step.actor, variant) ?? step.actor).snapshot, taken.actor.snapshot];
+  const expected = (migrated(release, step.actor, variant) ?? step.actor).snapshot;
+  const actual = taken.actor.snapshot;
   if (!isSame(expected.value, actual.value))
     return { kind: 'different', cause: `led to ${show(expected.value)}, and would lead to ${show(actual.value)}` };
   let isHidden = false;

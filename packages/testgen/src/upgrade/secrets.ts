@@ -100,7 +100,9 @@ const functionsAtStart = memoizeWeak((machine: AnyStateMachine): readonly Machin
 });
 
 /** The destinations of a value, besides fields and variables. */
-const [EXAMINED, RESULT, TESTED] = ['#examined', '#result', '#tested'];
+const EXAMINED = '#examined';
+const RESULT = '#result';
+const TESTED = '#tested';
 
 /** Lists where a function and its helpers put each field or variable that they read. */
 const fieldUsesOf = memoizeWeak((root: Callable) => {

@@ -118,16 +118,20 @@ export function checkUpgrade(
 function checkReachable(before: AnyStateMachine, after: AnyStateMachine, options: UpgradeOptions): UpgradeReport {
   checkVersions(options);
   const { version = 1, from = Math.max(1, version - 1), maxSnapshots = 1_000, unreachable = [] } = options;
-  const [states, added, missingTimers] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const [childIds, unconverted, dropped] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  const [old, next] = [
-    { machine: before, version: from },
-    { ...options, machine: after },
-  ];
-  const [failures, names] = [new Failures(before, next), new UnmatchedNames()];
+  const states = new Set<string>();
+  const added = new Set<string>();
+  const missingTimers = new Set<string>();
+  const childIds = new Set<string>();
+  const unconverted = new Set<string>();
+  const dropped = new Set<string>();
+  const old = { machine: before, version: from };
+  const next = { ...options, machine: after };
+  const failures = new Failures(before, next);
+  const names = new UnmatchedNames();
   const machines = new Map([['', before]]);
   const restore = restorerOf(old, after, options);
-  let [snapshots, isComplete] = [0, true];
+  let snapshots = 0;
+  let isComplete = true;
   for (const reached of reachable(before, options)) {
     isComplete = snapshots < maxSnapshots;
     if (!isComplete) break;
@@ -203,7 +207,8 @@ function hasValue(step: Stimulus): boolean {
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
   const payloads = createPayloads(machine, payloadOptionsOf(options));
   const subject = withFirstEvents(tolerantSubjectOf(machine), payloads);
-  const [search, shapes] = [new StateSearch<Reached>(), new Set<string>()];
+  const search = new StateSearch<Reached>();
+  const shapes = new Set<string>();
   const costOf = ({ world }: Reached) => {
     const { size } = shapes;
     shapes.add([...new Set(world.actors.map(({ src, value }) => JSON.stringify([src, value])))].join());

@@ -45,7 +45,8 @@ export class FileConstants {
     const name = this.#names.get(text);
     if (name === undefined) return format(indent, before);
     if (!this.declarations.has(name)) {
-      const [head, checked] = [`const ${name} = `, this.#hasTypes ? type : undefined];
+      const head = `const ${name} = `;
+      const checked = this.#hasTypes ? type : undefined;
       const tail = checked ? ` satisfies ${checked}` : '';
       if (checked) this.types.add(checked);
       this.declarations.set(name, `${head}${format(0, head.length + tail.length - 1)}${tail};`);

@@ -55,7 +55,8 @@ const MAX_COMBINATIONS = 64;
  * because real guards may exclude them.
  */
 export function guardResultsOf(step: () => unknown): readonly (GuardResults | undefined)[] {
-  const [found, looping]: [(GuardResults | undefined)[], GuardResults[]] = [[], []];
+  const found: (GuardResults | undefined)[] = [];
+  const looping: GuardResults[] = [];
   const queue = [new Map<string, boolean>()];
   for (const chosen of queue) {
     const listed: Record<string, boolean> = {};

@@ -277,7 +277,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   #run(before: LazySubjectState | undefined, input: TInput): PureStepResult {
-    const [action, now] = [this.prepare(input), input.atMs];
+    const action = this.prepare(input);
+    const now = input.atMs;
     if (action.kind === 'start') {
       const start = splitInput(action.input);
       const result = this.#pure.start(start.input, now, start.from);

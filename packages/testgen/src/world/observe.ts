@@ -64,7 +64,8 @@ function changes(before: Fields | undefined, after: Fields, keys: StateKeys): Fi
   if (before === after) return undefined;
   const changed: Record<string, unknown> = {};
   for (const field of new Set([...Object.keys(before ?? {}), ...Object.keys(after)])) {
-    const [was, is] = [before?.[field], after[field]];
+    const was = before?.[field];
+    const is = after[field];
     if (
       was === is ||
       (before !== undefined && keys.values.of(was) === keys.values.of(is) && hasSameHiddenContent(was, is))

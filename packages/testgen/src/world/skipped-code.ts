@@ -40,7 +40,8 @@ export class RepeatedQuestion {
 
   /** Returns undefined if it has not asked. */
   about<T>(code: Callable, ask: () => T): T | undefined {
-    const [key, { reads }] = [internFunction(code), Reference];
+    const key = internFunction(code);
+    const { reads } = Reference;
     const pause = this.#pauses.get(key) ?? 0;
     const answer = pause === 0 ? ask() : undefined;
     this.#pauses.set(key, pause === 0 ? Math.floor((Reference.reads - reads) / USUAL_READS) : pause - 1);

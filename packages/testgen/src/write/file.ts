@@ -50,7 +50,8 @@ export function writeTests(contents: FileContents, options: FileOptions): Writte
     callee === 'credential' ? undefined : new TestSourceWriter(undefined, new CredentialCode(credentials, callee));
   const blocks = tests.map((test, at) => {
     const args = `${preamble.use('adapter')}, ${waiting ? dataOf(test, waiting) : data[at]}`;
-    const [heading, name] = [credentials.title(headingOf(test.target)), credentials.title(test.name)];
+    const heading = credentials.title(headingOf(test.target));
+    const name = credentials.title(test.name);
     return formatTest(runner, heading, name, args, options.adapter && timeoutOfTest(test));
   });
   const head = () => [

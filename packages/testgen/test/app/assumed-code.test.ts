@@ -161,7 +161,8 @@ it('names the deciding objects that other code may hold', async () => {
 });
 
 it('names the variables that helpers and properties read, but not those of XState', async () => {
-  const [flags, limits] = [{ isOn: false }, { max: 1 }];
+  const flags = { isOn: false };
+  const limits = { max: 1 };
   const isOn = () => flags.isOn;
   const machine = machineWith(assign({ log: ({ event }) => assertEvent(event, 'ACT') }), () => isOn());
   const { assumptions } = await searchMachine(machine, {

@@ -92,7 +92,8 @@ describe('outside events', () => {
   });
 
   it('are left out of property tests too, unless they have cases', async () => {
-    const [machine, options] = [parentOf({ type } as never), { ...(NEVER_BAD as object), runs: 10, roundTrip: false }];
+    const machine = parentOf({ type } as never);
+    const options = { ...(NEVER_BAD as object), runs: 10, roundTrip: false };
     expect((await explore(machine, options)).failures).toEqual([]);
     expect((await explore(machine, { ...options, values: { events: { TAKE: [{}] } } })).failures).toHaveLength(1);
   });

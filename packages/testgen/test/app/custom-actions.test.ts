@@ -59,7 +59,8 @@ describe('an action that changes the context among other effects', () => {
   });
 
   it('hides no verdict if the field decides nothing', async () => {
-    const [machine, options] = [machineWith([], { actions: push }), { properties: [NEVER_B] }];
+    const machine = machineWith([], { actions: push });
+    const options = { properties: [NEVER_B] };
     expect((await searchMachine(machine)).verdict).toBe('holds');
     const { failures } = await searchMachine(machine, options);
     expect(replayRun(machine, failures[0] as never, options)?.property).toBe('p');

@@ -11,7 +11,8 @@ class Sound {
   }
 }
 
-const [QUIET, LOUD] = [new Sound(1), new Sound(9)];
+const QUIET = new Sound(1);
+const LOUD = new Sound(9);
 
 const isLoud = ({ voices }: Sound) => voices.some(({ volume }) => volume > 5);
 

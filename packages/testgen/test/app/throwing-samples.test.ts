@@ -116,7 +116,8 @@ it.each([
 });
 
 it('treats a hole in a list as undefined', () => {
-  const [holed, shape] = [new Array(1), { kind: 'list', item } as const];
+  const holed = new Array(1);
+  const shape = { kind: 'list', item } as const;
   expect.soft(matchesType(holed, shape)).toBe(false);
   expect.soft(matchesType(holed, { kind: 'tuple', items: [item], required: 1 })).toBe(false);
   expect.soft(coerceToType(holed, shape)).toEqual([{ id: expect.any(String) }]);

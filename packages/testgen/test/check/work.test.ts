@@ -23,7 +23,8 @@ async function searchLock(work: typeof DEFAULT_WORK) {
       open: {},
     },
   });
-  const [app, check] = [new App(lock, {}), new CheckProgress(work)];
+  const app = new App(lock, {});
+  const check = new CheckProgress(work);
   const take = vi.spyOn(app.main, 'take');
   await searchInStages(app, check);
   return { steps: take.mock.calls.length, spent: check.spent };

@@ -112,7 +112,8 @@ const together = (configuration: ReturnType<(typeof raft.models)[number]['config
 describe('generateClusterTests', () => {
   it('is deterministic and gives each test a unique name', () => {
     const options = { models: [{ name: 'crashes', nodes: 2 }], maxWorlds: 500 };
-    const [first, second] = [generateClusterTests(raft, options), generateClusterTests(raft, options)];
+    const first = generateClusterTests(raft, options);
+    const second = generateClusterTests(raft, options);
     expect(second).toEqual(first);
     expect(new Set(first.tests.map(({ name }) => name)).size).toBe(first.tests.length);
   });

@@ -56,7 +56,8 @@ async function end(proxy: ScriptingProxy, name: string): Promise<End> {
 describe('the scripting proxy', () => {
   it('holds messages and releases them in any order', async () => {
     const proxy = await proxied();
-    const [a, b] = [await end(proxy, 'a'), await end(proxy, 'b')];
+    const a = await end(proxy, 'a');
+    const b = await end(proxy, 'b');
     for (const number of [1, 2, 3]) a.transport.send(envelope('a', 'b', number));
     await proxy.arrival('a:3');
     proxy.release('a:3');
@@ -66,7 +67,8 @@ describe('the scripting proxy', () => {
 
   it('separates messages that arrived in one frame', async () => {
     const proxy = await proxied();
-    const [a, b] = [await end(proxy, 'a'), await end(proxy, 'b')];
+    const a = await end(proxy, 'a');
+    const b = await end(proxy, 'b');
     a.transport.send(envelope('a', 'b', 1));
     await proxy.arrival('a:1');
     const frames = a.transport.stats().framesSent;
@@ -79,7 +81,8 @@ describe('the scripting proxy', () => {
 
   it('can release a message twice', async () => {
     const proxy = await proxied();
-    const [a, b] = [await end(proxy, 'a'), await end(proxy, 'b')];
+    const a = await end(proxy, 'a');
+    const b = await end(proxy, 'b');
     a.transport.send(envelope('a', 'b', 1));
     await proxy.arrival('a:1');
     proxy.release('a:1');
@@ -89,7 +92,8 @@ describe('the scripting proxy', () => {
 
   it('delivers a message after its sender has stopped', async () => {
     const proxy = await proxied();
-    const [a, b] = [await end(proxy, 'a'), await end(proxy, 'b')];
+    const a = await end(proxy, 'a');
+    const b = await end(proxy, 'b');
     a.transport.send(envelope('a', 'b', 1));
     await proxy.arrival('a:1');
     await a.transport.stop();
@@ -99,7 +103,8 @@ describe('the scripting proxy', () => {
 
   it('reaches a node that restarted on another port', async () => {
     const proxy = await proxied();
-    const [a, first] = [await end(proxy, 'a'), await end(proxy, 'b')];
+    const a = await end(proxy, 'a');
+    const first = await end(proxy, 'b');
     a.transport.send(envelope('a', 'b', 1));
     await proxy.arrival('a:1');
     proxy.release('a:1');

@@ -87,7 +87,8 @@ describe('a model that only stamps times', () => {
   });
   /** Its clock stops after 321 ms. */
   const adapter: Adapter = () => {
-    let [now, at] = [1_000, 0];
+    let now = 1_000;
+    let at = 0;
     return {
       deadlineMs: 0,
       start() {},

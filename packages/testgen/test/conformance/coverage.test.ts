@@ -71,7 +71,8 @@ describe('refusals', () => {
   });
 
   it('find an extra transition that the default tests miss', async () => {
-    const [model, careless] = [order({}, {}), order({ SHIP: 'shipped' }, {})];
+    const model = order({}, {});
+    const careless = order({ SHIP: 'shipped' }, {});
     expect(await fails(careless, generateTests(model).tests)).toBe(false);
     expect(await fails(careless, testsOf(model, 'refusals'))).toBe(true);
     expect(await fails(model, testsOf(model, 'refusals'))).toBe(false);

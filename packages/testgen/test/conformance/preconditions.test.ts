@@ -43,9 +43,11 @@ const BUTTONS: Record<string, Record<string, string>> = {
 
 /** A page that records all clicks, and those on buttons that it lacks. It jams after `lifetime` openings. */
 function createPage(refusals: unknown, lifetime = Infinity) {
-  const [clicks, missing] = [[] as string[], new Set<string>()];
+  const clicks = [] as string[];
+  const missing = new Set<string>();
   const adapter = () => {
-    let [view, opened] = ['closed', 0];
+    let view = 'closed';
+    let opened = 0;
     return {
       refusals: refusals as boolean,
       deadlineMs: 0,

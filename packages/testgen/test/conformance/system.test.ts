@@ -15,7 +15,8 @@ const door = createMachine({
 const doorAdapter =
   (lifetime = Infinity, overrides = {}) =>
   () => {
-    let [state, opened] = ['shut', 0];
+    let state = 'shut';
+    let opened = 0;
     return {
       deadlineMs: 0,
       start() {},
@@ -70,12 +71,14 @@ describe('random runs on a system', () => {
   });
 
   it('report the run in which a step hangs, and stop the system', async () => {
-    const [now, after] = [vi.spyOn(realTime, 'now').mockReturnValue(0), vi.spyOn(realTime, 'after')];
+    const now = vi.spyOn(realTime, 'now').mockReturnValue(0);
+    const after = vi.spyOn(realTime, 'after');
     const skipMinute = () => {
       now.mockReturnValue(60_000);
       after.mock.lastCall?.[1]();
     };
-    const [stop, send] = [vi.fn(), () => new Promise(skipMinute)];
+    const stop = vi.fn();
+    const send = () => new Promise(skipMinute);
     const { failure } = await explore(door, { adapter: doorAdapter(Infinity, { send, stop }) });
     expect(failure).toMatchObject({ message: expect.stringContaining('did not finish within 60000 ms'), steps: [{}] });
     expect(stop).toHaveBeenCalledOnce();
@@ -83,7 +86,8 @@ describe('random runs on a system', () => {
 
   it('stop the system in the middle of a step when they are aborted', async () => {
     const controller = new AbortController();
-    const [stop, send] = [vi.fn(), () => new Promise(() => controller.abort())];
+    const stop = vi.fn();
+    const send = () => new Promise(() => controller.abort());
     const result = await explore(door, { adapter: doorAdapter(Infinity, { send, stop }) }, controller);
     expect(result).toMatchObject({ complete: false, failures: [] });
     expect(stop).toHaveBeenCalledOnce();

@@ -173,7 +173,8 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
   };
   // One link that the check cannot follow makes it keep everything, which would hide its mistakes in the others.
   const pick = <T>(all: readonly T[], chance = 0.3) => (random.chance(chance) ? random.pick(all) : (all[0] as T));
-  const [x, y] = [pick(CONTAINERS), pick(CONTAINERS)];
+  const x = pick(CONTAINERS);
+  const y = pick(CONTAINERS);
   const read = (name: string, from: string) => `(${fill(pick(COPIES, 0.5), fill(from, fill(pick(READS, 0.2), name)))})`;
   const source = pick(['counter', 'coin', 'clock'] as const);
   const noise = random.chance(0.5) ? random.pick(Object.keys(NOISES) as (keyof typeof NOISES)[]) : undefined;
@@ -181,7 +182,8 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
   const b = throws
     ? fill(random.pick(DISCARDS), fill(random.pick(THROWS), read('x', x[1])))
     : fill(pick(WRITES, 0.6), read('x', x[1]));
-  const [plainX, plainY] = [fill(x[1], 'context.x'), fill(y[1], 'context.y')];
+  const plainX = fill(x[1], 'context.x');
+  const plainY = fill(y[1], 'context.y');
   const age = source === 'clock' ? `Math.min(Date.now() - context.since, ${PAUSE_MS})` : 0;
   const lines = [
     `const toX = (n) => (${fill(x[0], 'n')}), toY = (n) => (${fill(y[0], 'n')}); return {`,
@@ -202,7 +204,8 @@ export function randomFlow(random: ReturnType<typeof streamOf>): Flow {
 
 /** Returns a flow in which a constant is the only cause of an error. */
 function constantFlow(random: ReturnType<typeof streamOf>): Flow {
-  const [store, discard] = [random.pick(CONSTANTS), random.pick(DISCARDS)];
+  const store = random.pick(CONSTANTS);
+  const discard = random.pick(DISCARDS);
   const code = `return {
     context: () => ({ z: 0 }), a: ${store}, b: ${discard.replace('$', 'context.z.toFixed()')},
     test: () => false, describe: ({ context }) => [context.z === 0], actions: { note: () => {} } };`;

@@ -64,7 +64,8 @@ export async function compareGrowth(plan: Growth) {
   if (verdict !== 'holds') return { faults, covered: [verdict] };
   const printed = bounds.find((each) => each.startsWith('Small model')) ?? '';
   const boundOf = (text: string, none: number) => Number(new RegExp(`${text} (-?\\d+)`).exec(printed)?.[1] ?? none);
-  const [least, most] = [boundOf('count is at least', -Infinity), boundOf('count is at most', Infinity)];
+  const least = boundOf('count is at least', -Infinity);
+  const most = boundOf('count is at most', Infinity);
   const longest = boundOf('items has at most', Infinity);
   const seen = new Map([['', first]]);
   for (const snapshot of seen.values()) {

@@ -46,7 +46,8 @@ async function outcomeOf({ kind, size, events, rule }: ReturnType<typeof randomN
 }
 
 export async function compareNames(plan: ReturnType<typeof randomNames>) {
-  const [a, b] = [await outcomeOf(plan, plan.names[0] as string), await outcomeOf(plan, plan.names[1] as string)];
+  const a = await outcomeOf(plan, plan.names[0] as string);
+  const b = await outcomeOf(plan, plan.names[1] as string);
   const faults = a.verdicts === b.verdicts ? [] : [`the verdicts differ: ${a.verdicts} and ${b.verdicts}`];
   return { faults, covered: [a.verdict, ...a.kinds] };
 }

@@ -9,7 +9,8 @@ export function propertyOf(
   { name, kind, when, goal, event, bound }: Rule,
   ask: (condition: Condition) => Question,
 ): AppProperty {
-  const [isDue, holds] = [ask(when), ask(goal)];
+  const isDue = ask(when);
+  const holds = ask(goal);
   if (kind === 'always') return { name, kind, holds: (view) => !holds(view) };
   if (kind === 'sometimes' || kind === 'eventually') return { name, kind, holds };
   if (kind === 'step')
@@ -30,7 +31,8 @@ function stateQuestion({ plan, machine }: Subject, states: readonly string[]): Q
 
 /** The code of a question mentions only what its condition needs, so that a check may leave out the rest. */
 function questionOf(subject: Subject, { states, test, isCharged }: Condition): Question {
-  const [isIn, passes] = [stateQuestion(subject, states), subject.data.test];
+  const isIn = stateQuestion(subject, states);
+  const passes = subject.data.test;
   const ask: Question = test === undefined ? isIn : (view) => isIn(view) && passes(view) === test;
   return isCharged === undefined ? ask : (view) => ask(view) && Boolean(Object(view.shared).isCharged) === isCharged;
 }

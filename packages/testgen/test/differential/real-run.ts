@@ -118,7 +118,9 @@ export class RealRun {
 
   /** Random numbers never repeat. `draw` selects their half of the range. */
   async #observeAfter(draw: number, work: () => void): Promise<Observation> {
-    const [{ now }, { random }, { warn }] = [Date, Math, console];
+    const { now } = Date;
+    const { random } = Math;
+    const { warn } = console;
     Date.now = () => this.#around.now;
     Math.random = () => draw / 2 + 1 / (3 + this.#around.drawn++);
     // XState warns of each event for a stopped actor.
@@ -169,7 +171,8 @@ export class RealRun {
   }
 
   #steps(states: readonly string[], nextTimer = Infinity): readonly Move[] {
-    const [{ plan }, { call }] = [this.#subject, this.#around];
+    const { plan } = this.#subject;
+    const { call } = this.#around;
     return [
       ...this.#events.map((send) => ({ send, isIgnored: ignores(plan, states, send.type) })),
       ...(plan.features.includes('callback') ? [{ relay: 'ticks' }] : []),

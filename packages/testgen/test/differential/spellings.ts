@@ -100,7 +100,8 @@ const FUNCTION_NAMES = /\b(field|put|eachRow|tell|helper|act)\b/g;
 export function randomSpellings(seed: number) {
   const random = streamOf(seed, 'spellings');
   const role = cycle(keysOf(ROLES), seed);
-  const [table, number] = [random.pick(['read', 'read', 'unread']), random.pick(['0', '1', '1'])];
+  const table = random.pick(['read', 'read', 'unread']);
+  const number = random.pick(['0', '1', '1']);
   const fill = (templates: readonly string[], part: string) => random.pick(templates).replaceAll('$', () => part);
   const spell = () => fill(FUNCTIONS, fill(TABLES, table) + fill(LOOPS, fill(STATEMENTS[ROLES[role][0]], number)));
   const renamed = (code: string) => {
@@ -125,7 +126,8 @@ const NEVER_BAD: AppProperty = { name: 'Never bad', kind: 'always', holds: ({ va
 
 export async function compareSpellings({ role, spellings }: ReturnType<typeof randomSpellings>) {
   const [, state, isRun] = ROLES[role];
-  const [verdicts, faults]: [string[], string[]] = [[], []];
+  const verdicts: string[] = [];
+  const faults: string[] = [];
   for (const spelling of spellings) {
     const actor = xstate.createActor(machineOf(spelling, state)).start();
     for (const type of ['GO', 'GO']) actor.send({ type });

@@ -9,7 +9,8 @@ const code = (body: string) => new Function(`return ({ context, event }) => ${bo
 const set = (field: string, body: string) => ({ actions: assign({ [field]: code(body) }) as never });
 
 async function expectToCatch<T>(create: (part: T) => AnyStateMachine, correct: T, bugs: readonly T[]) {
-  const [machine, file] = [create(correct), { module: './machine.ts', name: 'machine' }];
+  const machine = create(correct);
+  const file = { module: './machine.ts', name: 'machine' };
   const suite = generateTests(machine);
   expect(suite.unreached).toEqual([]);
   expect(await failingTests(createSubject(machine), suite.tests)).toEqual([]);

@@ -34,7 +34,8 @@ describe.each([
     const previous = generate(article(), options).source;
     expect(generate(article(), { ...options, previous }).source).toBe(previous);
     const changed = article({ draft: { SKIP: 'accepted' } });
-    const [fresh, next] = [generate(changed, options), generate(changed, { ...options, previous })];
+    const fresh = generate(changed, options);
+    const next = generate(changed, { ...options, previous });
     // The other states now refuse SKIP.
     const lostIn = (source: string) =>
       blocksOf(previous).filter((block) => !source.includes(block) && !block.startsWith("describe('refusals"));

@@ -36,7 +36,8 @@ const events = (options: PayloadOptions, of: AnyStateMachine = machine, limit = 
 
 describe('given cases', () => {
   it('are the only values proposed, in order and without duplicates', () => {
-    const [date, money] = [new Date(5), new Money(3)];
+    const date = new Date(5);
+    const money = new Money(3);
     const cases = [{ at: date }, { type: 'PAY', money }, { map: new Map([[1, 2n]]) }, { at: new Date(5) }];
     const proposed = events({ events: { PAY: cases } });
     expect(proposed).toEqual([

@@ -79,7 +79,8 @@ describe('the ids that a system makes', () => {
   });
 
   it('reach the assertions, without a change to the state', async () => {
-    const [assertion, state] = [vi.fn(), { id: 'known' }];
+    const assertion = vi.fn();
+    const state = { id: 'known' };
     const system = {
       start() {},
       send: () => 'x',

@@ -42,7 +42,8 @@ describe('the result of send', () => {
   ])('fails with "%s"', (message, result, send) => expect(check(result, send)).rejects.toThrow(message));
 
   it('is unchecked for anything, but send must not throw, and the test must compare something', async () => {
-    const [unchecked, more] = [() => anything, { observe: () => ({ state: 'on' }) }];
+    const unchecked = () => anything;
+    const more = { observe: () => ({ state: 'on' }) };
     await check(unchecked, () => 1, more);
     await expect(check(unchecked, throws(new Error('x')), more)).rejects.toThrow('x');
     await expect(check(unchecked, () => 1)).rejects.toMatchObject({ code: 'ADAPTER_SEES_NOTHING' });
@@ -59,7 +60,9 @@ describe('the result of send', () => {
   });
 
   it('is computed from the whole context before and after the step', async () => {
-    const [result, event, emitted] = [vi.fn(), { type: 'GO' }, [{ type: 'went' }]];
+    const result = vi.fn();
+    const event = { type: 'GO' };
+    const emitted = [{ type: 'went' }];
     await play(() => ({ start() {}, send() {}, wait() {}, expectedResult: result }), {
       start: { state: 'a', context: { x: 0, y: 0 } },
       steps: [
@@ -124,7 +127,8 @@ describe('a value with more than public fields', () => {
   );
 
   it('passes as the same object, as an empty class, and with an ignored field', async () => {
-    const [money, Done] = [new Money(1), class {}];
+    const money = new Money(1);
+    const Done = class {};
     const error = Object.assign(new Error('x'), { code: anything });
     await expect(compare([money, new Done(), error], [money, new Done(), new Full('x')])).resolves.toBeUndefined();
   });

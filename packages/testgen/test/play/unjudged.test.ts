@@ -45,7 +45,9 @@ describe('an observation that becomes undefined', () => {
 
   it('fails after a race', async () => {
     const adapter = () => {
-      let [count, running, isLost] = [0, 0, false];
+      let count = 0;
+      let running = 0;
+      let isLost = false;
       return {
         start() {},
         async send() {

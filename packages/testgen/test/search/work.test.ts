@@ -65,7 +65,8 @@ it('a time limit cuts off a check and a generation', async () => {
 });
 
 it('a large context uses up the work in fewer states', () => {
-  const [small, large] = [generateTests(counter(1e9), { bounds }), generateTests(counter(1e9, 500), { bounds })];
+  const small = generateTests(counter(1e9), { bounds });
+  const large = generateTests(counter(1e9, 500), { bounds });
   expect([small.ended, large.ended]).toEqual(['work', 'work']);
   expect(large.worlds).toBeLessThan(small.worlds / 2);
 });

@@ -107,7 +107,8 @@ describe('the key of a state', () => {
     const value = fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true });
     fc.assert(
       fc.property(value, (each) => {
-        const [text, number] = [canonical(each), values.of(each)];
+        const text = canonical(each);
+        const number = values.of(each);
         expect(texts.get(number) ?? text).toBe(text);
         expect(numbers.get(text) ?? number).toBe(number);
         expect(values.isKept(each)).toBe(true);

@@ -17,7 +17,8 @@ const plans = (depth: number): fc.Arbitrary<Plan> =>
 
 function selectionOf(mask: Mask): Selection | undefined {
   if (typeof mask === 'boolean') return mask ? WHOLE_VALUE : undefined;
-  const [a, b] = [selectionOf(mask.a), selectionOf(mask.b)];
+  const a = selectionOf(mask.a);
+  const b = selectionOf(mask.b);
   return { keysOf: () => ['a', 'b'], at: (key) => (key === 'a' ? a : b) };
 }
 
@@ -48,7 +49,8 @@ it('keys are equal exactly if the selected parts have equal contents and share t
     fc.array(state, { minLength: 8 }),
     reads,
     (mask, states, order) => {
-      const [keys, selection] = [new ValueKeys(new ValueInterner()), selectionOf(mask) as Selection];
+      const keys = new ValueKeys(new ValueInterner());
+      const selection = selectionOf(mask) as Selection;
       let shared = sharedValues();
       const pairs = order.map(([at, isFresh, isShortLived]) => {
         if (isFresh) shared = sharedValues();

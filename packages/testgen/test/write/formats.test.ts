@@ -66,7 +66,8 @@ it.each(['*/5 * * * *', 'a\nb(', 'a\rb(', 'a\u2028b(', 'a\u2029b(', '@ts-expect-
     const machine = createMachine({ context: { text }, initial: 'a', states: { a: {}, [text]: {} } });
     const options = { module: './m.js', name: 'm', language: 'javascript', command: `synod ${text}` } as const;
     const { source } = writeTests(generateTests(machine), options);
-    const [comments, values]: [string[], unknown[]] = [[], []];
+    const comments: string[] = [];
+    const values: unknown[] = [];
     parse(source, {
       ecmaVersion: 'latest',
       sourceType: 'module',

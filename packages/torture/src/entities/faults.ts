@@ -44,7 +44,8 @@ export const DATABASE_FAULTS: FleetFaults = {
   'db-cut': {
     about: 'resets or stalls the connections from some nodes to the database',
     draw(draw, nodes) {
-      const [slots, cut] = [draw.some(nodes, 1, draw.one([1, nodes.length])), draw.one(['reset', 'stall'] as const)];
+      const slots = draw.some(nodes, 1, draw.one([1, nodes.length]));
+      const cut = draw.one(['reset', 'stall'] as const);
       return {
         what: `${cut} the database connections of ${slots.join(', ')}`,
         begin: async (to) => to.database?.cut(slots, cut),

@@ -101,7 +101,8 @@ export class PaymentWorkload {
       const form = FORMS[turn % FORMS.length] as (typeof FORMS)[number];
       const isDormant = form === 'dormant';
       const mode = isDormant ? 'timer' : form === 'burst' ? 'now' : form;
-      const [from, to] = [isDormant ? `dormant-${turn}` : anyAccount(), anyAccount()];
+      const from = isDormant ? `dormant-${turn}` : anyAccount();
+      const to = anyAccount();
       const [least, most] = DELAYS_MS[form];
       const size = form === 'burst' ? 3 : 1;
       for (let at = 0; at < size; at++) {

@@ -37,7 +37,8 @@ type TrackedRecord = WriteRecord | TrackedSnapshot | WatchRecord | TrackedLease;
 
 /** Judges watches, pages, backups, leases and definite errors against the writes of the tracked keys. */
 export function judgeTracked(history: TortureHistory): { problems: string[]; judged: TrackedCoverage } {
-  const [writes, watches] = [recordsOfType(history, 'write'), recordsOfType(history, 'watch')];
+  const writes = recordsOfType(history, 'write');
+  const watches = recordsOfType(history, 'watch');
   const snapshots = [...recordsOfType(history, 'snapshot'), ...watches.flatMap(({ read }) => read ?? [])];
   const leases = leasesUnderSkew(history);
   const problems = new Map<TrackedRecord, string>();
@@ -51,7 +52,8 @@ export function judgeTracked(history: TortureHistory): { problems: string[]; jud
     for (const entry of each.entries) check(each, () => index.observe(...entry, each.returnedAt));
   for (const each of watches) for (const change of each.changes) check(each, () => index.observe(...change));
   index.finish();
-  const [snapshotJudge, watchJudge] = [new SnapshotJudge(index), new WatchJudge(index, history)];
+  const snapshotJudge = new SnapshotJudge(index);
+  const watchJudge = new WatchJudge(index, history);
   for (const each of snapshots) check(each, () => snapshotJudge.problem(each));
   for (const each of watches) check(each, () => watchJudge.problem(each));
   for (const each of leases) check(each, () => leaseProblem(each));

@@ -156,7 +156,8 @@ export class TrackedWorkload {
 
   /** Takes two backups at a time. Most have only the tracked keys, because the whole store grows to many megabytes. */
   async #takeBackups(): Promise<void> {
-    const [first, second] = [this.#client('backup', 1), this.#client('backup', 2)];
+    const first = this.#client('backup', 1);
+    const second = this.#client('backup', 2);
     const backUp = async (client: TrackedClient) => {
       await sleep(client.draw.between(0, 20), this.#options.signal);
       await this.#backUp(client, client.draw.whole(1, 6) === 1 ? '' : TRACKED_PREFIX);

@@ -46,7 +46,8 @@ export function judgeWallets(history: WalletHistory): { problems: WalletProblem[
     ...wallets.flatMap(({ id, entries }) => entries.map((entry) => ({ ...entry, wallet: id }))),
     ...kept.map(({ deposit: { id, wallet }, transaction }) => ({ kind: 'kept' as const, id, wallet, transaction })),
   ];
-  const [rowsOf, effectsOf] = [groupById(ledger), groupById(effects)];
+  const rowsOf = groupById(ledger);
+  const effectsOf = groupById(effects);
 
   check('the inbox ends empty', inboxRows > 0 && `${inboxRows} rows stay in the inbox`);
   for (const { id, queue } of wallets) check('each payout ends', queue[0] && `${id} is stuck in payout ${queue[0].id}`);
@@ -89,7 +90,8 @@ function depositProblem(
 function payoutProblem({ ending }: Payout, rows: readonly LedgerRow[], effects: readonly Effect[]): string | undefined {
   const ends = effects.filter(({ kind }) => kind !== 'receipt');
   const receipts = effects.length - ends.length;
-  const [[row], [end]] = [rows, ends];
+  const [row] = rows;
+  const [end] = ends;
   if (rows.length > 1) return `was committed ${rows.length} times`;
   if (ends.length > 1) return `ended ${ends.length} times`;
   if (row && ending === 'throw') return 'was committed after a throw';

@@ -110,7 +110,8 @@ export class RowRenderer {
 
   /** Returns 1 if the receiver's new state is drawn in the same line. */
   #arrow(line: DiagramLine, row: RowOf<'arrow'>, next: DiagramRow | undefined): 0 | 1 {
-    const [from, to] = [this.#columns.indexOf(row.from), this.#columns.indexOf(row.to)];
+    const from = this.#columns.indexOf(row.from);
+    const to = this.#columns.indexOf(row.to);
     const tone = row.lost ? 'lost' : 'message';
     const label = `${row.tag === undefined ? '' : `#${row.tag} `}${row.text}`;
     if (from === undefined || to === undefined || from === to) {
@@ -127,7 +128,8 @@ export class RowRenderer {
     }
     this.#shaft(line, from, to, row.lost);
     const { textAt, names, nameOf } = this.#columns;
-    const [left, right] = [this.#x(Math.min(from, to)), this.#x(Math.max(from, to))];
+    const left = this.#x(Math.min(from, to));
+    const right = this.#x(Math.max(from, to));
     const hidden = [row.from, row.to].filter((actor) => !names.includes(nameOf(actor)));
     const told = hidden.length > 0 ? `${label} (${hidden.join(' to ')})` : label;
     if (textAt === undefined) {
@@ -148,7 +150,8 @@ export class RowRenderer {
 
   #shaft(line: DiagramLine, from: number, to: number, lost: boolean): void {
     const rightwards = from < to;
-    const [left, right] = [this.#x(Math.min(from, to)), this.#x(Math.max(from, to))];
+    const left = this.#x(Math.min(from, to));
+    const right = this.#x(Math.max(from, to));
     const tone = lost ? 'lost' : 'message';
     line.put(left + 1, (lost ? '╌' : '─').repeat(right - left - 1), tone);
     for (let index = Math.min(from, to) + 1; index < Math.max(from, to); index++) line.put(this.#x(index), '┼', tone);

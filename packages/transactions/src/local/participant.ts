@@ -115,7 +115,8 @@ export class Participant extends Part {
     this.finish();
     // A report confirms that the key is bound, which is certain only with an operation.
     if (!operation && header.key !== undefined) return;
-    const [to, proven] = [header.coordinator, provenDecision(this.row)];
+    const to = header.coordinator;
+    const proven = provenDecision(this.row);
     endpoint.send(nodeOf(to), {
       kind: 'report',
       id,

@@ -9,7 +9,8 @@ import type { Parts } from './parts.ts';
 import type { Row } from './store.ts';
 
 /** The number of parts that forget at once, and the shortest pause after them. */
-const [PAGE, PAUSE_MS] = [500, 10];
+const PAGE = 500;
+const PAUSE_MS = 10;
 
 type Storages = Set<string | undefined>;
 

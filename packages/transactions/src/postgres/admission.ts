@@ -5,7 +5,8 @@ import { batching } from './batches.ts';
 const PROBE_MS = 10;
 
 /** The mean milliseconds before the limit grows: usually, and at most after a failure. */
-const [GROWTH_MS, MAX_PAUSE_MS] = [400, 1_500];
+const GROWTH_MS = 400;
+const MAX_PAUSE_MS = 1_500;
 
 /** A limit that has grown to this number is lifted. */
 const MAX_LIMIT = 100;

@@ -1,5 +1,6 @@
 /** A batch has at most this many requests, and ends once it has this many bytes. */
-const [MAX_REQUESTS, MAX_BYTES] = [1_000, 1_000_000];
+const MAX_REQUESTS = 1_000;
+const MAX_BYTES = 1_000_000;
 
 interface Waiting<Request, Answer> {
   readonly request: Request;
@@ -19,7 +20,8 @@ export function batching<Request, Answer>(
   let isRunning = false;
   async function sendAll(): Promise<void> {
     while (waiting.length > 0) {
-      let [count, bytes] = [0, 0];
+      let count = 0;
+      let bytes = 0;
       while (count < Math.min(waiting.length, MAX_REQUESTS) && bytes < MAX_BYTES) bytes += waiting[count++]?.bytes ?? 0;
       const batch = waiting.splice(0, count);
       try {

@@ -11,7 +11,8 @@ import { createOnce, DEFAULT_SCHEMA, intervalOf, timeAfter } from './schema.ts';
 const FORMAT = 1;
 
 /** The most records that one call takes over, and the most that it erases. */
-const [MAX_TAKEN, MAX_ERASED] = [200, 10_000];
+const MAX_TAKEN = 200;
+const MAX_ERASED = 10_000;
 
 const ROW = `json_build_array(d.id, d.key, d.resources, d.decision, encode(d.reason, 'hex'), d.finished)`;
 

@@ -150,7 +150,8 @@ export class LockWaits {
   /** Returns whether it has displaced a waiter. */
   async #look(): Promise<boolean> {
     const now = performance.now();
-    const [running, displaced] = [[...this.#running], [...this.#displaced]];
+    const running = [...this.#running];
+    const displaced = [...this.#displaced];
     const isSlow = this.#isFull && running.some(({ startedAt }) => now - startedAt >= LOOK_MS);
     if (!isSlow && displaced.length === 0) {
       // Only a query shows whether the pooler is full.

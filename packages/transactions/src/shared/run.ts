@@ -69,7 +69,9 @@ export class SharedRun {
   }
 
   async #start(request: RunRequest): Promise<void> {
-    const [{ id }, { key }, open] = [this, request, this.#open];
+    const { id } = this;
+    const { key } = request;
+    const open = this.#open;
     const operations = localOperations(this.#host, request);
     const resources = [...operations.keys()];
     const packed = pack([...operations.values()]);
@@ -103,7 +105,7 @@ export class SharedRun {
 
   async #follow(first: StoredRecord): Promise<void> {
     this.id = first.id;
-    for (let [record, pauseMs] = [first, 10]; ; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
+    for (let record = first, pauseMs = 10; ; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
       this.#note(record, record.isFinished ? [] : record.resources);
       if (this.#isSettled) return;
       await this.#host.scheduler.sleep(pauseMs);

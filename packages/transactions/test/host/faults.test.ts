@@ -292,7 +292,8 @@ describe.each(PROTOCOLS)('%s: forgetting', { tags: 'exhaustive' }, (protocol) =>
     await world.c.run({ key: 'k' });
     world.isolate();
     const calls = () => world.nodes.map(({ store }) => store.methods);
-    const [ids, before] = [await world.committed(), calls()];
+    const ids = await world.committed();
+    const before = calls();
     expect(ids).toHaveLength(Number(isWilling));
     for (const ms of [0, 3 * TTL_MS]) {
       await world.clock.advance(ms);

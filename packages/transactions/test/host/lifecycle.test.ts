@@ -177,7 +177,9 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
   test('a commit resumes on LMDB and WebSockets after both nodes have restarted', async () => {
     const root = mkdtempSync(join(tmpdir(), 'synod-transactions-'));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-    const [stock, ledger, urls] = [new Store(), new Store(), new Map<string, string | undefined>()];
+    const stock = new Store();
+    const ledger = new Store();
+    const urls = new Map<string, string | undefined>();
     const open = async (node: string, name: string, store: Store) => {
       const transport = createWebSocketTransport({ cluster: 'shop', peers: (peer) => urls.get(peer) });
       const storage = createLmdbStorage({ cluster: 'shop', directory: join(root, node) });
@@ -218,7 +220,8 @@ describe('the endpoint', () => {
       urls.set(node, transport.url);
       return transactions({ system, resources: { stock: new Store().connect() }, prepareTimeoutMs: 20_000 });
     };
-    const [tx] = [await open('a'), await open('b')];
+    const tx = await open('a');
+    await open('b');
     const operations = Array.from({ length: 80 }, (_, at) => 'x'.repeat(at % 2 ? 900_000 : 1));
     const results = await Promise.all(operations.map((each) => tx.run({ 'stock@b': each })));
     expect(results.map(({ decision }) => decision)).toEqual(operations.map(() => 'commit'));

@@ -10,10 +10,8 @@ import { openShop } from './stuck-shop.ts';
 const open = useBrowser();
 
 it('the page opens on the transactions of a dead coordinator, which leave when it returns', async (context) => {
-  const [{ nodes, time, block, order, restart, close }, inspector] = [
-    await openShop('two-phase'),
-    await startInspector(),
-  ];
+  const { nodes, time, block, order, restart, close } = await openShop('two-phase');
+  const inspector = await startInspector();
   onTestFinished(async () => void (await Promise.all([inspector.stop(), close()])));
   await block(2);
   for (const { system } of [nodes.depot, nodes.bank]) {

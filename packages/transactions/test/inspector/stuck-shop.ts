@@ -19,8 +19,10 @@ function slowResource(clock: ReturnType<typeof createVirtualClock>): Resource<st
 
 /** Three nodes in virtual time. `shop` only coordinates. */
 export async function openShop(protocol: 'two-phase' | 'three-phase') {
-  const [time, network] = [createVirtualClock(), createMemoryNetwork()];
-  let [origin, keys] = [Date.UTC(2026, 4, 4, 9), 0];
+  const time = createVirtualClock();
+  const network = createMemoryNetwork();
+  let origin = Date.UTC(2026, 4, 4, 9);
+  let keys = 0;
   const clock = { ...time, wall: () => origin + time.now() };
   const disks = { shop: createMemoryStorage(), depot: createMemoryStorage(), bank: createMemoryStorage() };
   const resources = {

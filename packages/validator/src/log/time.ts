@@ -21,7 +21,8 @@ type Field = keyof typeof FIELDS;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const DAY = 86_400_000;
 /** A number is read as Unix time if some unit puts it between these dates. */
-const [EARLIEST, LATEST] = [Date.UTC(2010, 0), Date.UTC(2100, 0)];
+const EARLIEST = Date.UTC(2010, 0);
+const LATEST = Date.UTC(2100, 0);
 
 /** Reads the times of one log, in the order of its lines. */
 export class TimeReader {

@@ -60,7 +60,8 @@ export class MemberReplay {
   }
 
   #step(record: TraceRecordOf<'transition'>): NodeView {
-    const [before, transitions] = [this.#snapshot as AnyMachineSnapshot, [] as string[]];
+    const before = this.#snapshot as AnyMachineSnapshot;
+    const transitions = [] as string[];
     const next = this.#stepper.take(before, this.#event as EventObject, (_, refs) => transitions.push(...refs));
     const own = { transitions, before, after: next.snapshot };
     if (compareStep(record, own, { limits: VIEWER_LIMITS, isCut: true })) throw this.#differs();

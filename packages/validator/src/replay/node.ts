@@ -124,7 +124,8 @@ export class NodeTracker {
     if (type === 'send' && step !== 1) throw this.#clockDiffers(record, this.name, own, this.own + 1);
     for (const node of new Set([...Object.keys(clock), ...Object.keys(known)])) {
       if (node === this.name || (this.#isPruned && !(node in clock))) continue;
-      const [before, now] = [known[node] ?? 0, clock[node] ?? 0];
+      const before = known[node] ?? 0;
+      const now = clock[node] ?? 0;
       if (now === before && !merges) continue;
       if (mayMerge && !merges && now >= before) continue;
       // The simulator merges a message's clock when the actor handles it; the runtime does so on arrival.

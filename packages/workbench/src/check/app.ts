@@ -106,7 +106,8 @@ export async function checkAppSource(
 
 /** Returns a report without the secrets of its runs, to be printed. */
 export function shownReport(report: AppReport, source: AppSource, flags: AppCommandOptions): AppReport {
-  const [{ machine }, options] = [source.subject, appOptionsOf(source, flags)];
+  const { machine } = source.subject;
+  const options = appOptionsOf(source, flags);
   return {
     ...report,
     failures: report.failures.map((each) => shownAppRun(each, machine, options)),

@@ -108,7 +108,8 @@ function readsOf(property: MachineProperty, ...[first, second, stimulus]: Proper
       ]
     : [first, stateBefore(first)];
   return (reads ?? []).slice(-MAX_VALUES).flatMap(({ path, value }) => {
-    const [shownPath, shown] = [redactValue(path), redactRead(root, path, value)];
+    const shownPath = redactValue(path);
+    const shown = redactRead(root, path, value);
     const [label, text] =
       path.join() === 'value'
         ? ['the state', describeState(value as StateValue)]

@@ -109,7 +109,8 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
 function atCrashRecord(change: ActorChange, records: readonly TraceRecord[]): ActorChange {
   const hasThrown = change.event && records[change.record]?.type !== 'transition';
   if (change.up && !hasThrown) return change;
-  const [time, node] = [records[change.record]?.at, nodeOf(change.actor)];
+  const time = records[change.record]?.at;
+  const node = nodeOf(change.actor);
   const record = records.findIndex((each) => each.type === 'crash' && each.at === time && each.node === node);
   return record < 0 ? change : { ...change, record };
 }

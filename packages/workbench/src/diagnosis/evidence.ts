@@ -124,7 +124,9 @@ function factsOfField(
   run: RunStates,
   holdsWith: (view: NodeView) => boolean,
 ): DescribedFact[] {
-  const [{ actor }, label, now] = [view, labelOf(field), read(view, field)];
+  const { actor } = view;
+  const label = labelOf(field);
+  const now = read(view, field);
   // A machine without states has no state to name.
   if (field === STATE && now === '') return [];
   const writes: { readonly record: number; readonly old: NodeView; readonly after: NodeView }[] = [];
@@ -178,7 +180,8 @@ export function evidenceOfStep(
   { previous, view, record, event }: ViewChange,
   run: RunStates,
 ): DescribedEvidence {
-  const [{ actor }, before] = [view, previous?.view ?? view];
+  const { actor } = view;
+  const before = previous?.view ?? view;
   const property = 'holds' in check ? check : undefined;
   const fields: Field[] = property
     ? fieldsRead([before, view], ([old, now]) => property.holds(old as NodeView, now as NodeView)).flatMap((each) => [

@@ -43,7 +43,8 @@ export function compareWithOriginal(
   const timers = new Map<string, { readonly actor: Address; readonly timer: TimerEffect }>();
   let deciding: Diagnosis['deciding'];
   for (const change of run.changes.filter(({ view }) => view.role === mutant.role)) {
-    const [{ record, actor, event }, { rows, ours, theirs }] = [change, compare(change)];
+    const { record, actor, event } = change;
+    const { rows, ours, theirs } = compare(change);
     for (const [key, each] of timers)
       if (each.actor === actor && (!event || (each.timer.kind === 'setTimer' && each.timer.event.type === event.type)))
         timers.delete(key);
@@ -136,7 +137,8 @@ function compareFields(ours: Fields, theirs: Fields, { redact }: RunStates): Com
 
 function compareSteps(ours: HostStep, theirs: HostStep, { up, previous }: ViewChange, run: RunStates): ComparedValue[] {
   const row = (label: string, describe: (step: HostStep, other: HostStep) => string) => {
-    const [actual, expected] = [describe(ours, theirs) || 'nothing', describe(theirs, ours) || 'nothing'];
+    const actual = describe(ours, theirs) || 'nothing';
+    const expected = describe(theirs, ours) || 'nothing';
     return actual === expected ? [] : [{ label, actual, expected }];
   };
   const regions = ({ snapshot }: HostStep) => describeState(snapshot.value).split(' & ');

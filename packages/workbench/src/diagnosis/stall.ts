@@ -54,9 +54,11 @@ function resets(run: RunStates): Loss[] {
   const all = run.views.flatMap(({ actor }) => {
     const history = [...run.historyOf(actor)];
     const at = history.findIndex(({ up, previous }) => up && previous?.up === false);
-    const [after, before] = [history[at], history.slice(at + 1).find(({ up }) => up)?.view];
+    const after = history[at];
+    const before = history.slice(at + 1).find(({ up }) => up)?.view;
     if (!after || !before) return [];
-    const [old, now] = [asRecord(before.context), asRecord(after.view.context)];
+    const old = asRecord(before.context);
+    const now = asRecord(after.view.context);
     const fields = Object.keys({ ...old, ...now })
       .filter((field) => !isSameValue(old[field], now[field]))
       .map((field) => `${field} (was ${show(old[field], field, run)})`);

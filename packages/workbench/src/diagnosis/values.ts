@@ -122,7 +122,8 @@ function partsOf(value: unknown, shown: object): Map<string, Part> {
 
 function differences(label: string, a: Part = {}, b: Part = {}): DescribedDifference[] {
   if (isSameValue(a.value, b.value)) return [];
-  const [one, other] = [describeValue(a.shown), describeValue(b.shown)];
+  const one = describeValue(a.shown);
+  const other = describeValue(b.shown);
   const isShort = label !== '' && one !== other && Math.max(one.length, other.length) <= SHORT;
   const whole = a.shown;
   if (isShort || !isObject(whole) || !isObject(b.shown)) {
@@ -130,7 +131,8 @@ function differences(label: string, a: Part = {}, b: Part = {}): DescribedDiffer
     const marked = other === SECRET_PLACEHOLDER ? '(another secret)' : `${other} (with another secret)`;
     return [{ label, one, other: isSameValue(whole, b.shown) ? marked : other }];
   }
-  const [ours, theirs] = [partsOf(a.value, whole), partsOf(b.value, b.shown)];
+  const ours = partsOf(a.value, whole);
+  const theirs = partsOf(b.value, b.shown);
   return [...new Map([...ours, ...theirs])].flatMap(([key, { name = '' }]) =>
     differences(labelOfPart(label, whole, name), ours.get(key), theirs.get(key)),
   );

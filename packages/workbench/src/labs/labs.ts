@@ -45,7 +45,8 @@ function withoutPathDependence(records: readonly TraceRecord[], ignored: readonl
   const values = new Map<string, string>();
   const news = (actor: string, fields: unknown) =>
     Object.entries(asRecord(fields)).flatMap(([name, value]) => {
-      const [key, text] = [`${actor} ${name}`, formatCompact(value)];
+      const key = `${actor} ${name}`;
+      const text = formatCompact(value);
       if (ignored.includes(name) || values.get(key) === text) return [];
       values.set(key, text);
       return [[name, text] as const];

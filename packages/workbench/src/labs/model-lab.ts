@@ -192,7 +192,8 @@ function follow(browser: ModelBrowser, { steps, property, isSameTrace }: Saved):
     const track = tracks.find(({ name, kind }) => name === property && kind !== 'eventually' && kind !== 'leadsTo');
     return (!track || track.changes.at(-1)?.[1] === (track.kind === 'sometimes')) && isSameTrace?.(trace) !== false;
   };
-  let [longest, deadEnds] = [browser.start, 0];
+  let longest = browser.start;
+  let deadEnds = 0;
   const open = [longest];
   while (open.length > 0 && deadEnds < MAX_DEAD_ENDS) {
     const run = open.pop() as ModelRun;

@@ -74,7 +74,8 @@ export function stepOfChoice({ isWildcard, timers, ...step }: Choice, payload: u
     return { ...step, fire: successorOf(step.fire, timers.targets, now?.targets ?? {}) };
   }
   if (!isWildcard || !('send' in step)) return withPayload(step, payload);
-  const [{ type }, wildcard] = [asRecord(payload), step.send.type];
+  const { type } = asRecord(payload);
+  const wildcard = step.send.type;
   if (typeof type === 'string' && type !== '' && !type.endsWith('*') && fitsDescriptor(type, wildcard))
     return withPayload({ ...step, send: { type } }, payload);
   const example = JSON.stringify({ type: madeUpTypeOf(wildcard) });

@@ -28,7 +28,8 @@ export async function checkForPage(
 ): Promise<MachineCheck> {
   const report = await checkAppSource(module, source, { save: false }, { onProgress }, new Output(true));
   const app = new App(source.subject.machine, source.options);
-  const [shown, values] = [shownReport(report, source, {}), new PageValues(source.options)];
+  const shown = shownReport(report, source, {});
+  const values = new PageValues(source.options);
   const placed = ({ file, line, input, steps }: AppReport['warnings' | 'failures'][number], property?: string) => {
     const run = followSteps(app, input, steps);
     return { file: resolve(file), line, places: endOf(run), run: playedRunOf(run, input, values, property) };

@@ -24,7 +24,8 @@ export class MachineGuide {
   }
 
   answer(question: GuideQuestion, { input, steps }: PlayedRun): Promise<GuideAnswer> {
-    const [version, played] = [this.#version, { input, steps }];
+    const version = this.#version;
+    const played = { input, steps };
     const answer = this.#queue.then(async () => {
       if (version !== this.#version) throw new SynodError('USAGE', 'The machine has changed.');
       const process = await this.#loaded();

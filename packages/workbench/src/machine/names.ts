@@ -50,7 +50,8 @@ function handlerOf(sample: StepSample | undefined, machines: readonly RunningMac
 
 /** Shortens a long payload to the place where it differs from the usual one. */
 function differenceOf(payload: string, usual = ''): string {
-  const [parts, usualParts] = [payload.split(', '), usual.split(', ')];
+  const parts = payload.split(', ');
+  const usualParts = usual.split(', ');
   const at = payload.length > MAX_PAYLOAD_LENGTH ? parts.findIndex((part, index) => part !== usualParts[index]) : 0;
   return truncateText(at > 0 ? `… ${parts.slice(at).join(', ')}` : payload, MAX_PAYLOAD_LENGTH);
 }

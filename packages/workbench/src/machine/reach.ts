@@ -34,7 +34,8 @@ export function reachedStatesOf(app: App, { unreached }: AppReport): readonly st
 export function unreachedOf(app: App, source: AppSource, report: AppReport): readonly MachineFinding[] {
   const code = new ChartSource(source.subjects.module, source.subjects.name);
   const player = new PlayedMachine(source, () => {});
-  const [routes, begun] = [new PageRoutes(player), process.cpuUsage()];
+  const routes = new PageRoutes(player);
+  const begun = process.cpuUsage();
   const ask = (actor: string, state: string): ReturnType<PageRoutes['answer']> => {
     const answer = routes.answer({ played: START, actor, state }, SLICE_MS);
     const goesOn = answer.route.kind === 'searching' && process.cpuUsage(begun).user < SEARCH_MICROSECONDS;
@@ -73,7 +74,8 @@ export function unreachedOf(app: App, source: AppSource, report: AppReport): rea
 function describeUntried(player: PlayedMachine, played: PlayedRun): string {
   const { run, shown } = player.follow(played);
   const untried = shown.find((_, at) => {
-    const [before, step] = [run[at]?.state, run[at + 1]?.step];
+    const before = run[at]?.state;
+    const step = run[at + 1]?.step;
     return before && step && !allChoices(player.app, before).map(choiceIdOf).includes(choiceIdOf(step));
   });
   return untried

@@ -79,7 +79,8 @@ export class PageRoutes {
 
   /** Writes a route as text, and plays that text as the page will. */
   #confirm({ run: found, ...route }: Route, own: PlayedRun, target: RouteTarget): RouteAnswer {
-    const [machine, values] = [this.#machine, this.#values];
+    const machine = this.#machine;
+    const values = this.#values;
     for (const taken of found) values.observe(taken);
     const inputs = () => machine.app.inputs.get(machine.app.main) ?? [];
     const input = route.hasOtherInput ? this.#write(found[0]?.state.input, inputs) : own.input;

@@ -140,7 +140,8 @@ export class MachineSession implements MachineHost {
   }
 
   async #scan(): Promise<void> {
-    const [current, readAt] = [this.#current, Date.now()];
+    const current = this.#current;
+    const readAt = Date.now();
     if (!current) return;
     const { setup } = this.#globals;
     const modules = [current.machine.file, ...(setup === undefined ? [] : [setup])].map((file) => resolve(file));

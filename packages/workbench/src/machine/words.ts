@@ -148,7 +148,8 @@ export function outcomeOf(
   const failure = taken.members.find((each) => each.failure)?.failure;
   if (failure) return { outcome: 'threw', summary: values.message(failure.message) };
   const earlier = machinesIn(before);
-  const [moves, fields]: [string[], string[]] = [[], []];
+  const moves: string[] = [];
+  const fields: string[] = [];
   for (const now of machinesIn(taken.state)) {
     const was = earlier.find(({ actor }) => actor.ref === now.actor.ref);
     if (!was) continue;
@@ -176,7 +177,8 @@ export function forecastOf(before: AppState, taken: AppTransition, values: PageV
   const failure = taken.members.find((each) => each.failure)?.failure;
   if (failure) return `fails: ${truncateText(values.message(failure.message), MAX_FAILURE_LENGTH)}`;
   const earlier = machinesIn(before);
-  const [targets, fields]: [string[], string[]] = [[], []];
+  const targets: string[] = [];
+  const fields: string[] = [];
   for (const now of machinesIn(taken.state)) {
     const was = earlier.find(({ actor }) => actor.ref === now.actor.ref);
     if (!was) continue;

@@ -19,7 +19,8 @@ export function recordRace(
   };
   const operations = history.map((each): ClientOperation => {
     const { client, outcome, returnedAt } = each;
-    const [input, output] = [labelOfOperation(each), String(each.output ?? 'done')];
+    const input = labelOfOperation(each);
+    const output = String(each.output ?? 'done');
     const call = note(each.invokedAt, `${client} begins ${input}`);
     const begun = { client, input, outcome, invokedAt: call.at };
     if (returnedAt === undefined) return { ...begun, records: [call.record] };

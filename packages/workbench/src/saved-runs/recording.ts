@@ -27,7 +27,8 @@ export async function recordMachineRun(saved: PropertyFile, module: string | und
   const { file, subject, subjects, properties, run, options, search, walk } = await loadMachineRun(saved, module);
   const records: TraceRecord[] = [];
   const nodes = new Map<string, ReturnType<typeof recordApp>>();
-  let [step, lastStepAt] = [0, 0];
+  let step = 0;
+  let lastStepAt = 0;
   const machines = new Map<string, AnyStateMachine>();
   // The run itself is explained first, and then those that the search for a passing run tries.
   const explained: (readonly PropertyRead[])[] = [];

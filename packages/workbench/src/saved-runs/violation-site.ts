@@ -28,7 +28,8 @@ function factOf({ path, label, text }: PropertyRead, records: readonly TraceReco
   const [node, [part, ...inner]] = own[0] === 'machines' ? [nodeOfMachine(own[1] ?? ''), own.slice(2)] : [main, own];
   const root = records.findLast((each) => each.type === 'spawn' && each.node === node && !each.parent);
   if (root?.type !== 'spawn' || (part !== 'context' && part !== 'value')) return { label, value: text };
-  let [record, before] = [records.indexOf(root), ''];
+  let record = records.indexOf(root);
+  let before = '';
   for (const [at, each] of records.entries()) {
     if (!(each === root || each.type === 'transition') || !('state' in each) || each.actor !== root.actor) continue;
     const fields = asRecord(each.type === 'spawn' ? each.context : each.changed);

@@ -33,7 +33,8 @@ export async function testOfMachineRun(
       cases: options.cases,
     });
   }
-  const [{ settings }, credentials] = [file, credentialsOfRun(file, subject.machine, options)];
+  const { settings } = file;
+  const credentials = credentialsOfRun(file, subject.machine, options);
   const results = [...(options.cases?.types?.actors.values() ?? [])].flatMap(({ done, next }) => [done, next]);
   const readsTypes = results.some(
     (shape) => shape && shape.kind !== 'unknown' && !(shape.kind === 'literal' && shape.value === undefined),

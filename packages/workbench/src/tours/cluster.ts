@@ -17,7 +17,8 @@ const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const LATENCY_MS = 40;
 const TIMING = { electionTimeoutMs: [700, 1_400], heartbeatIntervalMs: 200 } as const;
 /** How often the servers' clock advances, and by how much at most. In milliseconds. */
-const [TICK_MS, LONGEST_TICK_MS] = [10, 100];
+const TICK_MS = 10;
+const LONGEST_TICK_MS = 100;
 
 /**
  * Advances a clock with real time, until the returned function is called. Stalls of the process are skipped, so that

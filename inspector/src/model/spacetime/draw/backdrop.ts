@@ -61,7 +61,8 @@ function axisRows(frame: DrawContext, breaks: readonly AxisBreak[]): Row[] {
   const bounds = [from, ...breaks.flatMap(({ place, length }) => [place, place + length]), to];
   const rows: Row[] = [];
   for (let at = 0; at + 1 < bounds.length; at += 2) {
-    const [start, end] = [bounds[at] as number, bounds[at + 1] as number];
+    const start = bounds[at] as number;
+    const end = bounds[at + 1] as number;
     if (end <= start) continue;
     for (const tick of axisTicks(timeAt(start), timeAt(end), apart, unit)) {
       const here = y(scale.place(-1, timeOrigin + tick.value));
@@ -76,7 +77,8 @@ function axisRows(frame: DrawContext, breaks: readonly AxisBreak[]): Row[] {
 function drawBreaks({ pen, y, width }: DrawContext, breaks: readonly AxisBreak[]): void {
   let last = Number.NEGATIVE_INFINITY;
   for (const { place, length, ms } of breaks) {
-    const [top, bottom] = [y(place), y(place + length)];
+    const top = y(place);
+    const bottom = y(place + length);
     const middle = (top + bottom) / 2;
     pen.fill('raised', 0.7, (to) => to.rect(AXIS_WIDTH, top, width - AXIS_WIDTH, bottom - top));
     if (middle - last < CLOSE) continue;

@@ -128,10 +128,8 @@ const actorOf = ({ mainActor, marks }: DrawContext, { key }: DiagramLane): numbe
 function segmentsOf(frame: DrawContext, phases: StateChanges | undefined): Segment[] {
   const { yOf, head, height, scale } = frame;
   const [from] = visibleAxisRange(frame);
-  const [start, end] = [
-    Math.max(head, frame.y(Math.max(from, scale.start))),
-    Math.min(height, frame.y(scale.end) + PAST),
-  ];
+  const start = Math.max(head, frame.y(Math.max(from, scale.start)));
+  const end = Math.min(height, frame.y(scale.end) + PAST);
   if (!phases || phases.index.length === 0)
     return start < end ? [{ top: start, bottom: end, state: 0, begins: false }] : [];
   const { index, at, state } = phases;

@@ -59,7 +59,8 @@ function addLabel(frame: DrawContext, line: ArrowLine): boolean {
     align: 'center',
     halo: 'panel',
   } as const;
-  const [length, half] = [Math.hypot(x2 - x1, y2 - y1), textWidth(text, level) / 2];
+  const length = Math.hypot(x2 - x1, y2 - y1);
+  const half = textWidth(text, level) / 2;
   const shares =
     isLoop || arrow.end === NO_RECORD
       ? []

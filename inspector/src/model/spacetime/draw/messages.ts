@@ -138,7 +138,8 @@ function lineOf(frame: DrawContext, arrow: MessageArrow): ArrowLine | undefined 
   const index = send === NO_RECORD ? end : send;
   const source = send === NO_RECORD ? marks.laneOfAddress(trace.number('other', end)) : marks.laneOf(send);
   const target = end === NO_RECORD || arrow.isLost ? marks.laneOfAddress(targetOf(frame, arrow)) : marks.laneOf(end);
-  const [x1, x2] = [xOf(source), xOf(target)];
+  const x1 = xOf(source);
+  const x2 = xOf(target);
   if (x1 === undefined || x2 === undefined) return undefined;
   const y1 = yOf(index);
   const isHighlighted =
@@ -183,13 +184,15 @@ const BEYOND = 40;
 /** Clips a line to the visible area. Dashing a line of a million pixels takes seconds. */
 function cut({ head, height }: DrawContext, line: ArrowLine): readonly ArrowLine[] {
   const { x1, y1, x2, y2 } = line;
-  const [top, bottom] = [head - BEYOND, height + BEYOND];
+  const top = head - BEYOND;
+  const bottom = height + BEYOND;
   if (Math.max(y1, y2) < top || Math.min(y1, y2) > bottom) return [];
   if (Math.min(y1, y2) >= top && Math.max(y1, y2) <= bottom) return [line];
   const xAt = (y: number): number => x1 + ((x2 - x1) * (y - y1)) / (y2 - y1);
   const within = (x: number, y: number): readonly [x: number, y: number] =>
     y < top ? [xAt(top), top] : y > bottom ? [xAt(bottom), bottom] : [x, y];
-  const [from, to] = [within(x1, y1), within(x2, y2)];
+  const from = within(x1, y1);
+  const to = within(x2, y2);
   return [{ ...line, x1: from[0], y1: from[1], x2: to[0], y2: to[1] }];
 }
 
@@ -239,7 +242,8 @@ function drawShaft(to: PathBuilder, { arrow, x1, y1, x2, y2, isLoop }: ArrowLine
   }
   // A duplicate delivery is a double line.
   const length = Math.hypot(x2 - x1, y2 - y1) || 1;
-  const [dx, dy] = [(-(y2 - y1) / length) * 1.8, ((x2 - x1) / length) * 1.8];
+  const dx = (-(y2 - y1) / length) * 1.8;
+  const dy = ((x2 - x1) / length) * 1.8;
   for (const side of [-1, 1]) {
     to.move(x1 + side * dx, y1 + side * dy);
     to.line(x2 + side * dx, y2 + side * dy);
@@ -250,10 +254,13 @@ function arrowHead(to: PathBuilder, { x1, y1, x2, y2, isLoop }: ArrowLine, size:
   const [fromX, fromY] = isLoop ? [x1 + 16, y1 + (y2 - y1) * 0.7] : [x1, y1];
   const length = Math.hypot(x2 - fromX, y2 - fromY);
   if (length < size) return;
-  const [ux, uy] = [(x2 - fromX) / length, (y2 - fromY) / length];
+  const ux = (x2 - fromX) / length;
+  const uy = (y2 - fromY) / length;
   // The tip stops at the lane's edge.
-  const [tipX, tipY] = [x2 - ux * 2, y2 - uy * 2];
-  const [baseX, baseY] = [tipX - ux * size, tipY - uy * size];
+  const tipX = x2 - ux * 2;
+  const tipY = y2 - uy * 2;
+  const baseX = tipX - ux * size;
+  const baseY = tipY - uy * size;
   to.move(tipX, tipY);
   to.line(baseX - uy * size * 0.45, baseY + ux * size * 0.45);
   to.line(baseX + uy * size * 0.45, baseY - ux * size * 0.45);

@@ -26,7 +26,8 @@ export function calloutBox(frame: DrawContext) {
   const { deciding } = frame.shown;
   const spot = deciding === undefined || isHiddenAfterCursor(frame, deciding) ? undefined : spotOf(frame, deciding);
   if (!spot) return undefined;
-  const [[, y], width] = [spot, textWidth(CALLOUT, CALLOUT_STYLE) + 10];
+  const [, y] = spot;
+  const width = textWidth(CALLOUT, CALLOUT_STYLE) + 10;
   const apart = Math.abs(y - cursorY(frame));
   // The label may replace that of the cursor, but not cover a part of it.
   const left = apart > 1 && apart < 20 ? AXIS_WIDTH : 0;

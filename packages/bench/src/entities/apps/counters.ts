@@ -28,7 +28,8 @@ const context = { id: '', count: 0 };
 export const counterMachine = base.createMachine({ context, on: { SHIP: { actions: ['count', 'stored'] } } });
 
 export async function openCounters(connectionString: string, machine: AnyStateMachine) {
-  const [system, store] = [await createSystem({ node: 'a' }), postgresStore(new pg.Pool({ connectionString }))];
+  const system = await createSystem({ node: 'a' });
+  const store = postgresStore(new pg.Pool({ connectionString }));
   const counters = await entities({ system, store, name: 'counter', machine, idleMs: 3_600_000 });
   await Promise.all(COUNTERS.map((id) => counters.get(id).create(undefined)));
   const countOf = async (id: string) => (await counters.get(id).getSnapshot())?.context.count;

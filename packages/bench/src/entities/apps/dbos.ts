@@ -15,7 +15,8 @@ export async function startDbos(connectionString: string): Promise<App> {
     },
     destroy: () => pool.end(),
     async invokeTransactionFunction(_config, _target, work, ...args) {
-      const [key, client] = [[DBOS.workflowID, DBOS.stepID], await pool.connect()];
+      const key = [DBOS.workflowID, DBOS.stepID];
+      const client = await pool.connect();
       if ((await client.query('SELECT FROM completions WHERE workflow = $1 AND step = $2', key)).rowCount === 0) {
         await client.query('BEGIN');
         await Reflect.apply(work, client, args);

@@ -23,7 +23,10 @@ const PATIENCE_MS = 300_000;
 
 process.once('disconnect', () => process.exit());
 
-let [trips, orders, timers, calls] = [0, 0, 0, 0];
+let trips = 0;
+let orders = 0;
+let timers = 0;
+let calls = 0;
 pg.Client.prototype.query = new Proxy(pg.Client.prototype.query, {
   apply(query, client, args) {
     trips++;
@@ -77,10 +80,8 @@ const commands = {
 
   /** Throws if work was lost or repeated. */
   async audit() {
-    const [rows, shipped] = [
-      await numberOf(pool, 'count(*) FROM shipments'),
-      await numberOf(pool, 'count(DISTINCT id) FROM shipments'),
-    ];
+    const rows = await numberOf(pool, 'count(*) FROM shipments');
+    const shipped = await numberOf(pool, 'count(DISTINCT id) FROM shipments');
     const expected = app.setTimer ? orders + timers : 0;
     deepStrictEqual(
       { name, rows, shipped, finished: await app.finished(), calls, called: calledAt.size },

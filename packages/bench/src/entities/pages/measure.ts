@@ -22,7 +22,8 @@ async function measurePhase(server: ChildProcess, database: pg.Pool, phase: () =
     server.send('bytes');
     return answerOf<number>(server);
   };
-  const [bytesBefore, begunAt] = [await sentBytes(), performance.now()];
+  const bytesBefore = await sentBytes();
+  const begunAt = performance.now();
   const load = await measureLoad([{ pid: server.pid as number }], [database], phase);
   return {
     serverMs: (load.serverCpuUs * load.perSecond) / 1_000,
@@ -57,7 +58,8 @@ async function measureKind(list: keyof typeof PAGES, plan: EntitiesBenchPlan, da
 
   async function addRun(at: number): Promise<number> {
     await setTimeout((1_000 * at) / RUNS_PER_SECOND);
-    const [run, begunAt] = [{ id: `new-${at}`, owner: `${at % pages}` }, performance.now()];
+    const run = { id: `new-${at}`, owner: `${at % pages}` };
+    const begunAt = performance.now();
     server.send(run);
     await untilShown(run);
     return performance.now() - begunAt;

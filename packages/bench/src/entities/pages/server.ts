@@ -46,7 +46,8 @@ async function startLive(): Promise<RunServer> {
     initial: 'open',
     states: { open: {} },
   });
-  const [system, store] = [await createSystem({ node: 'a' }), postgresStore(pool, { schema: 'pages' })];
+  const system = await createSystem({ node: 'a' });
+  const store = postgresStore(pool, { schema: 'pages' });
   const runs = await entities({
     system,
     store,

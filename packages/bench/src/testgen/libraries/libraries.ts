@@ -14,7 +14,8 @@ export interface Library<Item = unknown> {
 }
 
 const event = (type: string, fields = {}) => fc.record({ type: fc.constant(type), ...fields });
-const [key, value] = [fc.constantFrom(...'abcdefgh'), fc.integer()];
+const key = fc.constantFrom(...'abcdefgh');
+const value = fc.integer();
 const ascending = (items: number[]) => items.toSorted((a, b) => a - b);
 
 const mapCache: Library<{ key: string; value: number }> = {
@@ -45,7 +46,8 @@ const indexedDeque: Library<number> = {
   machine: deque,
   create() {
     const slots = new Map<number, number>();
-    let [head, tail] = [0, 0];
+    let head = 0;
+    let tail = 0;
     return {
       send({ type, value }) {
         if (type === 'push' || type === 'unshift') slots.set(type === 'push' ? tail++ : --head, value);

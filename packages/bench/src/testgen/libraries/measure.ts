@@ -8,9 +8,11 @@ import { LIBRARIES, type Library } from './libraries.ts';
 // Tests one library with one tool, and prints the CPU milliseconds for 5,000 steps.
 // Each tool compares all items after each step.
 
-const [RUNS, LENGTH] = [100, 50];
+const RUNS = 100;
+const LENGTH = 50;
 const [name = '', tool, seedText] = process.argv.slice(2);
-const [library, seed] = [LIBRARIES[name] as Library, Number(seedText)];
+const library = LIBRARIES[name] as Library;
+const seed = Number(seedText);
 let steps = 0;
 
 const adapter: Adapter = () => {

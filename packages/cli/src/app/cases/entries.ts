@@ -94,7 +94,8 @@ function usedPayloadsOf(app: App): readonly (readonly (readonly StepPayload[])[]
     for (const step of app.offRecord(() => allChoices(app, state))) {
       const payload = payloadOfStep(app, state, step);
       if (!payload || payload.slot.cases || payload.slot.drawn || payload.member.machine !== app.machine) continue;
-      const [key, place] = [pathOf(payload).join(), `${at} ${payload.member.name} ${payload.actor.path}`];
+      const key = pathOf(payload).join();
+      const place = `${at} ${payload.member.name} ${payload.actor.path}`;
       const lists = found.get(key) ?? new Map<string, StepPayload[]>();
       found.set(key, lists.set(place, [...(lists.get(place) ?? []), payload]));
     }

@@ -64,11 +64,9 @@ const identityOf = ({ id, root }: Chart): string => (id === '(machine)' ? `${roo
 
 function payloadsIn(file: string, app: App): readonly RecordedPayload[] {
   const family = machineAndDescendants(app.machine);
-  const [identity, actors, found] = [
-    identityOf(chartOf(app.machine)),
-    new Map<unknown, Spawn>(),
-    [] as RecordedPayload[],
-  ];
+  const identity = identityOf(chartOf(app.machine));
+  const actors = new Map<unknown, Spawn>();
+  const found = [] as RecordedPayload[];
   const nameOf = (id: string, from: unknown) => {
     const src = family.flatMap(invocationsOf).find((each) => each.id === id)?.src ?? actors.get(from)?.identity?.src;
     if (src?.startsWith('xstate.invoke.')) return id;
@@ -87,7 +85,8 @@ function payloadsIn(file: string, app: App): readonly RecordedPayload[] {
     if (record.type !== 'receive' || !actors.has(record.actor) || record.fromSelf) continue;
     const { type } = record.event;
     const [, kind, id = ''] = /^xstate\.(done|error)\.actor\.(.*)$/s.exec(type) ?? [];
-    const [name, sender] = [kind && nameOf(id, record.from), actors.get(record.from)];
+    const name = kind && nameOf(id, record.from);
+    const sender = actors.get(record.from);
     // The check runs child machines itself.
     if (sender && family.some((each) => identityOf(chartOf(each)) === identityOf(sender.chart))) continue;
     if (name) found.push({ path: ['actors', name, kind === 'done' ? kind : 'fail'], record });

@@ -36,7 +36,8 @@ export interface Device {
 export function createDevice(): Device {
   const complaints: string[] = [];
   const timers = new Map<number, NodeJS.Timeout>();
-  let [count, isOn] = [0, true];
+  let count = 0;
+  let isOn = true;
   const complain = (...parts: unknown[]) => void complaints.push(parts.join(' '));
   const call = (callback: () => void) => {
     try {

@@ -145,7 +145,8 @@ export function testApp(bundled: () => Promise<string>): void {
     const { notes, net, url } = await serveNotes();
     await notes.get('1').create();
     const { app, complaints } = launch(await bundled());
-    const [note, stranger] = [app.follow(url, '1', 'ann'), app.follow(url, '1', 'bob')];
+    const note = app.follow(url, '1', 'ann');
+    const stranger = app.follow(url, '1', 'bob');
     await expect.poll(() => stranger.getState().error?.code).toBe('ENTITY_UNAUTHENTICATED');
     const cancelled = note.send(add('a'));
     note.reset();

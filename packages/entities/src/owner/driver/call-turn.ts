@@ -139,7 +139,8 @@ export class CallTurn {
 
   async #wait(until: Promise<void>, onWait: () => void, advice: () => string): Promise<void> {
     const { context } = this.#row.host;
-    const [began, before] = [context.clock.now(), this.#waitedMs];
+    const began = context.clock.now();
+    const before = this.#waitedMs;
     const complain = () => {
       const text = `Promises "${this.#start.actor.src}" of the entities "${context.name}" have waited a minute for their turn. ${advice()}`;
       context.warn('ENTITY_PROMISE_QUEUED', text);

@@ -5,7 +5,8 @@ import type { RowView } from '../context.ts';
 
 /** Removes the secrets of an entity and of its failed event from an error, which may quote them. */
 export function withoutSecrets(error: unknown, { state, host }: RowView, failedEvent: unknown): unknown {
-  const [policy, redactor] = [SecretPolicy.of(host.context.redact), new Redactor(host.context.redact)];
+  const policy = SecretPolicy.of(host.context.redact);
+  const redactor = new Redactor(host.context.redact);
   if (state.actor) redactor.actor(state.actor);
   unlessThrown(() => secretsIn(failedEvent, policy, redactor.copies));
   return redactThrown(error, policy, redactor.copies);

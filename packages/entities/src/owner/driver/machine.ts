@@ -253,7 +253,8 @@ export class EntityMachine implements CellDriver {
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];
-    const [{ startUp }, { kinds: former = 0 }] = [row.host.context, row.state];
+    const { startUp } = row.host.context;
+    const { kinds: former = 0 } = row.state;
     const kinds = startUp.awaits(former) ? former : startUp.size;
     const step = machineStep(
       row,

@@ -73,7 +73,8 @@ export class EntityPromises {
   restored(promiseAt: RestoredPromises, migrationsAt: MigrationsAt): void {
     this.results.beginRestore();
     for (const run of this.#row.state.runs ?? []) {
-      const [actor, success] = [promiseAt(run.path), this.memory.successOf(run.id)];
+      const actor = promiseAt(run.path);
+      const success = this.memory.successOf(run.id);
       const result = storedResultOf(run);
       if (result && !actor) throw droppedResultError(run);
       if (!actor) continue;
@@ -97,7 +98,8 @@ export class EntityPromises {
    */
   errorsOf(step: ActorStep): ArrivedResult[] {
     return [...(step.undone ?? step).transaction.touched].flatMap((actor) => {
-      const [id, { status, error }] = [this.#ids.get(actor), actor.getSnapshot()];
+      const id = this.#ids.get(actor);
+      const { status, error } = actor.getSnapshot();
       return id && status === 'error' && error !== step.failure?.error ? { id, kind: 'error', value: error } : [];
     });
   }
@@ -115,7 +117,8 @@ export class EntityPromises {
 
   run(start: DrivenPromise, dueTimers: DueTimers, isRestored: boolean): Promise<unknown> {
     const { actors, startUp, instance, ownership } = this.#row.host.context;
-    const [id, policy] = [this.#idOf(start.actor), actors.get(start.actor.src)];
+    const id = this.#idOf(start.actor);
+    const policy = actors.get(start.actor.src);
     this.waiting.delete(start.actor);
     if (this.#resolved.delete(start.actor)) return new Promise(() => {});
     // On a lone instance, only the app itself can have created the entity.

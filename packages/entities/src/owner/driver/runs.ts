@@ -85,7 +85,8 @@ export class RunMemory {
 
   call(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall {
     const { instance, clock } = this.#row.host.context;
-    const [last, calledAt] = [this.#runs.get(id), clock.now()];
+    const last = this.#runs.get(id);
+    const calledAt = clock.now();
     const interruptions = last?.instance === instance && calledAt < last.calledAt + FORGET_MS ? last.interruptions : 0;
     last?.call.abort();
     const call = new PromiseCall(this.#row, id, start, timeoutMs);

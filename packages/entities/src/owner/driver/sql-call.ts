@@ -20,7 +20,8 @@ import { nameOfPromise } from './waits.ts';
 const DEFAULT_LIMIT_MS = 15_000;
 
 /** The pause before a repetition is random. Its limit doubles from the first value to the second, in milliseconds. */
-const [FIRST_PAUSE_MS, MAX_PAUSE_MS] = [10, 2_000];
+const FIRST_PAUSE_MS = 10;
+const MAX_PAUSE_MS = 2_000;
 
 /** Further repetitions in a row are logged. */
 const QUIET_REPETITIONS = 10;
@@ -168,7 +169,8 @@ export class SqlCall {
     this.#timers.push(clock.setTimer(() => controller.abort(this.#timedOut()), this.#limitMs));
     try {
       if (this.#overtaken.count >= MAX_OVERTAKEN) await this.#holdEarly(signal);
-      const [before, begunAt] = [row.state, clock.now()];
+      const before = row.state;
+      const begunAt = clock.now();
       const source = sqlFunctionOf(actor.logic) as NonNullable<ReturnType<typeof sqlFunctionOf>>;
       // A call may change its input in place.
       const call = (client: unknown) => source({ client, input: copyData(args.input), signal } as never);

@@ -157,7 +157,8 @@ export class OutboxDelivery {
       if (!peer)
         throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
       if (message.version === UNKNOWN_VERSION) this.#findVersion(message);
-      const [backlog, isRepeat] = [row.outbox?.weight ?? 0, isLoaded || pauseMs > RETRY_MS];
+      const backlog = row.outbox?.weight ?? 0;
+      const isRepeat = isLoaded || pauseMs > RETRY_MS;
       const sender: EntityOperation['sender'] = [own, from];
       // A failover may lose the step that has sent this message, while this copy of the row lives on. The receiver
       // refuses a message from another epoch, so it never takes one whose step the store has lost.

@@ -56,7 +56,8 @@ export class ActiveEntities {
 
   #sweep(): void {
     const { clock, wallTime, idleMs } = this.#context;
-    const [now, until] = [clock.now(), wallTime() + WAKE_AHEAD_MS];
+    const now = clock.now();
+    const until = wallTime() + WAKE_AHEAD_MS;
     let nextMs = idleMs;
     for (const queue of this.byRowId.values()) {
       const leftMs = queue.usedAt + idleMs - now;

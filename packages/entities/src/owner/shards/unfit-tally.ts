@@ -29,7 +29,8 @@ export class UnfitTally {
 
   #log(example: string): void {
     const { clock, name, warn } = this.#context;
-    const [count, at] = [this.#rowIds.size, clock.now()];
+    const count = this.#rowIds.size;
+    const at = clock.now();
     this.cancel();
     if (count === this.#logged.count && at < this.#logged.at + REPEAT_MS - GATHER_MS) return;
     this.#logged = { count, at };

@@ -12,7 +12,8 @@ import { failureEntry } from './entries.ts';
 const MAX_FAILED_REQUESTS = 16;
 
 /** A row keeps the errors of this many promises, each up to this length. */
-const [MAX_FAILURES, MAX_ERROR_LENGTH] = [8, 300];
+const MAX_FAILURES = 8;
+const MAX_ERROR_LENGTH = 300;
 
 function withFailure({ state, host }: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
   const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);

@@ -65,7 +65,8 @@ async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
 
 async function expireHistory({ row, driver }: LoadedEntity, now: number): Promise<void> {
   const { context } = row.host;
-  const [planned, historyMs] = [row.state.history as HistoryMark, historyMsOf(context, row.state)];
+  const planned = row.state.history as HistoryMark;
+  const historyMs = historyMsOf(context, row.state);
   await driver.commit();
   const expiry =
     context.table.keepsHistory &&

@@ -111,7 +111,9 @@ export class EntityQueue {
 
   /** Starts the due work of a row that the store has reported at a revision. */
   wake(revision: number): Promise<unknown> {
-    const [{ row }, entity, driver] = [this, this.#entity, this.#driver];
+    const { row } = this;
+    const entity = this.#entity;
+    const driver = this.#driver;
     return this.inTurn(async () => {
       await driver.commit();
       if (revision > driver.revision) await driver.confirm();
@@ -209,7 +211,9 @@ export class EntityQueue {
   }
 
   async #load(remains: Remains | undefined): Promise<void> {
-    const [{ row }, entity, driver] = [this, this.#entity, this.#driver];
+    const { row } = this;
+    const entity = this.#entity;
+    const driver = this.#driver;
     await driver.activate(remains);
     // An earlier write with an unknown outcome may have been stored.
     if (remains) this.#host.changes.addGap();

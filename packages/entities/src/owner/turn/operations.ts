@@ -203,7 +203,8 @@ export async function reportUndelivered(
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.heldTimers?.timers.size || entity.isStranded) return false;
-  const [receiver, version] = [row.host.context.peers.get(name), row.host.context.receivers.of(name)];
+  const receiver = row.host.context.peers.get(name);
+  const version = row.host.context.receivers.of(name);
   if (!receiver || version === UNKNOWN_VERSION) return false;
   let current: OutboxMessage;
   try {

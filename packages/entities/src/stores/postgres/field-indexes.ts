@@ -6,7 +6,8 @@ import { describeError } from '@synod/statechart/internal';
 import type { PostgresSet } from './set.ts';
 
 /** The milliseconds until the next look at an index: while another session is at work, and otherwise. */
-const [BUSY_MS, RECHECK_MS] = [1_000, 600_000];
+const BUSY_MS = 1_000;
+const RECHECK_MS = 600_000;
 
 /** The SQLSTATEs with which one of two simultaneous builds fails: a deadlock, and a name that is taken. */
 const LOST_RACE = ['40P01', '23505'];

@@ -85,7 +85,8 @@ export function joinHeartbeats({ leaseQuery, schema }: PostgresDatabase): SendHe
     const at = beats.push(beat) - 1;
     if (at === 0) answer = sendAfter(isAlone ? 0 : Math.min(JOIN_MS, member.leaseMs / 20));
     const [before, tables] = (await answer) as JoinedAnswer;
-    const [previous, columns] = [before?.[at], tables?.[set]];
+    const previous = before?.[at];
+    const columns = tables?.[set];
     if (previous === undefined || !columns) return undefined;
     if (columns[0].some(({ id, heartbeat }) => id === member.id && heartbeat >= member.heartbeat))
       return [...columns, previous];

@@ -35,7 +35,9 @@ const byId = (a: { readonly id: string }, b: { readonly id: string }): number =>
 const MAX_INTEGER = 2 ** 31 - 1;
 
 function encodeHistory(writes: readonly EntityWrite[], bytes: JoinedBytes): object | undefined {
-  const [ids, put, cuts]: [string[], HistoryRow[], object[]] = [[], [], []];
+  const ids: string[] = [];
+  const put: HistoryRow[] = [];
+  const cuts: object[] = [];
   for (const { id, history } of writes) {
     if (!history) continue;
     if (history.from !== undefined) cuts.push({ id, kept: Math.min(history.from, Number.MAX_SAFE_INTEGER) });

@@ -75,6 +75,7 @@ export function valuesOfUpdate({ id, shard, token, revision, status, states, wak
   const { updatedAt, enteredAt, version, error, fields, createdAt } = details ?? {};
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   const columns = [id, shard, token, revision, status, states, wakeAt && safeTime(wakeAt), bytes];
-  const [errorText, fieldsJson] = [error && storableText(error), fields && JSON.stringify(fields)];
+  const errorText = error && storableText(error);
+  const fieldsJson = fields && JSON.stringify(fields);
   return [...columns, updatedAt, enteredAt, version, errorText, fieldsJson, createdAt];
 }

@@ -7,7 +7,8 @@ import { numberOfSchema, type PostgresSet } from './set.ts';
 import { PostgresSqlTransaction } from './sql-transaction.ts';
 
 /** How long a transaction may hold the last server connection of a pooler: at least and at most, in milliseconds. */
-const [MIN_PROBE_MS, MAX_PROBE_MS] = [50, 1_000];
+const MIN_PROBE_MS = 50;
+const MAX_PROBE_MS = 1_000;
 
 /** After that, the connection is left to the store for about this many milliseconds. */
 const FULL_PAUSE_MS = 200;

@@ -6,7 +6,8 @@ import { exportFailedError } from '../sorted/storage-tables.ts';
 import type { EntityTableState } from './state.ts';
 
 /** The longest time for which a node holds its commits back, and how often it looks for the end, in milliseconds. */
-const [PAUSE_MS, POLL_MS] = [1_000, 5];
+const PAUSE_MS = 1_000;
+const POLL_MS = 5;
 const PAUSES = 5;
 
 export interface PausableGroup {

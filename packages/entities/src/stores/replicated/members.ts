@@ -84,7 +84,8 @@ export async function openStoreMembers(system: System, name: string, options: St
   /** Notes the members of the replica from now on. */
   const follow = (replica: TableReplica) =>
     replica.members$.subscribe(({ voters, learners }) => {
-      const [before, members] = [notes.get(name), [...voters, ...learners].sort()];
+      const before = notes.get(name);
+      const members = [...voters, ...learners].sort();
       const isMember = replica.context.log.length > 0 && members.includes(system.node);
       if (before ? `${before.members}` === `${members}` : !isMember) return;
       const change = 1 + Math.max(1, ...[...notes.values()].map((each) => each.change));

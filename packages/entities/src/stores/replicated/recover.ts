@@ -74,7 +74,8 @@ async function copyLocalRows(system: System, name: string): Promise<EntityTableS
   if (shards === undefined)
     throw storeMismatchError(`${system.node} holds no entities "${name}"; call recoverStore on a node that has them.`);
   await clearTable(system, `${name}.1`);
-  const [source, target] = [new RowTable(system, name, null), new RowTable(system, `${name}.1`, null)];
+  const source = new RowTable(system, name, null);
+  const target = new RowTable(system, `${name}.1`, null);
   const version = numberIn(source.reader().get(VERSION_KEY));
   const ownership = { members: [], shards: Array.from({ length: shards }, () => ({ owner: null, token: 0, version })) };
   let bytes = 0;

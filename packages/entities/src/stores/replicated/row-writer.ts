@@ -18,7 +18,8 @@ const CATCH_UP_ATTEMPTS = 24;
 /**
  * How long the first chunk of a copy waits for the last snapshot's layers to reach the table, and how often it looks.
  */
-const [SETTLE_MS, POLL_MS] = [1_000, 20];
+const SETTLE_MS = 1_000;
+const POLL_MS = 20;
 
 export interface RowWriterParts {
   readonly replica: TableReplica;

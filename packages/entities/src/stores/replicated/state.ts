@@ -58,7 +58,8 @@ type SnapshotHead = Pick<EntityTableState, 'ownership' | 'bytes'> &
   Partial<Omit<EntityTableState, 'rows'>> &
   Omit<RowLayers, 'layers'> & { readonly groups: readonly number[] };
 
-const [text, number] = [v.string(), v.number()];
+const text = v.string();
+const number = v.number();
 const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
 const isField = (value: unknown) => value === null || ['string', 'number', 'boolean'].includes(typeof value);
 const shards = v.pipe(number, v.integer(), v.minValue(1), v.maxValue(65_536));

@@ -9,7 +9,8 @@ import { nextTurn } from './keys.ts';
  * each deletion of records, and at each heartbeat. `reader` returns undefined if another node sweeps.
  */
 export function withSweeps(system: System, table: EntityTable, reader: () => TableReader | undefined): EntityTable {
-  let [isSweeping, isClosed] = [false, false];
+  let isSweeping = false;
+  let isClosed = false;
   const sweep = async () => {
     if (isSweeping) return;
     isSweeping = true;

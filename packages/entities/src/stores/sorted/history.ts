@@ -12,9 +12,11 @@ import type { HistoryQuery, HistoryRow, HistoryWrite } from '../../contract/stor
 import { bufferOf, NO_BYTES, NUMBER_DIGITS, readPage, sortableNumber } from './keys.ts';
 
 /** The most records that one commit or sweep removes. */
-const [COMMIT_RECORDS, SWEEP_RECORDS] = [128, 1_024];
+const COMMIT_RECORDS = 128;
+const SWEEP_RECORDS = 1_024;
 const SWEEP_ENTITIES = 64;
-const [SIZE_AT, HEAD_BYTES] = [8, 12];
+const SIZE_AT = 8;
+const HEAD_BYTES = 12;
 
 const prefixOf = (id: string) => `h${id.length}:${id}`;
 const keyOf = (id: string, sequence: number) => prefixOf(id) + sortableNumber(sequence);
@@ -40,7 +42,8 @@ export function recordEntry(id: string, { sequence, at, record, data }: HistoryR
 
 /** A damaged record keeps its number and has no content, so that it can be reported, and can expire. */
 function decodeRecord(key: string, value: Uint8Array): HistoryRow {
-  const [sequence, bytes] = [sequenceOf(key), bufferOf(value)];
+  const sequence = sequenceOf(key);
+  const bytes = bufferOf(value);
   const end = HEAD_BYTES + (bytes.length < HEAD_BYTES ? 0 : bytes.readUInt32LE(SIZE_AT));
   if (end > bytes.length) return { sequence, at: 0, record: '{}', data: Buffer.alloc(0) };
   const record = bytes.toString('utf8', HEAD_BYTES, end);

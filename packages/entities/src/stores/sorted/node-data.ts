@@ -102,7 +102,8 @@ export async function replicatedKinds(system: System): Promise<string[]> {
 
 /** The names of all entities in a node's storage. It writes nothing. A name with both stores counts as local. */
 export async function storedKinds(system: System): Promise<{ name: string; isReplicated: boolean }[]> {
-  const [local, unfinished] = [await localKinds(system), await unfinishedImports(system)];
+  const local = await localKinds(system);
+  const unfinished = await unfinishedImports(system);
   const names = [...new Set([...local, ...(await replicatedKinds(system))])].sort();
   return names.flatMap((name) => (unfinished.includes(name) ? [] : { name, isReplicated: !local.includes(name) }));
 }

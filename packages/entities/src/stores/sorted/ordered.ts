@@ -48,7 +48,9 @@ export async function orderedRows(
   const shape = shapeOf(filter, order);
   const index = indexes.ensure(system, read, JSON.stringify(shape), (row) => prefixesOf(shape, row));
   await index.built;
-  const [tag, passes, { low, high, start }] = [tagOfList(shape, filter), predicateOf(filter), rangeOf(query)];
+  const tag = tagOfList(shape, filter);
+  const passes = predicateOf(filter);
+  const { low, high, start } = rangeOf(query);
   const rows: EntitySummary[] = [];
   /** Adds the matching rows among `count` keys, and returns the key after which to continue, if any. */
   const scan = (reader: TableReader, last: string, count: number): string | undefined => {

@@ -23,7 +23,8 @@ import { hasRows, rowEntries } from './rows.ts';
 import { clearOldSnapshots, clearTable, storageTableOf } from './storage-tables.ts';
 
 /** The values in the journal: only rows were written, or the empty store of the name is being replaced. */
-const [WRITING, REPLACING] = [1, 2];
+const WRITING = 1;
+const REPLACING = 2;
 
 /** The last task of `withNodeData` for each system. */
 const tasks = processWide('nodeDataTasks', () => new WeakMap<System, Promise<unknown>>());

@@ -33,7 +33,8 @@ export class RowIndex {
     for (const row of rows) {
       const prefixes = row.status && row.data ? this.#prefixesOf(row) : [];
       const stored = reader.get(`i${row.id}`);
-      const [before, lines] = [stored ? bufferOf(stored).toString() : '', prefixes.join('\n')];
+      const before = stored ? bufferOf(stored).toString() : '';
+      const lines = prefixes.join('\n');
       if (lines === before) continue;
       if (before) for (const prefix of before.split('\n')) changes.push([`v${prefix}${row.id}`, undefined]);
       for (const prefix of prefixes) changes.push([`v${prefix}${row.id}`, NO_BYTES]);

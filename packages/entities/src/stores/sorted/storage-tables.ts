@@ -104,7 +104,8 @@ export function takeSnapshot(system: System, names: readonly string[], isNeeded:
         throw new Error(`nothing was read for ${IDLE_MINUTES} minutes.`);
       checkDiskSpace(system);
       const scratch = storageTableOf(system, SCRATCH);
-      const [live, saved] = [tolerantReader(storageTableOf(system, name).reader()), scratch.reader()];
+      const live = tolerantReader(storageTableOf(system, name).reader());
+      const saved = scratch.reader();
       const replaced = changes.flatMap(([key]): TableChange[] => {
         const savedKey = `${ownPrefix}${name}/${key}`;
         if (!isNeeded(key) || saved.get(savedKey)) return [];
@@ -133,7 +134,8 @@ export function takeSnapshot(system: System, names: readonly string[], isNeeded:
 
   function readerOver(live: TableReader, name: string): TableReader {
     if (!saving) return live;
-    const [saved, start] = [storageTableOf(system, SCRATCH).reader(), `${ownPrefix}${name}/`];
+    const saved = storageTableOf(system, SCRATCH).reader();
+    const start = `${ownPrefix}${name}/`;
     return {
       get(key) {
         const value = saved.get(start + key);

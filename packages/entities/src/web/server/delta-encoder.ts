@@ -36,7 +36,8 @@ export function readDeltas(deltas: unknown): readonly ProgressPosition[] | undef
 
 /** A reader that comes from another instance may be ahead of this one. */
 function positionAfter(known: readonly ProgressPosition[], log: ProgressLog): ProgressPosition {
-  const [old, next] = [known.find(([attempt]) => attempt === log.attempt), positionOf(log)];
+  const old = known.find(([attempt]) => attempt === log.attempt);
+  const next = positionOf(log);
   if (!old) return next;
   return [log.attempt, Math.max(old[1], next[1]), Math.max(old[2], next[2]), Math.max(old[3], next[3]), next[4]];
 }
@@ -70,7 +71,8 @@ export class DeltaEncoder {
 
     const progress = changesSince(known, logs);
     if (!old) return { slot: number, id, patch: { is: JSON.parse(json) }, progress };
-    const [hasView, hasProgress] = [print !== old.print, !changesNothing(known, progress)];
+    const hasView = print !== old.print;
+    const hasProgress = !changesNothing(known, progress);
     if (!hasView && !hasProgress) return undefined;
     const patch = hasView && createJsonPatch(JSON.parse(old.json || 'null'), JSON.parse(json), old.texts);
     return { slot: number, ...(patch && { patch }), ...(hasProgress && { progress }) };

@@ -28,7 +28,8 @@ async function readStreamOptions(request: Request): Promise<StreamOptions> {
 
 async function answerRead(service: EntityService, incoming: Incoming, id: string | undefined): Promise<Response> {
   const { request } = incoming;
-  const [caller, conditions] = [await service.authenticate(incoming), new Preconditions(request)];
+  const caller = await service.authenticate(incoming);
+  const conditions = new Preconditions(request);
   if (id === undefined) {
     conditions.checkUntagged();
     const page = await readPage(service, new URL(request.url).searchParams, caller);

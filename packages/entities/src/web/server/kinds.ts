@@ -25,7 +25,8 @@ type ContextOf<THandler> = [THandler] extends [(request: Request, context: infer
 /** Passes on the chunks of all streams, which hold whole messages. It ends with the first of them. */
 function joinStreams(streams: readonly ReadableStream[]): ReadableStream {
   const { readable, writable } = new TransformStream();
-  const [writer, readers] = [writable.getWriter(), streams.map((stream) => stream.getReader())];
+  const writer = writable.getWriter();
+  const readers = streams.map((stream) => stream.getReader());
   const copy = async (reader: ReadableStreamDefaultReader) => {
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) await writer.write(chunk.value);
   };

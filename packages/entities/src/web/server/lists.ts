@@ -19,7 +19,9 @@ function paramsOf(text: string | null): unknown {
 
 /** Answers `GET BASE/-?list=NAME`. */
 export async function readPage(service: EntityService, search: URLSearchParams, caller: unknown): Promise<EntityPage> {
-  const [name, after, limit] = [search.get('list') ?? '', search.get('after'), Number(search.get('limit') ?? 20)];
+  const name = search.get('list') ?? '';
+  const after = search.get('after');
+  const limit = Number(search.get('limit') ?? 20);
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_PAGE_ITEMS)
     throw invalidField('limit', `Use a whole number from 1 to ${MAX_PAGE_ITEMS}.`);
   const list = await chooseList(service, name, paramsOf(search.get('params')));

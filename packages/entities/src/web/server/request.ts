@@ -35,7 +35,8 @@ export function entityIdOf(request: Request): string | undefined {
  * Other programs send neither.
  */
 export function refuseCrossSite({ headers, url }: Request, origins: readonly string[] = []): void {
-  const [site, origin] = [headers.get('sec-fetch-site'), headers.get('origin')];
+  const site = headers.get('sec-fetch-site');
+  const origin = headers.get('origin');
   if (origin !== null && origins.includes(origin)) return;
   const hosts = [headers.get('host') ?? new URL(url).host, headers.get('x-forwarded-host')?.split(',')[0]?.trim()];
   const isOwn = origin === null || (URL.canParse(origin) && hosts.includes(new URL(origin).host));
@@ -72,7 +73,8 @@ export async function readJsonBody(request: Request, maxBytes: number): Promise<
   const declared = Number(request.headers.get('content-length'));
   checkSize(declared);
   const decoder = new TextDecoder('utf-8', { fatal: true });
-  let [text, bytes] = ['', 0];
+  let text = '';
+  let bytes = 0;
   try {
     // Cancelling the body would close the connection before the answer.
     for await (const chunk of request.body?.values({ preventCancel: true }) ?? []) {

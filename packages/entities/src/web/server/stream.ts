@@ -137,7 +137,8 @@ export class ViewStream {
    */
   #needsNewerInstance(ageMs: number): boolean {
     const { ownership, version } = this.#service.instance;
-    const [hasNewerHost, isOld] = [newestStayingVersion(ownership()) > version, ageMs > HEARTBEAT_MS];
+    const hasNewerHost = newestStayingVersion(ownership()) > version;
+    const isOld = ageMs > HEARTBEAT_MS;
     if ([...this.#watches.values()].some(({ snapshot }) => snapshot?.isTooNew)) return hasNewerHost || isOld;
     return hasNewerHost && isOld && [...this.#lists.values()].some(({ isIncomplete }) => isIncomplete);
   }
@@ -222,7 +223,8 @@ export class ViewStream {
       }
     }
     this.#deltas?.forget(id);
-    const [last, print] = [this.#sent.get(id), fingerprint(json)];
+    const last = this.#sent.get(id);
+    const print = fingerprint(json);
     this.#sent.set(id, print);
     return print === last ? undefined : message;
   }

@@ -125,7 +125,8 @@ export class StreamSubscriptions {
     const { maxSubscriptions = DEFAULT_SUBSCRIPTIONS } = this.#service.options;
     const held = this.#countsByCaller.get(identity) ?? 0;
     const change = ids.length + lists.size - freed;
-    const [own, all] = [held + change, this.#count + change];
+    const own = held + change;
+    const all = this.#count + change;
     // A few callers with their full share must leave room for many ordinary ones.
     const share = Math.ceil(maxSubscriptions / (all > maxSubscriptions / 2 ? 100 : 10));
     const maxEntities = maxServedOf(this.#service.instance);

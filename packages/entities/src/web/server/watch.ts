@@ -202,7 +202,8 @@ export class SharedWatches {
   }
 
   #poll(): void {
-    const [room, due] = [{ ...ROUND_ROWS }, new Map<string, SharedWatch>()];
+    const room = { ...ROUND_ROWS };
+    const due = new Map<string, SharedWatch>();
     for (const [id, watch] of this.#watches)
       if (watch.isDormant && !this.#reading.has(watch) && room[watch.snapshot ? 'finished' : 'missing']-- > 0)
         due.set(id, watch);

@@ -56,7 +56,8 @@ export class Balancer {
       });
       const relay = async () => {
         const response = await this.#forward(connection);
-        const [reader, limit] = [response.body?.getReader(), this.#servers.running.get(connection.node)?.limit];
+        const reader = response.body?.getReader();
+        const limit = this.#servers.running.get(connection.node)?.limit;
         const body = new ReadableStream({
           start: (controller) => {
             fail = (error) => controller.error(error);

@@ -13,7 +13,9 @@ const long = (end: End): End => Object.assign(end, { isLong: true });
 
 /** Returns all faults. Several may last at the same time. */
 export function faultsOf(world: World, servers: Servers, balancer: Balancer, pages: readonly object[]): Fault[] {
-  const [isolated, restarting, storeFaults] = [new Set<string>(), new Set<string>(), new Map<string, StoreFault>()];
+  const isolated = new Set<string>();
+  const restarting = new Set<string>();
+  const storeFaults = new Map<string, StoreFault>();
   world.deliveries = ({ from, to }) => {
     if (!from || isolated.has(nodeOf(from)) === isolated.has(nodeOf(to))) return [1];
     world.cover('partition');

@@ -27,7 +27,8 @@ export class Operator {
   async write(subject: Subject, owner = subject.record.owner as string): Promise<void> {
     if (this.busy.has(subject)) return;
     this.busy.add(subject);
-    const [{ record }, mark] = [subject, `operator#${++this.#count}`];
+    const { record } = subject;
+    const mark = `operator#${++this.#count}`;
     record.beginChange(owner);
     await this.#request(subject, (note, key) => note.send({ type: 'ADD', mark, owner }, { key }));
     if (owner !== record.owner) this.#world.cover('change of owner');

@@ -77,7 +77,8 @@ export class Page {
 
   async write(): Promise<void> {
     const subject = this.#world.pick(this.#watched.size > 0 ? [...this.#watched.keys()] : this.#subjects);
-    const [entity, mark] = [this.#handleOf(subject), `${this.#name}#${++this.#writes}`];
+    const entity = this.#handleOf(subject);
+    const mark = `${this.#name}#${++this.#writes}`;
     const seen = this.#world.random() < 0.3 ? entity.getState() : undefined;
     this.pending++;
     try {
@@ -105,7 +106,8 @@ export class Page {
   differencesFrom(stored: ReadonlyMap<Subject, Note>): string[] {
     const differences: string[] = [];
     const compare = (what: string, actual: unknown, expected: unknown) => {
-      const [is, should] = [JSON.stringify(actual), JSON.stringify(expected)];
+      const is = JSON.stringify(actual);
+      const should = JSON.stringify(expected);
       if (is !== should) differences.push(`${this.#name}: ${what} is ${is}, and should be ${should}`);
     };
     for (const [subject, { connection, snapshot }] of this.#shown()) {

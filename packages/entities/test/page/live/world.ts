@@ -22,7 +22,8 @@ export class World extends TestInstances {
     vi.stubGlobal('addEventListener', this.window.addEventListener.bind(this.window));
     vi.stubGlobal('removeEventListener', this.window.removeEventListener.bind(this.window));
     // A spy would keep each call.
-    const [{ now }, { random }] = [Date, Math];
+    const { now } = Date;
+    const { random } = Math;
     Date.now = () => this.clock.now();
     Math.random = () => this.random();
     onTestFinished(() => {

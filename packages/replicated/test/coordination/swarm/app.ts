@@ -76,7 +76,8 @@ export class RandomCallers {
 
   async elect(name: string): Promise<void> {
     const { coordination, stream, oracle, incarnation, time, plan } = this.#parts;
-    const [key, once] = [`job ${name}`, stream.chance(0.7)];
+    const key = `job ${name}`;
+    const once = stream.chance(0.7);
     const togetherMs = stream.pick([0, 300, 10_000, 10_000, Number.POSITIVE_INFINITY]);
     const since = Math.max(time.now() - togetherMs, this.#ownRuns.get(name) ?? 0);
     const calledAt = time.now();
@@ -113,9 +114,11 @@ export class RandomCallers {
    */
   async singleton(name: string): Promise<void> {
     const { coordination, stream, oracle, incarnation, time } = this.#parts;
-    const [key, since] = [`actor ${name}`, time.now() - 10_000];
+    const key = `actor ${name}`;
+    const since = time.now() - 10_000;
     const singleton = await coordination.singleton(name, actorMachine);
-    let [address, hasEnded] = [null as string | null, false];
+    let address = null as string | null;
+    let hasEnded = false;
     const following = singleton.address$.subscribe({
       next: (present) => {
         address = present;

@@ -82,7 +82,8 @@ class Run {
 
   async #start(node: string): Promise<void> {
     const { plan, oracle } = this;
-    const [time, stream] = [this.#time, this.#stream];
+    const time = this.#time;
+    const stream = this.#stream;
     const storage = this.#storages.get(node) ?? createMemoryStorage();
     this.#storages.set(node, storage);
     const process = new VirtualProcess(time);
@@ -93,7 +94,8 @@ class Run {
       logged.push(text);
       if (level === 'error' && !process.isDead) oracle.fail('no unexpected error', `${node} logs "${text}"`);
     };
-    const [transport, seed] = [this.#network.transport(), stream.integer(1, 1e9)];
+    const transport = this.#network.transport();
+    const seed = stream.integer(1, 1e9);
     const system = await createSystem({ node, transport, storage, clock, seed, log });
     const peers = plan.nodes.filter((peer) => peer !== node);
     const coordination = await coordinate({ system, peers, clock, ...drawOptions(stream, plan) });
@@ -121,7 +123,8 @@ class Run {
   }
 
   #inject(fault: Fault): void {
-    const [stream, { nodes, drift }] = [this.#stream, this.plan];
+    const stream = this.#stream;
+    const { nodes, drift } = this.plan;
     const incarnation = this.#incarnations.get(stream.pick(nodes)) as Running;
     const forMs = stream.between(0, LONGEST_MS);
     if (incarnation.isStopping) return;
@@ -149,7 +152,8 @@ class Run {
     if (fault === 'slow node') {
       // Delays near the length of a lease decide whether a renewal is in time.
       const leaseMs = stream.pick(this.plan.leasesMs);
-      const [outMs, inMs] = [stream.between(0, leaseMs), stream.between(0, leaseMs)];
+      const outMs = stream.between(0, leaseMs);
+      const inMs = stream.between(0, leaseMs);
       return ({ from, to }) => (nodeOf(from) === node ? outMs : nodeOf(to) === node ? inMs : 0);
     }
     const chance = stream.pick(fault === 'loss' ? [0.1, 0.4] : [0.5, 1]);
@@ -164,7 +168,8 @@ class Run {
 
   #partition(side: readonly string[], isOneWay: boolean): Disturbance {
     return ({ from, to }) => {
-      const [leaves, enters] = [side.includes(nodeOf(from)), side.includes(nodeOf(to))];
+      const leaves = side.includes(nodeOf(from));
+      const enters = side.includes(nodeOf(to));
       return leaves !== enters && (leaves || !isOneWay) ? LOST : 0;
     };
   }

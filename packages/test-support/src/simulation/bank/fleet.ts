@@ -41,7 +41,8 @@ export class BankFleet extends Fleet {
   }
 
   #callsOf({ node, process, version, kinds }: Instance): OutsideCalls {
-    const [{ world, database, ledger }, random] = [this, this.#random];
+    const { world, database, ledger } = this;
+    const random = this.#random;
     const succeeded = new Set<string>();
     const now = () => world.time.now() + process.wallOffsetMs;
     const travel = async (carrier: Pick<typeof world, 'sleep'>) => {
@@ -59,7 +60,8 @@ export class BankFleet extends Fleet {
       settle: (id) => book(id, 0),
       async pay({ id, amount, at, timeline }) {
         if (process.isDead) return;
-        const [text, run] = [`${node} pays for ${id}`, `${id} ${timeline}`];
+        const text = `${node} pays for ${id}`;
+        const run = `${id} ${timeline}`;
         world.check('work waits until the kinds are open', kinds.size < 2 && text);
         world.check('no promise starts after its deadline', now() > at + DEADLINE_MS + 1 && text);
         if (timeline === database.timeline) world.check('a success is not repeated', succeeded.has(run) && text);

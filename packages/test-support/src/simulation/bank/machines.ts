@@ -2,7 +2,8 @@ import { sendToEntity } from '@synod/entities';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise, setup, stateIn } from 'xstate';
 
 /** In dollars. */
-export const [OPENING_BALANCE, FEE] = [100_000, 1];
+export const OPENING_BALANCE = 100_000;
+export const FEE = 1;
 export const DEADLINE_MS = 12_000;
 
 /** Odd versions count in dollars, and even ones in cents. */

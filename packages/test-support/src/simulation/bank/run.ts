@@ -18,7 +18,8 @@ const SETTLE_MS = 600_000;
 export async function runPlan(plan: BankPlan, print?: WorldOptions['print']): Promise<RunResult> {
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
   const fleet = new BankFleet(world, plan);
-  const [random, nemesis] = [world.random('bank'), new EntityNemesis(fleet)];
+  const random = world.random('bank');
+  const nemesis = new EntityNemesis(fleet);
   const begin = (incident: Incident) => world.sleep(3_000).then(() => cause(incident, fleet, nemesis, random));
   await fleet.run(async () => {
     await Promise.all(ACCOUNTS.map((id) => insist(fleet, (accounts) => accounts.get(id).getOrCreate(undefined))));
@@ -62,7 +63,9 @@ async function runRound(fleet: BankFleet, random: RandomStream, incidents: Promi
   do {
     // Each version uses other accounts, so that some sleep through it.
     const active = ACCOUNTS.filter((_, at) => at % 3 !== fleet.version % 3);
-    const [id, from, to] = [`t${world.time.now().toFixed(0)}`, random.pick(active), random.pick([...active, 'nobody'])];
+    const id = `t${world.time.now().toFixed(0)}`;
+    const from = random.pick(active);
+    const to = random.pick([...active, 'nobody']);
     const event = { type: 'TRANSFER', id, ref: id, from, to, dollars: random.integer(2, 99) };
     const order = (accounts: Entities) => accounts.get(from).send(event, { key: id });
     orders.add(order);

@@ -16,7 +16,8 @@ export class Nemesis {
 
   /** Injects overlapping faults of the plan. Resolves when all have ended. */
   async storm(): Promise<void> {
-    const [{ world, plan }, random] = [this.#deployment, this.#random];
+    const { world, plan } = this.#deployment;
+    const random = this.#random;
     const faults: Promise<unknown>[] = [];
     for (let left = random.pick([1, 2, 4, 8]); left > 0; left--) {
       const longest = random.pick(plan.replicas.length > 0 ? [1, 5, 20] : [1, 10, 60, 150]);
@@ -30,7 +31,8 @@ export class Nemesis {
 
   /** Stops or cuts off a minority while `check` runs with the other nodes. One of these may have a full disk. */
   async outage(check: (majority: readonly string[]) => Promise<void>): Promise<void> {
-    const [{ world, plan }, random] = [this.#deployment, this.#random];
+    const { world, plan } = this.#deployment;
+    const random = this.#random;
     const majority = random.shuffle(plan.nodes);
     const minority = majority.splice(0, random.integer(1, Math.floor((majority.length - 1) / 2)));
     world.count('outage of a minority');
@@ -42,7 +44,8 @@ export class Nemesis {
   }
 
   #inject(fault: Fault, node: string, forMs: number): Repair | undefined {
-    const [{ world, plan, running }, random] = [this.#deployment, this.#random];
+    const { world, plan, running } = this.#deployment;
+    const random = this.#random;
     const { network } = world;
     const other = random.pick(plan.nodes.filter((each) => each !== node));
     world.count(fault);
@@ -66,7 +69,8 @@ export class Nemesis {
   }
 
   #restart(nodes: readonly string[]): Repair {
-    const [deployment, random] = [this.#deployment, this.#random];
+    const deployment = this.#deployment;
+    const random = this.#random;
     const { world, plan } = deployment;
     const how = random.pick(STOPS);
     const spreadMs = random.pick([0, 3 * plan.periodMs]);

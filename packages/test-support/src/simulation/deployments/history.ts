@@ -33,7 +33,8 @@ export class JournalHistory {
       const wrong = bookings.find(({ amount }) => amount !== 100);
       this.#world.check('a euro is 100 cents', wrong && `${node} reads ${wrong.amount} for ${wrong.id}`);
       const journal = bookings.map(({ id }) => id);
-      const [world, ids] = [this.#world, new Set(journal)];
+      const world = this.#world;
+      const ids = new Set(journal);
       const lost = expected.find((id) => !ids.has(id));
       world.check('acknowledged commands stay', lost && `${node} reads a journal without ${lost}`);
       const at = journal.findIndex((id, index) => id !== (this.#longest[index] ?? id));

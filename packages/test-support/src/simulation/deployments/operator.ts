@@ -68,10 +68,12 @@ export class Operator {
 
   /** Restarts `nodes` one at a time with another release. */
   async #roll(nodes: readonly string[], release: number): Promise<void> {
-    const [fleet, random] = [this.#fleet, this.#random];
+    const fleet = this.#fleet;
+    const random = this.#random;
     for (const node of random.shuffle(nodes)) {
       await fleet.restart(node, { release });
-      const [other, forMs] = [random.pick(this.#members), random.between(0, 6_000)];
+      const other = random.pick(this.#members);
+      const forMs = random.between(0, 6_000);
       const target = { node, other, forMs, process: fleet.running.get(other)?.incarnation.process };
       const fault = random.pick(['cut link', 'pause', 'hung disk'] as const);
       const repair = fleet.plan.hasFaults && random.chance(0.5) && injectNodeFault(this.#world, random, fault, target);
@@ -108,7 +110,8 @@ export class Operator {
 
   /** Lists new nodes in `peers` and forgets `join`. The new nodes are a majority of that list. */
   async #growByPeers(isCutOff: boolean): Promise<unknown> {
-    const [fleet, world] = [this.#fleet, this.#world];
+    const fleet = this.#fleet;
+    const world = this.#world;
     if (this.#members.length > 3) return false;
     const added = this.#newNames(this.#members.length + 1);
     const nodes = [...this.#members, ...added];
@@ -151,7 +154,8 @@ export class Operator {
 
   /** Starts a majority without its volumes and without `join`, and then attaches the volumes again. */
   async #emptyMajority(): Promise<unknown> {
-    const [fleet, world] = [this.#fleet, this.#world];
+    const fleet = this.#fleet;
+    const world = this.#world;
     if (this.#members.length < 3) return false;
     const nodes = this.#random.shuffle(this.#members).slice(0, (this.#members.length >> 1) + 1);
     await Promise.all(nodes.map((node) => fleet.stop(node)));

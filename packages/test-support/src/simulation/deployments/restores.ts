@@ -68,7 +68,8 @@ export class Restores {
 
   /** Recovers two or more nodes, and empties the others. Then keeps the group of one. */
   async onSeveralNodes(): Promise<unknown> {
-    const [fleet, random] = [this.#fleet, this.#random];
+    const fleet = this.#fleet;
+    const random = this.#random;
     if (this.#members.length < 2) return false;
     const backup = await this.#backUp();
     const others = random.shuffle(this.#members.filter((node) => node !== backup.node));
@@ -102,7 +103,8 @@ export class Restores {
 
   /** Starts `nodes`, and lets all members meet. The node `late` may be cut off from `apart` at first. */
   async #meet(nodes: readonly string[], late: string, apart: readonly string[]): Promise<void> {
-    const [fleet, random] = [this.#fleet, this.#random];
+    const fleet = this.#fleet;
+    const random = this.#random;
     const isCut = random.chance(0.5);
     const isApart = (one: string, other: string) => isCut && one === late && apart.includes(other);
     const heal = fleet.world.network.cut((from, to) => isApart(from, to) || isApart(to, from));
@@ -125,7 +127,8 @@ export class Restores {
 
   /** Keeps the group of a recovered node, which must not serve before its rivals are empty. */
   async #keep(backup: Backup): Promise<void> {
-    const [fleet, kept] = [this.#fleet, backup.node];
+    const fleet = this.#fleet;
+    const kept = backup.node;
     const groupsOf = (node: string) =>
       [fleet.running.get(node)?.journal, fleet.running.get(node)?.locks].flatMap((group) => group?.status() ?? []);
     // The former group also lists the kept node as a voter, but has no problem.
@@ -153,7 +156,8 @@ export class Restores {
 
   /** Stops a member, and copies its disk. */
   async #backUp(): Promise<Backup> {
-    const [fleet, node] = [this.#fleet, this.#random.pick(this.#members)];
+    const fleet = this.#fleet;
+    const node = this.#random.pick(this.#members);
     let journal: readonly Booking[] = [];
     const keep = (read: readonly Booking[]) => {
       journal = [...read];

@@ -18,7 +18,8 @@ export async function succeeds(
 
 /** Waits until all members vote, read, and write a command of their release. */
 export async function checkService(fleet: Fleet, nodes: readonly string[]): Promise<void> {
-  const [world, members] = [fleet.world, nodes.toSorted()];
+  const world = fleet.world;
+  const members = nodes.toSorted();
   const votersProblem = async (node: string) => {
     const { journal, locks } = fleet.running.get(node) ?? {};
     const all = [journal, locks].map((group) => group?.status().members.voters ?? members);

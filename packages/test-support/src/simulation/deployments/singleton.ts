@@ -15,7 +15,8 @@ export async function runSingleton(world: SimulatedWorld, { size, raft, hasFault
   const random = world.random('singleton');
   const nodes = Array.from({ length: size }, (_, at) => `n${at + 1}`);
   const running = new Map<string, Incarnation>();
-  let [isUp, polledAt] = [true, 0];
+  let isUp = true;
+  let polledAt = 0;
   const poll = fromPromise(async () => {
     if (!isUp) throw new Error('ECONNREFUSED');
     polledAt = world.time.now();

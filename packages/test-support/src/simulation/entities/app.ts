@@ -48,7 +48,8 @@ export class SimulatedApp {
   }
 
   hooksFor(incarnation: Incarnation): JournalHooks {
-    const [world, { node, process }] = [this.#world, incarnation];
+    const world = this.#world;
+    const { node, process } = incarnation;
     const called = (what: string, id: string) => {
       world.note(`${node} runs ${what} of ${id}`);
       if (!this.#plan.nodes.includes(node)) world.fail('a script hosts nothing', `${node} runs ${what} of ${id}`);

@@ -104,14 +104,16 @@ export class Callers {
   }
 
   create(id: string, key?: string): Attempt {
-    const [life, write] = [this.name('life'), { open: 0 }];
+    const life = this.name('life');
+    const write = { open: 0 };
     this.fleet.app.oracle.expectLife(life, write);
     return (instance) => this.#request(instance, id, life, (entity) => entity.create({ id, life }, { key }), write);
   }
 
   delete(id: string, key?: string): Attempt<void> {
     const { oracle } = this.fleet.app;
-    const [before, write] = [oracle.begin(id), { open: 0 }];
+    const before = oracle.begin(id);
+    const write = { open: 0 };
     oracle.expectDelete(id, write);
     return async (instance) => {
       const outcome = await this.#call(instance, id, 'delete', (entity) => entity.delete({ key }), write);

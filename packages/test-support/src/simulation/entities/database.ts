@@ -85,7 +85,8 @@ export class SimulatedDatabase {
 
   /** Promotes a standby that lacks the commits of the next `lagMs`. Without a lag, the database only restarts. */
   async failOver(lagMs: number, noticeMs: () => number): Promise<void> {
-    const [restore, copied] = [this.backUp(noticeMs), new Set(this.rows)];
+    const restore = this.backUp(noticeMs);
+    const copied = new Set(this.rows);
     if (lagMs > 0) await this.#world.sleep(lagMs);
     if (this.rows.some((row) => !copied.has(row))) this.#world.count('failover that loses commits');
     this.#world.note(`a failover loses ${lagMs} ms`);

@@ -128,7 +128,8 @@ async function newVersion(stage: Stage): Promise<void> {
 
 async function rollBack(stage: Stage, unchanged: string): Promise<void> {
   const { callers, world, fleet } = stage;
-  const [[kept], [deleted]] = [await createSome(stage, 'stranded', 1), await createSome(stage, 'stranded', 1)];
+  const [kept] = await createSome(stage, 'stranded', 1);
+  const [deleted] = await createSome(stage, 'stranded', 1);
   callers.mayBeParked = (id) => id !== unchanged;
   await deploy(stage, 1);
   await callers.succeeds('a read does not prevent a rollback', callers.send(unchanged));
@@ -183,7 +184,9 @@ async function harmfulEntity(stage: Stage): Promise<void> {
 /** Many entities send through one relay, whose messages together are larger than a row. */
 async function congestion(stage: Stage): Promise<void> {
   const { callers, random, nemesis, fleet, world } = stage;
-  const [[source], relay, sink] = [await createSome(stage, 'source', 1), callers.name('relay'), callers.name('sink')];
+  const [source] = await createSome(stage, 'source', 1);
+  const relay = callers.name('relay');
+  const sink = callers.name('sink');
   const message = (to: string, task: Partial<Task>) => ({
     to,
     creates: true,

@@ -24,7 +24,8 @@ export interface Instance extends Incarnation {
 }
 
 /** The nodes with `host: false`. The reader has no transport. */
-export const [SCRIPT, READER] = ['script', 'reader'] as const;
+export const SCRIPT = 'script' as const;
+export const READER = 'reader' as const;
 
 /** The time for a graceful stop, after which the process is killed. */
 const GRACE_MS = 40_000;

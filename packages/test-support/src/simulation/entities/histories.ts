@@ -25,7 +25,8 @@ export async function checkStoredHistory(callers: Callers, id: string): Promise<
   if (before?.revision !== (await read())?.revision) return;
   if (!before) return world.check('delete removes the history', records.length > 0 && `${id} has records`);
 
-  const [first, last] = [records[0], records.at(-1)];
+  const first = records[0];
+  const last = records.at(-1);
   const hasExpired = first?.kind === 'start' && app.has('short history');
   if (hasExpired) world.count('expired history');
   world.check(ONCE, !hasExpired && first?.kind !== 'created' && `${id} begins with ${first?.kind}`);

@@ -17,7 +17,8 @@ export class EntityNemesis {
 
   /** Injects overlapping faults of the plan. Resolves when all have ended. */
   async storm(): Promise<void> {
-    const [{ world, plan }, random] = [this.#fleet, this.#random];
+    const { world, plan } = this.#fleet;
+    const random = this.#random;
     const faults: Promise<unknown>[] = [];
     for (let left = random.pick([2, 4, 8]); left > 0; left--) {
       await world.sleep(random.between(0, 4_000));
@@ -30,7 +31,8 @@ export class EntityNemesis {
 
   /** Starts a fault. Only a pause ends by itself, after `forMs`. */
   inject(fault: EntityFault, node: string, forMs = Infinity): Repair | undefined {
-    const [fleet, random] = [this.#fleet, this.#random];
+    const fleet = this.#fleet;
+    const random = this.#random;
     const { world, plan, storeCalls, instances } = fleet;
     const other = random.shuffle(plan.nodes).find((each) => each !== node) ?? node;
     const share = random.pick([0.05, 0.3]);

@@ -18,7 +18,8 @@ export async function runPlan(plan: EntityPlan, print?: WorldOptions['print']): 
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
   const fleet = new Fleet(world, plan);
   const callers = new Callers(fleet);
-  const [traffic, nemesis] = [new Traffic(callers), new EntityNemesis(fleet)];
+  const traffic = new Traffic(callers);
+  const nemesis = new EntityNemesis(fleet);
   await fleet.run(() => runRounds({ world, fleet, callers, traffic, nemesis, random: world.random('rounds') }));
   if (!world.counts['a request takes effect once']) world.fail('a run checks something', 'no event took effect');
   return world.result;
@@ -63,11 +64,15 @@ async function checkRecovery(stage: Stage): Promise<void> {
     world.check('a script hosts nothing', shards + active > 0 && `it has ${shards} shards and ${active} entities`);
   const readAll = () =>
     Promise.all(TRAFFIC_IDS.map((id) => callers.succeeds('a read succeeds', callers.read(id), fleet.nodes)));
-  const [before, listed, after] = [await readAll(), await callers.list(), await readAll()];
+  const before = await readAll();
+  const listed = await callers.list();
+  const after = await readAll();
   for (const [at, id] of TRAFFIC_IDS.entries()) {
-    const [row, snapshot] = [listed.find((each) => each.id === id), after[at]];
+    const row = listed.find((each) => each.id === id);
+    const snapshot = after[at];
     const notes = fleet.app.has('history') ? snapshot?.context.notes.length : undefined;
-    const [read, shown] = [`${[snapshot?.status, notes]}`, `${[row?.status, row?.fields?.notes]}`];
+    const read = `${[snapshot?.status, notes]}`;
+    const shown = `${[row?.status, row?.fields?.notes]}`;
     if (before[at]?.revision === snapshot?.revision)
       world.check('a list agrees with reads', shown !== read && `${id} is ${read}, and listed as ${shown}`);
   }

@@ -54,7 +54,8 @@ export class StoreCalls {
   }
 
   async call<T>({ node, process }: Incarnation, method: Method, perform: () => Promise<T>): Promise<T> {
-    const [world, random] = [this.#world, this.#random];
+    const world = this.#world;
+    const random = this.#random;
     if (world.time.now() > this.#recent.since + 1_000) this.#recent = { since: world.time.now(), calls: 0 };
     if (++this.#recent.calls > MAX_CALLS_PER_SECOND) world.fail('no busy loop', `${node} keeps calling ${method}`);
     if (process.isDead || world.violation) return new Promise(() => {});

@@ -27,7 +27,8 @@ export class Traffic {
 
   /** Makes requests while `scenario` runs, about `meanMs` apart, and waits for their answers. */
   async during(meanMs: number, scenario: () => Promise<void>): Promise<void> {
-    const [{ fleet }, random] = [this.#callers, this.#random];
+    const { fleet } = this.#callers;
+    const random = this.#random;
     if (fleet.app.has('watchers'))
       for (const id of random.shuffle(TRAFFIC_IDS).slice(0, 3)) this.watchers.add(await fleet.pick(fleet.nodes), id);
     let isOver = false;
@@ -49,7 +50,8 @@ export class Traffic {
   }
 
   async #request(): Promise<unknown> {
-    const [callers, random] = [this.#callers, this.#random];
+    const callers = this.#callers;
+    const random = this.#random;
     const { fleet } = callers;
     const id = random.pick(TRAFFIC_IDS);
     if (random.chance(0.2)) return callers.read(id)(await fleet.pick(fleet.nodes));
@@ -67,7 +69,8 @@ export class Traffic {
   }
 
   #write(id: string, key: string | undefined): Attempt<unknown> {
-    const [callers, random] = [this.#callers, this.#random];
+    const callers = this.#callers;
+    const random = this.#random;
     if (isTransient(id) && this.#uses('deletes', 0.2)) return callers.delete(id, key);
     if (isTransient(id) && random.chance(0.3))
       return random.chance(0.7) ? callers.create(id, key) : callers.getOrCreate(id);
@@ -77,7 +80,8 @@ export class Traffic {
 
   /** Draws a task, whose timers and messages lead to further tasks up to `depth`. */
   #task(id: string, prefix: 'n' | 'timer' | 'message', depth: number): Task {
-    const [callers, random] = [this.#callers, this.#random];
+    const callers = this.#callers;
+    const random = this.#random;
     const message = () => {
       const to = random.pick(TRAFFIC_IDS);
       return { to, task: this.#task(to, 'message', depth - 1) };

@@ -28,7 +28,8 @@ export class Watchers {
     const before = app.oracle.begin(id);
     const next = (snapshot: EntitySnapshot) => {
       if (instance.process.isDead) return;
-      const [{ last }, journal] = [watcher, snapshot.context as Journal];
+      const { last } = watcher;
+      const journal = snapshot.context as Journal;
       watcher.last = snapshot;
       if (!last) return this.#callers.judge(instance, before, snapshot);
       app.oracle.saw(id, journal, !instance.isHost);

@@ -40,10 +40,12 @@ export class BillingFleet extends Fleet {
   }
 
   protected override async open(instance: Instance): Promise<void> {
-    const [{ plan, releases }, { system, version, kinds }] = [this, instance];
+    const { plan, releases } = this;
+    const { system, version, kinds } = instance;
     const store = this.storeCalls.wrap(this.storeOf(instance), instance);
     const options = { ...plan.options, ...(plan.store === 'replicated' && { url: null }), system, store, version };
-    const [shape, later] = [releases.shapeOf(version), releases.all.slice(1, version)];
+    const shape = releases.shapeOf(version);
+    const later = releases.all.slice(1, version);
     const limit = plan.limit === 'attempt' && { timeoutMs: ATTEMPT_MS };
     const subscriptions = await entities({
       ...options,
@@ -62,7 +64,8 @@ export class BillingFleet extends Fleet {
   }
 
   #providerOf({ node, process, version }: Instance): Provider {
-    const [{ world, oracle, plan }, random] = [this, this.#random];
+    const { world, oracle, plan } = this;
+    const random = this.#random;
     const { customer } = this.releases.shapeOf(version);
     const travel = async (carrier: Pick<typeof world, 'sleep'>) => {
       await carrier.sleep(random.between(0, random.pick([20, 200, 4_000])));

@@ -52,10 +52,12 @@ export class BillingOracle {
 
   /** Books a charge that arrives at the true time `now`. Throws if the request is incomplete. */
   charge({ id, paid, invoice }: Subscription, now: number): Receipt {
-    const [world, account] = [this.#world, this.accounts.get(id)];
+    const world = this.#world;
+    const account = this.accounts.get(id);
     if (!account) throw new Error('simulated refusal of an incomplete charge');
     const { invoices, startsAt, periods } = account;
-    const [text, earlyMs] = [`period ${paid + 1} of ${id}`, startsAt + (paid + 1) * PERIOD_MS - now];
+    const text = `period ${paid + 1} of ${id}`;
+    const earlyMs = startsAt + (paid + 1) * PERIOD_MS - now;
     const first = invoices[paid] ?? invoice;
     world.check('a period is charged once', first !== invoice && `${text} has ${first} and ${invoice}`);
     world.check('a period is not charged early', earlyMs > this.#skewMs + 1 && `${text} ends in ${earlyMs} ms`);

@@ -43,7 +43,8 @@ async function checkQuery(fleet: BillingFleet, kind: Entities, shape: Shape, id:
 }
 
 async function readOnce(fleet: BillingFleet, kind: Entities, shape: Shape, id: string): Promise<void> {
-  const [{ world }, api] = [fleet, handlerOf(fleet, kind, shape)];
+  const { world } = fleet;
+  const api = handlerOf(fleet, kind, shape);
   await unlessTooNew(fleet, () => api.read(id, 'clerk'));
   const response = await api(new Request('http://localhost/subscriptions/-?list=all&limit=100'));
   const page = (await response.json()) as { items: { id: string }[]; incomplete?: true };
@@ -59,7 +60,8 @@ async function readOnce(fleet: BillingFleet, kind: Entities, shape: Shape, id: s
 
 /** Reads random subscriptions that never end, on the instances below the fleet's version. */
 export async function readOnOldInstances(fleet: BillingFleet, durationMs: number): Promise<void> {
-  const [{ world, oracle, releases }, until] = [fleet, fleet.now + durationMs];
+  const { world, oracle, releases } = fleet;
+  const until = fleet.now + durationMs;
   const random = world.random(`readers of version ${fleet.version}`);
   const lasting = [...oracle.accounts.values()].filter(({ periods }) => periods === Infinity);
   while (fleet.now < until) {

@@ -101,7 +101,9 @@ export class Releases {
 
   /** Returns the shape of the last version after `changes`. */
   changed(changes: readonly Change[]): Shape {
-    const [random, old, next] = [this.#random, this.shapeOf(), this.all.length + 1];
+    const random = this.#random;
+    const old = this.shapeOf();
+    const next = this.all.length + 1;
     const edits: Record<Change, Partial<Shape>> = {
       'renamed state': { state: `active${next}` },
       'split state': { isSplit: !old.isSplit },
@@ -130,7 +132,9 @@ export class Releases {
   }
 
   #moveTimers(old: Shape, shape: Shape): Migration {
-    const [waits, states, delays] = [waitsOf(shape), {} as Record<string, string>, {} as Fields];
+    const waits = waitsOf(shape);
+    const states = {} as Record<string, string>;
+    const delays = {} as Fields;
     // A cancelled timer starts again, because its state has gained a delay.
     const isCancelled = this.#random.chance(0.2);
     // A stored deadline keeps its time under a new name, so it must be cancelled if that name means another time.
@@ -148,7 +152,8 @@ export class Releases {
     const added = shape.lengths.filter((name) => !old.lengths.includes(name));
     const erased = old.hasCard && !shape.hasCard ? ['card'] : [];
     const removed = [...old.lengths.filter((name) => !shape.lengths.includes(name)), ...erased];
-    const [rename, finish] = [this.#random.pick(RENAMES), this.#random.pick(RESULTS)];
+    const rename = this.#random.pick(RENAMES);
+    const finish = this.#random.pick(RESULTS);
     const isRenamed = old.customer !== shape.customer;
     if (added.length + removed.length === 0 && !isRenamed) return {};
     const context = (fields: Fields) =>

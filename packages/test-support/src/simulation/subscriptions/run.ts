@@ -45,7 +45,8 @@ interface Stage {
 export async function runPlan(plan: SubscriptionPlan, print?: WorldOptions['print']): Promise<RunResult> {
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
   const fleet = new BillingFleet(world, plan);
-  const [random, webhooks] = [world.random('billing'), new Webhooks(fleet)];
+  const random = world.random('billing');
+  const webhooks = new Webhooks(fleet);
   const stage = { fleet, random, webhooks, nemesis: new EntityNemesis(fleet) };
   await fleet.run(async () => {
     world.count(`seed with the store "${plan.store}"`);
@@ -100,7 +101,8 @@ async function settle({ fleet, random }: Stage): Promise<void> {
   await checkEntities(fleet);
   if (random.chance(0.3)) await migrateAll(fleet);
   // A fixed delay never catches up, so it must only charge the next period.
-  const [now, isFixed] = [fleet.now, fleet.releases.shapeOf().form === 'fixed'];
+  const now = fleet.now;
+  const isFixed = fleet.releases.shapeOf().form === 'fixed';
   const charged = new Map(oracle.overdue(now).map(({ id, invoices }) => [id, invoices.length]));
   await world.within(SETTLE_MS, 'each due period is charged', () => {
     const late = oracle.overdue(now).find(({ id, invoices }) => !isFixed || charged.get(id) === invoices.length);
@@ -138,10 +140,12 @@ async function checkJob(fleet: BillingFleet): Promise<void> {
 }
 
 async function checkEntities(fleet: BillingFleet): Promise<void> {
-  const [{ world, oracle }, shape] = [fleet, fleet.releases.shapeOf()];
+  const { world, oracle } = fleet;
+  const shape = fleet.releases.shapeOf();
   for (const account of oracle.accounts.values())
     await insist(fleet, async (kind) => {
-      const [{ id, invoices, periods }, credits] = [account, [...account.credits]];
+      const { id, invoices, periods } = account;
+      const credits = [...account.credits];
       const snapshot = await kind.get(id).getSnapshot();
       if (snapshot?.status !== 'active') {
         world.check('a correct version is not refused', snapshot?.status === 'parked' && `${id}: ${snapshot.error}`);

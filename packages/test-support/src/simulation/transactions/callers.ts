@@ -28,7 +28,8 @@ export class Callers {
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
     this.#random = fleet.world.random('callers');
-    const [{ isShared, nodes }, names] = [fleet.plan, resourcesOf(fleet.plan)];
+    const { isShared, nodes } = fleet.plan;
+    const names = resourcesOf(fleet.plan);
     this.addresses = isShared ? names : nodes.flatMap((node) => names.map((name) => `${name}@${node}`));
   }
 
@@ -45,7 +46,8 @@ export class Callers {
   /** Calls `run` once. Returns undefined if the node is down, dies, or gives an indefinite error. */
   async run(node: string, order: Order, timeoutMs = 15_000): Promise<Decision | 'refused' | undefined> {
     const { world, oracle, instances } = this.#fleet;
-    const [instance, host] = [instances.get(node), this.#fleet.host(node)];
+    const instance = instances.get(node);
+    const host = this.#fleet.host(node);
     if (!instance || !host || instance.process.isPaused) return;
     const { addresses, key, refuser, padding = '', isHot = false, workMs = 0 } = order;
     const request: Request = { node, protocol: instance.protocol, addresses, key };
@@ -101,7 +103,8 @@ export class Callers {
   }
 
   async #place(nodes: readonly string[]): Promise<void> {
-    const [{ world, plan }, random] = [this.#fleet, this.#random];
+    const { world, plan } = this.#fleet;
+    const random = this.#random;
     const sometimes = (feature: Feature, share: number) => plan.features.includes(feature) && random.chance(share);
     const addresses = random.shuffle(this.addresses).slice(0, random.pick([1, 2, 2, 3, 3, 4]));
     if (sometimes('unknown resources', 0.05))

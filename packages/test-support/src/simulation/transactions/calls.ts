@@ -29,7 +29,8 @@ export class DatabaseCalls {
   /** A call takes effect even if its process has died. A call that fails may take effect, in the store even later. */
   async make<T>({ node, process }: Incarnation, database: string, effect: () => T): Promise<Awaited<T>> {
     if (process.isDead) return new Promise<never>(() => {});
-    const [world, random] = [this.#world, this.#random];
+    const world = this.#world;
+    const random = this.#random;
     const applies = ({ nodes, databases }: CallFault) => nodes.includes(node) && databases.includes(database);
     const has = (kind: CallFault['kind']) =>
       [...this.faults].some((fault) => fault.kind === kind && applies(fault) && random.chance(fault.share));

@@ -123,7 +123,8 @@ export class Fleet {
   }
 
   async #open(instance: Instance): Promise<void> {
-    const [{ node, system, protocol }, { keyTtlMs, prepareTimeoutMs, preparation }] = [instance, this.plan];
+    const { node, system, protocol } = instance;
+    const { keyTtlMs, prepareTimeoutMs, preparation } = this.plan;
     const names = node === GATEWAY ? [] : resourcesOf(this.plan);
     const resources = Object.fromEntries(names.map((name) => [name, this.resources.connect(instance, name)]));
     const decisions = this.plan.isShared ? this.store.connect(instance) : undefined;

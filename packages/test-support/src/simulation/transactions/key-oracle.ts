@@ -50,7 +50,8 @@ export class KeyOracle {
   }
 
   answered(name: string, decision: 'commit' | 'abort'): void {
-    const [key, now] = [this.#keys.get(name) as Key, this.#world.time.now()];
+    const key = this.#keys.get(name) as Key;
+    const now = this.#world.time.now();
     if (decision === 'abort') key.abortedAt ??= now;
     if (now >= key.keptUntil) return;
     const text = key.commit && `a caller gets abort for ${name}, which has committed as ${key.commit.id}`;

@@ -24,7 +24,8 @@ export class TransactionNemesis {
 
   /** Injects overlapping faults of the plan. Resolves when all have ended. */
   async storm(): Promise<void> {
-    const [{ world, plan, nodes }, random] = [this.#fleet, this.#random];
+    const { world, plan, nodes } = this.#fleet;
+    const random = this.#random;
     const faults: Promise<unknown>[] = [];
     for (let left = random.pick([3, 6, 12]); left > 0; left--) {
       await world.sleep(random.between(0, 3_000));
@@ -37,7 +38,8 @@ export class TransactionNemesis {
 
   /** Starts a fault. Only a pause ends by itself, after `forMs`. */
   inject(fault: Fault, node: string, forMs: number): Repair | undefined {
-    const [fleet, random] = [this.#fleet, this.#random];
+    const fleet = this.#fleet;
+    const random = this.#random;
     const { world, plan, nodes, instances, resources } = fleet;
     const other = random.pick(nodes.filter((each) => each !== node));
     const share = random.pick([0.1, 0.4, 1]);
@@ -112,7 +114,8 @@ export class TransactionNemesis {
 
   /** Kills a node of a transaction within the next few steps of its protocol. */
   async #crashNear(id: string): Promise<void> {
-    const [{ world, plan, oracle }, random] = [this.#fleet, this.#random];
+    const { world, plan, oracle } = this.#fleet;
+    const random = this.#random;
     const request = oracle.transactions.get(id)?.request;
     if (!request) return;
     const node = random.chance(0.5)

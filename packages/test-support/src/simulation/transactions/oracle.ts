@@ -64,7 +64,8 @@ export class TransactionOracle {
 
   /** Records a call of `prepare`. */
   asked(id: string, address: string, number: number): Transaction {
-    const [world, transaction] = [this.#world, this.#of(id)];
+    const world = this.#world;
+    const transaction = this.#of(id);
     const request = this.#requests[number] as Request;
     transaction.request ??= request;
     request.id ??= id;
@@ -88,7 +89,8 @@ export class TransactionOracle {
   }
 
   decided(id: string, decision: Decision, witness: string): Transaction {
-    const [world, transaction] = [this.#world, this.#of(id)];
+    const world = this.#world;
+    const transaction = this.#of(id);
     const { outcome, request, agreed } = transaction;
     if (outcome) {
       const text = `${id} is ${outcome.decision} for ${outcome.witness}, and ${decision} for ${witness}`;

@@ -47,7 +47,9 @@ export class SimulatedResources {
   }
 
   connect(incarnation: Incarnation, name: string): Resource<Operation> {
-    const [world, oracle, { node, process }] = [this.#world, this.#oracle, incarnation];
+    const world = this.#world;
+    const oracle = this.#oracle;
+    const { node, process } = incarnation;
     const address = this.#isShared ? name : `${name}@${node}`;
     const running = new Set<string>();
     const alone = async <T>(method: string, id: string, call: () => Promise<T>): Promise<T> => {

@@ -32,7 +32,8 @@ async function amidTraffic<T>({ world, fleet, callers }: Stage, nodes: readonly 
 /** One node is away for longer than a short `keyTtlMs`. */
 async function longOutage(stage: Stage): Promise<void> {
   const { world, fleet, callers, nemesis, random } = stage;
-  const [fault, forMs] = [random.pick(['restart of one node', 'partition', 'hung disk'] as const), 70_000];
+  const fault = random.pick(['restart of one node', 'partition', 'hung disk'] as const);
+  const forMs = 70_000;
   const repair = await amidTraffic(stage, fleet.nodes, () => nemesis.inject(fault, random.pick(fleet.nodes), forMs));
   await callers.during(world.sleep(forMs).then(repair), 15_000);
 }
@@ -109,7 +110,8 @@ async function lose(stage: Stage, lost: string, coordinators: readonly string[])
 async function stalledInstance(stage: Stage): Promise<void> {
   const { world, fleet, nemesis, random } = stage;
   for (const fault of ['pause', 'cut from store', 'cut from resource'] as const) {
-    const [node, forMs] = [random.pick(fleet.nodes), 8 * fleet.plan.prepareTimeoutMs];
+    const node = random.pick(fleet.nodes);
+    const forMs = 8 * fleet.plan.prepareTimeoutMs;
     await amidTraffic(stage, [node], async () => {
       const repair = nemesis.inject(fault, node, forMs);
       await world.sleep(forMs / 2);
@@ -129,7 +131,8 @@ async function lostDisk(stage: Stage): Promise<void> {
     );
   // One node misses the last decisions, and can then ask only the empty coordinator.
   await amidTraffic(stage, [GATEWAY], async () => {
-    const [joinPeers, joinGateway] = [cutFrom(fleet.plan.nodes), cutFrom([GATEWAY])];
+    const joinPeers = cutFrom(fleet.plan.nodes);
+    const joinGateway = cutFrom([GATEWAY]);
     await world.sleep(random.between(0, 500));
     const start = fleet.hold(GATEWAY, 'power failure');
     world.erase(GATEWAY);

@@ -46,7 +46,8 @@ const ROUND_MS = 1_200_000;
 export async function runPlan(plan: TransactionPlan, print?: WorldOptions['print']): Promise<RunResult> {
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
   const fleet = new Fleet(world, plan);
-  const [callers, nemesis] = [new Callers(fleet), new TransactionNemesis(fleet)];
+  const callers = new Callers(fleet);
+  const nemesis = new TransactionNemesis(fleet);
   const stage = { world, fleet, callers, nemesis, random: world.random('rounds') };
   await world.run(async () => {
     fleet.start();
@@ -107,7 +108,8 @@ async function checkRecovery({ world, fleet, callers, random }: Stage): Promise<
   ]);
   callers.unanswered.clear();
   const commits = [...oracle.transactions.values()].filter(({ outcome }) => outcome?.decision === 'commit');
-  const [{ id }, node] = [random.pick(commits), random.pick(nodes)];
+  const { id } = random.pick(commits);
+  const node = random.pick(nodes);
   const isKnown = await callers.status(node, id);
   if (!oracle.keys.mayHaveExpired(id)) world.check('status knows a commit', !isKnown && `${node} does not know ${id}`);
   await checkRest(fleet);

@@ -40,7 +40,8 @@ export class WalletFleet extends Fleet {
   }
 
   #inboxFor(instance: Instance): Omit<EntityInbox, 'all' | 'backlog' | 'members'> {
-    const [{ tables, database }, random] = [this, this.#random];
+    const { tables, database } = this;
+    const random = this.#random;
     const pageOf = (id: string) => {
       const waiting = tables.inbox.filter((row) => row.id === id);
       const rows = waiting.slice(0, random.pick([0, 2, 32, 32]));

@@ -27,7 +27,8 @@ const SETTLE_MS = 300_000;
 export async function runPlan(plan: WalletPlan, print?: WorldOptions['print']): Promise<RunResult> {
   const world = new SimulatedWorld({ seed: plan.seed, links: plan.links, print });
   const fleet = new WalletFleet(world, plan);
-  const [random, nemesis] = [world.random('rounds'), new EntityNemesis(fleet)];
+  const random = world.random('rounds');
+  const nemesis = new EntityNemesis(fleet);
   const tellers = new Tellers(surroundingsOf(fleet), plan.seed);
   await fleet.run(async () => {
     await fleet.pick();

@@ -46,7 +46,8 @@ export class SimulatedTables {
   constructor(fleet: Fleet) {
     this.#fleet = fleet;
     fleet.database.otherBackUps.push(() => {
-      const [{ ledger, inbox }, sequence] = [this, this.#sequence];
+      const { ledger, inbox } = this;
+      const sequence = this.#sequence;
       return () => {
         Object.assign(this, { ledger, inbox });
         this.#sequence = sequence;
@@ -58,7 +59,8 @@ export class SimulatedTables {
   begin(): SimulatedTransaction {
     const { database } = this.#fleet;
     const { epoch } = database;
-    const [ledger, inbox]: [LedgerRow[], InboxRow[]] = [[], []];
+    const ledger: LedgerRow[] = [];
+    const inbox: InboxRow[] = [];
     let isOpen = true;
     const checkOpen = () => {
       if (!isOpen || epoch !== database.epoch) throw new TransientError('simulated loss of a connection');

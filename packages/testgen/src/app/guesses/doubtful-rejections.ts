@@ -15,7 +15,8 @@ import { type InventedValue, undescribedValueOf } from './invented-values.ts';
 
 /** Returns a guess if nothing shows that the promise which fails at the end of a run can do so. */
 export function doubtfulRejectionIn(app: App, run: TakenRun): Guess | undefined {
-  const [{ step }, before] = [lastOf(run), run.at(-2)];
+  const { step } = lastOf(run);
+  const before = run.at(-2);
   const rejection = step && before && undeclaredRejectionOf(app, before.state, step);
   const doubt = rejection && doubtAbout(rejection);
   if (!rejection || !doubt) return undefined;
@@ -43,7 +44,8 @@ const codeOf = ({ actor }: InventedValue): unknown => codeOfLogic(actor.ref.logi
 
 function doubtAbout(rejection: InventedValue): string | undefined {
   const { actor, receiver } = rejection;
-  const [code, machine] = [codeOf(rejection), receiver?.ref.logic];
+  const code = codeOf(rejection);
+  const machine = receiver?.ref.logic;
   if (!isCallable(code)) return undefined;
   const isReplaceable = isMachine(machine) && Object.hasOwn(machine.implementations.actors, actor.src ?? '');
   if (isReplaceable && throwsAtOnce(code)) return 'whose code is a placeholder for provide';

@@ -100,7 +100,8 @@ function idleFunctionsOf(app: App, { isStuck }: Suspect, run: TakenRun): Readonl
 
 /** A step that throws records no transitions. Returns undefined if any function may have run in it. */
 function functionsOfFailedStep(app: App, machines: readonly AnyStateMachine[], run: TakenRun) {
-  const [{ step, members }, before] = [lastOf(run), run.at(-2)];
+  const { step, members } = lastOf(run);
+  const before = run.at(-2);
   const type = step && before && payloadOfStep(app, before.state, step)?.type;
   // If the place names another event, the step has raised or sent that one.
   const isDirect =

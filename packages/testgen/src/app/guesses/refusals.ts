@@ -86,7 +86,8 @@ function isRefusedByCode(error: RunError, source: InventedSource): boolean {
     const again = source.runWith(replace(typeof value === 'string' ? 1 : 'a'));
     if (!keepsRoute(run, again)) return false;
     // The same code has another complaint about a value of another type, as a schema does.
-    const [second, message] = [errorAtEndOf(again), describeError(first)];
+    const second = errorAtEndOf(again);
+    const message = describeError(first);
     const isSameCode =
       Object(first).constructor === Object(second).constructor && userPlaceOf(first) === userPlaceOf(second);
     if (isSameCode && message !== describeError(second) && !quotes(message, value)) return true;

@@ -54,7 +54,8 @@ export function replacementIn(error: RunError, steps: 'last' | 'earlier'): Guess
  */
 function passesWith(error: RunError, source: InventedSource, value: unknown, mayThrowAnother = false): boolean {
   const again = source.runWith(value);
-  const [failure, field] = [failureOf(again), error.read?.unsetField];
+  const failure = failureOf(again);
+  const field = error.read?.unsetField;
   if (!keepsRoute(error.run, again) || (mayThrowAnother ? failure === failureOf(error.run) : failure)) return false;
   const contexts = again.slice(-2).flatMap(({ state }) => contextsOf(state));
   return !field || contexts.some((context) => field.reduce(tryReadProperty, context) != null);

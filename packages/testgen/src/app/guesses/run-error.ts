@@ -104,7 +104,8 @@ const DOES_NOTHING: Callable = new Proxy(() => {}, { get: () => DOES_NOTHING });
 
 /** Calls the functions of the last step by themselves. Returns the last value that the throwing one has tested. */
 export function lastReadOf(app: App, run: TakenRun): Read | undefined {
-  const [{ step, state }, before] = [lastOf(run), run.at(-2)?.state];
+  const { step, state } = lastOf(run);
+  const before = run.at(-2)?.state;
   const payload = step && before && payloadOfStep(app, before, step);
   const message = describeError(errorAtEndOf(run));
   const hasRun = (fn: Callable) =>

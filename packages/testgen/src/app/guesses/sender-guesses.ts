@@ -47,7 +47,8 @@ function otherOrdersAt(app: App, run: TakenRun, index: number, { member, actor }
     .slice(0, index + 1)
     .findLastIndex(({ members }) => members.some(({ result }) => result?.born.includes(actor.ref)));
   const earlier = steps.slice(0, index).map((each, at) => (at >= start ? typeOf(each) : undefined));
-  const [type, last] = [typeOf(step), earlier.findLastIndex(Boolean)];
+  const type = typeOf(step);
+  const last = earlier.findLastIndex(Boolean);
   const orders = allChoices(app, (run[index] as AppTransition).state)
     .filter((each) => ![undefined, type, ...earlier].includes(typeOf(each)))
     .map((each) => steps.toSpliced(index, 0, each));

@@ -70,7 +70,8 @@ export class ChartReach {
   /** Lists the outermost states that no run has entered. */
   unreachedIn(machines: readonly AnyStateMachine[]) {
     return machines.flatMap((machine) => {
-      const [entered, child] = [this.enteredIn(machine), nameOfChild(machine, machines)];
+      const entered = this.enteredIn(machine);
+      const child = nameOfChild(machine, machines);
       return [...chartIndexOf(machine).states.values()]
         .filter(({ state, parent }) => !entered.has(state.id) && (!parent || entered.has(parent.state.id)))
         .filter(({ state }) => state.kind !== 'history')

@@ -175,7 +175,8 @@ export class Relevance {
     ]);
     addWithOrigins(this.#kept, derived(NOTHING, ...needed), flows);
     for (const received of flows.flatMap((flow) => [...flow.received.values()])) {
-      const [projection, outlines] = [new Projection([received.root], this.#kept), new Set(received.outlines)];
+      const projection = new Projection([received.root], this.#kept);
+      const outlines = new Set(received.outlines);
       const keyOf = (event: EventObject) =>
         outlines.has(outlineOf(event)) ? orderedKey(projection.of(event)) : undefined;
       this.#eventKeys.set(received, memoizeWeak(keyOf));

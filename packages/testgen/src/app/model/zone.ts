@@ -22,7 +22,9 @@ export interface StepTiming {
 export const effectiveDelay = (ms: number): number => Math.max(1, Math.trunc(ms) || 0);
 
 // The variables of a zone: the start of the run, the last step, and then the deadlines.
-const [START, NOW, FIRST] = [0, 1, 2];
+const START = 0;
+const NOW = 1;
+const FIRST = 2;
 
 /**
  * All possible times of the last step and of the deadlines, in whole milliseconds, as a difference-bound matrix (Dill,
@@ -84,7 +86,8 @@ export class TimeZone {
    * otherwise 0.
    */
   marginBefore(index: number, fires: number | undefined): number | undefined {
-    const [other, firing] = [this.deadlines[index], this.deadlines[fires ?? -1]];
+    const other = this.deadlines[index];
+    const firing = this.deadlines[fires ?? -1];
     if (!other || !firing || other.owner === undefined || other.owner !== firing.owner) return undefined;
     // Of two timers that are due together, the longer one was set first.
     return Number(other.delayMs === firing.delayMs ? index < (fires as number) : other.delayMs > firing.delayMs);

@@ -103,7 +103,8 @@ function noteBounds({ options, limits, coverage, assumptions, relevance, time }:
 
 /** Whether two names differ only by case, and by one letter or a swap of two. */
 function isMisspelling(one: string, other: string): boolean {
-  const [a, b] = [one.toLowerCase(), other.toLowerCase()];
+  const a = one.toLowerCase();
+  const b = other.toLowerCase();
   return distance(a, b) <= ([...a].sort().join() === [...b].sort().join() ? 2 : 1);
 }
 

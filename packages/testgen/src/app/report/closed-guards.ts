@@ -22,7 +22,8 @@ export function closedGuardsOf(app: App) {
       if (guards.length === 0) return [];
       const neverPasses = guards.some(([{ place }, { outcomes }]) => place === ref && outcomes.has(false));
       const cause = unsampled.find(({ decision }) => guards.some(([each]) => each === decision))?.text;
-      const [title, hidden] = [untakenTitle(machine, untaken, machines), statesBehind(app, machine, untaken)];
+      const title = untakenTitle(machine, untaken, machines);
+      const hidden = statesBehind(app, machine, untaken);
       return { machine, ref, title, hidden, neverPasses, cause };
     }),
   );

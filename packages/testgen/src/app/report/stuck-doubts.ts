@@ -74,10 +74,8 @@ export function doubtAboutExits(
   { wait, member, actor }: WaitingState,
   coverage: AppCoverage,
 ): string | undefined {
-  const [machine, exits] = [
-    actor.ref.logic as AnyStateMachine,
-    exitsOf({ ...wait, node: originalOf(wait.node, actor) }),
-  ];
+  const machine = actor.ref.logic as AnyStateMachine;
+  const exits = exitsOf({ ...wait, node: originalOf(wait.node, actor) });
   if (skippedEffectsOf(app) > 0 || member.gaps.length > 0) return NOT_RUN;
   const raised = app.options.outside ? [] : sentEventTypesOf(machine).self;
   const withheld = exits.find(({ eventType }) => raised.includes(eventType) && member.outside.withheld.has(eventType));

@@ -143,7 +143,8 @@ class StuckSearch {
 
   /** Looks for a way out. The result has no `coverage` if the chart alone decides. */
   #search(state: AppState): { result: ReturnType<typeof searchWayOut>; coverage?: AppCoverage } {
-    const [app, waiting] = [this.#app, this.#waitingIn(state)];
+    const app = this.#app;
+    const waiting = this.#waitingIn(state);
     if (!waiting) return { result: 'found' };
     // A parent can stop a child, and a region can reach its final state.
     const needsExit = waiting.actor.path === '' && this.#wait.node.parent?.type === 'compound';
@@ -172,7 +173,8 @@ class StuckSearch {
     });
     const run = withTimes(app, followSteps(app, input, steps));
     const { state, isFatal } = lastOf(run);
-    const [waiting, { result, coverage }] = [this.#waitingIn(state), this.#search(state)];
+    const waiting = this.#waitingIn(state);
+    const { result, coverage } = this.#search(state);
     this.#steps += steps.length ** 2;
     if (isFatal || !waiting || result !== 'stuck' || !repeatsUnderXState(run)) return undefined;
     const violation = violationOf(this.#wait);

@@ -19,7 +19,8 @@ const MAX_STATES = 2_000;
 export function lookaheadOf(app: App, suspects: Map<string, Suspect>) {
   const known = new Map<string, KnownWays>();
   return (state: AppState, goal: Goal, stepsToState: () => readonly AppStep[], seed?: number): boolean => {
-    const [{ input }, { violation }] = [state, goal];
+    const { input } = state;
+    const { violation } = goal;
     const { property } = violation;
     if (suspects.has(violationKey(violation)) || app.undecided.has(property)) return false;
     const ways = entryOf(known, property, noWays);
@@ -140,7 +141,8 @@ export function searchWayOut(
   const { property } = first.violation;
   const seen = new Set<string>();
   const moves = new Map<string, Move>();
-  let [isFound, isCertain] = [false, true];
+  let isFound = false;
+  let isCertain = true;
   const succeed = (last: Attempt | undefined): undefined => {
     isFound = true;
     const way: Attempt[] = [];

@@ -93,7 +93,8 @@ export function tryAppStep(
   try {
     const taken = takeAppStep(app, state, step);
     if (!taken) return { isCertain: true };
-    let [floods, hasDrawn] = [false, false];
+    let floods = false;
+    let hasDrawn = false;
     for (const { member, world } of taken.members) {
       const before = state.worlds.get(member);
       floods ||= !!before && !!world && classifyStateGrowth(before, world, step) === 'flood';

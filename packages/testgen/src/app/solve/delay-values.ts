@@ -25,7 +25,8 @@ export function addDelayValues(app: App, mayAdd: boolean): boolean {
     return false;
   // A payload may have another unit than milliseconds.
   const numbers = [...fixed.flatMap((ms) => [ms + 1, ms, ms - 1]), ...fixed.flatMap((ms) => [ms / 1000, ms * 1001]), 0];
-  let [isMissing, isCutOff] = [false, false];
+  let isMissing = false;
+  let isCutOff = false;
   app.offRecord(() => {
     const payloads = [chosenInput(app), ...[...landmarks].flatMap((state) => chosenPayloads(app, state))];
     const chosen = new Set(payloads.map(({ type }) => type));

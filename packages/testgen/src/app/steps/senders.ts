@@ -50,7 +50,8 @@ export function noteSender(app: App, member: AppMember, actor: PureActorState, p
 
 /** Whether an actor's code can send to another actor. Without one in its input, it would need an outer variable. */
 function maySend(app: App, { ref }: PureActorState): boolean {
-  const [code, { input }] = [codeOfLogic(ref.logic), ref.options];
+  const code = codeOfLogic(ref.logic);
+  const { input } = ref.options;
   if (!isCallable(code)) return false;
   const ask = () => withCountedReads(() => canReachActor(code, [{ input, self: ref, system: ref.system }]));
   return holdsActor(input) ? ask() : app.coverage.sendQuestion.about(code, ask) === true;

@@ -57,7 +57,8 @@ export const titleOfActor = (actor: PureActorState): string => actorTitle(nameOf
 
 /** Names a key of `cases.actors`. An inline actor without an id has no name that its author knows. */
 export function casesKeyOfActor(actor: PureActorState, kind: string): string {
-  const [name, title] = [nameOfActor(actor), titleOfActor(actor)];
+  const name = nameOfActor(actor);
+  const title = titleOfActor(actor);
   return name === title ? `actors["${name}"].${kind}` : `actors[ID].${kind}, with an id for ${title}`;
 }
 

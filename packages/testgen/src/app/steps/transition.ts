@@ -106,7 +106,8 @@ function finish(
   }
   const readsClock = VirtualEnvironment.clockReads > draft.clockReads;
   const draws = members.some(({ member, world }) => world?.open.drawn !== (before.worlds.get(member)?.open.drawn ?? 0));
-  const [fires, pauses] = [timing.fires !== undefined, timing.afterMs !== undefined];
+  const fires = timing.fires !== undefined;
+  const pauses = timing.afterMs !== undefined;
   if (fires || pauses || draws)
     state.past = {
       timers: before.past.timers + Number(fires),
@@ -127,7 +128,8 @@ function finish(
 function dueAfter(app: App, before: AppState, { worlds, down }: AppState): AppState['due'] {
   const due = before.due.slice(1);
   for (const member of app.inputs.keys()) {
-    const [was, world] = [before.worlds.get(member), worlds.get(member)];
+    const was = before.worlds.get(member);
+    const world = worlds.get(member);
     if (!world || down.includes(member.node)) continue;
     const added = newDueEvents(member.payloads.options?.firstEvents, was?.open, world.open);
     for (const each of added) due.push({ ...each, member });

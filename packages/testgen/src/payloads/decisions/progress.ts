@@ -17,7 +17,8 @@ export function progressOf(call: DecisionCall, wanted: boolean): GuardProgress {
   const watch = (value: unknown, path: readonly string[]): unknown => {
     if (!isPlainObject(value)) return value;
     const get = (target: object, key: string | symbol) => {
-      const [part, inner] = [Reflect.get(target, key), [...path, String(key)]];
+      const part = Reflect.get(target, key);
+      const inner = [...path, String(key)];
       reads.set(encodeFieldPath(inner), part);
       return watch(part, inner);
     };

@@ -45,7 +45,8 @@ const tracerOf = memoizeWeak((decision: Decision) => {
   let conditions: TracedCondition[] = [];
   const fields: string[] = [];
   const payload: string[] = [];
-  const [contextHandler, eventHandler] = [recorderOf(fields), recorderOf(payload, 'type')];
+  const contextHandler = recorderOf(fields);
+  const eventHandler = recorderOf(payload, 'type');
   const copy = tappedCopyOf(decision, (condition) => {
     const [field, part] = condition.usesEarlierReads ? [0, 0] : [fields.length, payload.length];
     return (value, left = value, right = 0) => {

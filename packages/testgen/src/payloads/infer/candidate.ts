@@ -48,7 +48,8 @@ export function compareConstants(operator: string, a: unknown, b: unknown): bool
   if (operator === '===' || operator === '==') return a === b;
   if (operator === '!==' || operator === '!=') return a !== b;
   if (typeof a !== typeof b || (typeof a !== 'number' && typeof a !== 'string')) return undefined;
-  const [x, y] = [a as number, b as number];
+  const x = a as number;
+  const y = b as number;
   return { '<': x < y, '<=': x <= y, '>': x > y, '>=': x >= y }[operator];
 }
 

@@ -91,7 +91,8 @@ export function resolveTerm(node: AnyNode, names: VariableBindings): SymbolicTer
     case 'CallExpression':
       return isNow(node.callee) ? constantTerm(Date.now()) : call(node, names);
     case 'NewExpression': {
-      const [name, first] = [propertyKeyName(node.callee), node.arguments[0]];
+      const name = propertyKeyName(node.callee);
+      const first = node.arguments[0];
       if (name === 'Date') return first ? through(resolveTerm(first, names), DATE_LENS) : constantTerm(new Date());
       return first && (name === 'Set' || name === 'Map') ? resolveTerm(first, names) : undefined;
     }
@@ -162,7 +163,8 @@ const ARITHMETIC = new Set(['+', '-', '*', '/', '%', '**']);
 
 function binary(operator: string, left: SymbolicTerm, right: SymbolicTerm): SymbolicTerm {
   if (left?.kind === 'known' && right?.kind === 'known') {
-    const [a, b] = [left.value, right.value];
+    const a = left.value;
+    const b = right.value;
     const holds = compareConstants(operator, a, b);
     if (holds !== undefined) return constantTerm(holds);
     if (typeof a === 'number' && typeof b === 'number' && ARITHMETIC.has(operator))

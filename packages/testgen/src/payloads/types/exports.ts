@@ -145,13 +145,15 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
   function readMachine(type: Type, isChild = false): void {
     if (seen.has(type.id) || !type.isTypeReference()) return;
     seen.add(type.id);
-    const [values, parameters] = [checker.getTypeArguments(type), type.getTarget().getTypeParameters()];
+    const values = checker.getTypeArguments(type);
+    const parameters = type.getTarget().getTypeParameters();
     const of = (name: string) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
     const input = !isChild && usefulShapeOf(of('TInput'), 'input');
     if (input) found.input = input;
     for (const event of membersOf(of('TEvent'))) readEvent(event);
     for (const actor of membersOf(of('TActor'))) {
-      const [src, logic] = [textOf(property(actor, 'src')), property(actor, 'logic')];
+      const src = textOf(property(actor, 'src'));
+      const logic = property(actor, 'logic');
       if (src !== undefined && logic) readActor(src, logic);
     }
   }

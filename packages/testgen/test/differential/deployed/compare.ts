@@ -47,7 +47,8 @@ function questionOf({ states, test }: Condition) {
 
 function search(plan: Deployment, options: AppOptions) {
   const deploy = plan.members.map((member): DeployedMachine => {
-    const [{ name, persist }, machine] = [member, machineOf(plan, member)];
+    const { name, persist } = member;
+    const machine = machineOf(plan, member);
     if (plan.layout !== 'entities') return { machine, address: name, persist };
     return { machine, entity: machine.id, ...((machine.id === 'p' || plan.creation === 'start') && { id: '1' }) };
   });
@@ -65,7 +66,8 @@ async function falseAlarms(
   random: Random,
   { property, steps, message }: AppFailure,
 ): Promise<string[]> {
-  const [rule, moves] = [plan.rules.find(({ name }) => name === property), movesOf(steps)];
+  const rule = plan.rules.find(({ name }) => name === property);
+  const moves = movesOf(steps);
   const fault = `false alarm: ${json(rule ?? property)} in ${json(moves)}`;
   const run = await realRun(plan, random, moves, isUnaided).catch(String);
   if (typeof run === 'string') return [`${fault}: ${run}`];

@@ -82,7 +82,8 @@ export class RealNodes {
       ];
     });
     const ofNetwork = this.#flying.flatMap((each) => {
-      const [on, isDown] = [each.to, this.#down.has(nodeOf(each.to))];
+      const on = each.to;
+      const isDown = this.#down.has(nodeOf(each.to));
       const nth = this.#flying.filter(({ to }) => to === on).indexOf(each);
       if (nth > 0 && !reorder) return [];
       return [!isDown && { on, nth, deliver: each.message }, (isDown || drops > 0) && { on, nth, lose: each.message }];
@@ -129,7 +130,8 @@ export class RealNodes {
   }
 
   async #endCall({ on = '', done }: Move): Promise<void> {
-    const [call, timers] = [this.#calls.get(on), this.#timers];
+    const call = this.#calls.get(on);
+    const timers = this.#timers;
     const state = this.#plan.members.find(({ name }) => name === on)?.states[String(this.#states.get(on)?.value)];
     if (!call) throw new Error('No promise runs.');
     this.#calls.delete(on);
@@ -163,7 +165,8 @@ export class RealNodes {
 
   async #spawn(system: System, member: Member): Promise<Handle> {
     const { layout, creation, members } = this.#plan;
-    const [name, machine] = [member.name.charAt(0), this.#machines[members.indexOf(member)] as AnyStateMachine];
+    const name = member.name.charAt(0);
+    const machine = this.#machines[members.indexOf(member)] as AnyStateMachine;
     if (layout !== 'entities') return system.spawn(name, machine, { persist: member.persist });
     const entity = (await entities({ system, name, machine, shards: 1 })).get('1');
     if (this.#down.size === 0 && (name === 'p' || creation === 'start')) await entity.create(undefined);

@@ -73,7 +73,8 @@ export function coordination(deployment: Deployment): Workload {
   /** Asks once, perhaps while the singleton moves. The request may fail only if it has left. */
   async function checkWaitingRequest(node: string): Promise<void> {
     await world.sleep(random.between(0, 5_000));
-    const [incarnation, id] = [running.get(node), ledger.open()];
+    const incarnation = running.get(node);
+    const id = ledger.open();
     if (!incarnation || !singletons.has(incarnation)) return;
     const failure = ask(incarnation, boundMs, id)?.then(() => undefined, String);
     const error = await Promise.race([failure, world.sleep(boundMs + 1_000).then(() => 'no result')]);

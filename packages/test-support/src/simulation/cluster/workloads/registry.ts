@@ -13,7 +13,8 @@ export function registry(deployment: Deployment): Workload {
   const busy = plan.nodes.at(-1) as string;
   const sessionName = (number: number) => `name-${plan.seed}-${number}-x`;
   const workers = new WeakSet<Incarnation>();
-  let [sessions, checks] = [0, 0];
+  let sessions = 0;
+  let checks = 0;
 
   /** Runs `change` unless the actor has ended, which it does while its system stops. */
   function whileAlive(change: () => void): void {
@@ -25,7 +26,8 @@ export function registry(deployment: Deployment): Workload {
   }
 
   async function serveSessions(incarnation: Incarnation): Promise<void> {
-    const [{ registry }, actor] = [clusterOf(incarnation), address('worker', busy)];
+    const { registry } = clusterOf(incarnation);
+    const actor = address('worker', busy);
     const names = Array.from({ length: plan.namesPerPeriod }, () => sessionName(++sessions));
     for (const name of names) whileAlive(() => registry.register(name, actor));
     await incarnation.process.sleep(plan.periodMs / 2);
@@ -43,7 +45,8 @@ export function registry(deployment: Deployment): Workload {
     async check(majority) {
       const nodes = [...majority, ...deployment.pods];
       const expected = String(nodes.map((node) => address('worker', node)).sort());
-      const [fresh, ended] = [`check-${++checks}`, sessions];
+      const fresh = `check-${++checks}`;
+      const ended = sessions;
       await world.within(NAMES_PERIODS * plan.periodMs, 'members know the live names', () => {
         const all = nodes.flatMap((node) => running.get(node) ?? []).filter((each) => workers.has(each));
         if (all.length < nodes.length) return 'a member is not running';
