@@ -98,7 +98,7 @@ describe('an event for an entity that has left memory', () => {
   });
 
   it('follows the entity to another instance', async () => {
-    const { t, jobs, refs, open, start, notesOf } = await site();
+    const { t, refs, open, start, notesOf } = await site();
     await start(20);
     const other = await open('b');
     await t.clock.advance(20 * MINUTE);
