@@ -938,6 +938,9 @@ importers:
       '@synod/statechart':
         specifier: workspace:^
         version: link:../statechart
+      '@synod/stored':
+        specifier: workspace:^
+        version: link:../stored
       '@synod/terminal':
         specifier: workspace:^
         version: link:../terminal

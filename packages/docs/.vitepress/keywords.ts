@@ -12,6 +12,8 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   verdicts: 'unreachable states stuck dead code static analysis explosion slow',
   adapters: 'model based testing end to end e2e integration',
   ci: 'continuous integration pipeline',
+  stored: 'serverless lambda optimistic locking lost update revision own database row',
+  adopt: 'existing getPersistedSnapshot drizzle typeorm nestjs mongodb sqlite cloudflare workers',
   'first-entity': 'save persist store durable state disk snapshot per id user workflow',
   'how-entities-work': 'what happens server crashes recovery failover guarantees durability sharding architecture',
   requests: 'send event get read current state subscribe observe webhook duplicates deduplicate idempotent',
