@@ -38,6 +38,7 @@ export interface EffectListener {
 }
 
 const NO_TIMER = { cancel() {} };
+const STOP = { type: 'xstate.stop' };
 
 /**
  * A machine that is created or restored for one step. It has no effect until that step is stored, so a draft whose
@@ -139,6 +140,10 @@ export class Draft implements ActorHost {
   /** Ends the steps. Its actors are outdated after the save, so the events for them become steps of the row. */
   close(): void {
     this.live.forwardTo((target, event) => this.afterSave((listener) => listener.send(idPathOf(target), event)));
+    // An inspector would list the actors of each draft as running, and give the row a new name for each step.
+    const rootId = this.live.root.sessionId;
+    for (const actor of [...this.live.living].reverse())
+      this.inspect({ type: '@xstate.snapshot', rootId, actorRef: actor, event: STOP, snapshot: actor.getSnapshot() });
   }
 
   /** Call it once the step is stored. */
@@ -195,19 +200,24 @@ export class Draft implements ActorHost {
 
   #add(step: StepTransaction): void {
     const { live, name } = this;
-    if (step.failure) throw step.failure.error;
+    if (step.failure) this.#fail(step.failure.error);
     for (const { event, isRoot } of step.emitted) {
-      if ('to' in event && event.to === ENTITY_OUTBOX) throw needsEntitiesError(name, 'calls sendToEntity');
+      if ('to' in event && event.to === ENTITY_OUTBOX) this.#fail(needsEntitiesError(name, 'calls sendToEntity'));
       if (isRoot) this.#emitted.push(event);
     }
     const own: DeferredEffect[] = [];
     for (const effect of step.effects) {
       if (effect.kind === 'action' || !isInterceptedBy(effect.actor, live)) this.#defer(effect);
       else if (isHostedPromise(effect.actor.logic)) own.push(effect);
-      else throw needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`);
+      else this.#fail(needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`));
     }
     if (own.length > 0) this.#add(live.runEffects({ effects: own, deliveries: step.deliveries }));
     this.work.follow(live.timers, [...live.living].filter(hasEffects), this.#now);
+  }
+
+  #fail(error: unknown): never {
+    this.close();
+    throw error;
   }
 
   #defer({ run }: DeferredEffect): void {
