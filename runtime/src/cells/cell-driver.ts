@@ -16,6 +16,8 @@ export interface CellDriver extends Pick<ActorJournal, 'ownAddress' | 'isLeaving
    * A failed step goes to `undo`.
    */
   take?(step: ActorStep): void;
+  /** Whether the record of `read` is not stored yet. The first step must then store it. */
+  readonly isNew?: boolean;
   /** Returns what earlier migrations have dropped from the record of `read`. */
   readDropped?(): readonly DroppedFields[] | undefined;
   /** `dropped` is set after a migration. It must be stored with the migrated record. */

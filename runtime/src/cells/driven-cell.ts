@@ -102,7 +102,8 @@ export class DrivenCell extends ActorCell {
     if (this.hasEnded) throw actorEndedError(this.address);
     const record = this.#driver.read();
     this.recovered = record !== undefined;
-    return new ActorStep(this.instantiate(0, record, this.#driver.readDropped?.())(), { start: { record }, spawn });
+    const first = this.instantiate(0, record, this.#driver.readDropped?.(), this.#driver.isNew);
+    return new ActorStep(first(), { start: { record }, spawn });
   }
 
   /** With `isAlone`, the event skips the mailbox if nothing waits. */

@@ -1,6 +1,6 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Migration, System } from '@synod/runtime';
-import type { RetryPolicy } from '@synod/statechart/internal/host';
+import type { PersistedSnapshot, RetryPolicy } from '@synod/statechart/internal/host';
 import type { Observable } from 'rxjs';
 import type {
   AnyEventObject,
@@ -139,6 +139,17 @@ export interface EntityWriteOptions extends EntityRequestOptions {
   readonly by?: unknown;
 }
 
+/** The options of `createFrom`. */
+export interface CreateFromOptions extends EntityWriteOptions {
+  /**
+   * When the snapshot entered its state, as a Date or in milliseconds since 1970. Lists show this time, and the timers
+   * of a snapshot of plain XState count from it. Default: now.
+   */
+  readonly enteredAt?: number | Date | null | undefined;
+  /** The version of the machine that has written a snapshot of plain XState. With `migrate`, it is required. */
+  readonly plainVersion?: number | undefined;
+}
+
 export type CreateArguments<TMachine extends AnyStateMachine, TOptions> =
   undefined extends InputFrom<TMachine>
     ? [input?: InputFrom<TMachine>, options?: TOptions]
@@ -154,6 +165,13 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Starts the machine, and resolves when it is stored. @throws SynodError `ENTITY_EXISTS`, `EVENT_REFUSED`. */
   create(...args: CreateArguments<TMachine, EntityWriteOptions>): Promise<EntitySnapshot<TMachine>>;
   /**
+   * Creates the entity from a persisted snapshot of plain XState or of Synod, with its children and timers.
+   * No entry action runs. An entity that exists is left as it is.
+   * @throws SynodError `ENTITY_EXISTS`, `SNAPSHOT_INVALID`, `SNAPSHOT_MISMATCH`, `SNAPSHOT_VERSION_UNKNOWN`,
+   * `STORED_WORK_FAILED`.
+   */
+  createFrom(snapshot: unknown, options?: CreateFromOptions): Promise<EntitySnapshot<TMachine>>;
+  /**
    * Like `create`, but returns the snapshot of an entity that exists.
    * @throws SynodError `ENTITY_DONE` if `keepDoneMs` has erased an entity whose keys may still be repeated.
    */
@@ -166,6 +184,12 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<SentSnapshot<TMachine>>;
   /** Returns a snapshot with every step acknowledged before the call, or undefined if the entity does not exist. */
   getSnapshot(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine> | undefined>;
+  /**
+   * Returns XState's persisted snapshot with the entity's children, or undefined if the entity does not exist.
+   * `createActor`, `storedMachine` and `createFrom` continue from it. It is not redacted, and the entity keeps running.
+   * @throws SynodError `ENTITY_BUSY`, `ENTITY_PARKED`, `ENTITY_TOO_NEW`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`.
+   */
+  getPersistedSnapshot(options?: EntityRequestOptions): Promise<PersistedSnapshot | undefined>;
   /**
    * The current snapshot, then each stored one. A failover may skip some. Completes when the entity is done or deleted.
    */

@@ -1,11 +1,13 @@
 import { isSynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
+import type { PersistedSnapshot } from '@synod/statechart/internal/host';
 import { filter, firstValueFrom, fromEvent, Observable, type Subscription, takeUntil, throwIfEmpty } from 'rxjs';
 import type { EventObject } from 'xstate';
 import type { HistoryRange, HistoryRecord } from '../api/history-types.ts';
 import type { EntityProgress } from '../api/progress.ts';
-import type { EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
+import type { CreateFromOptions, EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import { readHistory } from '../history/read.ts';
+import { packImport } from '../requests/imports.ts';
 import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import { AsyncContext, requestContexts } from '../shared/async-context.ts';
@@ -22,6 +24,7 @@ import { checkKey } from '../values/ids.ts';
 import { packArgument, packBytes, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
+import { readPersistedSnapshot } from './persisted-snapshot.ts';
 import { IS_MIGRATED, SnapshotCopy } from './snapshot-copy.ts';
 
 /** The key of the options of a write that only `serveEntities` passes. */
@@ -62,6 +65,10 @@ export class EntityHandle {
     return this.#request('create', options, input) as Promise<SnapshotCopy>;
   }
 
+  createFrom(snapshot: unknown, options?: CreateFromOptions): Promise<SnapshotCopy> {
+    return this.#request('createFrom', options, snapshot) as Promise<SnapshotCopy>;
+  }
+
   getOrCreate(input?: unknown, options?: EntityRequestOptions): Promise<SnapshotCopy> {
     return this.#request('getOrCreate', options, input) as Promise<SnapshotCopy>;
   }
@@ -72,6 +79,13 @@ export class EntityHandle {
 
   getSnapshot(options?: EntityRequestOptions): Promise<SnapshotCopy | undefined> {
     return this.#request('read', options);
+  }
+
+  async getPersistedSnapshot(options?: EntityRequestOptions): Promise<PersistedSnapshot | undefined> {
+    checkOptions('getPersistedSnapshot', options, 'timeoutMs', { log: this.#settings });
+    // The read waits for this instance's earlier requests, and for a creation from SQL.
+    const exists = await this.getSnapshot({ timeoutMs: options?.timeoutMs });
+    return exists && readPersistedSnapshot(this.#settings, this.#table, this.id);
   }
 
   async *history(range?: HistoryRange): AsyncGenerator<HistoryRecord, void> {
@@ -183,8 +197,9 @@ export class EntityHandle {
     try {
       const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
       if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
+      if (type === 'createFrom') operation.snapshot = packImport(this.#settings, this.#label, argument, options);
       if (options !== undefined) this.#addOptions(operation, options);
-      if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input))
+      if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input ?? operation.snapshot))
         requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
     } catch (error) {
@@ -203,6 +218,8 @@ export class EntityHandle {
     const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
     const log = { log: this.#settings };
     if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults', log);
+    else if (method === 'createFrom')
+      checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion', log);
     else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs', log);
     if (method === 'resume' && options.discardResults === true) operation.input = packBytes(true);
     if (typeof options === 'string')

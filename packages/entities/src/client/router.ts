@@ -3,7 +3,14 @@ import { isSynodError } from '@synod/protocol';
 import { isHostMember, newestStayingVersion } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import { checksVersions, refusalOfBy, refusalOfDiscard, refusalOfRevision, usesBundles } from '../releases/hosts.ts';
+import {
+  checksVersions,
+  refusalOfBy,
+  refusalOfDiscard,
+  refusalOfImport,
+  refusalOfRevision,
+  usesBundles,
+} from '../releases/hosts.ts';
 import { discardsResults, type EntityBatch, type EntityResult, type SettleBatch } from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
@@ -74,12 +81,20 @@ export class EntityRouter {
         const refusal =
           (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||
           (batch.requests.some(({ operation }) => discardsResults(operation)) && refusalOfDiscard(link.owner)) ||
-          (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner));
+          (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner)) ||
+          (batch.requests.some(({ operation }) => operation.snapshot) && this.#refusalOfImport(link));
         return refusal ? notHandled(batch, refusal) : void link.send(attempt);
       }
     }
     this.#ownership.demand({ shard, token, version });
     return awaitingVersion(batch, version);
+  }
+
+  #refusalOfImport(link: OwnerLink): string | undefined {
+    const ofRelay = link.relay && refusalOfImport(this.#addressed.get(link.relay));
+    // A link looks for a better route only when it sends.
+    if (ofRelay) link.searchRoute();
+    return refusalOfImport(link.owner) ?? ofRelay;
   }
 
   #storeFailure(batch: EntityBatch): EntityResult[] | undefined {

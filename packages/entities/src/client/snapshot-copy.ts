@@ -1,4 +1,4 @@
-import { type EventOutcome, withoutPaths } from '@synod/statechart/internal/host';
+import { type EventOutcome, StorageDecoder, withoutPaths } from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
@@ -6,6 +6,7 @@ import { pathsAddedAfter } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
+import { contextForGuards } from './guard-context.ts';
 
 /** The key of a snapshot's unfinished promises, which only `serveEntities` reads. */
 export const RUNS = Symbol.for('synod.snapshotRuns');
@@ -43,6 +44,7 @@ export class SnapshotCopy {
   readonly #settings: EntitySettings;
   readonly #stored: StoredSnapshot;
   readonly #isMigrated: boolean;
+  readonly #refersToActors: boolean;
   #waiting: EntityWaiting | undefined;
   #state: AnyMachineSnapshot | undefined;
 
@@ -50,7 +52,9 @@ export class SnapshotCopy {
     this.#settings = settings;
     this.#stored = stored;
     this.value = decodeStored(stored.value) as StateValue;
-    const copy = decodeStored({ context: stored.context, output: stored.output }, stored.traits) as StoredSnapshot;
+    const decoder = new StorageDecoder();
+    const copy = decoder.value({ context: stored.context, output: stored.output }, [], stored.traits) as StoredSnapshot;
+    this.#refersToActors = decoder.hasLinks;
     const context = readableContext(settings, stored, copy.context);
     this.#isMigrated = context === TOO_NEW;
     this.context = this.#isMigrated ? copy.context : context;
@@ -121,10 +125,15 @@ export class SnapshotCopy {
     if (this.isTooNew && this.#settings.knowsVersion) throw entityTooNewError(this.#settings);
   }
 
+  #guardContext(): unknown {
+    if (!this.#refersToActors || this.#isMigrated) return this.context;
+    return readableContext(this.#settings, this.#stored, contextForGuards(this.#stored));
+  }
+
   /** Undefined in a state that the machine does not have. */
   #resolved(): AnyMachineSnapshot | undefined {
     try {
-      this.#state ??= this.#settings.machine.resolveState({ value: this.value, context: this.context });
+      this.#state ??= this.#settings.machine.resolveState({ value: this.value, context: this.#guardContext() });
       return this.#state;
     } catch {
       return undefined;

@@ -1,14 +1,14 @@
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 
-// The rules for instances of 0.3.0 to 0.6.0, which run beside later ones during a deployment.
+// The rules for instances of 0.3.0 to 0.7.0, which run beside later ones during a deployment.
 
 type Instance = Pick<OwnershipMember, 'id'>;
 
 /**
- * Ends the id of each instance. 0.4.0 has `.2`, 0.5.0 has `.3`, and 0.6.0 has `.4`.
+ * Ends the id of each instance. 0.4.0 has `.2`, 0.5.0 has `.3`, 0.6.0 has `.4`, and 0.7.0 has `.5`.
  * The id carries it, because a custom store may drop unknown fields of a member.
  */
-export const RELEASE_MARK = '.5';
+export const RELEASE_MARK = '.6';
 
 const markOf = ({ id }: Instance): number => Number(id.split('.')[1]);
 
@@ -49,6 +49,12 @@ export const refusalOfDiscard = (owner: OwnershipMember): string | undefined =>
   markOf(owner) >= 5
     ? undefined
     : `its owner ${owner.node} runs Synod 0.6.0 or earlier, which would ignore discardResults; upgrade that host.`;
+
+/** Says why an import must not go to an owner or through a relay. One of 0.7.0 would refuse its whole bundle. */
+export const refusalOfImport = (host: OwnershipMember | undefined): string | undefined =>
+  !host || markOf(host) >= 6
+    ? undefined
+    : `it needs the host ${host.node}, which runs Synod 0.7.0 or earlier and lacks createFrom; upgrade that host.`;
 
 /** An owner of 0.5.0 takes a message of the app for that of an entity. It runs no schema, and migrates no creation. */
 export const knowsAppMessages = (owner: Instance): boolean => markOf(owner) >= 4;

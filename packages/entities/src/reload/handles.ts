@@ -90,9 +90,11 @@ function followingEntity(kind: ReloadableKind, clock: Clock, id: string): Entity
   return {
     id,
     create: (...args) => call((entity) => entity.create(...args)),
+    createFrom: (...args) => call((entity) => entity.createFrom(...args)),
     getOrCreate: (...args) => call((entity) => entity.getOrCreate(...args)),
     send: (...args) => call((entity) => entity.send(...args)),
     getSnapshot: (options) => call((entity) => entity.getSnapshot(options)),
+    getPersistedSnapshot: (options) => call((entity) => entity.getPersistedSnapshot(options)),
     resume: (options) => call((entity) => entity.resume(options)),
     delete: (options) => call((entity) => entity.delete(options)),
     async *history(range) {

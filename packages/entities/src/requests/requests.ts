@@ -26,10 +26,12 @@ const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
 
 const operation = v.object({
   /** `watch` is a `read` after which the owner keeps the snapshots for `poll`. */
-  type: v.picklist(['create', 'getOrCreate', 'send', 'read', 'watch', 'poll', 'resume', 'delete']),
+  type: v.picklist(['create', 'createFrom', 'getOrCreate', 'send', 'read', 'watch', 'poll', 'resume', 'delete']),
   event: v.exactOptional(bytes),
   /** For a `poll`, its `ProgressCursor`. A `resume` with any input discards the kept results. */
   input: v.exactOptional(bytes),
+  /** For a `createFrom`, the result of `packImport`. */
+  snapshot: v.exactOptional(bytes),
   /** The caller, packed like an input. */
   by: v.exactOptional(bytes),
   key: v.exactOptional(textSchema),
@@ -66,10 +68,13 @@ export type EntityOperation = v.InferOutput<typeof operation>;
 /** The option has no field of its own, because a relay of 0.6.0 would drop that. */
 export const discardsResults = ({ type, input }: EntityOperation): boolean => type === 'resume' && !!input;
 
+/** Whether a request fails if its entity exists. */
+export const needsFreeId = ({ type }: EntityOperation): boolean => type === 'create' || type === 'createFrom';
+
 export const keysOf = ({ key, alias }: EntityOperation): string[] => [key, alias].filter((each) => each !== undefined);
 
-export const argumentBytesOf = ({ event, input, by }: EntityOperation): number =>
-  (event?.length ?? 0) + (input?.length ?? 0) + (by?.length ?? 0);
+export const argumentBytesOf = ({ event, input, snapshot, by }: EntityOperation): number =>
+  (event?.length ?? 0) + (input?.length ?? 0) + (snapshot?.length ?? 0) + (by?.length ?? 0);
 
 /** An instance has one batch in flight per entity. It has given up on all requests numbered below the first one. */
 export const entityBatchSchema = v.object({

@@ -76,6 +76,11 @@ export class OwnerLink {
     this.#route = owner.node;
   }
 
+  /** The node through which bundles go, if they do not go directly. */
+  get relay(): string | undefined {
+    return this.#route === this.owner.node ? undefined : this.#route;
+  }
+
   send(attempt: BatchTry): void {
     if (this.#waiting.push(attempt) === 1) this.#settings.internals.host.later(() => this.#flush());
   }
@@ -101,7 +106,7 @@ export class OwnerLink {
     const timeoutMs = batchAnswerMs(this.#settings);
     while (requests.length > 0) void this.#exchange(takeBundle(requests, bytesOf, limit), timeoutMs);
     while (polls.length > 0) void this.#exchange(takeBundle(polls, bytesOf, limit), timeoutMs + LONG_POLL_MS);
-    if (this.#route !== this.owner.node) this.#searchRoute();
+    if (this.relay) this.searchRoute();
   }
 
   /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */
@@ -132,7 +137,7 @@ export class OwnerLink {
       const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE : '');
       for (const index of open.keys()) this.#fail(open, index, why, definite);
       // A relay must not get around the owner's rules.
-      if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
+      if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.searchRoute();
     }
     this.#open.delete(bundle.number);
   }
@@ -173,7 +178,7 @@ export class OwnerLink {
   }
 
   /** Sends an empty bundle along each route, and takes one that answers. The direct route has priority. */
-  #searchRoute(): void {
+  searchRoute(): void {
     const { clock, name, warn } = this.#settings;
     const { node } = this.owner;
     if (clock.now() < this.#searchedAt + ANSWER_MS) return;

@@ -62,6 +62,6 @@ export function recordChange(
   else if (mark && replaces === mark.next - 1 && replaces > mark.first)
     draft.history = { ...mark, next: replaces, digest: null };
   if (migrated) add({ kind: 'migrated' }, { ...before, actor: migrated });
-  if (entry.kind !== 'start') add(entry, draft);
+  if (entry.kind !== 'start' || !before.actor) add(entry, draft);
   return records;
 }

@@ -172,6 +172,8 @@ export interface EntityState {
   readonly deletedAt?: number;
   /** Keeps `getOrCreate` from using the id of an expired entity. It holds only after the deletion that it names. */
   readonly reservation?: { readonly deletedAt: number; readonly until: number } | undefined;
+  /** The `deletedAt` for which the id counts as imported, or 0. Read it with `isImported`. */
+  readonly importedAfter?: number | undefined;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
   /** It holds only for the version that it names, because an owner of 0.6.0 does not renew it. */
@@ -260,6 +262,9 @@ export const versionOf = (actor: ActorRecord | null): number => (actor ? (actor.
 
 export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | null =>
   actor && (error !== null ? 'parked' : actor.snapshot.status === 'active' ? 'active' : 'done');
+
+/** Whether an entity was imported under this id, and `delete` has not been called since. */
+export const isImported = ({ importedAfter, deletedAt = 0 }: EntityState): boolean => importedAfter === deletedAt;
 
 /** Whether the entity was parked because it did not fit its machine. */
 export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');

@@ -53,6 +53,7 @@ export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export type { ActorRecord, DroppedFields } from './record.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
+export { RestoredLinks } from './restore-links.ts';
 export {
   describeRemaining,
   describeUnhandled,

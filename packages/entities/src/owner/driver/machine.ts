@@ -97,6 +97,15 @@ export class EntityMachine implements CellDriver {
     return isLeftToNextOwner(this.#row);
   }
 
+  get isNew(): boolean {
+    return this.#imported !== undefined;
+  }
+
+  /** The snapshot from which the machine starts, until its first step replaces it. */
+  get #imported(): StepCause['imported'] {
+    return this.#row.state.actor ? undefined : this.starting?.imported;
+  }
+
   get #isStored(): boolean {
     return [this.#ready, this.#committing].every((steps) => !steps || steps.every(RowStep.isNote));
   }
@@ -112,7 +121,7 @@ export class EntityMachine implements CellDriver {
   }
 
   restored(promises: RestoredPromises, dropped: readonly DroppedFields[] | undefined, migrations: MigrationsAt): void {
-    this.#dropped = dropped;
+    this.#dropped = dropped ?? this.#imported?.dropped;
     if (this.#row.state.runs || this.#runner) this.#promises.restored(promises, migrations);
   }
 
@@ -122,11 +131,11 @@ export class EntityMachine implements CellDriver {
   }
 
   read(): ActorRecord | undefined {
-    return this.#row.state.actor ?? undefined;
+    return this.#row.state.actor ?? this.#imported?.record;
   }
 
   readDropped(): readonly DroppedFields[] | undefined {
-    return droppedOf(this.#row.state);
+    return this.#imported?.dropped ?? droppedOf(this.#row.state);
   }
 
   matches({ snapshot }: ActorRecord): boolean {
@@ -241,7 +250,7 @@ export class EntityMachine implements CellDriver {
 
   #stageTransition(effects: ActorStep): RowStep | undefined {
     const row = this.#row;
-    if (effects.isRestore && !addsWork(row.state, effects)) {
+    if (effects.isRestore && !this.isNew && !addsWork(row.state, effects)) {
       // A migration alone is not stored, so that a rollback stays possible.
       this.#migrated = effects.record;
       this.#migratedPromises = effects.promises;

@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
+import { unpackImport } from '../../requests/imports.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { type EntityState, entityStatusOf, versionOf } from '../../row/state.ts';
@@ -113,17 +114,19 @@ export class LoadedEntity implements MachineListener {
     if (this.isStranded) throw entityStrandedError(row.label, versionOf(row.state.actor), row.host.context.version);
   }
 
-  /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input. */
+  /** @throws SynodError `EVENT_REFUSED` if the machine throws on its input, and the errors of an imported snapshot. */
   create(request: NumberedRequest): Promise<EntityState> {
     const { operation } = request;
     const { revision } = this.row.state;
     const input = operation.input && unpackArgument(operation.input);
+    const imported = operation.snapshot && unpackImport(this.row.host.context, this.row.label, operation.snapshot);
     // The receipt of a message is stored with the step of its event.
-    return this.#startMachine(input, operation.type === 'send' ? { operation } : { request }).catch(
+    return this.#startMachine(input, operation.type === 'send' ? { operation } : { request, imported }).catch(
       (cause: unknown) => {
         // If a step was stored and undone, some of its actions have run.
         const definite = revision === this.row.state.revision;
         if (definite && isSynodError(cause, 'ENTITY_BUSY')) throw cause;
+        if (definite && imported && isSynodError(cause, 'SNAPSHOT_MISMATCH')) throw cause;
         const text = `The entity ${this.row.label} was not created: ${describeError(cause)}`;
         throw new SynodError('EVENT_REFUSED', text, { cause, definite });
       },
@@ -183,7 +186,10 @@ export class LoadedEntity implements MachineListener {
     if (row.state.isBusy) this.repeatedEffects = new WeakSet(machine.effects);
   }
 
-  async #startMachine(input: unknown, origin: Pick<StepCause, 'request' | 'operation'>): Promise<EntityState> {
+  async #startMachine(
+    input: unknown,
+    origin: Pick<StepCause, 'request' | 'operation' | 'imported'>,
+  ): Promise<EntityState> {
     const { row, machine, driver } = this;
     if (driver.isClosed) throw new Error('the entity has left this instance');
     // The start includes the result of a promise that settles at once.

@@ -2,6 +2,7 @@ import type { ActorStep, JournalReceipt } from '@synod/runtime/internal/hosting'
 import type { ActorRecord, DroppedFields } from '@synod/statechart/internal/host';
 import { withoutRecords } from '../../history/expire.ts';
 import type { HistoryEntry } from '../../history/format.ts';
+import type { ImportedSnapshot } from '../../requests/imports.ts';
 import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests/requests.ts';
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
 import { stampTimes } from '../../row/details.ts';
@@ -62,6 +63,8 @@ export interface StepCause extends JournalReceipt {
   readonly request?: NumberedRequest | undefined;
   /** The request for the history, if it gets no receipt. */
   readonly operation?: EntityOperation | undefined;
+  /** The snapshot from which the request creates the entity. */
+  readonly imported?: ImportedSnapshot | undefined;
   /** The message that the event `entity.undelivered` or `entity.notTaken` reports. */
   readonly undelivered?: OutboxMessage | undefined;
   /** The state after its last step so far, and the outcome of its event. */
@@ -111,7 +114,8 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
 
 function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineInput): RecordedChange {
   const operation = cause?.request?.operation ?? cause?.operation;
-  if (!actor) return { entry: requestEntry('created', operation) };
+  // The steps before an import are unknown, and no input leads to its state.
+  if (!actor) return { entry: requestEntry(cause?.imported ? 'start' : 'created', operation) };
   const isMigration = effects.isRestore || versionOf(migrated ?? actor) < versionOf(effects.record);
   return { entry: isMigration ? requestEntry('migrated', operation) : stepEntry(effects, operation), migrated };
 }
@@ -122,6 +126,15 @@ function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineI
  */
 export const addsWork = ({ actor, isBusy }: EntityState, step: ActorStep): boolean =>
   step.isBusy !== isBusy || (isBusy && step.record.timers.length > (actor?.timers.length ?? 0));
+
+/** Adds what an imported snapshot has beside its machine. Without `isUnmoved`, its first step has left its states. */
+function markImport(draft: EntityDraft, { enteredAt, keys }: ImportedSnapshot, isUnmoved: boolean, now: number): void {
+  draft.importedAfter = draft.deletedAt ?? 0;
+  if (enteredAt !== undefined && isUnmoved)
+    draft.enteredAt = draft.enteredAt?.map(() => Math.floor(Math.min(enteredAt, now)));
+  // A stored machine remembers only the keys of events that it has taken.
+  draft.receipts = [...draft.receipts, ...keys.map((key) => ({ key: `k${key}`, outcome: true as const }))];
+}
 
 /** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`. */
 export function machineStep(row: RowView, input: MachineInput, now: number): RowStep {
@@ -140,6 +153,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   if (input.runs || before.runs) state.runs = input.runs;
   const isChange = effects.hasChanged || effects.causes[0]?.outcome?.taken === true;
   stampTimes(state, origin, now, isChange && !effects.isRestore, row.host.context);
+  if (cause?.imported && !before.actor) markImport(state, cause.imported, effects.isRestore, now);
   // The step of a refused event also stores what a restore or a migration has changed.
   const isSame = !isChange && !effects.isRestore && createPatch(before.actor, state.actor, true) === undefined;
   if (isSame) state.sameRevisions = sameRevisionsAt(state.revision, before);
@@ -211,6 +225,7 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const sameRevisions = sameRevisionsAt(revision, before);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, sameRevisions, ...receipts };
   if (before.dropped !== row.state.dropped) Object.assign(change, { dropped: before.dropped });
+  if (before.importedAfter !== row.state.importedAfter) Object.assign(change, { importedAfter: before.importedAfter });
   return {
     ...noteStep(row, change, now, entry && { entry: asFailure(entry, error), replaces: sequence }),
     kind: 'undo',

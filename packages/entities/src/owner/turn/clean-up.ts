@@ -11,6 +11,7 @@ import {
   WAKE_SCAN_MS,
   wakeColumnOf,
 } from '../../row/retention.ts';
+import { isImported } from '../../row/state.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { storeMigrated } from '../start/versions.ts';
 import { reservationOf } from '../step/used-keys.ts';
@@ -59,6 +60,8 @@ async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
   if (history && oldest < history.first) row.note({ history: { ...history, hasRemains: true } });
   const reservation = reservationOf(row.host.context, row.state);
   if (reservation) row.note({ reservation });
+  // The mark of an import outlasts this deletion, which gets the next revision.
+  if (isImported(row.state)) row.note({ importedAfter: row.state.revision + 1 });
   entity.delete();
   return row.state.history?.hasRemains === true;
 }

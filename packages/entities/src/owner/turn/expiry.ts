@@ -1,6 +1,6 @@
 import { withoutRecords } from '../../history/expire.ts';
 import { APP, keyOfInboxRow } from '../../row/app-messages.ts';
-import { type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
+import { isImported, type KeyReceipt, MIN_KEEP_MS, type RowContent, stateIfReadable } from '../../row/state.ts';
 import type { BatchedTable } from '../../table/batched-table.ts';
 import { rowIdOfMessage } from '../../values/ids.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
@@ -24,7 +24,9 @@ export async function expireRow(row: CachedRow): Promise<void> {
     const isNeeded = !sender || sender.pages?.some(({ id }) => id === row.id);
     return isNeeded ? row.note({ expiresAt: now + MIN_KEEP_MS }) : row.delete();
   }
-  if (!receipts.some(({ sender }) => sender)) return row.delete();
+  // The row of an imported id stays, or a repeated import would bring the finished entity back in its old state.
+  if (!receipts.some(({ sender }) => sender))
+    return isImported(row.state) ? row.note({ receipts: [], expiresAt: Infinity }) : row.delete();
   // The receipt of a message stays for as long as its sender may repeat it, however long that is down.
   const check = async (receipt: KeyReceipt): Promise<KeyReceipt> => {
     const { sender, ...settled } = receipt;

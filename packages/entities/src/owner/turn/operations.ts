@@ -1,11 +1,11 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { hasKeptAnswers } from '../../releases/rows.ts';
-import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
+import { type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
 import { isFromApp } from '../../row/app-messages.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
-import { type EntityState, entityStatusOf, type OutboxMessage } from '../../row/state.ts';
+import { type EntityState, entityStatusOf, isImported, type OutboxMessage } from '../../row/state.ts';
 import { readableOf, storedSnapshotOf } from '../../row/stored-snapshot.ts';
 import { withUnsent } from '../../row/waiting.ts';
 import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
@@ -48,7 +48,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(entity, request);
   if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
   if (receipt) return undefined;
-  if (kind === 'overtaken' && type !== 'send' && type !== 'create') return undefined;
+  if (kind === 'overtaken' && type !== 'send' && !needsFreeId(request.operation)) return undefined;
   if (kind === 'overtaken')
     throw new SynodError(
       'EVENT_REFUSED',
@@ -61,6 +61,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (type === 'resume') return resumeEntity(entity, request.operation);
   if (type === 'delete') return deleteEntity(entity, request);
   if (type === 'create') checkAbsent(row);
+  if (type === 'createFrom') checkImportable(row);
   if (row.state.actor) return undefined;
   if (type === 'getOrCreate' && isReserved(row.state, row.now))
     throw new SynodError(
@@ -73,6 +74,15 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
 function checkAbsent({ state, label }: CachedRow): void {
   if (state.actor)
     throw new SynodError('ENTITY_EXISTS', `The entity ${label} already exists; use getOrCreate, or another id.`);
+}
+
+function checkImportable({ state, label }: CachedRow): void {
+  if (state.actor) throw new SynodError('ENTITY_EXISTS', `The entity ${label} already exists, and was left as it is.`);
+  if (isImported(state))
+    throw new SynodError(
+      'ENTITY_EXISTS',
+      `The entity ${label} was imported before; it has finished, and keepDoneMs has erased it. To import it again, call delete first.`,
+    );
 }
 
 /** The result of SQL whose commit has been sent comes first, because its step may send messages. */

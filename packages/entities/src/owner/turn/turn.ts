@@ -57,7 +57,8 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
   const { startUp, instance } = entity.row.host.context;
   // The machine of a new entity could send to a kind that is still opening, whose version is unknown.
-  if (startUp.isOpening && (type === 'create' || type === 'getOrCreate')) await startUp.ended(instance);
+  if (startUp.isOpening && (type === 'create' || type === 'createFrom' || type === 'getOrCreate'))
+    await startUp.ended(instance);
   if (!entity.row.host.spaceRulesOf(entity.row.id).makesOptionalWrites && !isMigration) return undefined;
   await entity.startIfDue();
   await prepareRead(entity, type === 'watch');
