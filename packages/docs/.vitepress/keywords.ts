@@ -19,6 +19,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   calls: 'external api fetch side effect error handling backoff flaky',
   messages: 'communicate between machines transfer compensation dead letter queue',
   sql: 'outbox database transaction query',
+  import: 'existing snapshots createFrom getPersistedSnapshot export backfill status column trigger',
   web: 'http rest endpoint frontend ui authentication authorization permissions realtime',
   lists: 'llm tokens streaming pagination',
   migrations: 'migrate version versioning schema evolve change definition',
