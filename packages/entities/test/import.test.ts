@@ -217,6 +217,22 @@ describe('createFrom', () => {
     expect((await repeat()).value).toBe('unpaid');
   });
 
+  it('keeps no idle entity in memory, also when it is repeated', async () => {
+    const { test, orders } = await begin();
+    const importAll = () => {
+      const imports = [0, 11].map((minutes) =>
+        orders.get(`${minutes}`).createFrom(plainRow(ORDER), { enteredAt: nowOf(test) - minutes * MINUTE }),
+      );
+      return test.settle(Promise.allSettled(imports));
+    };
+    for (const status of ['fulfilled', 'rejected']) {
+      expect(await importAll()).toMatchObject([{ status }, { status }]);
+      await test.clock.advance(100);
+      expect(orders.status().active).toBe(0);
+    }
+    expect(await test.ids(orders.list({ state: 'expired' }))).toEqual(['11']);
+  });
+
   it('succeeds once if the answer to its commit is lost', async () => {
     const { test, order } = await begin();
     const faults = ['lost' as const];

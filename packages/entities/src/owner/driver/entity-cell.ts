@@ -27,9 +27,14 @@ export class EntityCell extends DrivenCell {
     this.#held = held;
   }
 
-  /** Whether an event is queued, or the machine has children, a subscriber, or an action that may still be running. */
+  /** Whether an event is queued, or an action may still be running. */
+  get mayHaveWork(): boolean {
+    return this.#hasRunActions || this.mailbox.length > 0;
+  }
+
+  /** Whether it may have work, or the machine has children or a subscriber. */
   get isInUse(): boolean {
-    if (this.#hasRunActions || this.mailbox.length > 0) return true;
+    if (this.mayHaveWork) return true;
     return !!this.live && (this.live.living.size > 1 || this.live.isObserved);
   }
 

@@ -70,7 +70,7 @@ export class EntityMachine implements CellDriver {
   }
 
   /** The cell of the running machine. */
-  get cell(): Pick<EntityCell, 'isInUse' | 'snapshotAt'> | undefined {
+  get cell(): Pick<EntityCell, 'isInUse' | 'mayHaveWork' | 'snapshotAt'> | undefined {
     return this.isRunning ? this.#cell : undefined;
   }
 

@@ -37,6 +37,8 @@ export class EntityQueue {
   readonly #turns: Turns;
   /** Whether it stays for `idleMs`: it has had a request, or may have inherited answers that the store lacks. */
   #isInUse: boolean;
+  /** An import does not count as a use, because that of a large table would fill the memory. */
+  #hasHadImport = false;
   #cleanUpTimer: Timer | undefined;
   #delivery: OutboxDelivery | undefined;
   #onUnloaded: (() => void)[] | undefined;
@@ -88,7 +90,8 @@ export class EntityQueue {
   }
 
   request(request: NumberedRequest, settle: (result: EntityResult) => void): void {
-    this.#isInUse = true;
+    if (request.operation.type === 'createFrom') this.#hasHadImport = true;
+    else this.#isInUse = true;
     if (request.operation.type !== 'poll') return this.#enqueue(new QueuedWork(request, settle));
     const read = () => this.inTurn({ ...request, caller: '', operation: { type: 'watch' } });
     void this.#watchers
@@ -201,7 +204,9 @@ export class EntityQueue {
 
   /** An entity that was loaded only for its own work leaves after that, unless it has more within `idleMs`. */
   #closeIfUnused(): void {
-    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0 || this.machine.cell?.isInUse) return;
+    if (this.#isInUse || !this.#driver.takesWork || this.row.unsent > 0) return;
+    const { cell } = this.machine;
+    if (this.#hasHadImport ? cell?.mayHaveWork : cell?.isInUse) return;
     if (this.isIdleUntil(this.row.now + Math.max(this.#host.context.idleMs, WAKE_AHEAD_MS))) this.close();
   }
 
