@@ -30,7 +30,10 @@ function orderOf({ invoice = () => {}, charge = async () => 'receipt', paid = ()
   return createMachine(
     {
       id: 'order',
-      context: ({ spawn }) => ({ total: 0, parcel: spawn('parcel', { id: 'parcel' }) }),
+      context: ({ spawn }: { spawn(src: string, options: object): unknown }) => ({
+        total: 0,
+        parcel: spawn('parcel', { id: 'parcel' }),
+      }),
       initial: 'cart',
       on: { TIP: { actions: assign({ total: ({ context }) => context.total + 1 }) } },
       states: {
@@ -114,7 +117,7 @@ describe('createFrom', () => {
     const done = await test.settle(orders.get('done').createFrom(plainRow(ORDER, { type: 'CANCEL' })));
     expect(done).toMatchObject({ status: 'done', value: 'cancelled' });
     expect(await test.ids(orders.list({ status: 'done' }))).toEqual(['done']);
-    expect(test.logs.filter(({ level }) => level !== 'info')).toEqual([]);
+    expect(test.logs).toEqual([]);
   });
 
   it('carries the timers, values and keys of a stored row to an owner on another instance', async () => {

@@ -197,8 +197,8 @@ export class EntityHandle {
     try {
       const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
       if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
-      if (type === 'createFrom') operation.snapshot = packImport(this.#settings, this.#label, argument, options);
       if (options !== undefined) this.#addOptions(operation, options);
+      if (type === 'createFrom') operation.snapshot = packImport(this.#settings, this.#label, argument, options);
       if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input ?? operation.snapshot))
         requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
