@@ -13,6 +13,7 @@ import { specification } from '@synod/machines/two-phase-commit';
 import { coordinate, replicate } from '@synod/replicated';
 import { createMemoryNetwork, createSystem, type Log, type System } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
+import { storedMachine } from '@synod/stored';
 import { transactions } from '@synod/transactions';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { createMachine } from 'xstate';
@@ -32,6 +33,7 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   Lab: CALLED_BY_SYNOD,
   Payloads: CALLED_BY_SYNOD,
   QueryClient: CALLED_BY_SYNOD,
+  StoredRows: CALLED_BY_SYNOD,
   'StorageTable.read': NO_OPTIONS,
   Implementation$testgen_play: CALLED_BY_SYNOD,
   Storyteller: NO_OPTIONS,
@@ -109,6 +111,7 @@ beforeAll(async () => {
     System: system,
     RemoteActor: system.at('a').actor('absent'),
     Entities: kinds,
+    StoredMachine: storedMachine({ machine, load: () => undefined, save: () => true }),
     LiveEntities: createEntityClient('/api'),
     KeptMessages: kinds.keptMessages,
     SqlSender: sqlSender({ name: 'orders', machine, version: 1 }),

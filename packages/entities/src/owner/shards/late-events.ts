@@ -26,11 +26,11 @@ interface Unloaded {
   hasEnded: boolean;
 }
 
-/** Delivers the events that the app's code sends to a kept `self`, or to a child, after their entity has left memory. */
+/** Delivers the events that the app sends to a kept `self`, or to a child, after their entity has left memory. */
 export class LateEvents {
   readonly #host: EntityHost;
   readonly #active: ActiveEntities;
-  /** The latest delivery to each row, while it is open. Each waits for the one before, so that they keep their order. */
+  /** The latest open delivery to each row. Each waits for the one before, so that they keep their order. */
   readonly #deliveries = new Map<string, Promise<void>>();
   #isClosing = false;
 
