@@ -340,9 +340,6 @@ importers:
       fastest-levenshtein:
         specifier: ^1.0.16
         version: 1.0.16
-      fossil-delta:
-        specifier: ^2.0.0
-        version: 2.0.0
       get-tsconfig:
         specifier: ^4.14.8
         version: 4.14.8
@@ -379,9 +376,6 @@ importers:
       tinypool:
         specifier: ^2.2.0
         version: 2.2.0
-      tinyqueue:
-        specifier: ^3.0.0
-        version: 3.0.0
       typescript:
         specifier: ^7.1.2
         version: 7.1.2

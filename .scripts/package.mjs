@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
+import { convertToCommonJs, withCommonJs } from './bundle/commonjs.mjs';
 import { isBundled, isInternal } from './bundle/entries.mjs';
 import { BUNDLED_LIBRARIES } from './bundle/libraries.mjs';
 import { manualPatterns } from './manual.mjs';
@@ -83,6 +84,7 @@ export async function assemble() {
   }
   await shareElk(join(root, OUT, 'inspector/dist'));
   await dropUnreachedTypes();
+  await convertToCommonJs(OUT, await mergedManifest());
 }
 
 /**
@@ -153,7 +155,10 @@ export async function mergedManifest() {
   return {
     bin: { synod: `./${command.to}/${command.manifest.bin.synod}` },
     files: [OUT, ...manualPatterns()],
-    exports: { ...sorted(exported), './package.json': './package.json' },
+    exports: {
+      ...sorted(exported.map(([path, target]) => [path, withCommonJs(path, target)])),
+      './package.json': './package.json',
+    },
     // TypeScript ignores `exports` under the resolution `node10`, which projects with ts-jest use.
     typesVersions: {
       '*': sorted(exported.flatMap(([path, to]) => (to?.types ? [[path.slice(2) || 'index', [to.types]]] : []))),

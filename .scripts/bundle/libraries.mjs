@@ -6,9 +6,9 @@ import { root } from '../run.mjs';
 import { withSlashes } from '../workspace.mjs';
 
 /**
- * The libraries that are copied into the bundle. Each is large, slow to load or hard for an app to bundle, and Synod
- * gives an app no instance of their classes. All other libraries stay dependencies, so that an app shares its own copy
- * with Synod.
+ * The libraries that are copied into the bundle. Each is large, slow to load, hard for an app to bundle, or lacks a
+ * CommonJS build, and Synod gives an app no instance of their classes. All other libraries stay dependencies, so that
+ * an app shares its own copy with Synod.
  */
 export const BUNDLED_LIBRARIES = [
   '@hono/node-server',
@@ -19,10 +19,12 @@ export const BUNDLED_LIBRARIES = [
   'diff',
   'echarts',
   'fflate',
+  'fossil-delta',
   'hono',
   'jsonc-parser',
   'modern-tar',
   'prom-client',
+  'tinyqueue',
   'ws',
 ];
 
