@@ -269,6 +269,8 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await runInCleanShell(folder, 'npm', 'install', await packTarball(), ...tools);
     await runInCleanShell(folder, 'npx', 'synod', 'generate', 'lamp.ts', '--runner', 'jest', '--out', 'lamp.test.ts');
     expect(JSON.parse(await runInCleanShell(folder, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 1 });
+    await writeFile(join(folder, 'package.json'), JSON.stringify({ jest: { preset: 'ts-jest' } }));
+    expect(JSON.parse(await runInCleanShell(folder, 'npx', 'jest', '--json'))).toMatchObject({ numPassedTests: 1 });
   });
 
   it('gets a package that passes publint and arethetypeswrong', async () => {
