@@ -5,6 +5,8 @@
 import { readdirSync } from 'node:fs';
 import { cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
+import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
+import { emptyDirectory } from '@synod/test-support/command/synod';
 import { LAST_RELEASE, lacksOldBuild } from '@synod/test-support/old-build';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import { describe, expect, it } from 'vitest';
@@ -49,6 +51,15 @@ async function startsUntil(folder: string, script: string, sign: RegExp): Promis
 /** Shows that an app works, in a folder with its files. */
 const APPS: Record<string, (folder: string) => Promise<unknown>> = {
   agent: async (folder) => startsUntil(folder, `DATABASE_URL=${(await startPostgres()).url} jiti server.ts`, /serves/),
+  async nest(folder) {
+    // NestJS is not installed in the workspace, so the app gets an installation of its own.
+    const copy = await emptyDirectory();
+    for (const name of ['src', 'package.json', 'tsconfig.json'])
+      await cp(join(folder, name), join(copy, name), { recursive: true });
+    await cp(await packTarball(), join(copy, 'synod.tgz'));
+    const script = `npm install && npm run build && DATABASE_URL=${(await startPostgres()).url} npm test`;
+    await runInCleanShell(copy, 'sh', '-c', script);
+  },
   nightly: (folder) => startsUntil(folder, 'node --import jiti/register start.ts', /writes the report, with token \d+/),
   seats: (folder) => startsUntil(folder, 'node --import jiti/register start.ts', /20 have a seat.*Sold twice: 0/),
   async shop(folder) {
@@ -71,7 +82,7 @@ async function appWithExamples(): Promise<string> {
 describe.skipIf(lacksOldBuild)(`the examples of ${LAST_RELEASE.version}`, () => {
   for (const manifest of filesIn(`${EXAMPLES}/apps`, /\/package\.json$/)) {
     const name = manifest.split('/').at(-2) as string;
-    it.skipIf(lacksPostgres && name === 'agent')(`run the app ${name}`, async () => {
+    it.skipIf(lacksPostgres && ['agent', 'nest'].includes(name))(`run the app ${name}`, async () => {
       const folder = await installedApp();
       await cp(join(checkout, manifest, '..'), folder, { recursive: true });
       await (APPS[name] ?? expect.fail(name))(folder);
@@ -87,10 +98,10 @@ describe.skipIf(lacksOldBuild)(`the examples of ${LAST_RELEASE.version}`, () => 
   });
 
   it('pass the type check', async () => {
-    // The other tests in that folder use this repository's private harnesses.
-    const files = filesIn('packages', /\.tsx?$/).filter(
-      (file) => !file.startsWith(`${EXAMPLES}/test/`) || file.includes('.generated.'),
-    );
+    // The other tests in that folder use this repository's private harnesses. The app `nest` checks its own types.
+    const files = filesIn('packages', /\.tsx?$/)
+      .filter((file) => !file.startsWith(`${EXAMPLES}/test/`) || file.includes('.generated.'))
+      .filter((file) => !file.startsWith(`${EXAMPLES}/apps/nest/`));
     expect(await typeErrors(await appWithExamples(), files, FOR_BUNDLER)).toEqual([]);
     counts['example files type-checked'] += files.length;
   });

@@ -17,6 +17,7 @@ const APPS = fileURLToPath(new URL('../apps', import.meta.url));
 /** The output that shows that each app works. */
 const SIGNS: Record<string, RegExp> = {
   agent: /serves http:\/\/127\.0\.0\.1:\d+/,
+  nest: /serves http:\/\/127\.0\.0\.1:\d+\n/,
   nightly: /writes the report, with token \d+/,
   seats: /curl /,
   shop: /serves http:\/\/127\.0\.0\.1:\d+/,
@@ -44,8 +45,8 @@ function environment() {
 }
 
 /** Starts an app as its readme says, and waits until it prints `sign`. Sends SIGINT when the test ends. */
-async function start(name: string, folder: string, sign: RegExp) {
-  const env = { ...environment(), DATABASE_URL: name === 'agent' ? (await startPostgres()).url : undefined };
+async function start(name: string, folder: string, sign: RegExp, databaseUrl?: string) {
+  const env = { ...environment(), DATABASE_URL: databaseUrl };
   const child = spawn(process.execPath, [START, name], { cwd: folder, env, detached: true });
   onTestFinished(async () => {
     if (child.exitCode !== null) return;
@@ -79,12 +80,19 @@ async function greetsEverywhere(cwd: string, printed: () => string) {
   await expect.poll(async () => (await greetings()).stdout, patient).toMatch(/hello to ann\n.*hello to ann\n/);
 }
 
+async function appFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'synod-app-'));
+  onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 20 }));
+  return folder;
+}
+
 describe('an app, in an empty folder', { tags: 'exhaustive' }, () => {
-  it.for(Object.entries(SIGNS))('%s starts as its readme says, and type-checks', async ([name, sign], { skip }) => {
+  const withoutNest = Object.entries(SIGNS).filter(([name]) => name !== 'nest');
+
+  it.for(withoutNest)('%s starts as its readme says, and type-checks', async ([name, sign], { skip }) => {
     skip(name === 'agent' && lacksPostgres);
-    const folder = await mkdtemp(join(tmpdir(), 'synod-app-'));
-    onTestFinished(() => rm(folder, { recursive: true, force: true, maxRetries: 20 }));
-    const printed = await start(name, folder, sign);
+    const folder = await appFolder();
+    const printed = await start(name, folder, sign, name === 'agent' ? (await startPostgres()).url : undefined);
     if (name === 'nightly') await greetsEverywhere(folder, printed);
     const run = promisify(execFile);
     const options = { cwd: folder, env: environment() };
@@ -101,6 +109,23 @@ describe('an app, in an empty folder', { tags: 'exhaustive' }, () => {
       (error) => error,
     );
     expect([stdout, code]).toEqual(['', undefined]);
+  });
+
+  // Its `npm start` checks the types, with the app's own settings.
+  it.skipIf(lacksPostgres)("nest starts, answers its readme's requests, and passes its Jest tests", async () => {
+    const folder = await appFolder();
+    const { url } = await startPostgres();
+    const printed = await start('nest', folder, SIGNS.nest as RegExp, url);
+    const [, port = ''] = /serves \S+:(\d+)/.exec(printed()) ?? [];
+    const requests = (await readFile(join(folder, 'README.md'), 'utf8')).match(/^curl .*/gm) ?? [];
+    const run = promisify(execFile);
+    const script = requests.join('\n').replaceAll('PORT', port);
+    const answers = await run('sh', ['-ec', script], { env: { PATH: process.env.PATH } });
+    expect(answers.stdout).toContain('{"status":"paid","items":["tea"]}');
+    // The running app must not fire the timers of the tests.
+    const env = { ...environment(), DATABASE_URL: (await startPostgres()).url };
+    const tests = await run('npm', ['test', '--silent', '--', '--json'], { cwd: folder, env });
+    expect(JSON.parse(tests.stdout)).toMatchObject({ numPassedTests: 6, numFailedTests: 0 });
   });
 
   it.for(['order', 'react'])('%s names its replacement', async (name) => {
