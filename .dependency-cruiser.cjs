@@ -114,7 +114,7 @@ module.exports = {
       comment: "machines, the inspector's page and their dependencies import no Node module",
       severity: 'error',
       from: {
-        path: '^((machines|packages/(protocol|statechart|clocks|quorum|compat))/src|inspector/src/model|packages/files/src/text)/',
+        path: '^((machines|packages/(protocol|statechart|stored|clocks|quorum|compat))/src|inspector/src/model|packages/files/src/text)/',
         pathNot: '/test/',
       },
       to: { dependencyTypes: ['core'] },

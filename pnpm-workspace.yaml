@@ -96,6 +96,8 @@ catalog:
   lmdb: 3.5.6
   magic-bytes.js: ^1.13.1
   modern-tar: ^0.8.7
+  # Version 8 needs Node 22.
+  mongodb: ^7.10.0
   msgpackr: ^2.1.3
   pg: ^8.16.0
   playwright-core: ^1.65.1

@@ -1,0 +1,17 @@
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { rolldown } from 'rolldown';
+
+/** Bundles a program of this folder into `folder`, and returns its path. Node 20 cannot run TypeScript. */
+export async function bundleInto(folder: string, name: string, platform: 'node' | 'browser'): Promise<string> {
+  const file = join(folder, `${name}.mjs`);
+  const build = await rolldown({
+    input: fileURLToPath(new URL(`${name}.ts`, import.meta.url)),
+    platform,
+    external: ['cloudflare:workers', 'node:sqlite', 'pg-native'],
+    checks: { pluginTimings: false },
+  });
+  await build.write({ file });
+  await build.close();
+  return file;
+}

@@ -1,0 +1,46 @@
+import type { StoredMachine, StoredRows } from '@synod/stored';
+import { and, eq, lte } from 'drizzle-orm';
+import type { NodePgQueryResultHKT } from 'drizzle-orm/node-postgres';
+import { bigint, integer, jsonb, type PgDatabase, pgTable, text } from 'drizzle-orm/pg-core';
+import type { order } from './order.ts';
+
+/** The database, or one of its transactions. */
+type Database = PgDatabase<NodePgQueryResultHKT>;
+
+export const table = pgTable('orders', {
+  id: text('id').primaryKey(),
+  status: text('status').notNull(),
+  snapshot: jsonb('snapshot'),
+  revision: integer('revision').notNull(),
+  wakeAt: bigint('wake_at', { mode: 'number' }),
+});
+
+export const payments = pgTable('payments', { orderId: text('order_id').primaryKey() });
+
+export const orderRows = (db: Database): StoredRows<typeof order, number> => ({
+  async load(id) {
+    const [row] = await db.select().from(table).where(eq(table.id, id));
+    return row;
+  },
+  async save(id, { snapshot, wakeAt, state }, revision) {
+    const row = { id, snapshot, wakeAt, status: state.value, revision: (revision ?? 0) + 1 };
+    if (revision === undefined) return (await db.insert(table).values(row).onConflictDoNothing()).rowCount === 1;
+    const isUnchanged = and(eq(table.id, id), eq(table.revision, revision));
+    return (await db.update(table).set(row).where(isUnchanged)).rowCount === 1;
+  },
+});
+
+export async function dueOrders(db: Database, now: number): Promise<string[]> {
+  const due = await db.select({ id: table.id }).from(table).where(lte(table.wakeAt, now));
+  return due.map(({ id }) => id);
+}
+
+/** Stores the step and the payment together, or neither. */
+export async function pay(db: Database, orders: StoredMachine<typeof order, number>, id: string): Promise<void> {
+  const effects: (() => Promise<void>)[] = [];
+  await db.transaction(async (tx) => {
+    await orders.send(id, { type: 'PAY' }, { rows: orderRows(tx), defer: (run) => effects.push(run) });
+    await tx.insert(payments).values({ orderId: id });
+  });
+  for (const run of effects) await run();
+}

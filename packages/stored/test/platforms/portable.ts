@@ -1,0 +1,5 @@
+// What an app with a stored machine imports from Synod.
+
+export { deadline } from '@synod/protocol';
+export { cron } from '@synod/protocol/cron';
+export { storedMachine } from '@synod/stored';

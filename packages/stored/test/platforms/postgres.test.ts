@@ -1,0 +1,123 @@
+/** @module-tag exhaustive */
+
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { storedMachine } from '@synod/stored';
+import { emptyDirectory } from '@synod/test-support/command/synod';
+import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
+import { drizzle } from 'drizzle-orm/node-postgres';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { fromPromise } from 'xstate';
+import { bundleInto } from './bundle.ts';
+import { dueOrders, orderRows, pay, payments, table } from './drizzle.ts';
+import { order } from './order.ts';
+import { EXPECTED_REPORT, runScenario } from './scenario.ts';
+
+const SCHEMA = `
+  DROP TABLE IF EXISTS orders, payments;
+  CREATE TABLE orders (
+    id text PRIMARY KEY, status text NOT NULL, snapshot jsonb, revision integer NOT NULL, wake_at bigint);
+  CREATE TABLE payments (order_id text PRIMARY KEY)`;
+
+describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', () => {
+  let server: PostgresServer;
+  beforeAll(async () => {
+    server = await startPostgresServer();
+  });
+  afterAll(() => server.close());
+
+  async function emptyDatabase() {
+    await server.sql(SCHEMA);
+    return drizzle(postgresPool(server.url));
+  }
+
+  /** An app with the open order 1. `seen` has the status that other connections see during each call of `charge`. */
+  async function openShop(now = Date.now) {
+    const db = await emptyDatabase();
+    const row = async () => (await db.select().from(table))[0];
+    const notify = vi.fn();
+    const seen: unknown[] = [];
+    const charge = fromPromise(async (): Promise<string> => {
+      seen.push((await row())?.status);
+      return 'receipt';
+    });
+    const machine = order.provide({ actors: { charge }, actions: { notify } });
+    const orders = storedMachine({ machine, ...orderRows(db), now });
+    await orders.create('1');
+    return { db, orders, row, notify, seen };
+  }
+
+  async function startProcesses(count: number) {
+    const program = await bundleInto(await emptyDirectory(), 'drizzle-process', 'node');
+    const start = async () => {
+      const child = fork(program, [server.url], { execArgv: [] });
+      const exit = once(child, 'exit');
+      onTestFinished(async () => void (child.kill('SIGKILL') && (await exit)));
+      const ended = () => exit.then(([code]) => Promise.reject(new Error(`The process has ended with ${code}.`)));
+      const next = async () => (await Promise.race([once(child, 'message'), ended()]))[0];
+      await next();
+      return { child, exit, next };
+    };
+    return Promise.all(Array.from({ length: count }, start));
+  }
+
+  it('runs the scenario in a jsonb column', async () => {
+    const db = await emptyDatabase();
+    expect(await runScenario(orderRows(db), (now) => dueOrders(db, now))).toEqual(EXPECTED_REPORT);
+    const { rows } = await db.execute("SELECT status, snapshot->'context'->'count' AS n FROM orders WHERE id = 'busy'");
+    expect(rows).toEqual([{ status: 'expired', n: 20 }]);
+  });
+
+  it('stores all events of three processes, and runs each action once', async () => {
+    const { row } = await openShop();
+    const reports = (await startProcesses(3)).map(({ child, next }) => {
+      child.send(Array.from({ length: 40 }, () => 'ADD'));
+      return next();
+    });
+    expect(await Promise.all(reports)).toEqual([{ notices: 40 }, { notices: 40 }, { notices: 40 }]);
+    expect(await row()).toMatchObject({ revision: 121, snapshot: { context: { count: 120 } } });
+  });
+
+  it('runs the effects of a step in a transaction after its COMMIT', async () => {
+    const { db, orders, row, notify, seen } = await openShop();
+    await pay(db, orders, '1');
+    expect(seen).toEqual(['paying']);
+    expect(notify).toHaveBeenCalledTimes(1);
+    expect(await row()).toMatchObject({ status: 'paid', wakeAt: null });
+    expect(await db.select().from(payments)).toEqual([{ orderId: '1' }]);
+  });
+
+  it('leaves no trace of a step whose transaction is rolled back', async () => {
+    const { db, orders, row, notify, seen } = await openShop();
+    const before = await row();
+    await db.insert(payments).values({ orderId: '1' });
+    await expect(pay(db, orders, '1')).rejects.toMatchObject({ cause: { constraint: 'payments_pkey' } });
+    expect(await row()).toEqual(before);
+    expect(notify).not.toHaveBeenCalled();
+    expect(seen).toEqual([]);
+  });
+
+  it('calls the promise of a killed process again, once its time limit has passed', async () => {
+    let now = Date.now();
+    const { db, orders, row, notify, seen } = await openShop(() => now);
+    for (const { child, exit, next } of await startProcesses(1)) {
+      child.send(['PAY']);
+      expect(await next()).toBe('charging');
+      child.kill('SIGKILL');
+      await exit;
+    }
+    const wakeAt = (await row())?.wakeAt as number;
+    expect(wakeAt).toBeGreaterThan(now + 60_000);
+
+    now = wakeAt - 1;
+    expect((await orders.wake('1')).snapshot.value).toBe('paying');
+    expect(seen).toEqual([]);
+
+    now = wakeAt;
+    expect(await dueOrders(db, now)).toEqual(['1']);
+    await Promise.all([1, 2, 3].map(() => orders.wake('1')));
+    expect(seen).toEqual(['paying']);
+    expect(await row()).toMatchObject({ status: 'paid', wakeAt: null, snapshot: { context: { receipt: 'receipt' } } });
+    expect(notify).not.toHaveBeenCalled();
+  });
+});

@@ -1,0 +1,17 @@
+import { runScenario } from './scenario.ts';
+import app, { type Env, orderRows } from './worker.ts';
+
+// The worker of the test: the app, and routes that look at it.
+
+export { OrderTable } from './worker-table.ts';
+
+export default {
+  async fetch(request: Request, env: Env, ctx: Parameters<typeof app.fetch>[2]): Promise<Response> {
+    if (request.method !== 'GET') return app.fetch(request, env, ctx);
+    const path = new URL(request.url).pathname.slice(1);
+    if (path === 'node') return Response.json(['process', 'Buffer'].filter((name) => name in globalThis));
+    if (path !== 'scenario') return Response.json(await env.ORDERS.getByName('shop').load(path));
+    const table = env.ORDERS.getByName('scenario');
+    return Response.json(await runScenario(orderRows(table), (now) => table.due(now)));
+  },
+};
