@@ -56,6 +56,21 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
     for (const { what, small, large } of rows) expect(Math.min(small, large), what).toBeGreaterThan(0);
   });
 
+  it('stored compares the steps and the CPU time of both apps, and audits their rows', async ({ skip }) => {
+    skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
+    const positive = expect.toSatisfy((value: number) => value > 0 && Number.isFinite(value));
+    const loads = [
+      { rows: 'postgres', clients: 1 },
+      { rows: 'postgres', clients: 16 },
+      { rows: 'memory', clients: 1 },
+    ];
+    expect(await bench('stored', '--rounds', '1', '--seconds', '0.05')).toMatchObject(
+      loads.flatMap((load) =>
+        ['small', '9 kB'].map((context) => ({ ...load, context, ratio: positive, cpuRatio: positive })),
+      ),
+    );
+  });
+
   it('entities measures throughput against the baseline, failover time and start time', async ({ skip }) => {
     skip(!findPostgres() && !process.env.CI, 'PostgreSQL is not installed');
     const small =
