@@ -13,9 +13,6 @@ const CONTEXTS = [
 
 const MANY_CLIENTS = 16;
 
-/** The warm-up of each app lasts as long as this many rounds. */
-const WARM_UP_ROUNDS = 5;
-
 const COLUMNS: Columns = {
   perSecond: ['stored/s'],
   handPerSecond: ['by hand/s'],
@@ -32,10 +29,12 @@ const options = parseArgumentsOrExit({
     json: JSON_OPTION,
     only: { type: 'string', is: ['postgres', 'memory'], about: 'measure only with these rows' },
     rounds: { type: 'string', is: 'NUMBER', default: '21', about: 'number of rounds, whose median counts' },
+    'warm-up': { type: 'string', is: 'NUMBER', default: '5000', about: 'steps of each app before its first round' },
     seconds: { type: 'string', is: 'NUMBER', default: '0.3', about: "length of each app's turn in a round" },
   },
 });
 const rounds = wholeNumberOrExit('stored', 'rounds', options.rounds, 1);
+const warmUp = wholeNumberOrExit('stored', 'warm-up', options['warm-up'], 0);
 const seconds = Number(options.seconds);
 
 /** Measures both apps for each context. Each gets a table of its own. */
@@ -47,7 +46,7 @@ async function compare(rows: string, clients: number, newTable: () => Table | Pr
       const table = await newTable();
       const orders = new Orders(table, appOf(table), clients);
       await orders.create(items);
-      await orders.measure(WARM_UP_ROUNDS * seconds);
+      while (orders.steps < warmUp) await orders.measure(seconds);
       return orders;
     };
     const apps = [await warmedUp(storedApp), await warmedUp(handWrittenApp)];

@@ -64,7 +64,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
       { rows: 'postgres', clients: 16 },
       { rows: 'memory', clients: 1 },
     ];
-    expect(await bench('stored', '--rounds', '1', '--seconds', '0.05')).toMatchObject(
+    expect(await bench('stored', '--rounds', '1', '--warm-up', '10', '--seconds', '0.05')).toMatchObject(
       loads.flatMap((load) =>
         ['small', '9 kB'].map((context) => ({ ...load, context, ratio: positive, cpuRatio: positive })),
       ),

@@ -16,6 +16,10 @@ export class Orders {
     this.#clients = Array.from({ length: clients }, (_, index) => ({ id: String(index), steps: 0 }));
   }
 
+  get steps(): number {
+    return this.#clients.reduce((sum, { steps }) => sum + steps, 0);
+  }
+
   async create(itemCount: number): Promise<void> {
     const items = Array.from({ length: itemCount }, (_, at) => ({ sku: `article-${at}`, count: 2, cents: 450 + at }));
     const snapshot = { ...createActor(benchOrderMachine).getPersistedSnapshot(), context: { items, steps: 0 } };
@@ -26,17 +30,17 @@ export class Orders {
   async measure(seconds: number) {
     const cpuBefore = process.cpuUsage();
     const start = performance.now();
-    let steps = 0;
+    const stepsBefore = this.steps;
     await Promise.all(
       this.#clients.map(async (client) => {
         do {
           await this.#send(client.id, { type: ORDER_EVENTS[client.steps % ORDER_EVENTS.length] as never });
           client.steps++;
-          steps++;
         } while (performance.now() - start < seconds * 1_000);
       }),
     );
     const { user, system } = process.cpuUsage(cpuBefore);
+    const steps = this.steps - stepsBefore;
     return { perSecond: (steps / (performance.now() - start)) * 1_000, cpuUs: (user + system) / steps };
   }
 
