@@ -136,6 +136,22 @@ describe('the values of a context', () => {
     expect((await table.open(machine).wake('1')).snapshot.context.value).toStrictEqual(value);
   });
 
+  it('share nothing with the object that load returns, which stays as it is', async () => {
+    const contextOf = () => ({ list: [{ at: new Date(START) }], prices: new Map([['tea', new Set([1n])]]), own: {} });
+    const parent = setup({ actors: { child: createMachine({ context: contextOf }) } }).createMachine({
+      context: contextOf,
+      invoke: { id: 'child', src: 'child' },
+    });
+    const table = new Table();
+    await table.open(parent).create('1');
+    const loaded = table.snapshotOf('1');
+    const { snapshot } = await table.open(parent, { load: () => ({ snapshot: loaded, revision: 1 }) }).wake('1');
+    expect(snapshot.context).toEqual(contextOf());
+    expect(snapshot.children.child.getSnapshot().context).toEqual(contextOf());
+    expect(snapshot.context.own).not.toBe(loaded.context.own);
+    expect(loaded).toStrictEqual(table.snapshotOf('1'));
+  });
+
   it('follow an edit of the row', async () => {
     const table = new Table();
     await table.open(machine).create('1', { date: new Date(START), absent: undefined });

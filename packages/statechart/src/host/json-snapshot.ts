@@ -1,7 +1,7 @@
 import type { AnyStateMachine, Snapshot } from 'xstate';
 import { isDate } from '../dates.ts';
 import { describeError, SynodError, unlessThrown } from '../errors.ts';
-import { copyOfLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
+import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
 import type { Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
 
@@ -65,7 +65,7 @@ type Field = Partial<Omit<ActorRecord, 'snapshot'>> & {
 };
 
 /**
- * Reads a persisted snapshot of plain XState or of Synod. It does not change `given`.
+ * Reads a persisted snapshot of plain XState or of Synod. It does not change `given`, but the record shares its parts.
  * @throws SynodError `SNAPSHOT_INVALID`, `SNAPSHOT_VERSION_UNKNOWN`.
  */
 export function fromPersistedSnapshot<Work>(
@@ -75,7 +75,8 @@ export function fromPersistedSnapshot<Work>(
 ): SnapshotContent<Work> {
   try {
     if (typeof given === 'string') throw new Error('it is text; pass the result of JSON.parse');
-    const { synod, ...stored } = Object(copyOfLoaded(given, ['snapshot']));
+    checkLoaded(given, ['snapshot']);
+    const { synod, ...stored } = Object(given);
     if (typeof stored.value !== 'string' && (typeof stored.value !== 'object' || !stored.value))
       throw new Error('it has no field "value"; pass what getPersistedSnapshot() has returned');
     const snapshot = completed(stored, options.machine);
@@ -95,19 +96,20 @@ function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotR
   const { value, context, children, historyValue, output, error, ended } = stored;
   const resolved = () => machine?.resolveState({ value, context }).status;
   const status = stored.status ?? unlessThrown(resolved) ?? 'active';
-  const snapshot = { status, value, output, error, context: context ?? {}, children: children ?? {} };
-  for (const child of Object.values(snapshot.children)) Object.assign(child, { snapshot: completed(child.snapshot) });
+  const snapshot = { status, value, output, error, context: context ?? {}, children: { ...children } };
+  for (const [id, child] of Object.entries(snapshot.children))
+    snapshot.children[id] = { ...child, snapshot: completed(child.snapshot) };
   return { ...snapshot, historyValue: historyValue ?? {}, ...(ended && { ended }) };
 }
 
-function read<Work>(snapshot: SnapshotRecord, synod: unknown): SnapshotContent<Work> {
+function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Work> {
   const field: Field | undefined = typeof synod === 'string' ? unlessThrown(() => JSON.parse(synod)) : undefined;
   if (!field?.format || !Number.isSafeInteger(field.version))
     throw new Error('its field "synod" is damaged; store that text as it is');
   if (field.format > FORMAT) throw new Error('a later release of Synod has written it; upgrade Synod');
-  const content = Object.assign(field, { snapshot });
+  const content = Object.assign(field, { snapshot: stored });
   reviveTypes(content, field.types ?? []);
-  const { version, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
+  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
   const record = { version: RECORD_VERSION, machineVersion: version, snapshot, timers, unnamed, fired, schedules };
   return { record: record as ActorRecord, dropped, work: work as Work };
 }

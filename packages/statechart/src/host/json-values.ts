@@ -9,28 +9,44 @@ type Kind = 'undefined' | 'NaN' | 'Infinity' | '-Infinity' | 'bigint' | 'Date' |
 /** A value that JSON changes, with its path. The entry of a container follows those of its parts. */
 export type TypedPlace = readonly [kind: Kind, ...path: string[]];
 
-const placeOf = (path: readonly string[]): string => path.join('.').replace(/^snapshot\./, '');
+/** The fields and indexes that lead to a value. */
+type Path = (string | number)[];
+
+const placeOf = (path: Path): string => path.join('.').replace(/^snapshot\./, '');
 
 /** Copies a result of `StorageEncoder`. A Date stays one, for the databases that have that type. */
-export function toJsonValue(value: unknown, types: TypedPlace[], path: string[] = []): unknown {
-  const typed = (kind: Kind, form: unknown) => {
-    types.push([kind, ...path]);
-    return form;
-  };
-  if (value === undefined) return typed('undefined', undefined);
-  if (typeof value === 'number' && !Number.isFinite(value)) return typed(String(value) as Kind, null);
-  if (typeof value === 'bigint') return typed('bigint', String(value));
-  if (typeof value !== 'object' || value === null) return value;
-  if (Array.isArray(value)) return Array.from(value, (item, at) => partToJson(item, String(at), types, path) ?? null);
-  if (isDate(value)) return typed('Date', Number.isNaN(value.getTime()) ? null : value);
-  if (value instanceof Map) return typed('Map', toJsonValue([...value], types, path));
-  if (value instanceof Set) return typed('Set', toJsonValue([...value], types, path));
+export function toJsonValue(value: unknown, types: TypedPlace[], path: Path = []): unknown {
+  if (Array.isArray(value)) return itemsToJson(value, types, path);
+  if (typeof value === 'object' && value !== null && isPlain(value)) return fieldsToJson(value as Fields, types, path);
+  const [kind, form] = typedForm(value, types, path) ?? [];
+  if (!kind) return value;
+  types.push([kind, ...path.map(String)]);
+  return form;
+}
+
+function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind, form: unknown] | undefined {
+  if (value === undefined) return ['undefined', undefined];
+  if (typeof value === 'number' && !Number.isFinite(value)) return [String(value) as Kind, null];
+  if (typeof value === 'bigint') return ['bigint', String(value)];
+  if (isDate(value)) return ['Date', Number.isNaN(value.getTime()) ? null : value];
+  if (value instanceof Map) return ['Map', itemsToJson([...value], types, path)];
+  if (value instanceof Set) return ['Set', itemsToJson([...value], types, path)];
   if (value instanceof Uint8Array) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
+  return undefined;
+}
+
+function itemsToJson(items: readonly unknown[], types: TypedPlace[], path: Path): unknown[] {
+  const copy: unknown[] = [];
+  for (let at = 0; at < items.length; at++) copy.push(partToJson(items[at], at, types, path) ?? null);
+  return copy;
+}
+
+function fieldsToJson(fields: Fields, types: TypedPlace[], path: Path): Fields {
   // XState finds a child by this mark and its id.
-  if (ACTOR in value) return { ...value, [CHILD]: 1, id: (value[ACTOR] as string[]).at(-1) };
+  if (ACTOR in fields) return { ...fields, [CHILD]: 1, id: (fields[ACTOR] as string[]).at(-1) };
   const copy: Fields = {};
-  for (const key of Object.keys(value)) {
-    const part = (value as Fields)[key];
+  for (const key of Object.keys(fields)) {
+    const part = fields[key];
     // The record's own optional fields need no entry.
     if (part === undefined && !isWithinValue(path)) continue;
     const converted = partToJson(part, key, types, path);
@@ -39,12 +55,12 @@ export function toJsonValue(value: unknown, types: TypedPlace[], path: string[] 
   return copy;
 }
 
-const VALUE_FIELDS = new Set(['context', 'input', 'output', 'error', 'event', 'fields']);
+const VALUE_FIELDS = new Set<Path[number]>(['context', 'input', 'output', 'error', 'event', 'fields']);
 
-const isWithinValue = (path: readonly string[]): boolean => path.some((key) => VALUE_FIELDS.has(key));
+const isWithinValue = (path: Path): boolean => path.some((key) => VALUE_FIELDS.has(key));
 
-function partToJson(part: unknown, key: string, types: TypedPlace[], path: string[]): unknown {
-  if (typeof part === 'string' || typeof part === 'boolean') return part;
+function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
+  if (typeof part === 'string' || typeof part === 'boolean' || Number.isFinite(part)) return part;
   path.push(key);
   const converted = toJsonValue(part, types, path);
   path.pop();
@@ -57,26 +73,24 @@ function isPlain(value: object): boolean {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Copies a value from the app's storage. Throws for one that the next write would change, such as an `ObjectId`. */
-export function copyOfLoaded(value: unknown, path: string[]): unknown {
-  if (typeof value !== 'object' || value === null) return value;
-  if (isDate(value)) return new Date(value);
-  const copyPart = (part: unknown, key: string) => {
-    if (typeof part !== 'object' || part === null) return part;
-    path.push(key);
-    const copy = copyOfLoaded(part, path);
-    path.pop();
-    return copy;
-  };
-  if (Array.isArray(value)) return Array.from(value, (item, at) => copyPart(item, String(at)));
-  if (!isPlain(value))
+/** Throws if a value from the app's storage has a part that the next write would change, such as an `ObjectId`. */
+export function checkLoaded(value: unknown, path: Path): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length; at++) checkPart(value[at], at, path);
+  } else if (isPlain(value)) {
+    for (const key in value) checkPart((value as Fields)[key], key, path);
+  } else if (!isDate(value)) {
     throw new Error(`${placeOf(path)} is an instance of ${value.constructor?.name || 'a class'}; convert it to JSON`);
-  const copy: Fields = {};
-  for (const key of Object.keys(value)) {
-    if (key === '__proto__') throw new Error(`${placeOf(path)} has a field "__proto__"; rename it`);
-    copy[key] = copyPart((value as Fields)[key], key);
   }
-  return copy;
+}
+
+function checkPart(part: unknown, key: Path[number], path: Path): void {
+  if (key === '__proto__') throw new Error(`${placeOf(path)} has a field "__proto__"; rename it`);
+  if (typeof part !== 'object') return;
+  path.push(key);
+  checkLoaded(part, path);
+  path.pop();
 }
 
 /** The app may have edited its row, so a value that no longer has the listed form stays as it is. */
@@ -89,14 +103,23 @@ function revived(kind: Kind, form: unknown): unknown {
   return form === null ? Number(kind) : form;
 }
 
-/** Gives the listed values their types again, in place. */
+/** Gives the listed values their types again. The parts of `root` belong to the app, so it changes copies of them. */
 export function reviveTypes(root: object, types: readonly TypedPlace[]): void {
+  const copies = new Set<unknown>();
   for (const [kind, ...path] of types) {
     const key = path.pop() as string;
-    let owner: unknown = root;
-    for (const part of path) owner = Object.hasOwn(Object(owner), part) ? (owner as Fields)[part] : undefined;
-    if (typeof owner !== 'object' || owner === null || key === '__proto__') continue;
-    if (kind === 'undefined' || Object.hasOwn(owner, key))
-      (owner as Fields)[key] = revived(kind, (owner as Fields)[key]);
+    let owner = root as Fields | undefined;
+    for (const part of path) owner &&= copiedPart(owner, part, copies);
+    if (!owner || key === '__proto__') continue;
+    if (kind === 'undefined' || Object.hasOwn(owner, key)) owner[key] = revived(kind, owner[key]);
   }
+}
+
+/** Replaces an array or a plain object by a shallow copy, unless it is one of `copies`. Undefined for other values. */
+function copiedPart(owner: Fields, key: string, copies: Set<unknown>): Fields | undefined {
+  const part = Object.hasOwn(owner, key) ? owner[key] : undefined;
+  if (typeof part !== 'object' || part === null || !(Array.isArray(part) || isPlain(part))) return undefined;
+  if (!copies.has(part)) owner[key] = Array.isArray(part) ? [...part] : { ...part };
+  copies.add(owner[key]);
+  return owner[key] as Fields;
 }
