@@ -161,7 +161,8 @@ module.exports = {
       comment: 'every import resolves',
       severity: 'error',
       from: {},
-      to: { couldNotResolve: true },
+      // Node 20 has neither of these modules.
+      to: { couldNotResolve: true, pathNot: '^(node:sqlite|cloudflare:workers)$' },
     },
     {
       name: 'declared',

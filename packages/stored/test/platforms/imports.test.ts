@@ -10,7 +10,9 @@ async function importsOf(file: string, platform: 'node' | 'browser'): Promise<st
   const found = new Set<string>();
   const build = await rolldown({
     input: fileURLToPath(new URL(file, import.meta.url)),
-    platform,
+    // For the platform `node`, the bundler would add an import of its own.
+    platform: 'neutral',
+    resolve: { conditionNames: [platform, 'import', 'default'] },
     treeshake: false,
     checks: { pluginTimings: false },
     external(specifier) {
