@@ -166,7 +166,8 @@ export class Inspector implements InspectorServer {
   async listen(port: number): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       this.#http.once('error', (error: NodeJS.ErrnoException) => reject(listenError(error, this.host, port)));
-      this.#http.listen(port, this.host, resolve);
+      // Without `exclusive`, all workers of `node:cluster` would share one free port.
+      this.#http.listen({ port, host: this.host, exclusive: port === 0 }, resolve);
     });
     this.start();
   }

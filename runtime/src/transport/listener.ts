@@ -79,7 +79,8 @@ export class Listener {
     this.#started = new Promise((resolve, reject) => {
       const { host, port } = this.#settings;
       server.once('error', (error) => reject(listenError(error, host, port)));
-      server.listen({ host, port }, () => {
+      // Without `exclusive`, all workers of `node:cluster` would share one free port.
+      server.listen({ host, port, exclusive: port === 0 }, () => {
         server.removeAllListeners('error').on('error', onError);
         const bound = server.address() as AddressInfo;
         ownPorts.add(bound.port);

@@ -140,7 +140,7 @@ export async function serveControl(controlled: ControlTarget): Promise<ControlSe
     return context.json({ code, message: isSynodError(error) ? error.message : describeError(error) }, 409);
   });
   const server = createServer(getRequestListener(app.fetch, { overrideGlobalObjects: false }));
-  server.listen(0, '127.0.0.1');
+  server.listen({ port: 0, host: '127.0.0.1', exclusive: true });
   await once(server, 'listening');
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,

@@ -139,7 +139,8 @@ export function createKvServer(options: KvServerOptions): KvServer {
       return url;
     },
     async start() {
-      server.listen(port, host);
+      // Without `exclusive`, all workers of `node:cluster` would share one free port.
+      server.listen({ port, host, exclusive: port === 0 });
       await once(server, 'listening').catch((error: unknown) => {
         throw listenFailed(error, host, port);
       });
