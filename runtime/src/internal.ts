@@ -4,7 +4,7 @@ export { checkSerialisable } from '@synod/protocol/internal/host';
 export { inContextOfImport } from './async-context.ts';
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
-export { isPackableDate, withDatesOf } from './msgpack-dates.ts';
+export { withDatesOf } from './msgpack-dates.ts';
 export { unpackText } from './msgpack-text.ts';
 export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';

@@ -1,4 +1,5 @@
 import { MAX_DEPTH } from '@synod/protocol/internal/host';
+import { localPrototypeOf } from '@synod/statechart/internal';
 
 /** A value as plain data, with the paths of the parts that were omitted. */
 export interface PlainData {
@@ -16,7 +17,7 @@ function copy(value: unknown, place: string, depth: number, omitted: string[]): 
   if (value === null || value === undefined || typeof value === 'boolean' || typeof value === 'number') return value;
   if (typeof value === 'string' && value.isWellFormed()) return value;
   if (typeof value === 'object' && depth < MAX_DEPTH) {
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype: unknown = localPrototypeOf(value);
     if (prototype === Uint8Array.prototype) return value;
     if (prototype === Array.prototype) {
       return Array.from(value as unknown[], (item, index) => copy(item, `${place}[${index}]`, depth + 1, omitted));

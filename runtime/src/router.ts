@@ -1,5 +1,6 @@
 import { type Address, actorOf, address, type Envelope, type Message, nodeOf, SynodError } from '@synod/protocol';
 import type { DropReason } from '@synod/protocol/internal/trace';
+import { localPrototypeOf } from '@synod/statechart/internal';
 import { isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
@@ -91,7 +92,7 @@ export class MessageRouter {
     // identity.
     const isCopied =
       this.#parts.cells.get(this.#localActor(to) ?? actorOf(to))?.isProtocol === false &&
-      Object.getPrototypeOf(message) === Object.prototype;
+      localPrototypeOf(message) === Object.prototype;
     this.send(from, to, isCopied ? { ...message } : message, undefined, receipt);
   }
 

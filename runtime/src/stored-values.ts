@@ -1,4 +1,4 @@
-import { DATE_PROTOTYPE } from '@synod/statechart/internal';
+import { DATE_PROTOTYPE, hasMetOtherRealm } from '@synod/statechart/internal';
 import { Packr } from 'msgpackr';
 import { withDatesOf } from './msgpack-dates.ts';
 import { unpackText } from './msgpack-text.ts';
@@ -11,7 +11,9 @@ const packr = new Packr(OPTIONS);
 /** The only class that msgpackr writes as a date. A test may have replaced `Date` before the library loaded. */
 const LoadedDate = Date;
 
-const packable = (value: unknown) => (LoadedDate.prototype === DATE_PROTOTYPE ? value : withDatesOf(LoadedDate, value));
+/** Callers check a value before they pack it, and that check meets its parts of another realm. */
+const packable = (value: unknown) =>
+  LoadedDate.prototype === DATE_PROTOTYPE && !hasMetOtherRealm() ? value : withDatesOf(LoadedDate, value);
 
 /**
  * Encodes plain data, Maps, Sets, Dates, bigints and bytes. `flags` are those of msgpackr's `pack`.

@@ -5,6 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { withDatesOf } from '../src/msgpack-dates.ts';
 import { assertStorableChange } from '../src/storage/storable.ts';
+import { packValue, unpackValue } from '../src/stored-values.ts';
 
 test('a record keeps its dates if a test had replaced Date when msgpackr loaded', () => {
   const program = `const Real = Date;
@@ -25,7 +26,8 @@ test('dates of another class keep the objects around them shared', () => {
   expect(at).toBeInstanceOf(Loaded);
 });
 
-test('a date of another realm is refused, and not stored as text', () => {
+test('a date of another realm is stored as a date, and not as text', () => {
   const value: Date = runInNewContext('new Date(5)');
-  expect(() => assertStorableChange('bill', { kind: 'value', field: 'at', value })).toThrow('cannot be stored');
+  assertStorableChange('bill', { kind: 'value', field: 'at', value });
+  expect(unpackValue(packValue(value))).toStrictEqual(new Date(5));
 });

@@ -1,5 +1,6 @@
 import type { ContextChange } from '@synod/protocol/internal/observer';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import * as xstate from 'xstate';
 import { SNAPSHOT_FIELDS } from '../model/app/values.ts';
 import { encodeLeafObject } from './leaf-values.ts';
@@ -84,13 +85,13 @@ export class ContextChanges {
     const leaf = encodeLeafObject(value);
     // The attributes of a DOM node are not the machine's data.
     if (leaf) return void content.push(leaf.$ === 'date' || leaf.$ === 'url' ? leaf.text : value);
-    const isMap = value instanceof Map;
-    if (!isMap && !(value instanceof Set)) return this.#listFields(value, depth + INSTANCE_LEVELS - 1, content);
-    content.push(Reflect.get((isMap ? Map : Set).prototype, 'size', value));
+    const hasKeys = isMap(value);
+    if (!hasKeys && !isSet(value)) return this.#listFields(value, depth + INSTANCE_LEVELS - 1, content);
+    content.push(Reflect.get((hasKeys ? Map : Set).prototype, 'size', value));
     let count = 0;
     for (const item of itemsOf(value)) {
       if (count++ >= this.#limits.items) return;
-      for (const part of isMap ? (item as unknown[]) : [item]) this.#list(part, depth + 1, content);
+      for (const part of hasKeys ? (item as unknown[]) : [item]) this.#list(part, depth + 1, content);
     }
   }
 

@@ -1,6 +1,6 @@
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS } from '@synod/protocol/internal/values';
-import { isPlainDate } from '@synod/statechart/internal';
+import { isError, isMap, isPlainDate, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { fieldCode } from '../model/app/generated-values.ts';
 import { MAX_EVENT_BYTES } from '../model/app/resend.ts';
 import { classNameOf } from './leaf-values.ts';
@@ -33,7 +33,7 @@ function inexactPartOf(event: object, isUntracked: boolean): string | undefined 
     const dropped = droppedOf(value);
     if (dropped) return `${pathOf(field)} has ${dropped}`;
     const parts = partsOf(value);
-    for (const key of parts instanceof Error ? Object.getOwnPropertyNames(parts) : Object.keys(parts)) {
+    for (const key of isError(parts) ? Object.getOwnPropertyNames(parts) : Object.keys(parts)) {
       bytes += Array.isArray(parts) ? 2 : key.length + 5;
       const part = ownValue(parts, key);
       if (typeof part !== 'object' || part === null) continue;
@@ -48,23 +48,23 @@ const pathOf = (field: string | undefined): string => (field === undefined ? 'ev
 
 function countOf(value: object): number {
   if (Array.isArray(value)) return value.length;
-  const prototype = Object.getPrototypeOf(value);
+  const prototype = localPrototypeOf(value);
   return prototype === Map.prototype || prototype === Set.prototype ? (value as Set<unknown>).size : 0;
 }
 
 function partsOf(value: object): object {
-  if (value instanceof Map || value instanceof Set) return [...itemsOf(value)];
+  if (isMap(value) || isSet(value)) return [...itemsOf(value)];
   return isVueRef(value) ? [vueRefValue(value)] : value;
 }
 
 function droppedOf(value: object): string | undefined {
-  const prototype = Object.getPrototypeOf(value);
+  const prototype = localPrototypeOf(value);
   if (prototype === null) return 'an object without a prototype';
   const isPlain = prototype === Object.prototype;
   if (!isPlain && prototype !== Array.prototype && !RESTORED.has(prototype) && !isPlainDate(value))
     return isVueRef(value) ? undefined : `an instance of ${classNameOf(value)}`;
   if (Object.getOwnPropertySymbols(value).length > 0) return 'a symbol key';
-  if (value instanceof Error) return undefined;
+  if (isError(value)) return undefined;
   const names = Object.getOwnPropertyNames(value);
   if (Array.isArray(value))
     return names.length === value.length + 1 && names.at(-1) === 'length'

@@ -1,4 +1,4 @@
-import { isDate, isPlainDate } from '@synod/statechart/internal';
+import { isDate, isPlainDate, isPromise } from '@synod/statechart/internal';
 import type { EncodedValue, TaggedValue } from '../model/app/values.ts';
 import { inheritedValue } from './quiet-reads.ts';
 
@@ -44,7 +44,7 @@ export function encodeLeafObject(value: object): TaggedValue | undefined {
     return { $: 'file', ...('name' in value && { name: String(value.name) }), size: value.size, type: value.type };
   if (value instanceof ArrayBuffer || value instanceof DataView)
     return { $: 'opaque', text: `${classNameOf(value)}(${value.byteLength})` };
-  if (value === globalThis || value instanceof Promise || value instanceof WeakMap || value instanceof WeakSet)
+  if (value === globalThis || isPromise(value) || value instanceof WeakMap || value instanceof WeakSet)
     return { $: 'opaque', text: classNameOf(value) };
   if ('nodeType' in value && 'nodeName' in value) return { $: 'node', text: startTagOf(value as DomNode) };
   if ('sessionId' in value && 'getSnapshot' in value && 'id' in value) return { $: 'actor', text: String(value.id) };

@@ -1,6 +1,6 @@
 import type { GuardRead } from '@synod/protocol/internal/trace';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { isDate, isPlainDate } from '@synod/statechart/internal';
+import { isDate, isMap, isPlainDate, isSet } from '@synod/statechart/internal';
 
 /** The built-in methods that compare identities, and those that change their object. */
 const LOOKUP = /^(includes|indexOf|lastIndexOf|has|get)$/;
@@ -12,8 +12,8 @@ const isBuiltIn = (value: unknown): value is object =>
 
 function shallowCopy(value: object, wrap: (item: unknown) => unknown): object {
   if (Array.isArray(value)) return value.map(wrap);
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [wrap(key), wrap(item)]));
-  if (value instanceof Set) return new Set([...value].map(wrap));
+  if (isMap(value)) return new Map([...value].map(([key, item]) => [wrap(key), wrap(item)]));
+  if (isSet(value)) return new Set([...value].map(wrap));
   return isDate(value) ? new Date(value) : { ...value };
 }
 

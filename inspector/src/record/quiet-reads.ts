@@ -1,6 +1,8 @@
 // The inspector reads values inside `send`, which an effect of Vue or Svelte may have called.
 // These reads run no getter, and add no dependency to such an effect.
 
+import { isMap, isSet } from '@synod/statechart/internal';
+
 /** Stands for the value of a field that has a getter. */
 export const GETTER = Symbol('getter');
 
@@ -57,8 +59,8 @@ export const vueRefValue = (ref: object): unknown =>
 /** Iterates over a collection. It bypasses subclasses of `Map` and `Set`, such as `SvelteMap`. */
 export function itemsOf(collection: object): Iterable<unknown> {
   try {
-    if (collection instanceof Map) return Map.prototype.entries.call(collection);
-    if (collection instanceof Set) return Set.prototype.values.call(collection);
+    if (isMap(collection)) return Map.prototype.entries.call(collection);
+    if (isSet(collection)) return Set.prototype.values.call(collection);
   } catch {
     // The built-in methods refuse a proxy.
   }

@@ -1,4 +1,5 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
+import { isError, isMap, isSet } from '@synod/statechart/internal';
 import { encodeLeafObject } from './leaf-values.ts';
 import { type EncodingOptions, policyOf } from './options.ts';
 import { itemsOf, ownValue, readable } from './quiet-reads.ts';
@@ -42,8 +43,8 @@ export function hideValue(value: unknown, options: EncodingOptions, path: readon
 function quietPartsOf(given: object): Iterable<unknown> {
   const holder = readable(given, false);
   if (!holder || encodeLeafObject(holder)) return [];
-  if (holder instanceof Map) return Array.from(itemsOf(holder), (entry) => (entry as unknown[])[1]);
-  return holder instanceof Set ? itemsOf(holder) : Object.keys(holder).map((key) => ownValue(holder, key));
+  if (isMap(holder)) return Array.from(itemsOf(holder), (entry) => (entry as unknown[])[1]);
+  return isSet(holder) ? itemsOf(holder) : Object.keys(holder).map((key) => ownValue(holder, key));
 }
 
 /**
@@ -58,9 +59,9 @@ function textsIn(root: unknown, readsErrors = false): Set<string> {
     if (['string', 'number', 'bigint'].includes(typeof each)) texts.add(String(each));
     const value = typeof each === 'object' && each && objects++ < MAX_OBJECTS && readable(each, false);
     if (!value || ArrayBuffer.isView(value) || encodeLeafObject(value)) continue;
-    if (!readsErrors && (value instanceof Error || ownValue(value, '$') === 'error')) continue;
-    if (value instanceof Map || value instanceof Set) all.add([...itemsOf(value)]);
-    const keys = value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value);
+    if (!readsErrors && (isError(value) || ownValue(value, '$') === 'error')) continue;
+    if (isMap(value) || isSet(value)) all.add([...itemsOf(value)]);
+    const keys = isError(value) ? Object.getOwnPropertyNames(value) : Object.keys(value);
     for (const key of keys) if (key !== 'stack') all.add(ownValue(value, key));
   }
   return texts;

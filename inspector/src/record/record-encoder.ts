@@ -1,5 +1,6 @@
 import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
+import { isError } from '@synod/statechart/internal';
 import type { AnyActor, EventObject } from 'xstate';
 import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
@@ -33,7 +34,7 @@ function errorsIn(record: TraceEvent): readonly unknown[] {
   const field = /^xstate\.\w+\.(reject|error)$/.test(event ? String(event.type) : '') ? 'data' : 'error';
   return Object.keys(holder)
     .map((key) => [key, ownValue(holder, key)] as const)
-    .flatMap(([key, value]) => (key === field || value instanceof Error ? [value] : []));
+    .flatMap(([key, value]) => (key === field || isError(value) ? [value] : []));
 }
 
 /**
@@ -115,8 +116,7 @@ export function encodeAppValues(record: TraceEvent, options: EncodingOptions, ke
       const { error, reason, guards = [] } = record;
       // XState replaces a guard's error with its own, whose stack lacks the guard.
       const thrownAt =
-        guards.find(({ threw }) => threw)?.definedAt ??
-        (error instanceof Error && firstAppPosition(String(error.stack)));
+        guards.find(({ threw }) => threw)?.definedAt ?? (isError(error) && firstAppPosition(String(error.stack)));
       const details = { ...fields({ error }, []), guards: guards.map(guard), ...(thrownAt && { thrownAt }) };
       return { ...record, reason: withoutSecrets(reason, options), ...details };
     }

@@ -1,5 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { looksGenerated, RANDOM_UUID } from '../model/app/generated-values.ts';
 import { withClock } from './clock.ts';
@@ -105,17 +105,20 @@ function copyOf(value: unknown, copies: Map<unknown, unknown>): unknown {
   copies.set(value, value);
   const all = <T>(parts: Iterable<T>) => Array.from(parts, (part) => copyOf(part, copies) as T);
   if (Array.isArray(value)) copies.set(value, all(value));
-  else if (value instanceof Map) copies.set(value, new Map(all(value)));
-  else if (value instanceof Set) copies.set(value, new Set(all(value)));
+  else if (isMap(value)) copies.set(value, new Map(all(value)));
+  else if (isSet(value)) copies.set(value, new Set(all(value)));
   else if (isPlainObject(value)) copies.set(value, Object.fromEntries(all(Object.entries(value))));
   return copies.get(value);
 }
 
 function partsOf(value: unknown): Iterable<unknown> | undefined {
   if (isPlainObject(value)) return Object.values(value);
-  if (value instanceof Error) return [value.cause, ...Object.values(value)];
+  if (isError(value)) return [value.cause, ...Object.values(value)];
   const isCollection =
-    Array.isArray(value) || [Map, Set, URLSearchParams, FormData, Headers].some((each) => value instanceof each);
+    Array.isArray(value) ||
+    isMap(value) ||
+    isSet(value) ||
+    [URLSearchParams, FormData, Headers].some((each) => value instanceof each);
   return isCollection ? (value as Iterable<unknown>) : undefined;
 }
 

@@ -2,7 +2,7 @@
 
 import { SECRET_PLACEHOLDER, type SecretPolicy } from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isError, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import * as xstate from 'xstate';
 import {
   type EncodedFields,
@@ -200,7 +200,7 @@ export class ValueEncoder {
 
   #instance(value: object, depth: number): EncodedValue {
     if (isVueRef(value)) return this.#ref(value, depth);
-    if (value instanceof Error) {
+    if (isError(value)) {
       const text = (part: unknown) => this.#redacted(String(part ?? '')).slice(0, this.#limits.characters);
       const fields = this.#fields(value, depth, errorKeys);
       return { $: 'error', name: String(value.name), message: text(value.message), stack: text(value.stack), fields };
@@ -209,15 +209,15 @@ export class ValueEncoder {
     if (ArrayBuffer.isView(value)) return { $: 'list', name, items: this.#items(value, depth) };
     // Other iterables may be endless, or be consumed by reading.
     if (Symbol.iterator in value && ('has' in value || 'length' in value)) {
-      const custom = 'has' in value && value.constructor !== Map && value.constructor !== Set;
+      const custom = 'has' in value && ![Map.prototype, Set.prototype].includes(localPrototypeOf(value) as never);
       if (
         'get' in value &&
         'set' in value &&
         !('push' in value) &&
-        (value instanceof Map || Array.from(itemsOf(value)).every(Array.isArray))
+        (isMap(value) || Array.from(itemsOf(value)).every(Array.isArray))
       )
         return { $: 'map', entries: this.#entries(value, depth), ...(custom && { custom, name }) };
-      const marks = custom && { custom, ...(value instanceof Set && { extendsSet: custom }) };
+      const marks = custom && { custom, ...(isSet(value) && { extendsSet: custom }) };
       return { $: 'list', name, items: this.#items(value, depth), ...marks };
     }
     // A class may define `toJSON` to keep fields private.

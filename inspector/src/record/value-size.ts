@@ -1,4 +1,5 @@
 import { isObject, isPlain } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { encodeLeafObject } from './leaf-values.ts';
 import { isVueRef, itemsOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
 
@@ -30,7 +31,7 @@ export function estimateBytes(given: unknown, seen = new Set<object>()): number 
 function instanceBytes(value: object, seen: Set<object>): number {
   if (ArrayBuffer.isView(value)) return value.buffer.byteLength;
   if (value instanceof ArrayBuffer) return value.byteLength;
-  if (value instanceof Map || value instanceof Set) return fieldBytes([...itemsOf(value)], seen);
+  if (isMap(value) || isSet(value)) return fieldBytes([...itemsOf(value)], seen);
   if (isVueRef(value)) return estimateBytes(vueRefValue(value), seen);
   const leaf = encodeLeafObject(value);
   if (!leaf) return fieldBytes(value, seen);

@@ -180,7 +180,7 @@ describe('a context keeps what a promise rejects with:', () => {
     ['an AggregateError', new AggregateError([http, new Refusal()]), { errors: [{ code: 'BAD' }, { reason: 'card' }] }],
     [
       'another realm',
-      runInNewContext('Object.assign(new Error("no"), { data: [{ a: 1 }] })'),
+      runInNewContext('Object.assign(new Error("no"), { data: [{ a: 1 }], retry() {} })'),
       { message: 'no', data: [{ a: 1 }] },
     ],
     [

@@ -8,6 +8,7 @@ import {
   type ReplaceBinary,
   unpackMessage,
 } from '@synod/runtime/internal/wire';
+import { isBytes, localPrototypeOf } from '@synod/statechart/internal';
 
 type Fields = Record<string, unknown>;
 
@@ -100,7 +101,7 @@ export class Marshaller {
   }
 
   #own(value: object): object {
-    if (value instanceof Uint8Array) return value.buffer instanceof ArrayBuffer ? value : this.copyOf(value);
+    if (isBytes(value)) return value.buffer instanceof ArrayBuffer ? value : this.copyOf(value);
     if (Array.isArray(value)) {
       for (let at = 0; at < value.length; at++) if (isObject(value[at])) value[at] = this.#own(value[at]);
     } else {
@@ -119,14 +120,14 @@ export class Marshaller {
       this.size += value.length;
       if (value.isWellFormed()) return value;
     } else if (isObject(value)) {
-      if (value instanceof Uint8Array) {
+      if (isBytes(value)) {
         this.size += value.length;
         return value.constructor === Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.length);
       }
       if (depth >= MAX_DEPTH)
         throw new SynodError('NOT_SERIALISABLE', `Cannot send ${what}; it has a cycle, or is nested too deeply.`);
       if (Array.isArray(value)) return this.#items(value, what, depth);
-      const prototype: unknown = Object.getPrototypeOf(value);
+      const prototype: unknown = localPrototypeOf(value);
       if (prototype === Object.prototype || prototype === null) return this.#fields(value as Fields, what, depth);
     }
     checkSerialisable(value, what);

@@ -4,6 +4,7 @@ import { toReceivedEvent, toTimedEvent, viewOf } from '@synod/protocol/internal/
 import { type DurableChange, Stepper } from '@synod/protocol/internal/host';
 import type { DropReason } from '@synod/protocol/internal/trace';
 import { auditMessage, type ProtocolWarning, type Roles } from '@synod/protocol/internal/verify';
+import { isError } from '@synod/statechart/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { SimActor } from './actor.ts';
@@ -241,7 +242,7 @@ export class SimCluster implements SimHost {
 
   failed(index: number, error: unknown): void {
     const { address } = this.actors[index] as SimActor;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = isError(error) ? error.message : String(error);
     this.recorder?.record(millis(this.now), nodeOf(address), { type: 'crash', actor: address, reason });
     this.#observer.failed(address, error);
   }

@@ -1,7 +1,7 @@
 import { assert, encodeTrace, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { faultsOfNotes, traceRecordSchema } from '@synod/protocol/internal/trace';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, isPromise } from '@synod/statechart/internal';
 import { behaviourOf, firstDifference } from '@synod/trace';
 import { parseJson, type TraceDifference } from '@synod/trace/internal';
 import * as v from 'valibot';
@@ -171,7 +171,7 @@ export function parseReplay(json: string): ReplayFile {
     );
   }
   const result = replaySchema['~standard'].validate(value);
-  assert(!(result instanceof Promise), 'the replay schema is synchronous');
+  assert(!isPromise(result), 'the replay schema is synchronous');
   if (result.issues) {
     throw new SynodError(
       'REPLAY_INVALID',

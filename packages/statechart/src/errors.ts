@@ -1,4 +1,5 @@
 import { recogniseAcrossCopies } from './copies.ts';
+import { isError } from './realms.ts';
 
 export interface SynodErrorOptions {
   /**
@@ -46,9 +47,9 @@ export function describeError(error: unknown): string {
   try {
     if (isSynodError(error)) return `${error.code}: ${error.message}`;
     // Node reports the failures of a host with several addresses in one error without a message.
-    if (error instanceof AggregateError && !error.message && error.errors.length > 0)
-      return describeError(error.errors[0]);
-    return String(error instanceof Error ? error.message : error);
+    const errors: unknown = isError(error) && !error.message && Object(error).errors;
+    if (Array.isArray(errors) && errors.length > 0) return describeError(errors[0]);
+    return String(isError(error) ? error.message : error);
   } catch {
     return 'an error that cannot be told';
   }

@@ -33,6 +33,7 @@ export {
   withVirtualEnvironment,
 } from './ambient/within.ts';
 export { AssertionError, assert } from './assert.ts';
+export { describeChangeInPlace, nameOfAction } from './changed-in-place.ts';
 export {
   type Chart,
   type ChartState,
@@ -129,6 +130,16 @@ export * from './play/player.ts';
 export * from './play/steps.ts';
 export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
+export {
+  hasMetOtherRealm,
+  isBytes,
+  isError,
+  isMap,
+  isPlainObject,
+  isPromise,
+  isSet,
+  localPrototypeOf,
+} from './realms.ts';
 export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
 export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';

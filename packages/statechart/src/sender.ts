@@ -1,5 +1,6 @@
 import type { EventObject } from 'xstate';
 import type { Address } from './message.ts';
+import { isPlainObject } from './realms.ts';
 
 // Stores the sender and the receipt time of an app's event in non-enumerable properties, so that the event appears
 // unchanged. They are named `from` and `at`, as programs for 0.2.0 expect, unless the event already has such a field.
@@ -46,8 +47,7 @@ export function withSender<E extends EventObject>(
   asFields = true,
 ): E {
   // Class instances are modified in place, because a copy would lose their private fields.
-  const prototype: unknown = Object.getPrototypeOf(event);
-  const isInstance = prototype !== Object.prototype && prototype !== null && Object.isExtensible(event);
+  const isInstance = !isPlainObject(event) && Object.isExtensible(event);
   const received: E = isInstance ? withoutSender(event) : Object.assign({}, event);
   if (from !== undefined) defineHidden(received, asFields && !('from' in received) ? 'from' : SYMBOLS.from, from);
   if (at !== undefined) defineHidden(received, asFields && !('at' in received) ? 'at' : SYMBOLS.at, at);

@@ -1,6 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isError } from '@synod/statechart/internal';
 
 /**
  * Describes an error of a resource.
@@ -9,7 +9,7 @@ import { describeError } from '@synod/statechart/internal';
 export function describeFailure(error: unknown): string {
   const text = describeError(error);
   try {
-    const cause = error instanceof Error && !isSynodError(error) ? error.cause : undefined;
+    const cause = isError(error) && !isSynodError(error) ? error.cause : undefined;
     return cause === undefined ? text : `${truncateText(text, 400)}; caused by: ${describeError(cause)}`;
   } catch {
     return text;

@@ -2,6 +2,7 @@
 
 import type { Address } from '@synod/protocol';
 import { isAddress } from '@synod/protocol/internal/define';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 export const MAX_PARTICIPANTS = 64;
@@ -53,7 +54,7 @@ const chartItem = v.object({
   ...route,
   message: v.looseObject({ type: v.string() }),
   header: v.optional(header),
-  operation: v.optional(v.custom<Uint8Array>((it) => it instanceof Uint8Array && it.length <= MAX_OPERATION_BYTES)),
+  operation: v.optional(v.custom<Uint8Array>((it) => isBytes(it) && it.length <= MAX_OPERATION_BYTES)),
   /** The sender's decision, unless it is only presumed. The receiver compares it with its own. */
   proven: decision,
   reason,

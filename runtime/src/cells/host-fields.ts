@@ -2,6 +2,7 @@ import { type Address, type Message, nodeOf, SynodError } from '@synod/protocol'
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation } from '@synod/protocol/internal/host';
 import { isObject } from '@synod/protocol/internal/values';
+import { isBytes, localPrototypeOf } from '@synod/statechart/internal';
 import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
@@ -15,7 +16,7 @@ export function candidateInputs(
   given: unknown,
   host: { self: Address; seed: number } | false,
 ): readonly unknown[] {
-  const isLiteral = isObject(given) && Object.getPrototypeOf(given) === Object.prototype;
+  const isLiteral = isObject(given) && localPrototypeOf(given) === Object.prototype;
   if (!host || (given !== undefined && !isLiteral)) return [given];
   const input = { ...(given as object) };
   for (const [field, value] of Object.entries(host)) if (!(field in input)) defineHidden(input, field, value);
@@ -59,5 +60,5 @@ export function validateEvent(
 /** Arrays and bytes become text when a machine uses them as a key. */
 function containsAt(value: unknown): boolean {
   if (Array.isArray(value)) return value.some(containsAt);
-  return (typeof value === 'string' || value instanceof Uint8Array) && String(value).includes('@');
+  return (typeof value === 'string' || isBytes(value)) && String(value).includes('@');
 }

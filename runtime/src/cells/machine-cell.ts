@@ -2,7 +2,7 @@ import { type Address, type Message, type Protocol, senderOf, withSender } from 
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
-import { inputForTrace, setDueTime } from '@synod/statechart/internal';
+import { inputForTrace, localPrototypeOf, setDueTime } from '@synod/statechart/internal';
 import { type EventReads, eventReadsOf, withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { wallClockOf, wallTime } from '../clock.ts';
@@ -98,7 +98,7 @@ export class MachineCell extends ProtocolCell {
   protected override eventOf(entry: MailboxEntry, at: number): EventObject {
     // The analysis of the machine's functions sees neither observers nor the getters of an event's class.
     const given = entry.kind === 'timer' ? entry.event : entry.message;
-    const isSeen = this.host.tracer.watched || this.isInspected || Object.getPrototypeOf(given) !== Object.prototype;
+    const isSeen = this.host.tracer.watched || this.isInspected || localPrototypeOf(given) !== Object.prototype;
     const reads = isSeen ? ALL_FIELDS : this.#reads;
     const time = reads.at ? at : undefined;
     if (entry.kind === 'timer') {

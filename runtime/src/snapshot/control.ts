@@ -1,3 +1,4 @@
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { oneOf } from '../one-of.ts';
 
@@ -12,7 +13,7 @@ export const partMessageSchema = oneOf('type', [
     snapshot,
     offset: count,
     size: count,
-    bytes: v.custom<Uint8Array>((value) => value instanceof Uint8Array),
+    bytes: v.custom<Uint8Array>((value) => isBytes(value)),
   }),
   /** Requests the next chunk. */
   v.strictObject({ type: v.literal('SnapshotRead'), snapshot, offset: count }),

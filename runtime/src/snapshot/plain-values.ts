@@ -1,5 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
-import { isDate } from '@synod/statechart/internal';
+import { isBytes, isDate, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 
 // Encodes Maps, Sets, Dates, bigints and Sequences as plain data, which the wire format accepts.
 
@@ -18,12 +18,12 @@ export function toPlain(value: unknown, place: string, depth = 0): unknown {
   const all = (items: Iterable<unknown>) =>
     Array.from(items, (item, at) => toPlain(item, `${place}[${at}]`, depth + 1));
   if (Array.isArray(value)) return all(value);
-  if (value instanceof Uint8Array) return new Uint8Array(value);
+  if (isBytes(value)) return new Uint8Array(value);
   if (isDate(value)) return { [KIND]: 'Date', value: value.getTime() };
-  if (value instanceof Map) return { [KIND]: 'Map', value: all(value) };
-  if (value instanceof Set) return { [KIND]: 'Set', value: all(value) };
+  if (isMap(value)) return { [KIND]: 'Map', value: all(value) };
+  if (isSet(value)) return { [KIND]: 'Set', value: all(value) };
   if (value instanceof Sequence) return { [KIND]: 'Sequence', value: all(value), start: value.start };
-  const prototype: unknown = Object.getPrototypeOf(value);
+  const prototype: unknown = localPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null)
     throw refused(place, `an instance of ${value.constructor?.name || 'a class'}`);
   const fields = Object.entries(value).map(([key, inner]) => {
@@ -35,7 +35,7 @@ export function toPlain(value: unknown, place: string, depth = 0): unknown {
 
 /** The inverse of `toPlain`. */
 export function fromPlain(plain: unknown): unknown {
-  if (typeof plain !== 'object' || plain === null || plain instanceof Uint8Array) return plain;
+  if (typeof plain !== 'object' || plain === null || isBytes(plain)) return plain;
   if (Array.isArray(plain)) return plain.map(fromPlain);
   const { [KIND]: kind, value, start } = plain as Readonly<Record<string, unknown>>;
   if (kind === 'bigint') return BigInt(value as string);

@@ -1,7 +1,6 @@
 import { Sequence, SynodError } from '@synod/protocol';
 import type { DurableChange } from '@synod/protocol/internal/host';
-import { AssertionError } from '@synod/statechart/internal';
-import { isPackableDate } from '../msgpack-dates.ts';
+import { AssertionError, isBytes, isDate, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 
 const MAX_DEPTH = 500;
 
@@ -24,15 +23,15 @@ function assertStorable(value: unknown, what: string, depth = 0): void {
   if (value instanceof Sequence) {
     refuse(`${what}: a Sequence inside another value cannot be stored; make it a durable field`);
   }
-  if (Array.isArray(value) || value instanceof Set) {
+  if (Array.isArray(value) || isSet(value)) {
     for (const item of value) assertStorable(item, what, depth + 1);
-  } else if (value instanceof Map) {
+  } else if (isMap(value)) {
     for (const [key, item] of value) {
       assertStorable(key, what, depth + 1);
       assertStorable(item, what, depth + 1);
     }
-  } else if (!(value instanceof Uint8Array) && !isPackableDate(value)) {
-    const prototype: unknown = Object.getPrototypeOf(value);
+  } else if (!isBytes(value) && !isDate(value)) {
+    const prototype: unknown = localPrototypeOf(value);
     if (prototype !== Object.prototype && prototype !== null) {
       const kind = value.constructor?.name ?? 'a class';
       refuse(`${what}: an instance of ${kind} cannot be stored; use plain objects, Maps or Sets`);

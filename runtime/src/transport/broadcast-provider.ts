@@ -1,5 +1,6 @@
 import { assert, SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { Clock } from '../clock.ts';
 import { oneOf } from '../one-of.ts';
@@ -10,7 +11,7 @@ import type { SocketProvider } from './socket-provider.ts';
 const CLAIM_MS = 100;
 
 const name = v.custom<string>((value) => typeof value === 'string' && isName(value));
-const frame = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const frame = v.custom<Uint8Array>((value) => isBytes(value));
 const sender = { from: name, life: v.string() };
 const receiver = { to: v.string(), link: v.string() };
 const bare = <const K extends string>(kind: K) => v.strictObject({ kind: v.literal(kind), ...sender });

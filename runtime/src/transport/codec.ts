@@ -1,6 +1,7 @@
 import { assert, type Envelope, type Message, SynodError } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal/define';
 import { checkSerialisable, MAX_DEPTH } from '@synod/protocol/internal/host';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
 import { pack, type ReplaceBinary } from './pack.ts';
@@ -145,7 +146,7 @@ export function decodeFrame(bytes: Uint8Array, maxBytes: number): Frame {
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Uint8Array);
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !isBytes(value);
 const isShortText = (text: unknown): text is string => typeof text === 'string' && text.length > 0 && text.length < 400;
 const isMessage = (message: unknown): message is Message => isRecord(message) && isShortText(message.type);
 const isCount = (count: unknown) => Number.isSafeInteger(count) && Number(count) >= 0;

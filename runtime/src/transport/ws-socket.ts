@@ -1,6 +1,7 @@
 import type { Socket as Stream } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { assert, isSynodError, SynodError } from '@synod/protocol';
+import { isBytes } from '@synod/statechart/internal';
 import type { WebSocket } from 'ws';
 import type { AuthMethod, PeerProof } from './credentials.ts';
 import { tooSlowError } from './endings.ts';
@@ -116,7 +117,7 @@ export class WsSocket implements Socket {
       events.open();
     });
     this.#socket.on('message', (data, isBinary) => {
-      assert(data instanceof Uint8Array, 'ws hands over a Buffer');
+      assert(isBytes(data), 'ws hands over a Buffer');
       events.frame(isBinary ? data : undefined);
     });
     this.#socket.on('ping', (data) => this.#answer((written) => this.#socket.pong(data, undefined, written)));

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import { sourceOf, stringLiteral } from '@synod/protocol/internal/values';
+import { isError } from '@synod/statechart/internal';
 import { stateText } from '../../model/app/entity-status.ts';
 import { ExpectedValues } from '../../model/app/expected-values.ts';
 import { fieldCode } from '../../model/app/generated-values.ts';
@@ -169,7 +170,7 @@ class HistoryTestWriter {
     const asks = can ? [`expect(${can}).toBe(${step.outcome?.taken});`] : [];
     const states = this.#stateChecks(step, before);
     if (error !== undefined || !this.#hasStatesOf(step)) {
-      if (step.event.error instanceof Error) return this.#skipError(step, [`${code};`, ...states]);
+      if (isError(step.event.error)) return this.#skipError(step, [`${code};`, ...states]);
       if (step !== this.#last) return this.#skip(step);
       this.#warnOfDivergence(step, 'The test expects the stored result, so it may fail.');
       return this.#add(step, ...asks, `${code};`, ...states);
@@ -188,7 +189,7 @@ class HistoryTestWriter {
     const { code, error } = this.#script.take({ ...step, further: [] }, isTimer);
     const message = error && shownText(this.#source, error);
     if (message && (step.error?.includes(message) || step.event?.type.startsWith('xstate.error.'))) {
-      const hasMessage = message === error && (step.event?.error === undefined || step.event.error instanceof Error);
+      const hasMessage = message === error && (step.event?.error === undefined || isError(step.event.error));
       return this.#add(step, `expect(() => ${code}).toThrow(${hasMessage ? stringLiteral(message) : ''});`);
     }
     const reason = stringLiteral(shownText(this.#source, step.error ?? ''));

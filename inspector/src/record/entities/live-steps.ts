@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import { callerOf } from '@synod/statechart/internal';
+import { callerOf, isError } from '@synod/statechart/internal';
 import type { AnyEventObject } from 'xstate';
 import { ENTITY_HISTORY_PAGE, type EntityRecord, type EntityRow } from '../../model/system/one-entity.ts';
 import { explainRefusal, type Refusal } from './refusal.ts';
@@ -84,7 +84,7 @@ export class LiveSteps {
     const step = {
       ...raw,
       ...(error && { error: shown(error) }),
-      ...(event?.error instanceof Error && { event: { ...event, error: shown(event.error.message) } }),
+      ...(isError(event?.error) && { event: { ...event, error: shown(event.error.message) } }),
     };
     this.#steps.set(step.sequence, {
       row: rowOf(source, step, before),

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer';
 import { isObject } from '@synod/protocol/internal/values';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../model/app/changes.ts';
 import { stateText } from '../../model/app/entity-status.ts';
 import { explainFalseGuard } from '../../model/app/guard-results.ts';
@@ -76,9 +76,7 @@ export function rowOf(source: EntitySource, step: EntityStep, before: StepOrigin
 }
 
 const errorText = (source: EntitySource, error: unknown): string =>
-  error instanceof Error || typeof error === 'string'
-    ? describeError(error)
-    : previewOf(encodeFields(source, { error }).error);
+  isError(error) || typeof error === 'string' ? describeError(error) : previewOf(encodeFields(source, { error }).error);
 
 function refusalSentences(guards: Refusal['guards']): string {
   const names = new Map(guards.map(({ transition, condition }) => [transition, guardLabel(condition)]));

@@ -1,5 +1,12 @@
 import { SourceCode, sourceOf } from '@synod/protocol/internal/values';
-import { type ActorStep, describeError, stepOfEvent, type TimerStep, withCaller } from '@synod/statechart/internal';
+import {
+  type ActorStep,
+  describeError,
+  isError,
+  stepOfEvent,
+  type TimerStep,
+  withCaller,
+} from '@synod/statechart/internal';
 import type { AnyEventObject, AnyMachineSnapshot } from 'xstate';
 import { withClock } from '../clock.ts';
 import { type MachineReplay, replayMachine } from '../replay.ts';
@@ -109,7 +116,7 @@ export class TestScript {
       if (this.isRehearsed) withClock(() => Math.floor(at), statement);
       return { code };
     } catch (error) {
-      return { code, error: error instanceof Error ? error.message : describeError(error) };
+      return { code, error: isError(error) ? error.message : describeError(error) };
     } finally {
       Math.random = random;
     }

@@ -1,3 +1,5 @@
+import { isMap, isSet } from '@synod/statechart/internal';
+
 const mix = (x: number): number => {
   let y = x | 0;
   y = Math.imul(y ^ (y >>> 16), 0x21f0aaad);
@@ -45,12 +47,12 @@ export class UnorderedHasher {
   }
 
   #ofItems(items: Iterable<unknown>, field: string): number {
-    const isMap = isKeyed(items);
-    const isList = !(isMap || items instanceof Set || (Array.isArray(items) && this.#sets.has(field)));
+    const hasKeys = isKeyed(items);
+    const isList = !(hasKeys || isSet(items) || (Array.isArray(items) && this.#sets.has(field)));
     let all = isList ? 3 : 2;
     for (const item of items) {
       const pair = item as readonly unknown[];
-      const hash = isMap ? combineHashes(this.of(pair[0], field), this.of(pair[1], field)) : this.of(item, field);
+      const hash = hasKeys ? combineHashes(this.of(pair[0], field), this.of(pair[1], field)) : this.of(item, field);
       all = isList ? combineHashes(all, hash) : (all + mix(hash)) | 0;
     }
     return all;
@@ -73,4 +75,4 @@ export class UnorderedHasher {
 }
 
 const isKeyed = (value: object): boolean =>
-  value instanceof Map || (value as { [flag: string]: unknown })['@@__IMMUTABLE_KEYED__@@'] === true;
+  isMap(value) || (value as { [flag: string]: unknown })['@@__IMMUTABLE_KEYED__@@'] === true;

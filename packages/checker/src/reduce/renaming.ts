@@ -1,5 +1,5 @@
 import { Sequence, SynodError } from '@synod/protocol';
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isPlainObject, isSet, localPrototypeOf } from '@synod/statechart/internal';
 
 /** A renaming of a state: a permutation of nodes, and a shift of ordered numbers. */
 export interface StateRenaming {
@@ -31,11 +31,11 @@ export function applyRenaming(value: unknown, renaming: StateRenaming, field = '
 
 /** Whether an object gets the same result in both fields. Fields that share it must then share the result. */
 const isRenamedAlike = (value: object, { sets, ordered }: StateRenaming, [a, b]: readonly [string, string]): boolean =>
-  sets.has(a) === sets.has(b) && (value.constructor === Object || ordered.has(a) === ordered.has(b));
+  sets.has(a) === sets.has(b) && (isPlainObject(value) || ordered.has(a) === ordered.has(b));
 
 function renameObject(value: object, renaming: StateRenaming, field: string): object {
   if (Array.isArray(value)) return renameList(value, renaming, field);
-  const prototype: unknown = Object.getPrototypeOf(value);
+  const prototype: unknown = localPrototypeOf(value);
   if (prototype === Object.prototype || prototype === null) return renameRecord(value, renaming, field);
   return renameInstance(value as Flagged & object, renaming, field);
 }
@@ -69,8 +69,8 @@ function renameRecord(record: object, renaming: StateRenaming, field: string): o
 type Entry = readonly [unknown, unknown];
 
 /** Sorts the renamed entries of a set, and returns whether they differ from the original ones. */
-function isRearranged(before: readonly Entry[], renamed: Entry[], isSet: boolean): boolean {
-  if (isSet && renamed.every(([key]) => typeof key === 'string')) renamed.sort(([a], [b]) => byText(a, b));
+function isRearranged(before: readonly Entry[], renamed: Entry[], isUnordered: boolean): boolean {
+  if (isUnordered && renamed.every(([key]) => typeof key === 'string')) renamed.sort(([a], [b]) => byText(a, b));
   return renamed.some(([key, item], at) => key !== before[at]?.[0] || item !== before[at]?.[1]);
 }
 
@@ -79,17 +79,17 @@ function isRearranged(before: readonly Entry[], renamed: Entry[], isSet: boolean
  */
 function renameInstance(value: Flagged & object, renaming: StateRenaming, field: string): object {
   const each = (item: unknown): unknown => applyRenaming(item, renaming, field);
-  if (value instanceof Map || value instanceof Set) {
+  if (isMap(value) || isSet(value)) {
     const before: Entry[] = [...value.entries()];
     const entries = before.map(([key, item]): Entry => [each(key), each(item)]);
     if (!isRearranged(before, entries, renaming.sets.has(field))) return value;
-    return value instanceof Map ? new Map(entries) : new Set(entries.map(([key]) => key));
+    return isMap(value) ? new Map(entries) : new Set(entries.map(([key]) => key));
   }
   if (value instanceof Sequence) {
     const items = [...value];
     return items.every((item) => each(item) === item) ? value : Sequence.from(items.map(each), value.start);
   }
-  if (isDate(value) || value instanceof RegExp || value instanceof Error || ArrayBuffer.isView(value)) return value;
+  if (isDate(value) || value instanceof RegExp || isError(value) || ArrayBuffer.isView(value)) return value;
   if (value['@@__IMMUTABLE_KEYED__@@'] === true) {
     if (value.size === 0) return value;
     const map = value as unknown as { mapEntries(f: (entry: readonly [unknown, unknown]) => unknown): object };

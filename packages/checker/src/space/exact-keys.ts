@@ -1,4 +1,5 @@
 import { contentsOf, isPlainObject, isReadable, withSymbolFields } from '@synod/protocol/internal/values';
+import { isError, localPrototypeOf } from '@synod/statechart/internal';
 
 /** One object, with the objects that it refers to. */
 interface ObjectNode {
@@ -149,7 +150,7 @@ export class ExactKeys {
   #add(value: object): ObjectNode {
     const node = { id: ++this.#lastId, parts: [], constant: 0, walk: 0, position: 0 };
     this.#nodes.set(value, node);
-    this.hasErrors ||= value instanceof Error;
+    this.hasErrors ||= isError(value);
     return node;
   }
 
@@ -192,7 +193,7 @@ function partsOf(value: object): readonly unknown[] | undefined {
 function mapParts(value: object, map: (part: unknown) => unknown): object {
   if (Array.isArray(value)) return value.map(map);
   if (isPlainObject(value)) return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, map(part)]));
-  if (value.constructor === Set) return new Set([...(value as Set<unknown>)].map(map));
-  if (value.constructor !== Map) return value;
+  if (localPrototypeOf(value) === Set.prototype) return new Set([...(value as Set<unknown>)].map(map));
+  if (localPrototypeOf(value) !== Map.prototype) return value;
   return new Map([...(value as Map<unknown, unknown>)].map(([key, part]) => [map(key), map(part)]));
 }

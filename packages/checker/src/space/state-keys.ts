@@ -1,5 +1,6 @@
 import type { HostStep } from '@synod/protocol/internal/host';
 import { canonical } from '@synod/protocol/internal/values';
+import { isPlainObject } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { ModelTimer } from './actor-state.ts';
 import { ContextKeys } from './context-keys.ts';
@@ -24,7 +25,7 @@ export class ActorStateKeys {
   /** Returns the same text for states that are equal by value. */
   byValue({ value, historyValue, context }: AnyMachineSnapshot, timers: readonly ModelTimer[], disk?: Disk): string {
     const keys = this.#values;
-    const fields = context?.constructor === Object ? keys.of(context) : `=${canonical(this.seen(context))}`;
+    const fields = isPlainObject(context) ? keys.of(context) : `=${canonical(this.seen(context))}`;
     let key = `${keys.idOf(value)} ${this.#ofHistory(historyValue)} ${fields}`;
     for (const { id, event } of timers) key += ` ${keys.idOf(id)}=${event}`;
     return disk ? key + canonical(disk) : key;
@@ -90,7 +91,7 @@ export class ActorStateKeys {
   }
 
   #ofContext(context: Readonly<Record<string, unknown>>): unknown[] {
-    if (context?.constructor !== Object) return [this.seen(context)];
+    if (!isPlainObject(context)) return [this.seen(context)];
     const all = Object.keys(context);
     const last = this.#shape.all;
     if (all.length !== last.length || all.some((field, at) => field !== last[at])) {

@@ -1,4 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
+import { isError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 /** Default timeout in milliseconds. A restarting node checks its database first, which takes time. */
@@ -88,7 +89,7 @@ const jsonIn = (response: Response): Promise<unknown> =>
   });
 
 const silent = (cause: unknown, timeoutMs: number): SynodError =>
-  cause instanceof Error && cause.name === 'TimeoutError'
+  isError(cause) && cause.name === 'TimeoutError'
     ? new SynodError(
         'CONTROL_TIMEOUT',
         `The cluster did not answer within ${timeoutMs} ms; check "synod status" to see whether the command took effect.`,

@@ -1,4 +1,5 @@
 import { SECRET_PLACEHOLDER, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { isBytes, isMap, isSet } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { HistoryEntry } from './format.ts';
 
@@ -83,10 +84,10 @@ export class Redactor {
 
   #value<T>(value: T): T {
     if (typeof value === 'string') return (this.#policy?.text(value, this.#addCopy) ?? this.copies.text(value)) as T;
-    if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
+    if (typeof value !== 'object' || value === null || isBytes(value)) return value;
     if (Array.isArray(value)) return this.#items(value) as T;
-    if (value instanceof Set) return new Set(this.#items([...value])) as T;
-    if (value instanceof Map) return new Map(this.#entries(value, [...value])) as T;
+    if (isSet(value)) return new Set(this.#items([...value])) as T;
+    if (isMap(value)) return new Map(this.#entries(value, [...value])) as T;
     const outer = this.#policy;
     this.#policy = outer?.within(value);
     const shown = this.#fields(value);

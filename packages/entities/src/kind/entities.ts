@@ -1,6 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { logOf } from '@synod/runtime/internal/hosting';
+import { copyData } from '@synod/statechart/internal/host';
 import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import type { Entities, EntitiesOptions, Entity } from '../api/types.ts';
@@ -32,7 +33,6 @@ import { historyUnsupportedError, storeUnavailableError } from '../shared/errors
 import { storeOf, storesOf } from '../stores/open-stores.ts';
 import { batchedInboxOf } from '../table/batched-inbox.ts';
 import { BatchedTable } from '../table/batched-table.ts';
-import { copyData } from '../values/copy.ts';
 import type { FieldValues } from '../values/fields.ts';
 import { checkEntityId } from '../values/ids.ts';
 import { leaveInstance } from './leave.ts';
@@ -160,7 +160,7 @@ async function startInstance(
     },
     ...catalog,
     keptMessages,
-    emitted$: emitted$.asObservable().pipe(map(copyData)),
+    emitted$: emitted$.asObservable().pipe(map((each) => copyData(each))),
     status,
     close: () => leave(),
   };

@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { isBytes } from '@synod/statechart/internal';
 import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
 import type { StateValue } from 'xstate';
@@ -22,7 +23,7 @@ export const LONG_POLL_MS = 5_000;
  */
 export const maxServedOf = ({ maxActive }: { readonly maxActive: number }): number => Math.ceil(maxActive / 2);
 
-const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const bytes = v.custom<Uint8Array>((value) => isBytes(value));
 
 const operation = v.object({
   /** `watch` is a `read` after which the owner keeps the snapshots for `poll`. */

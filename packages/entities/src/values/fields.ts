@@ -1,4 +1,4 @@
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isPromise } from '@synod/statechart/internal';
 import type { EntityFields } from '../contract/store.ts';
 import { storableText } from './values.ts';
 
@@ -23,8 +23,8 @@ const bytesOf = (name: string, value: unknown): number =>
 
 /** Converts the result of the option `fields`, and reports each omitted field. Throws unless it is an object. */
 export function storedFieldsOf(values: unknown, onOmit: (name: string, why: string) => void): EntityFields {
-  if (values instanceof Promise) values.catch(() => {});
-  if (typeof values !== 'object' || !values || Symbol.iterator in values || values instanceof Promise)
+  if (isPromise(values)) values.catch(() => {});
+  if (typeof values !== 'object' || !values || Symbol.iterator in values || isPromise(values))
     throw new Error('it must return a plain object');
   const fields: Record<string, EntityFields[string]> = {};
   let bytes = 0;

@@ -1,8 +1,8 @@
 // The difference between two stored values.
 // Libraries for JSON patches do not handle Maps, Sets, bytes or the order of keys.
 
-import { isDate } from '@synod/statechart/internal';
-import { copyData } from './copy.ts';
+import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
+import { copyData } from '@synod/statechart/internal/host';
 
 /**
  * Either a new value, or the new length of a collection, the number of unchanged items at its end,
@@ -26,15 +26,15 @@ function classOf(value: unknown): unknown {
 function itemsOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   if (isDate(value)) return [value.getTime()];
-  return value instanceof Map || value instanceof Set ? [...value] : Object.entries(value as object);
+  return isMap(value) || isSet(value) ? [...value] : Object.entries(value as object);
 }
 
 function withItems(like: unknown, items: unknown[]): unknown {
   if (Array.isArray(like)) return items;
   if (isDate(like)) return new Date(items[0] as number);
-  if (like instanceof Set) return new Set(items);
+  if (isSet(like)) return new Set(items);
   const entries = items as [string, unknown][];
-  return like instanceof Map ? new Map(entries) : Object.fromEntries(entries);
+  return isMap(like) ? new Map(entries) : Object.fromEntries(entries);
 }
 
 /** The levels that `isPlainCopy` compares. Each level above a change repeats the comparison. */
@@ -62,7 +62,7 @@ const isEqual = (from: unknown, to: unknown): boolean =>
 /** Returns undefined for equal values. With `isTest`, it stops at the first difference. */
 export function createPatch(from: unknown, to: unknown, isTest = false, depth = 0): Patch | undefined {
   if (Object.is(from, to)) return undefined;
-  if (to instanceof Uint8Array) return from instanceof Uint8Array && Buffer.compare(from, to) === 0 ? undefined : [to];
+  if (isBytes(to)) return isBytes(from) && Buffer.compare(from, to) === 0 ? undefined : [to];
   if (!classOf(to) || classOf(from) !== classOf(to)) return [to];
   if (depth > MAX_DEPTH && !isTest) return createPatch(from, to, true);
   const old = itemsOf(from);

@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { isError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { responseSchemas } from './bodies.ts';
 import type { FailureKind } from './failover.ts';
@@ -41,7 +42,7 @@ export function failureKindOf({ code, details }: SynodError): FailureKind {
 
 /** Node.js reports a failure to connect, which proves that nothing was sent. Browsers do not. */
 export function endpointUnreachableError(endpoint: string, cause?: unknown): SynodError {
-  const code = String(cause instanceof Error && (cause.cause as { code?: string } | undefined)?.code);
+  const code = String(isError(cause) && (cause.cause as { code?: string } | undefined)?.code);
   const isDistrusted = /CERT|^UNABLE_TO_/.test(code);
   const text = isDistrusted
     ? `The certificate of ${endpoint} was not accepted (${code}); give the client the authority that signed it, and use a host name that it has.`

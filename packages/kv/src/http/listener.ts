@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { getRequestListener } from '@hono/node-server';
 import { isSynodError } from '@synod/protocol';
+import { isError } from '@synod/statechart/internal';
 import type { KvNode } from '../node.ts';
 import type { ApiAccessControl } from './access.ts';
 import { SECURITY_HEADERS, sendHttpAnswer } from './answer.ts';
@@ -64,4 +65,4 @@ export function createKvListener(options: KvListenerOptions): RequestListener {
 }
 
 /** Whether the error reports a request path that cannot be parsed as a URL. */
-const isRequestError = (error: unknown): error is Error => error instanceof Error && error.name === 'RequestError';
+const isRequestError = (error: unknown): error is Error => isError(error) && error.name === 'RequestError';

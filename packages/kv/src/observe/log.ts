@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { type Clock, systemClock } from '@synod/runtime';
 import { printable } from '@synod/runtime/internal/wire/node';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, isError } from '@synod/statechart/internal';
 
 /** From the least to the most severe. */
 export const KV_LOG_LEVELS = ['info', 'warning', 'error'] as const;
@@ -97,7 +97,7 @@ function lineOf({ level, code, text, count = 1, shard, error }: KvLogEntry, node
 }
 
 function stackOf(error: unknown): string[] | undefined {
-  if (!(error instanceof Error) || isSynodError(error)) return undefined;
+  if (!isError(error) || isSynodError(error)) return undefined;
   const places = error.stack?.replace(error.message, '').match(/(?<=^ +at ).*/gm);
   return places?.map((place) => printable(place));
 }

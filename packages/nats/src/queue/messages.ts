@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { unpackValue } from '@synod/runtime/internal/wire';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 /** The subject on which all jobs are offered. */
@@ -38,7 +39,7 @@ export const OutcomePart = v.strictObject({
   number: count,
   attempt: id,
   offset: count,
-  bytes: v.custom<Uint8Array>((bytes) => bytes instanceof Uint8Array),
+  bytes: v.custom<Uint8Array>((bytes) => isBytes(bytes)),
   isLast: v.boolean(),
 });
 

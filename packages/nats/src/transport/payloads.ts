@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import { unpackValue } from '@synod/runtime/internal/wire';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 /** The receiver name for a broadcast. No node's name begins with "_". */
@@ -34,7 +35,7 @@ const schema = v.variant('kind', [
     kind: v.literal('part'),
     ...linked,
     sequence: count,
-    bytes: v.custom<Uint8Array>((bytes) => bytes instanceof Uint8Array && bytes.length > 0),
+    bytes: v.custom<Uint8Array>((bytes) => isBytes(bytes) && bytes.length > 0),
     isLast: v.boolean(),
   }),
   v.strictObject({ kind: v.literal('close'), ...linked, number: count }),

@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { assert, type Message, SynodError } from '@synod/statechart/internal';
+import { assert, isPromise, type Message, SynodError } from '@synod/statechart/internal';
 import type { Protocol } from '../define/protocol.ts';
 
 /** A valid message, or the error that explains why it is invalid. */
@@ -22,7 +22,7 @@ export function validateMessage(
     };
   }
   const result = schema['~standard'].validate(message);
-  assert(!(result instanceof Promise), `${protocol.name}: the schema of "${message.type}" is asynchronous`);
+  assert(!isPromise(result), `${protocol.name}: the schema of "${message.type}" is asynchronous`);
   if (!result.issues) return { message: result.value as Message };
   const { secrets } = protocol;
   const issues = secrets ? result.issues.map((issue) => withoutValue(issue, secrets)) : result.issues;

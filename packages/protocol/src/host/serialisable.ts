@@ -1,5 +1,5 @@
 /// <reference lib="es2024.string" />
-import { SynodError } from '@synod/statechart/internal';
+import { localPrototypeOf, SynodError } from '@synod/statechart/internal';
 import { isName } from '../define/address.ts';
 
 /** Maximum nesting depth of a message. Deeper nesting is treated as a cycle. */
@@ -43,7 +43,7 @@ function lossIn(value: unknown, depth: number): Loss | undefined {
 
 function lossInObject(value: object, depth: number): Loss | undefined {
   if (depth > MAX_DEPTH) return loss(`something nested deeper than ${MAX_DEPTH}, or a cycle,`);
-  const prototype: unknown = Object.getPrototypeOf(value);
+  const prototype: unknown = localPrototypeOf(value);
   if (Array.isArray(value) && prototype === Array.prototype) return lossInArray(value, depth);
   if (prototype === Object.prototype || prototype === null) return lossInFields(value as Fields, depth);
   return prototype === Uint8Array.prototype ? undefined : loss(`an instance of ${className(prototype)}`);

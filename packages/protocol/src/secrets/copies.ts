@@ -1,4 +1,4 @@
-import { unlessThrown } from '@synod/statechart/internal';
+import { isMap, isSet, unlessThrown } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
 
 /** A shorter text would be a part of many others by chance. */
@@ -15,8 +15,7 @@ const PLAIN_WORD = /^[a-z_]{1,19}$/i;
 /** Returns the values that an object or a collection holds. */
 type PartsOf = (holder: object) => Iterable<unknown>;
 
-const valuesOf: PartsOf = (holder) =>
-  holder instanceof Map || holder instanceof Set ? holder.values() : Object.values(holder);
+const valuesOf: PartsOf = (holder) => (isMap(holder) || isSet(holder) ? holder.values() : Object.values(holder));
 
 const longestFirst = (texts: Iterable<string>): string[] => [...new Set(texts)].sort((a, b) => b.length - a.length);
 

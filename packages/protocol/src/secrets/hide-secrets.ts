@@ -1,4 +1,4 @@
-import { AssertionError, SynodError } from '@synod/statechart/internal';
+import { AssertionError, isError, isMap, SynodError } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
 import { isMarkedField, secretsOfEvent } from './secret-marks.ts';
 
@@ -8,15 +8,15 @@ import { isMarkedField, secretsOfEvent } from './secret-marks.ts';
 type Found = (name: string, value: unknown) => void;
 
 /** Maps of JavaScript and of Immutable.js. */
-export const isMap = (value: object): value is Iterable<[unknown, unknown]> =>
-  value instanceof Map || '@@__IMMUTABLE_KEYED__@@' in value;
+export const isKeyed = (value: object): value is Iterable<[unknown, unknown]> =>
+  isMap(value) || '@@__IMMUTABLE_KEYED__@@' in value;
 
 /** Iterators are not read: that would consume them. */
 export const isList = (value: object): value is Iterable<unknown> =>
-  Symbol.iterator in value && !('next' in value) && !isMap(value);
+  Symbol.iterator in value && !('next' in value) && !isKeyed(value);
 
 const fieldsAndItemsOf = (value: object): (readonly [string, unknown])[] => {
-  if (isMap(value)) return Array.from(value, ([key, inner]) => [String(key), inner] as const);
+  if (isKeyed(value)) return Array.from(value, ([key, inner]) => [String(key), inner] as const);
   return Object.entries(isList(value) ? [...value] : value);
 };
 
@@ -66,11 +66,11 @@ export function redactError(error: unknown, names: readonly string[], given: unk
   const longestFirst = values.filter((value) => value !== '').sort((a, b) => b.length - a.length);
   const clean = (text: string) =>
     longestFirst.reduce((rest, value) => rest.replaceAll(value, SECRET_PLACEHOLDER), text);
-  let shown = new Error(`The machine threw ${error instanceof Error ? error.name : 'a value'}; ${WITHHELD}`);
+  let shown = new Error(`The machine threw ${isError(error) ? error.name : 'a value'}; ${WITHHELD}`);
   if (error instanceof AssertionError) shown = new AssertionError(clean(error.message));
   if (error instanceof SynodError)
     shown = new SynodError(error.code, clean(error.message), { definite: error.definite });
-  if (error instanceof Error) {
+  if (isError(error)) {
     const frames = (error.stack ?? '').replace(error.message, '').split('\n');
     shown.stack = [String(shown), ...frames.filter((line) => /^\s+at /.test(line))].join('\n');
   }

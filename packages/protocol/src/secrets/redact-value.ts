@@ -1,8 +1,8 @@
-import { SynodError } from '@synod/statechart/internal';
+import { isError, SynodError } from '@synod/statechart/internal';
 import { Sequence } from '../values/sequence.ts';
 import { SecretCopies } from './copies.ts';
 import { SECRET_PLACEHOLDER } from './credentials.ts';
-import { isList, isMap } from './hide-secrets.ts';
+import { isKeyed, isList } from './hide-secrets.ts';
 import { SecretPolicy } from './policy.ts';
 
 /**
@@ -84,11 +84,11 @@ class ValueRedactor {
   #inside(value: object, policy: SecretPolicy): unknown {
     if (isList(value)) return this.#list(value, policy);
     // `redactValue` looks for no copies, so it drops the message of an error that has a secret field.
-    if (value instanceof Error && !this.#isLikeTrace) return this.#error(value, policy);
-    const changed = this.#entries(value, isMap(value) ? [...value] : Object.entries(value), policy);
-    if (isMap(value)) return changed ? new Map(changed) : value;
+    if (isError(value) && !this.#isLikeTrace) return this.#error(value, policy);
+    const changed = this.#entries(value, isKeyed(value) ? [...value] : Object.entries(value), policy);
+    if (isKeyed(value)) return changed ? new Map(changed) : value;
     if (changed) return Object.fromEntries(changed);
-    if (value instanceof Error) return this.#error(value, policy);
+    if (isError(value)) return this.#error(value, policy);
     // The text of a URL is not among its fields.
     const json: unknown = 'toJSON' in value && typeof value.toJSON === 'function' ? value.toJSON() : undefined;
     const shown = this.of(json, policy);

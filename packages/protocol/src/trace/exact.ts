@@ -1,4 +1,4 @@
-import { isDate } from '@synod/statechart/internal';
+import { isBytes, isDate, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { SecretPolicy } from '../secrets/policy.ts';
 import { Sequence } from '../values/sequence.ts';
 
@@ -70,7 +70,7 @@ class Noter {
   }
 
   #object(value: object, path: Path): void {
-    if (value instanceof Uint8Array) return this.#note(path, 'bytes', base64(value));
+    if (isBytes(value)) return this.#note(path, 'bytes', base64(value));
     if (isDate(value)) return this.#note(path, 'Date', Number.isNaN(value.getTime()) ? null : value.getTime());
     if (this.#around.has(value)) return this.#note(path, 'opaque', 'a value that contains itself');
     this.#around.add(value);
@@ -83,9 +83,9 @@ class Noter {
 
   #inside(value: Flagged, path: Path): void {
     if (Array.isArray(value)) return this.#items(value, path);
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype: unknown = localPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null) return this.#fields(value, Object.entries(value), path);
-    if (value instanceof Map) return this.#map(value, 'Map', path);
+    if (isMap(value)) return this.#map(value, 'Map', path);
     const list = listKind(value);
     if (list) {
       this.#note(path, list, value instanceof Sequence && value.start > 0 ? value.start : undefined);
@@ -151,7 +151,7 @@ type Pairs = Iterable<readonly [unknown, unknown]>;
 
 function listKind(value: Flagged): TypeKind | undefined {
   if (value instanceof Sequence) return 'Sequence';
-  if (value instanceof Set) return 'Set';
+  if (isSet(value)) return 'Set';
   if (value['@@__IMMUTABLE_LIST__@@'] === true) return 'ImmutableList';
   if (value['@@__IMMUTABLE_SET__@@'] !== true) return undefined;
   return value['@@__IMMUTABLE_ORDERED__@@'] === true ? 'ImmutableOrderedSet' : 'ImmutableSet';

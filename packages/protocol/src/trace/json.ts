@@ -1,4 +1,4 @@
-import { assert, checkOptions, SynodError } from '@synod/statechart/internal';
+import { assert, checkOptions, isPromise, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { describeIssues } from '../host/messages.ts';
 import { SecretPolicy } from '../secrets/policy.ts';
@@ -278,7 +278,7 @@ export function decodeTrace(line: string): RecordedLine | TraceHeader {
   if (line.length > 2 * MAX_DEPTH && isDeeper(value, MAX_DEPTH))
     throw new SynodError('TRACE_INVALID', `A line of the trace is nested deeper than ${MAX_DEPTH} levels.`);
   const result = traceRecordSchema['~standard'].validate(value);
-  assert(!(result instanceof Promise), 'the trace schema is synchronous');
+  assert(!isPromise(result), 'the trace schema is synchronous');
   if (result.issues) {
     throw new SynodError(
       'TRACE_INVALID',

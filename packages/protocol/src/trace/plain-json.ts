@@ -1,4 +1,4 @@
-import { describeError, isDate } from '@synod/statechart/internal';
+import { describeError, isBytes, isDate, isError } from '@synod/statechart/internal';
 import { SECRET_PLACEHOLDER } from '../secrets/credentials.ts';
 import { SecretPolicy } from '../secrets/policy.ts';
 
@@ -111,8 +111,8 @@ class PlainJson {
   }
 
   #shown(value: object, depth: number): unknown {
-    if (value instanceof Uint8Array) return `(${value.byteLength} bytes)`;
-    if (value instanceof Error) return this.#text(describeError(value));
+    if (isBytes(value)) return `(${value.byteLength} bytes)`;
+    if (isError(value)) return this.#text(describeError(value));
     if (isDate(value)) return Number.isNaN(value.getTime()) ? String(value) : value.toISOString();
     if (this.#around.has(value)) return '(cycle)';
     if (depth > this.#depth || this.#left <= 0) return '…';

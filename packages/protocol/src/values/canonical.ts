@@ -1,7 +1,7 @@
 // Libraries for stable serialisation are not used: they confuse maps, sets and class instances, or do not know
 // Immutable.js and `Sequence`.
 
-import { isDate, SynodError } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet, localPrototypeOf, SynodError } from '@synod/statechart/internal';
 import { Sequence } from './sequence.ts';
 
 /**
@@ -73,13 +73,13 @@ class Canonical {
 
   #inside(value: object): string {
     if (Array.isArray(value)) return this.#list('', value);
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype: unknown = localPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null) return this.#record('', value);
     if (isDate(value)) return `Date(${value.getTime()})`;
     if (value instanceof RegExp) return `RegExp(${String(value)})`;
-    if (value instanceof Error) return `Error(${JSON.stringify(value.name)},${JSON.stringify(value.message)})`;
-    if (value instanceof Map) return this.#pairs('Map', value);
-    if (value instanceof Set) return `Set{${this.#items(value).sort().join()}}`;
+    if (isError(value)) return `Error(${JSON.stringify(value.name)},${JSON.stringify(value.message)})`;
+    if (isMap(value)) return this.#pairs('Map', value);
+    if (isSet(value)) return `Set{${this.#items(value).sort().join()}}`;
     if (ArrayBuffer.isView(value)) return this.#bytes(value);
     return this.#instance(value as Flagged & object);
   }
@@ -93,8 +93,8 @@ class Canonical {
         ? this.#list('OrderedMap', value as unknown as Iterable<unknown>)
         : this.#pairs('Map', value as unknown as Pairs);
     }
-    const isSet = value['@@__IMMUTABLE_SET__@@'] === true;
-    if (isSet && !ordered)
+    const isImmutableSet = value['@@__IMMUTABLE_SET__@@'] === true;
+    if (isImmutableSet && !ordered)
       return `Set{${this.#items(value as unknown as Iterable<unknown>)
         .sort()
         .join()}}`;

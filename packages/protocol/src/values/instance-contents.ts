@@ -1,4 +1,4 @@
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isError, isMap } from '@synod/statechart/internal';
 import { builtInStateOf } from './built-in-state.ts';
 import { canonical } from './canonical.ts';
 
@@ -34,7 +34,7 @@ export function contentsOf(instance: object): readonly unknown[] {
   // The fields of Immutable.js hold caches and the layout of a tree.
   if ('@@__IMMUTABLE_ITERABLE__@@' in instance || '@@__IMMUTABLE_RECORD__@@' in instance) return contents;
   for (const name of Object.getOwnPropertyNames(instance)) {
-    if (name === 'stack' && instance instanceof Error) continue;
+    if (name === 'stack' && isError(instance)) continue;
     const field = Object.getOwnPropertyDescriptor(instance, name);
     contents.push(name, field?.enumerable ? Reflect.get(instance, name) : field?.value);
   }
@@ -54,9 +54,9 @@ export function withSymbolFields(value: object, contents: unknown[]): readonly u
 }
 
 function shownBy(instance: object): readonly unknown[] {
-  if (instance instanceof Error) return [instance.name, instance.message];
+  if (isError(instance)) return [instance.name, instance.message];
   if (Symbol.iterator in instance) {
-    const items = instance instanceof Map ? [...instance].flat() : [...(instance as Iterable<unknown>)];
+    const items = isMap(instance) ? [...instance].flat() : [...(instance as Iterable<unknown>)];
     // A collection finds a function by its identity, not by its source code.
     return items.map((item) => (typeof item === 'function' ? canonical(item) : item));
   }

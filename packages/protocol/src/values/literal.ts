@@ -1,4 +1,4 @@
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { isPlainObject } from './plain.ts';
 
 /** The line width of generated code, matching this project's formatter. */
@@ -64,9 +64,9 @@ export class LiteralWriter {
     if (isDate(value)) return `new Date(${value.toJSON() ? stringLiteral(value.toJSON()) : 'Number.NaN'})`;
     if (value instanceof RegExp) return String(value);
     if (value instanceof URL) return `new URL(${this.text(value.href, at)})`;
-    if (value instanceof Error) return this.error(value, at);
-    if (value instanceof Map || value instanceof Set) {
-      const name = value instanceof Map ? 'Map' : 'Set';
+    if (isError(value)) return this.error(value, at);
+    if (isMap(value) || isSet(value)) {
+      const name = isMap(value) ? 'Map' : 'Set';
       return value.size === 0 ? `new ${name}()` : this.list(`new ${name}([`, [...value], '])', at);
     }
     if (!ArrayBuffer.isView(value) || value instanceof DataView) return this.other(value, at);
@@ -87,7 +87,7 @@ export class LiteralWriter {
   }
 
   protected error(value: Error, at: LiteralPosition): string {
-    if (!BUILT_IN_ERRORS.some((each) => value.constructor === each)) return this.other(value, at);
+    if (!BUILT_IN_ERRORS.some(({ prototype }) => localPrototypeOf(value) === prototype)) return this.other(value, at);
     const error = `new ${value.constructor.name}(${this.text(value.message, at)})`;
     if (Object.keys(value).length === 0) return error;
     const open = `Object.assign(${error}, `;

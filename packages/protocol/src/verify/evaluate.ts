@@ -1,4 +1,4 @@
-import { describeError, SynodError } from '@synod/statechart/internal';
+import { describeError, isPromise, SynodError } from '@synod/statechart/internal';
 import type { NetworkView } from '../define/property.ts';
 import type { ClusterConfiguration } from './cluster.ts';
 
@@ -59,7 +59,7 @@ export function evaluateProperty(property: string, holds: () => boolean): boolea
   } catch (cause) {
     throw failed(property, `threw "${describeError(cause)}"`, cause);
   }
-  if (result instanceof Promise) throw failed(property, 'returned a promise');
+  if (isPromise(result)) throw failed(property, 'returned a promise');
   return Boolean(result);
 }
 

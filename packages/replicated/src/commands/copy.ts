@@ -1,11 +1,12 @@
+import { isBytes, isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { isImmutable } from 'immutable';
 
 /** A deep copy of data that is not frozen. Unlike `structuredClone`, it shares strings. Messages turn -0 into 0. */
 export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return (value === 0 ? 0 : value) as T;
   if (Array.isArray(value)) return value.map(copyOf) as T;
-  if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value) as T;
-  if (Object.getPrototypeOf(value) !== Object.prototype) return structuredClone(value);
+  if (isBytes(value)) return Uint8Array.prototype.slice.call(value) as T;
+  if (localPrototypeOf(value) !== Object.prototype) return structuredClone(value);
   const copy = { ...value };
   for (const key in copy) copy[key] = copyOf(copy[key]);
   return copy;
@@ -16,7 +17,7 @@ function mutableObjectsIn(root: unknown): object[] {
   const objects = new Set<object>([[root]]);
   for (const object of objects) {
     if (ArrayBuffer.isView(object)) continue;
-    const items = object instanceof Map || object instanceof Set ? object.values() : Object.values(object);
+    const items = isMap(object) || isSet(object) ? object.values() : Object.values(object);
     for (const item of items) if (typeof item === 'object' && item !== null && !isImmutable(item)) objects.add(item);
   }
   return [...objects].filter((object) => !Object.isFrozen(object));

@@ -1,5 +1,6 @@
 import { createHash, type Hash } from 'node:crypto';
 import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { isMap, isSet } from '@synod/statechart/internal';
 
 interface JsonSchemaSource {
   readonly jsonSchema?: { input(options: object): unknown; output(options: object): unknown };
@@ -35,7 +36,7 @@ function describe(value: unknown, hash: Hash, seen: Map<unknown, number>): void 
   else if (seen.has(value)) hash.update(`#${seen.get(value)},`);
   else {
     seen.set(value, seen.size);
-    const fields = Object.getOwnPropertyDescriptors(value instanceof Map || value instanceof Set ? [...value] : value);
+    const fields = Object.getOwnPropertyDescriptors(isMap(value) || isSet(value) ? [...value] : value);
     for (const [key, field] of Object.entries(fields)) describe(field.value, hash.update(`${key}:`), seen);
     hash.update(';');
   }

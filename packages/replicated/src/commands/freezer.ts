@@ -1,6 +1,6 @@
 import { assert } from '@synod/protocol';
 import { isPlain } from '@synod/protocol/internal/values';
-import { isPackableDate } from '@synod/runtime/internal';
+import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
 
 const MAX_DEPTH = 200;
 
@@ -26,18 +26,18 @@ export class StateFreezer {
   }
 
   #parts(value: object, place: string, depth: number): void {
-    if (value instanceof Uint8Array || isPackableDate(value)) {
+    if (isBytes(value) || isDate(value)) {
       this.hasLeftUnfrozen = true;
       return;
     }
-    if (value instanceof Map) {
+    if (isMap(value)) {
       for (const [key, item] of value) {
         this.freeze(key, `a key of ${place}`, depth);
         this.freeze(item, `${place}.get(${describeKey(key)})`, depth);
       }
       return seal(value);
     }
-    if (value instanceof Set) {
+    if (isSet(value)) {
       for (const item of value) this.freeze(item, `an item of ${place}`, depth);
       return seal(value);
     }

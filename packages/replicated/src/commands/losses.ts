@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isObject } from '@synod/protocol/internal/values';
-import { isDate, isPlainDate } from '@synod/statechart/internal';
+import { isDate, isMap, isPlainDate, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { isImmutable, isOrdered, Seq } from 'immutable';
 import { canonicalText } from '../compare/items.ts';
 import { describeKey } from './freezer.ts';
@@ -21,8 +21,8 @@ export function lossIn(saved: unknown, restored: unknown, copies = new Map<objec
   // Collections of Immutable.js are compared by value.
   if (!isImmutable(saved)) copies.set(saved, restored);
   if (isPlainDate(saved) && isDate(restored)) return lossIn(saved.getTime(), restored.getTime());
-  const prototype: unknown = Object.getPrototypeOf(saved);
-  if (prototype !== Object.getPrototypeOf(restored))
+  const prototype: unknown = localPrototypeOf(saved);
+  if (prototype !== localPrototypeOf(restored))
     return prototype ? ' gets another class' : ' has no prototype, and gets one';
   const isFlat = ArrayBuffer.isView(saved) || (Array.isArray(saved) && !saved.some(isObject));
   return isFlat && isDeepStrictEqual(saved, restored) ? undefined : lossInEntries(saved, restored, copies);
@@ -37,14 +37,14 @@ function lossInEntries(saved: object, restored: object, copies: Map<object, unkn
     const keyLoss = lossIn(key, newKey, copies);
     if (keyLoss) return isObject(key) ? `.keys()[${at}]${keyLoss}` : OTHER_KEYS;
     const loss = lossIn(item, newItem, copies);
-    if (loss && (saved instanceof Map || isImmutable(saved))) return `.get(${describeKey(key)})${loss}`;
+    if (loss && (isMap(saved) || isImmutable(saved))) return `.get(${describeKey(key)})${loss}`;
     if (loss) return Array.isArray(saved) ? `[${String(key)}]${loss}` : `.${String(key)}${loss}`;
   }
   return undefined;
 }
 
 function entriesOf(value: object): Entry[] {
-  if (value instanceof Map || value instanceof Set) return [...value.entries()];
+  if (isMap(value) || isSet(value)) return [...value.entries()];
   if (!isImmutable(value)) return Reflect.ownKeys(value).map((key) => [key, Reflect.get(value, key)]);
   const entries = Seq(value).toKeyedSeq();
   return [...(isOrdered(value) ? entries : entries.sortBy((_, key) => canonicalText(key)))];

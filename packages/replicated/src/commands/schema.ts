@@ -3,7 +3,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { CommandCheck, CommandChecker } from '@synod/machines/internal/raft';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { checkSerialisable } from '@synod/runtime/internal';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isPromise, localPrototypeOf } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf } from './copy.ts';
 import { fingerprintOf } from './fingerprint.ts';
@@ -16,7 +16,7 @@ const MAX_PATHS = 32;
 function validate(schema: StandardSchemaV1, value: unknown): StandardSchemaV1.Result<unknown> {
   try {
     const result = schema['~standard'].validate(copyOf(value));
-    if (!(result instanceof Promise)) return result;
+    if (!isPromise(result)) return result;
     result.catch(() => {});
     return { issues: [{ message: 'the schema has thrown, or is asynchronous' }] };
   } catch (error) {
@@ -38,7 +38,7 @@ export const schemaOf = <Command>(schema: StandardSchemaV1 | undefined): v.Gener
   );
 
 const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
+  typeof value === 'object' && value !== null && localPrototypeOf(value) === Object.prototype;
 
 /** The paths at which two values differ. An array counts as one value. */
 function changedPaths(input: unknown, output: unknown): string[][] {

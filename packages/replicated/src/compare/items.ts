@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { isPlain } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
 import { isImmutable, isIndexed, isKeyed, isRecord } from 'immutable';
 
 // Nodes of different versions compare the hashes of these items. A change needs a new type of question in round.ts.
@@ -14,13 +14,13 @@ function textOfLeaf(value: unknown): string | undefined {
   if (typeof value === 'function') return 'function';
   if (typeof value !== 'object' || value === null) return String(value ?? null);
   if (isDate(value)) return `date ${value.getTime()}`;
-  return value instanceof Uint8Array ? `bytes ${hash('sha256', value)}` : undefined;
+  return isBytes(value) ? `bytes ${hash('sha256', value)}` : undefined;
 }
 
 /** The keys and values of a container. Undefined for an instance of an unknown class, which may hide its fields. */
 function entriesOf(value: object): Iterable<readonly [unknown, unknown]> | undefined {
-  if (Array.isArray(value) || value instanceof Map) return value.entries();
-  if (value instanceof Set) return membersOf(value);
+  if (Array.isArray(value) || isMap(value)) return value.entries();
+  if (isSet(value)) return membersOf(value);
   if (isPlain(value)) return fieldsOf(value as Record<string, unknown>);
   if (!isImmutable(value)) return undefined;
   if (isRecord(value)) return value;
@@ -52,7 +52,7 @@ function* itemsOf(value: unknown, path: string): Generator<string> {
 /** Returns whether all parts of a value can be read. It yields for each object, so that the caller can pause. */
 function* isTransparent(value: unknown, depth: number): Generator<undefined, boolean> {
   if (typeof value !== 'object' || value === null) return typeof value !== 'function';
-  if (isDate(value) || value instanceof Uint8Array) return true;
+  if (isDate(value) || isBytes(value)) return true;
   const entries = depth < MAX_DEPTH ? entriesOf(value) : undefined;
   if (!entries) return false;
   for (const [key, item] of entries) {

@@ -1,3 +1,4 @@
+import { isError } from '@synod/statechart/internal';
 import type { Lease } from './lease.ts';
 
 /** The argument passed to a job. */
@@ -47,8 +48,5 @@ export function isResult(value: unknown): boolean {
 /** Whether work has failed because `signal` was aborted. */
 export function comesFrom(error: unknown, signal: AbortSignal): boolean {
   if (!signal.aborted) return false;
-  return (
-    error === signal.reason ||
-    (error instanceof Error && (error.name === 'AbortError' || error.cause === signal.reason))
-  );
+  return error === signal.reason || (isError(error) && (error.name === 'AbortError' || error.cause === signal.reason));
 }

@@ -1,5 +1,6 @@
 import type { MessagePort } from 'node:worker_threads';
 import { copyInto } from '@synod/runtime/internal/wire/node';
+import { isBytes } from '@synod/statechart/internal';
 import type { TracedMessage } from '../wire.ts';
 import { isCallOf, type LinkEndpoint, type RpcLink } from './link.ts';
 import { OutOfBandChannel } from './out-of-band.ts';
@@ -58,7 +59,7 @@ export class SharedMemoryLink implements RpcLink {
   }
 
   withdraw(activity: string): void {
-    this.#waiting = this.#waiting.filter((each) => each instanceof Uint8Array || !isCallOf(activity, each));
+    this.#waiting = this.#waiting.filter((each) => isBytes(each) || !isCallOf(activity, each));
   }
 
   drain(): void {
@@ -86,7 +87,7 @@ export class SharedMemoryLink implements RpcLink {
   /** Writes one record, and returns what did not fit. */
   #write(next: TracedMessage | Uint8Array, room: Buffer): Uint8Array | undefined {
     const { marshaller } = this.#end;
-    const bytes = next instanceof Uint8Array ? next : marshaller.pack(next, room, this.#replaceIn(next));
+    const bytes = isBytes(next) ? next : marshaller.pack(next, room, this.#replaceIn(next));
     const length = Math.min(bytes.length, MAX_RECORD_BYTES);
     if (bytes.buffer !== room.buffer) {
       copyInto(room, 0, bytes.subarray(0, length));

@@ -1,6 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { SILENCE_MS } from '@synod/machines/internal/rpc';
 import { assert, SynodError } from '@synod/protocol';
+import { isPromise } from '@synod/statechart/internal';
 import type { RpcHost } from '../hosted.ts';
 import type { CallContext, Interface, Procedure } from '../interface.ts';
 
@@ -57,7 +58,7 @@ const NOTHING = { value: undefined };
 /** Validates a value. Without a schema, no value is passed on. */
 export function validateValue(schema: StandardSchemaV1 | undefined, value: unknown): StandardSchemaV1.Result<unknown> {
   const result = schema ? schema['~standard'].validate(value) : NOTHING;
-  if (!(result instanceof Promise)) return result;
+  if (!isPromise(result)) return result;
   // A rejection that nobody handles would end the process.
   result.catch(() => {});
   assert(false, 'the schemas of a procedure are synchronous, and do not throw');

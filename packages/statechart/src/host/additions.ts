@@ -1,4 +1,5 @@
 import { isDate } from '../dates.ts';
+import { isMap, isSet } from '../realms.ts';
 import { without } from './context-parts.ts';
 import type { Fields } from './storable.ts';
 
@@ -6,7 +7,7 @@ import type { Fields } from './storable.ts';
 
 const typeOf = (value: unknown): string => Object.prototype.toString.call(value);
 
-const fieldsOf = (value: unknown): Fields => Object(value instanceof Map || value instanceof Set ? [...value] : value);
+const fieldsOf = (value: unknown): Fields => Object(isMap(value) || isSet(value) ? [...value] : value);
 
 /** The first key under which two containers differ. */
 function changedKey(a: unknown, b: unknown): string | undefined {

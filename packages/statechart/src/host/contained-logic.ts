@@ -1,5 +1,6 @@
 import type { AnyActorLogic } from 'xstate';
 import { builtInStartOf, hasCallbackTransition } from '../built-in-start.ts';
+import { isPromise } from '../realms.ts';
 import { fromCallback, fromPromise } from '../xstate.ts';
 import type { InternalActor } from './internals.ts';
 
@@ -28,7 +29,7 @@ export const isHostedPromise = (logic: AnyActorLogic): boolean => builtInStartOf
 
 /** Calls `report` if `result` is a promise that rejects. */
 export function catchRejection(result: unknown, report: (error: unknown) => void): void {
-  if (result instanceof Promise) result.catch(report);
+  if (isPromise(result)) result.catch(report);
 }
 
 const contained = new WeakMap<AnyActorLogic, AnyActorLogic>();

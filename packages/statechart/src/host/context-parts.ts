@@ -1,24 +1,27 @@
 import { isDate } from '../dates.ts';
-import { type Fields, isActor, isLink, isPlainObject } from './storable.ts';
+import { isMap, isPlainObject, isSet, localPrototypeOf } from '../realms.ts';
+import { type Fields, isActor, isLink } from './storable.ts';
 import { itemsOf } from './traits.ts';
 
 // Compares and copies contexts part by part. Objects and Maps have parts by key, and arrays and Sets by position.
 
 type Part = readonly [key: unknown, value: unknown];
 
-const isList = (value: unknown): value is unknown[] | Set<unknown> => Array.isArray(value) || value instanceof Set;
+const isList = (value: unknown): value is unknown[] | Set<unknown> => Array.isArray(value) || isSet(value);
 
 /** Undefined for a value that is no container, such as a Date or a reference to an actor. */
 function partsOf(value: unknown): Part[] | undefined {
   if (isList(value)) return [...[...value].entries()];
-  if (value instanceof Map) return [...value];
+  if (isMap(value)) return [...value];
   return isPlainObject(value) && !isLink(value) ? Object.entries(value) : undefined;
 }
 
+const kindOf = (value: unknown): unknown => localPrototypeOf(Object(value));
+
 function containerLike(model: unknown, parts: readonly Part[]): unknown {
-  if (!isList(model)) return model instanceof Map ? new Map(parts) : Object.fromEntries(parts as [string, unknown][]);
+  if (!isList(model)) return isMap(model) ? new Map(parts) : Object.fromEntries(parts as [string, unknown][]);
   const items = parts.map(([, item]) => item);
-  return model instanceof Set ? new Set(items) : items;
+  return isSet(model) ? new Set(items) : items;
 }
 
 /** Copies the containers of a value, and passes all else through `map`. */
@@ -117,7 +120,7 @@ export function withDefaults(value: unknown, full: unknown): unknown {
 /** Adds to a copy of `value` the fields that `fresh` has gained over `old`, except where it has lost one. */
 export function withAdditions(value: unknown, old: unknown, fresh: unknown): unknown {
   const [parts, before, after] = [value, old, fresh].map((each) => {
-    const own = each?.constructor === value?.constructor && partsOf(each);
+    const own = kindOf(each) === kindOf(value) && partsOf(each);
     return own ? new Map(own) : undefined;
   });
   if (!parts || !before || !after || [...before.keys()].some((key) => !after.has(key))) return value;
@@ -131,6 +134,6 @@ export function withAdditions(value: unknown, old: unknown, fresh: unknown): unk
 export function isSame(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b || isActor(a)) return Object.is(a, b);
   if (isDate(a)) return isDate(b) && Object.is(+a, +b);
-  const [left, right] = [a, b].map((each) => Object(each instanceof Map || each instanceof Set ? itemsOf(each) : each));
+  const [left, right] = [a, b].map((each) => Object(isMap(each) || isSet(each) ? itemsOf(each) : each));
   return Object.keys({ ...left, ...right }).every((key) => isSame(left[key], right[key]));
 }

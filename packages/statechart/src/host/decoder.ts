@@ -1,6 +1,7 @@
 import type { EventObject } from 'xstate';
 import { isDate } from '../dates.ts';
 import type { Address } from '../message.ts';
+import { isBytes, isError, isMap, isPlainObject, isSet } from '../realms.ts';
 import { defineHidden, withSender } from '../sender.ts';
 import type { ActorIdPath } from './record.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type Fields,
   isActor,
   isLink,
-  isPlainObject,
   NodeBuffer,
   SENDER,
   type StoredError,
@@ -53,10 +53,10 @@ export class StorageDecoder {
   #object(value: object, owner: ActorIdPath, parts: PartTraits): unknown {
     if (Array.isArray(value)) return this.#items(value, owner, parts);
     if (value.constructor !== Object) {
-      if (value instanceof Set) return new Set(this.#items(itemsOf(value), owner, parts));
-      if (value instanceof Map) return addItems(new Map(), this.#items(itemsOf(value), owner, parts));
+      if (isSet(value)) return new Set(this.#items(itemsOf(value), owner, parts));
+      if (isMap(value)) return addItems(new Map(), this.#items(itemsOf(value), owner, parts));
       if (isDate(value)) return new Date(value);
-      if (value instanceof Uint8Array) return new Uint8Array(value);
+      if (isBytes(value)) return new Uint8Array(value);
     }
     const fields: Fields = {};
     let isMarked = false;
@@ -103,8 +103,8 @@ function errorOf({ [ERROR]: fields, hidden, listed, ...cause }: StoredError): Er
 /** A frozen container gets a shallow copy, which keeps the hidden fields of an event. */
 function thawed(value: object): object {
   if (!Object.isFrozen(value)) return value;
-  if (value instanceof Set) return new Set(value);
-  if (value instanceof Map) return new Map(value);
+  if (isSet(value)) return new Set(value);
+  if (isMap(value)) return new Map(value);
   if (Array.isArray(value)) return value.slice();
   if (!isPlainObject(value)) return value;
   const copy = Object.assign(Object.create(Object.getPrototypeOf(value)), value);
@@ -122,19 +122,19 @@ export function resolveLinks(
   actorOf: (link: ActorLink) => unknown,
   seen: Map<unknown, unknown> = new Map(),
 ): unknown {
-  if (typeof given !== 'object' || given === null || given instanceof Uint8Array || isActor(given)) return given;
+  if (typeof given !== 'object' || given === null || isBytes(given) || isActor(given)) return given;
   if (isLink(given)) return actorOf(given);
   if (seen.has(given)) return seen.get(given);
   const value = thawed(given);
   seen.set(given, value);
-  if (value instanceof Set || value instanceof Map) {
+  if (isSet(value) || isMap(value)) {
     const items = itemsOf(value);
     const resolved = items.map((item) => resolveLinks(item, actorOf, seen));
     if (resolved.every((item, at) => Object.is(item, items[at]))) return value;
     value.clear();
     return addItems(value, resolved);
   }
-  for (const key of value instanceof Error ? Object.getOwnPropertyNames(value) : Object.keys(value)) {
+  for (const key of isError(value) ? Object.getOwnPropertyNames(value) : Object.keys(value)) {
     const item = (value as Fields)[key];
     const resolved = resolveLinks(item, actorOf, seen);
     if (!Object.is(resolved, item)) (value as Fields)[key] = resolved;

@@ -1,9 +1,10 @@
 import type { EventObject } from 'xstate';
 import { isDate, isPlainDate } from '../dates.ts';
 import { SynodError } from '../errors.ts';
+import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
 import { receivedAt, senderOf } from '../sender.ts';
 import type { InternalActor } from './internals.ts';
-import { ErrorSalvage, isError, thrownObjects } from './salvage.ts';
+import { ErrorSalvage, thrownObjects } from './salvage.ts';
 import {
   ACTOR,
   type ActorLink,
@@ -117,7 +118,7 @@ export class StorageEncoder {
   #object(value: object, depth: number): unknown {
     if (thrownObjects.has(value) && !this.#salvage) return this.#thrown(value, depth);
     if (Array.isArray(value)) return this.#audited(value, this.#items(value, depth), depth);
-    const prototype: unknown = Object.getPrototypeOf(value);
+    const prototype: unknown = localPrototypeOf(value);
     if (isActor(value)) {
       const { path, status } =
         this.#linkTo(value) ?? this.#refuse(depth, 'an actor outside this machine; keep its address');
@@ -134,19 +135,22 @@ export class StorageEncoder {
       if (Number.isNaN(copy.getTime())) this.#options?.onNaN?.(this.#place(depth, false));
       return this.#audited(value, copy, depth);
     }
-    if (value instanceof Set) return this.#audited(value, new Set(this.#items([...value], depth)), depth);
-    if (value instanceof Map) {
+    if (isSet(value)) return this.#audited(value, new Set(this.#items([...value], depth)), depth);
+    if (isMap(value)) {
       const copy = new Map();
       for (const entry of value)
         copy.set(this.#value(entry[0], { keyAt: copy.size }, depth + 1), this.#value(entry[1], entry, depth + 1));
       return this.#audited(value, copy, depth);
     }
-    if (value instanceof Uint8Array) {
+    if (isBytes(value)) {
       const copy = new Uint8Array(value);
       return NodeBuffer?.isBuffer(value) ? { [BUFFER]: copy } : this.#audited(value, copy, depth);
     }
     if (!isError(value))
-      this.#refuse(depth, `an instance of ${value.constructor?.name || 'a class'}; use plain objects, Maps or Sets`);
+      this.#refuse(
+        depth,
+        `an instance of ${value.constructor?.name || 'a class'}; use plain objects, Maps or Sets. Copy the fields that you need, as in { id: row.id }`,
+      );
     const stored = this.#salvage?.errors.get(value);
     if (!stored) return this.#thrown(value, depth);
     const parts = Object.entries(stored);
@@ -193,9 +197,9 @@ export class StorageEncoder {
   /** Reports what `copy` lacks, and returns it. */
   #audited(value: object, copy: object, depth: number): object {
     if (!this.#options?.audits) return copy;
-    if (Object.getPrototypeOf(value) !== Object.getPrototypeOf(copy) && !isPlainDate(value))
+    if (localPrototypeOf(value) !== Object.getPrototypeOf(copy) && !isPlainDate(value))
       this.#lose(depth, `the class ${value.constructor?.name}`);
-    if (value instanceof Uint8Array && value.length > AUDITED_BYTES) return copy;
+    if (isBytes(value) && value.length > AUDITED_BYTES) return copy;
     for (const key of Reflect.ownKeys(value)) {
       const field = Object.getOwnPropertyDescriptor(value, key) ?? {};
       const isCopied = Object.hasOwn(copy, escapeId(key));

@@ -1,11 +1,12 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { unlessThrown } from '../errors.ts';
+import { isPlainObject } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
+import { copyOfInitial } from './initial-context.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import type { SnapshotRecord } from './record.ts';
-import { isPlainObject } from './storable.ts';
 
 /**
  * Migrates the context of a machine with `convert`. If the machine's context is an object, its new fields get their
@@ -31,7 +32,9 @@ export function fitContext(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
   if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
-  snapshot.context = (added.length > 0 ? { ...initial, ...(context as object) } : context) as SnapshotRecord['context'];
+  snapshot.context = (
+    added.length > 0 ? { ...copyOfInitial(initial), ...(context as object) } : context
+  ) as SnapshotRecord['context'];
   return { added, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
@@ -71,7 +74,8 @@ export function fitSchema(snapshot: AnyMachineSnapshot, stored: () => unknown): 
     if (!isDraft) throw new Error(`after the migration, ${name} refuses ${shown}`);
     return { doubt: `${name} refuses ${shown}; unless that is a draft, convert it in "context" of a migration` };
   }
-  const filled = Object(withDefaults(context, result.value));
+  // A schema may return the same default object each time.
+  const filled = Object(withDefaults(context, copyOfInitial(result.value, context)));
   const added = Object.keys(filled).filter((field) => !Object.is(filled[field], context[field]));
   if (added.length === 0) return {};
   // A default changes nothing in the output. Anything else that the context lacks has come from a transform.

@@ -1,6 +1,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { unlessThrown } from '../errors.ts';
 import { isMachine } from '../open/functions.ts';
+import { isPromise } from '../realms.ts';
 import { stateIndexOf } from './fit-states.ts';
 import { type Migration, migrationEntry, type Versions } from './migration.ts';
 
@@ -28,7 +29,7 @@ function typeAfter(type: string, { events }: Migration): string | undefined {
   const read = new Set<PropertyKey>(['type']);
   const event = new Proxy({ type }, { get: (own, name) => read.add(name) && Reflect.get(own, name) });
   const converted = unlessThrown(() => convert(event));
-  if (converted instanceof Promise) converted.catch(() => {});
+  if (isPromise(converted)) converted.catch(() => {});
   // The function needs the fields, so only its text can tell whether it may set a type.
   if (!converted?.type) return /\btype\b/.test(String(convert)) ? undefined : type;
   const isKept = converted.type === type && read.size === 1 && Object.keys(converted).length === 1;

@@ -1,6 +1,7 @@
 // A migration that reads a field which does not exist computes NaN.
 
 import { isDate } from '../dates.ts';
+import { isMap } from '../realms.ts';
 
 type Numbers = ReadonlyMap<string, number>;
 
@@ -11,7 +12,7 @@ export function numbersIn(context: object): Numbers {
   const visit = (owner: object, prefix: string): void => {
     if (seen.has(owner) || ArrayBuffer.isView(owner)) return;
     seen.add(owner);
-    for (const [key, value] of owner instanceof Map ? owner : Object.entries(owner)) {
+    for (const [key, value] of isMap(owner) ? owner : Object.entries(owner)) {
       const path = prefix + (typeof key === 'string' || typeof key === 'number' ? key : '*');
       if (typeof value === 'number' || isDate(value)) numbers.set(path, +value);
       else if (value && typeof value === 'object') visit(value, `${path}.`);

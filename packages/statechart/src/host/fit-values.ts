@@ -1,5 +1,6 @@
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { unlessThrown } from '../errors.ts';
+import { isPlainObject } from '../realms.ts';
 import { receivedAt, senderOf, withSender } from '../sender.ts';
 import { isSame, missingParts, withAdditions, without } from './context-parts.ts';
 import type { MigratedChild } from './fit-children.ts';
@@ -138,6 +139,6 @@ function isOutdated(field: ConvertedField, ...inputs: unknown[]): boolean {
   // A machine does not keep its input, so a renamed part cannot be compared with anything.
   if (field === 'context' && (old === undefined || Number.isNaN(old))) return false;
   if (fresh === undefined || typeof fresh === 'function' || isSame(fresh, stored) || isSame(fresh, old)) return false;
-  if (fresh?.constructor !== Object) return isSame(fresh, again);
+  if (!isPlainObject(fresh)) return isSame(fresh, again);
   return Object.keys(fresh).some((key) => isOutdated(field, ...inputs.map((each) => Object(each)[key])));
 }

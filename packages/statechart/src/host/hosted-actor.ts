@@ -71,6 +71,10 @@ export class HostedActor implements Interceptor, ActorTree {
     return this.root.observers.size > 0 || this.root.eventListeners.size > 0;
   }
 
+  get isStored(): boolean {
+    return this.#host.defersEffects;
+  }
+
   get timers(): readonly HostedTimer[] {
     return this.scheduler.timers;
   }
@@ -269,6 +273,10 @@ export class HostedActor implements Interceptor, ActorTree {
 
   onActionReturned(text: string): void {
     this.#host.warn?.('ACTION_RETURNED', text);
+  }
+
+  onChangeInPlace(text: string): void {
+    this.#host.warn?.('CONTEXT_MUTATED', text, { once: true });
   }
 
   onActionPending(action: Promise<unknown>): void {

@@ -1,16 +1,21 @@
 import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { isMachine } from '../open/functions.ts';
+import { isPromise } from '../realms.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { refuseXState6 } from '../supported.ts';
 import { type Container, catchRejection, containedLogic } from './contained-logic.ts';
+import { type ContextWatcher, runWatched, watchEnqueuing } from './context-watch.ts';
 import { hookDelays } from './delays.ts';
-import type { InternalActor, SystemInternals } from './internals.ts';
+import { initWithOwnContext } from './initial-context.ts';
+import { type InternalActor, originalMethodsOf, type SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
 // Redirects methods of XState's actors and of their system to an interceptor.
 // All actors share these functions, because closures cost memory.
 
-export interface Interceptor extends Container {
+export interface Interceptor extends Container, ContextWatcher {
+  /** Whether the host stores the machine's steps, and so defers their effects. */
+  readonly isStored: boolean;
   readonly scheduler: UndoableScheduler;
   onInspection(event: InspectionEvent): void;
   onRelay(delivery: ActorDelivery): void;
@@ -83,6 +88,17 @@ const ACTOR_METHODS = {
   },
 };
 
+function initState(this: InternalActor, persisted?: unknown): void {
+  if (persisted) originalMethodsOf(this)._initState.call(this, persisted);
+  else initWithOwnContext(this);
+}
+
+/** Undefined for an actor that is not stored, or that runs outside a host. */
+function watcherOf({ system }: AnyActorScope): Interceptor | undefined {
+  const interceptor: Interceptor | undefined = Object(system)[INTERCEPTOR];
+  return interceptor?.isStored ? interceptor : undefined;
+}
+
 /** Call this while XState constructs the actor. */
 export function interceptActor(actor: InternalActor, defersActions: boolean): void {
   refuseXState6(actor.logic, 'The logic of a child');
@@ -91,7 +107,11 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
   const { emit, actionExecutor } = scope;
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
   if (isMachine(actor.logic)) hookDelays(actor.logic);
-  if (defersActions) actor.logic = containedLogic(actor.logic, of);
+  if (defersActions) {
+    if (isMachine(actor.logic)) watchEnqueuing(actor.logic, watcherOf);
+    actor.logic = containedLogic(actor.logic, of);
+    actor._initState = initState;
+  }
   scope.actionExecutor = (action) => {
     const { exec, type, info, params } = action;
     if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
@@ -99,11 +119,14 @@ export function interceptActor(actor: InternalActor, defersActions: boolean): vo
       if (isReturnedAction(result)) of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id));
     };
     const run = () => {
-      const result: unknown = exec(info, params);
+      const { logic } = actor;
+      const call = (): unknown => exec(info, params);
+      const result =
+        defersActions && isMachine(logic) ? runWatched(logic, exec, type, info.context, call, of(actor)) : call();
       // A rejection passes on to the new promise. Without deferred actions it stays unhandled, as under `createActor`.
-      const checked = result instanceof Promise ? result.then(check) : check(result);
+      const checked = isPromise(result) ? result.then(check) : check(result);
       if (defersActions) catchRejection(checked, (error) => of(actor).onStrayError(actor, error, false));
-      if (checked instanceof Promise) of(actor).onActionPending(checked);
+      if (isPromise(checked)) of(actor).onActionPending(checked);
     };
     actionExecutor({ ...action, exec: defersActions ? () => of(actor).onAction(actor, asOfNow(actor, run)) : run });
   };

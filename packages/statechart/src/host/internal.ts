@@ -7,6 +7,7 @@ export type { ActorHost } from './actor-host.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { without as withoutPaths } from './context-parts.ts';
+export { copyData } from './copy-data.ts';
 export { StorageDecoder } from './decoder.ts';
 export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';

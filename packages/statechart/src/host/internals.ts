@@ -21,7 +21,13 @@ export interface SystemInternals {
 
 export interface InternalActor extends Omit<AnyActorRef, 'system' | '_parent'> {
   logic: AnyActorLogic;
-  options: { readonly systemId?: string; readonly syncSnapshot?: boolean; snapshot?: unknown; owner?: string };
+  options: {
+    readonly input?: unknown;
+    readonly systemId?: string;
+    readonly syncSnapshot?: boolean;
+    snapshot?: unknown;
+    owner?: string;
+  };
   readonly mailbox: { readonly _active: boolean; start(): void; clear(): void };
   readonly _parent: InternalActor | undefined;
   readonly _deferred: unknown[];
@@ -32,6 +38,7 @@ export interface InternalActor extends Omit<AnyActorRef, 'system' | '_parent'> {
   _processingStatus: number;
   _snapshot: Snapshot<unknown>;
   update(snapshot: Snapshot<unknown>, event: EventObject): void;
+  _initState(persisted?: unknown): void;
   _send(event: EventObject): void;
   _stop(): void;
   _error(error: unknown): void;

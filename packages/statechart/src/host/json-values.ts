@@ -1,4 +1,5 @@
 import { isDate } from '../dates.ts';
+import { isBytes, isMap, isPlainObject, isSet } from '../realms.ts';
 import { ACTOR, CHILD, type Fields } from './storable.ts';
 
 // Converts encoded values to a form that survives JSON, and back. The values that JSON would change are listed beside
@@ -23,9 +24,9 @@ export function toJsonValue(value: unknown, types: TypedPlace[], path: string[] 
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return Array.from(value, (item, at) => partToJson(item, String(at), types, path) ?? null);
   if (isDate(value)) return typed('Date', Number.isNaN(value.getTime()) ? null : value);
-  if (value instanceof Map) return typed('Map', toJsonValue([...value], types, path));
-  if (value instanceof Set) return typed('Set', toJsonValue([...value], types, path));
-  if (value instanceof Uint8Array) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
+  if (isMap(value)) return typed('Map', toJsonValue([...value], types, path));
+  if (isSet(value)) return typed('Set', toJsonValue([...value], types, path));
+  if (isBytes(value)) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
   // XState finds a child by this mark and its id.
   if (ACTOR in value) return { ...value, [CHILD]: 1, id: (value[ACTOR] as string[]).at(-1) };
   const copy: Fields = {};
@@ -51,12 +52,6 @@ function partToJson(part: unknown, key: string, types: TypedPlace[], path: strin
   return converted;
 }
 
-/** Also true for the plain objects of another realm, as under Jest. */
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
-
 /** Copies a value from the app's storage. Throws for one that the next write would change, such as an `ObjectId`. */
 export function copyOfLoaded(value: unknown, path: string[]): unknown {
   if (typeof value !== 'object' || value === null) return value;
@@ -69,7 +64,7 @@ export function copyOfLoaded(value: unknown, path: string[]): unknown {
     return copy;
   };
   if (Array.isArray(value)) return Array.from(value, (item, at) => copyPart(item, String(at)));
-  if (!isPlain(value))
+  if (!isPlainObject(value))
     throw new Error(`${placeOf(path)} is an instance of ${value.constructor?.name || 'a class'}; convert it to JSON`);
   const copy: Fields = {};
   for (const key of Object.keys(value)) {

@@ -1,5 +1,6 @@
 import type { AnyEventObject, AnyStateMachine, EventObject, StateValue } from 'xstate';
 import { SynodError } from '../errors.ts';
+import { isPromise } from '../realms.ts';
 import type { MachineStateNode } from './record.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the program no longer has the types of old values
@@ -166,7 +167,7 @@ export function migrationsFrom(from: number, { migrate = {} }: Versions): readon
 function convert(value: unknown, conversion: Conversion | undefined, field: string): unknown {
   if (!conversion) return value;
   const converted = conversion(value);
-  if (converted instanceof Promise || (converted === undefined && value !== undefined))
+  if (isPromise(converted) || (converted === undefined && value !== undefined))
     throw new Error(`"${field}" of a migration must return the new value, and not wait`);
   return converted;
 }

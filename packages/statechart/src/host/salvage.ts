@@ -1,4 +1,5 @@
 import { isDate } from '../dates.ts';
+import { isBytes, isError, isMap, isSet, localPrototypeOf } from '../realms.ts';
 import { catchRejection } from './contained-logic.ts';
 import type { InternalActor } from './internals.ts';
 import { ERROR, errorClassOf, type Fields, isActor, RESERVED, type StoredError } from './storable.ts';
@@ -9,10 +10,6 @@ import { addItems, itemsOf } from './traits.ts';
 
 /** The objects with which actors have failed. They count as errors, whatever their class. */
 export const thrownObjects = new WeakSet<object>();
-
-/** Also detects the errors of other realms. */
-export const isError = (value: object): value is Error =>
-  value instanceof Error || Object.prototype.toString.call(value) === '[object Error]';
 
 const OMITTED = Symbol();
 
@@ -75,7 +72,7 @@ export class ErrorSalvage {
 
   #once(value: object, place: string, limit: number, isThrown: boolean): unknown {
     const before = this.#bytes;
-    const [known, bytes] = this.#seen.get(value) ?? [undefined, value instanceof Uint8Array ? value.length : 0];
+    const [known, bytes] = this.#seen.get(value) ?? [undefined, isBytes(value) ? value.length : 0];
     if (before + bytes > limit || (known && known !== value && bytes > REPEATED_BYTES)) return OMITTED;
     this.#bytes += bytes;
     if (known) return known;
@@ -86,16 +83,16 @@ export class ErrorSalvage {
   }
 
   #object(value: object, place: string, limit: number, isThrown: boolean): unknown {
-    if (value instanceof Uint8Array || isDate(value)) return value;
+    if (isBytes(value) || isDate(value)) return value;
     if (Array.isArray(value)) return this.#items(value, place, limit, isThrown);
-    if (value instanceof Map || value instanceof Set) {
+    if (isMap(value) || isSet(value)) {
       const items = itemsOf(value);
       const kept = this.#items(items, place, limit, false);
-      return kept === items ? value : addItems(value instanceof Map ? new Map() : new Set(), kept);
+      return kept === items ? value : addItems(isMap(value) ? new Map() : new Set(), kept);
     }
     if (isError(value)) return this.#error(value, place, limit);
     if (isActor(value)) return this.#isOwn(value) ? value : OMITTED;
-    const prototype = Object.getPrototypeOf(value);
+    const prototype = localPrototypeOf(value);
     if (prototype && Object.getPrototypeOf(prototype)) {
       // Other instances are sockets, clients and headers. They are useless as copies, and often hold credentials.
       if (!isThrown) return OMITTED;
@@ -152,7 +149,7 @@ export class ErrorSalvage {
       else if (key === 'cause') stored.cause = value;
       else stored.hidden = { ...stored.hidden, [key]: value };
     }
-    if (Object.getPrototypeOf(error) !== errorClassOf(kept.name).prototype)
+    if (localPrototypeOf(error) !== errorClassOf(kept.name).prototype)
       this.lost.unshift(`the class ${error.constructor?.name}`);
     if (Object.getOwnPropertySymbols(error).length > 0) this.lost.push('its symbol keys');
     this.errors.set(error, stored);

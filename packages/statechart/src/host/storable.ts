@@ -56,9 +56,6 @@ export class ActorLink {
 /** Whether a value is a marked link, or a clone of one; see `StorageDecoder`. */
 export const isLink = (value: unknown): value is ActorLink => typeof value === 'object' && !!value && ACTOR in value;
 
-export const isPlainObject = (value: unknown): value is Fields =>
-  typeof value === 'object' && !!value && [Object.prototype, null].includes(Object.getPrototypeOf(value));
-
 export const isActor = (value: object): value is InternalActor =>
   'sessionId' in value && typeof (value as Partial<InternalActor>)._send === 'function';
 

@@ -1,6 +1,8 @@
 // MessagePack stores a tree. It loses shared references, null prototypes, the holes of arrays and the sign of -0. These
 // traits are stored beside the complete tree, so a release that does not know them still reads all values, as copies.
 
+import { isBytes, isMap, isSet } from '../realms.ts';
+
 /**
  * The traits of a value and of its parts: a mark, or `[mark, key, traits, key, traits, …]`. The places of one shared
  * object have the same mark, from 2 on. An odd mark stands for a null prototype, a hole or -0.
@@ -9,11 +11,11 @@ export type ValueTraits = number | readonly (string | ValueTraits)[];
 
 /** The items of a Set, or the keys and values of a Map in turn. Traits refer to them by index. */
 export const itemsOf = (value: Set<unknown> | Map<unknown, unknown>): unknown[] =>
-  value instanceof Map ? [...value].flat() : [...value];
+  isMap(value) ? [...value].flat() : [...value];
 
 /** Adds items in the form of `itemsOf`. */
 export function addItems<T extends Set<unknown> | Map<unknown, unknown>>(target: T, items: readonly unknown[]): T {
-  if (target instanceof Set) for (const item of items) target.add(item);
+  if (isSet(target)) for (const item of items) target.add(item);
   else for (let at = 0; at < items.length; at += 2) target.set(items[at], items[at + 1]);
   return target;
 }
@@ -22,8 +24,8 @@ export function addItems<T extends Set<unknown> | Map<unknown, unknown>>(target:
 export function findTraits(value: unknown, shared: ReadonlyMap<unknown, number> | undefined): ValueTraits | undefined {
   if (typeof value !== 'object' || value === null) return Object.is(value, -0) ? 1 : undefined;
   const mark = (shared?.get(value) ?? 0) + (Object.getPrototypeOf(value) ? 0 : 1);
-  if (value instanceof Uint8Array) return mark || undefined;
-  const parts = value instanceof Map || value instanceof Set ? itemsOf(value) : value;
+  if (isBytes(value)) return mark || undefined;
+  const parts = isMap(value) || isSet(value) ? itemsOf(value) : value;
   let traits: (string | ValueTraits)[] | undefined;
   for (const key of Array.isArray(parts) ? parts.keys() : Object.keys(parts)) {
     const inner = key in parts ? findTraits(parts[key as never], shared) : 1;

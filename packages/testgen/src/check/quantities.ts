@@ -1,5 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { isMachine, stateTitle } from '@synod/statechart/internal';
+import { isMachine, isMap, isSet, stateTitle } from '@synod/statechart/internal';
 import type { App } from '../app/model/app.ts';
 import { type AppState, actorsIn } from '../app/model/state.ts';
 import { comparisonsOfMachines, FAR, type NumberComparison, readersOf } from '../code/comparisons.ts';
@@ -135,6 +135,6 @@ export class Quantities {
 
 /** Returns the values in an array, a Set or a Map. */
 export function itemsOf(value: unknown): readonly unknown[] | undefined {
-  if (value instanceof Map || value instanceof Set) return [...value.values()];
+  if (isMap(value) || isSet(value)) return [...value.values()];
   return Array.isArray(value) ? value : undefined;
 }

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { leafPathsOf } from '@synod/statechart/internal/host';
 import type { ArmedTimer, SubjectState } from '../steps/subject.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -35,7 +36,7 @@ const DESPITE = 6;
 const OUTLASTS = 7;
 
 function sizeOf(value: unknown): number {
-  if (value instanceof Map || value instanceof Set) return value.size;
+  if (isMap(value) || isSet(value)) return value.size;
   if (Array.isArray(value)) return value.length;
   if (isPlainObject(value)) return Object.keys(value).length;
   return typeof value === 'number' ? value : Number(Boolean(value));

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { fieldsOf, isFilled } from '../values/filled.ts';
 import { structuralKey } from '../values/identity.ts';
 import { withActorPaths } from '../values/refs.ts';
@@ -78,7 +79,7 @@ export const isKey = (value: unknown, key: unknown): boolean =>
 
 function entriesOf(value: unknown): Entries | undefined {
   if (Array.isArray(value)) return new Map(value.entries());
-  if (value instanceof Map || value instanceof Set)
+  if (isMap(value) || isSet(value))
     return new Map([...value.entries()].map(([key, item]) => [structuralKey(key), item]));
   return isPlainObject(value) ? new Map(Object.entries(value)) : undefined;
 }

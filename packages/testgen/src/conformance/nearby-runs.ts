@@ -1,3 +1,4 @@
+import { isMap, isSet } from '@synod/statechart/internal';
 import type { Payloads } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { asRecord } from '../values/as-record.ts';
@@ -136,8 +137,8 @@ function* withAnotherItem(slot: Slot, picks: readonly ValuePart[]): Generator<St
       yield withOtherValues(slot, withPart(stimulus, keys, [...value, value.at(-1)]), [...keys, value.length]);
       yield withOtherValues(slot, withPart(stimulus, keys, [value[0], ...value]), [...keys, 0]);
     }
-    if (value instanceof Set) yield withPart(stimulus, keys, new Set([...value, ...[...value].map(otherValue)]));
-    if (value instanceof Map)
+    if (isSet(value)) yield withPart(stimulus, keys, new Set([...value, ...[...value].map(otherValue)]));
+    if (isMap(value))
       for (const [key, item] of value) yield withPart(stimulus, keys, new Map(value).set(otherValue(key), item));
   }
   const items = parts.flatMap(({ keys }) =>

@@ -1,4 +1,5 @@
 import { canonical } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { leastWait, WAITS } from '../search/clock.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -24,7 +25,7 @@ const resultsOf = memoizeWeak(({ taken: { seen, world } }: ModelEdge) =>
 
 function shapeOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.length;
-  if (value instanceof Map || value instanceof Set) return value.size;
+  if (isMap(value) || isSet(value)) return value.size;
   return typeof value === 'boolean' || value === null ? value : typeof value;
 }
 

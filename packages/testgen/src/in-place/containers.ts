@@ -1,5 +1,5 @@
 import { isObject, isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn, isPlainDate } from '@synod/statechart/internal';
+import { ActorStandIn, isPlainDate, localPrototypeOf } from '@synod/statechart/internal';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { memoizeWeak } from '../values/memoize.ts';
@@ -99,7 +99,7 @@ const BY_PROTOTYPE = new Map<unknown, ContainerOperations>([
 
 /** Returns undefined for objects that cannot be copied: actors, and objects with hidden state. */
 export const containerAccessOf = (value: object): ContainerOperations | undefined =>
-  isPlainDate(value) ? DATE : (BY_PROTOTYPE.get(Object.getPrototypeOf(value)) ?? (recordAccessOf(value) || undefined));
+  isPlainDate(value) ? DATE : (BY_PROTOTYPE.get(localPrototypeOf(value)) ?? (recordAccessOf(value) || undefined));
 
 const recordAccessOf = memoizeWeak((value: object): ContainerOperations | false => {
   if (isActorRef(value) || value instanceof ActorStandIn) return false;

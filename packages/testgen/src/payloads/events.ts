@@ -1,10 +1,11 @@
 import { SynodError } from '@synod/protocol';
+import { isError } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 
 /** Converts an inferred value to an `Error`, if it is undefined or has only `name` and `message`. */
 export function toActorError(value: unknown): unknown {
   if (value === undefined) return new Error('failed');
-  if (typeof value !== 'object' || value === null || value instanceof Error) return value;
+  if (typeof value !== 'object' || value === null || isError(value)) return value;
   const { message, name, ...rest } = value as { readonly message?: unknown; readonly name?: unknown };
   if (Object.keys(rest).length > 0 || (message !== undefined && typeof message !== 'string')) return value;
   return Object.assign(new Error(message ?? 'failed'), typeof name === 'string' ? { name } : {});

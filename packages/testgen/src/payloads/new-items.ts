@@ -1,5 +1,5 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { unlessThrown } from '@synod/statechart/internal';
+import { isMap, isSet, unlessThrown } from '@synod/statechart/internal';
 import { changesBeyond, type NumberComparison } from '../code/comparisons.ts';
 import { tryReadProperty } from '../code/term.ts';
 import { withContextRollback } from '../in-place/as-assign.ts';
@@ -124,8 +124,7 @@ const withNumber = (text: string, digits: string): string =>
     ? text.replace(/\d+(?=\D*$)/, (old) => old.slice(0, -digits.length) + digits)
     : text.replace(/^\w*/, (word) => word + digits);
 
-const isCollection = (value: unknown): value is object =>
-  isPlain(value) || value instanceof Map || value instanceof Set;
+const isCollection = (value: unknown): value is object => isPlain(value) || isMap(value) || isSet(value);
 
 const sizeOf = (value: unknown): number => (isCollection(value) ? collectionValues(value).length : 0);
 
@@ -141,6 +140,6 @@ function fieldsOf(owner: unknown, above: readonly string[]): readonly ContextFie
 function textsIn(value: unknown, levels: number): readonly string[] {
   if (!isObject(value)) return isId(value) ? [String(value)] : [];
   if (levels === 0 || !isCollection(value)) return [];
-  const keys = value instanceof Map ? value.keys() : isPlainObject(value) ? Object.keys(value) : [];
+  const keys = isMap(value) ? value.keys() : isPlainObject(value) ? Object.keys(value) : [];
   return [...keys, ...collectionValues(value)].flatMap((part) => textsIn(part, levels - 1));
 }

@@ -1,5 +1,5 @@
 import { isPlain } from '@synod/protocol/internal/values';
-import { isDate, unlessThrown } from '@synod/statechart/internal';
+import { isDate, isMap, isSet, unlessThrown } from '@synod/statechart/internal';
 import type { ContextLookup } from '../code/lens.ts';
 import { encodeFieldPath } from '../code/term.ts';
 import { distinctByValue, structuralKey } from '../values/identity.ts';
@@ -109,7 +109,7 @@ export class Partition {
 }
 
 const emptyOf = (value: unknown): readonly unknown[] =>
-  Array.isArray(value) ? [[]] : value instanceof Set ? [new Set()] : value instanceof Map ? [new Map()] : [];
+  Array.isArray(value) ? [[]] : isSet(value) ? [new Set()] : isMap(value) ? [new Map()] : [];
 
 /** Whether the solver has made a value for its size: a number, a time, or a text or list of some length. */
 const isMeasure = (value: unknown): boolean =>

@@ -1,5 +1,5 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { isDate, isError, isMap, isSet } from '@synod/statechart/internal';
 import { deepCopy } from '../values/deep-copy.ts';
 import { FORMATS } from './defaults.ts';
 import { collectionKeys, collectionValues } from './lookup.ts';
@@ -106,8 +106,8 @@ function partsOf(root: unknown, names: ReadonlySet<string>, maxDepth: number, wa
   const add = (whole: Part, depth: number): void => {
     const { value, replace } = whole;
     parts.push(whole);
-    if (depth === maxDepth || !(isPlain(value) || value instanceof Error)) return;
-    const all = value instanceof Error ? [...Object.keys(value), 'message', 'name'] : Object.keys(value);
+    if (depth === maxDepth || !(isPlain(value) || isError(value))) return;
+    const all = isError(value) ? [...Object.keys(value), 'message', 'name'] : Object.keys(value);
     const named = Array.isArray(value) ? all.slice(0, 2) : all.filter((key) => names.has(key));
     for (const key of named.length > 0 ? named : all) {
       if (wanted?.startsWith(key, whole.path.length + 1) === false) continue;
@@ -120,7 +120,7 @@ function partsOf(root: unknown, names: ReadonlySet<string>, maxDepth: number, wa
 }
 
 function withPart(owner: object, key: string, part: unknown): object {
-  const empty = owner instanceof Error ? new Error(owner.message) : isPlainObject(owner) ? {} : [];
+  const empty = isError(owner) ? new Error(owner.message) : isPlainObject(owner) ? {} : [];
   const copy = Object.assign(empty, owner, { [key]: part });
   if (part === undefined && !Array.isArray(copy)) Reflect.deleteProperty(copy, key);
   return copy;
@@ -130,7 +130,7 @@ function withPart(owner: object, key: string, part: unknown): object {
 export function hintsIn(value: unknown, depth = 3): readonly unknown[] {
   if (isDate(value)) return [value.getTime()];
   if (typeof value !== 'object' || value === null) return [value];
-  if (depth === 0 || !(isPlain(value) || value instanceof Map || value instanceof Set)) return [];
+  if (depth === 0 || !(isPlain(value) || isMap(value) || isSet(value))) return [];
   return [...collectionValues(value).slice(0, 16), ...collectionKeys(value)]
     .flatMap((each) => hintsIn(each, depth - 1))
     .slice(0, 48);

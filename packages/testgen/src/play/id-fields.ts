@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import type { IdNames } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { isError } from '../values/equality.ts';
@@ -30,10 +31,9 @@ export const isId = (value: unknown): value is Id =>
 /** Identifies an id by its text, because a number becomes text as the key of a record. */
 export const keyOfId = (id: Id, kind: string): string => `${kind}\n${id}`;
 
-export const isKeyed = (value: unknown): value is object => value instanceof Map || isPlainObject(value);
+export const isKeyed = (value: unknown): value is object => isMap(value) || isPlainObject(value);
 
-export const entriesOf = (value: object): [unknown, unknown][] =>
-  value instanceof Map ? [...value] : Object.entries(value);
+export const entriesOf = (value: object): [unknown, unknown][] => (isMap(value) ? [...value] : Object.entries(value));
 
 /** Finds the places that an adapter names in `idFields`. */
 export class IdFields {
@@ -105,7 +105,7 @@ export class IdFields {
     if (isList(value)) {
       const items = [...value].map((item) => this.#map(item, path, replace, inside));
       if ([...value].every((item, at) => Object.is(item, items[at]))) return value;
-      return value instanceof Set ? new Set(items) : items;
+      return isSet(value) ? new Set(items) : items;
     }
     const hasIdKeys = kind !== undefined && isKeyed(value) && !isList(around.at(-1));
     const before = entriesOf(value);
@@ -116,7 +116,7 @@ export class IdFields {
     const isSame = after.every(([key, part], at) => key === before[at]?.[0] && Object.is(part, before[at]?.[1]));
     if (isError(value)) return errorWith(value, replace.message(value), isSame ? undefined : Object.fromEntries(after));
     if (isSame) return value;
-    if (value instanceof Map) return new Map(after);
+    if (isMap(value)) return new Map(after);
     return Object.setPrototypeOf(Object.fromEntries(after), Object.getPrototypeOf(value));
   }
 }
@@ -127,8 +127,7 @@ function errorWith(error: Error, message: string, fields: object | undefined): E
   return Object.defineProperties(copy, { name: { value: error.name }, message: { value: message } });
 }
 
-export const isList = (value: unknown): value is unknown[] | Set<unknown> =>
-  Array.isArray(value) || value instanceof Set;
+export const isList = (value: unknown): value is unknown[] | Set<unknown> => Array.isArray(value) || isSet(value);
 
 export const hasParts = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && value !== anything && !ArrayBuffer.isView(value);

@@ -1,5 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import type { Implementation } from '../steps/implementation.ts';
 import type { Expectation, Stimulus } from '../steps/test-case.ts';
 import { DerivedCredential } from '../values/derived-credential.ts';
@@ -221,7 +222,7 @@ export class IdBindings {
     if (isError(expected) && isError(actual)) this.#messages.set(actual, expected.message);
     const around = [...pair.around, expected];
     const isItem = Array.isArray(pair.around.at(-1));
-    if (expected instanceof Set && actual instanceof Set) {
+    if (isSet(expected) && isSet(actual)) {
       const alone = (items: Set<unknown>) => [...items].map((item) => [item]);
       later.push(() => this.#bindUnordered(alone(expected), alone(actual), { path, around }));
     } else if (kind !== undefined && !isItem && isKeyed(expected) && isKeyed(actual)) {
@@ -237,7 +238,7 @@ export class IdBindings {
 
   /** Pairs each new key with the first new key of the system that has an equal value, or else with the first one. */
   #bindKeyed(expected: object, actual: object, kind: string, at: Place, later: (() => void)[]): void {
-    const origin = expected instanceof Map ? 'value' : 'key';
+    const origin = isMap(expected) ? 'value' : 'key';
     const idEntries = (of: object) => entriesOf(of).filter((entry): entry is [Id, unknown] => isId(entry[0]));
     const entries = idEntries(actual);
     const modelOf = (system: Id) => this.#bySystem.get(keyOfId(system, kind))?.model.toString();

@@ -1,3 +1,4 @@
+import { isSet } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { bindPattern } from '../code/bind.ts';
 import { calledWith, followCall } from '../code/called.ts';
@@ -63,7 +64,7 @@ function namesOf(state: SymbolicTerm, name: SymbolicTerm): readonly ComparedName
   const isDeployed = state.path[0] === 'machines';
   const [field, ...regions] = state.path.slice(isDeployed ? 2 : 0);
   if ((field !== 'value' && field !== 'status') || regions.includes('*')) return [];
-  return (name.value instanceof Set ? [...name.value] : [name.value].flat())
+  return (isSet(name.value) ? [...name.value] : [name.value].flat())
     .filter((text) => typeof text === 'string')
     .map((text) => ({ field, path: [...regions, text], isDeployed }));
 }

@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { checkOptions, describeError } from '@synod/statechart/internal';
+import { checkOptions, describeError, isPromise } from '@synod/statechart/internal';
 import type { RunEnd } from './explain.ts';
 import type { LeadsToProperty, MachineProperty, MachineViolation } from './property.ts';
 import { UnknownStateError } from './state-names.ts';
@@ -140,7 +140,7 @@ export function evaluateProperty(name: string, ask: () => unknown): boolean {
       { cause },
     );
   }
-  if (!(answer instanceof Promise)) return Boolean(answer);
+  if (!isPromise(answer)) return Boolean(answer);
   throw new SynodError('PROPERTY_INVALID', `The property "${name}" returned a promise; it must return true or false.`);
 }
 

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { entryOf } from '../values/memoize.ts';
 
 /** Maximum nesting depth to scan. */
@@ -60,7 +61,7 @@ function numbersIn(value: unknown, name: string, depth: number, found: NamedNumb
   if (typeof value === 'number') found.push({ name, value });
   else if (typeof value === 'string') found.push({ name, value: value.length });
   else if (Array.isArray(value)) found.push({ name, value: filled(value, depth) });
-  else if (value instanceof Map || value instanceof Set) found.push({ name, value: value.size });
+  else if (isMap(value) || isSet(value)) found.push({ name, value: value.size });
   else if (isPlainObject(value) && depth > 0) {
     const keys = Object.keys(value);
     found.push({ name: `${name}.`, value: keys.length });

@@ -6,6 +6,7 @@ import {
   SecretPolicy,
 } from '@synod/protocol/internal/secrets';
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isError, isMap } from '@synod/statechart/internal';
 import { asRecord } from './as-record.ts';
 import { encodeStorable, type Leaf } from './case-values.ts';
 import { DerivedCredential, fingerprintOf } from './derived-credential.ts';
@@ -34,7 +35,7 @@ export const CONVERTED: object = Object.freeze({ converted: true });
  */
 export function derivedOf(value: unknown, hide: (text: string) => string): DerivedCredential | undefined {
   if (!isData(value) || hasAnything(value)) return undefined;
-  const text = value instanceof Error ? value.message : value instanceof URL ? value.href : value;
+  const text = isError(value) ? value.message : value instanceof URL ? value.href : value;
   return new DerivedCredential(typeof text === 'string' ? hide(text) : SECRET_PLACEHOLDER, fingerprintOf(value));
 }
 
@@ -93,7 +94,7 @@ export class ConvertedCredentials {
     const inner = (part: unknown, key: unknown) => this.replace(part, `${place}.${String(key)}`, standIn);
     if (!this.#isWithin(encodeStorable(value), place)) return value;
     if (Array.isArray(value)) return value.map(inner);
-    if (value instanceof Map && !this.#isWithin(encodeStorable([...value.keys()]), place))
+    if (isMap(value) && !this.#isWithin(encodeStorable([...value.keys()]), place))
       return new Map([...value].map(([key, part]) => [key, inner(part, key)]));
     if (isPlainObject(value) && !Object.keys(value).some((key) => this.#isInKey(key)))
       return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, inner(part, key)]));

@@ -1,5 +1,5 @@
 import { canonical, isObject, isPlain } from '@synod/protocol/internal/values';
-import { unlessThrown } from '@synod/statechart/internal';
+import { isError, isMap, isSet, unlessThrown } from '@synod/statechart/internal';
 import { mapFields } from './map-fields.ts';
 import { internFunction } from './refs.ts';
 
@@ -13,8 +13,8 @@ export const valueText = (value: unknown): string =>
 function withGraphs(value: unknown, around: readonly unknown[]): unknown {
   if (!isObject(value) || around.includes(value)) return value;
   const inner = (part: unknown) => withGraphs(part, [...around, value]);
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [inner(key), inner(item)]));
-  if (value instanceof Set) return new Set([...value].map(inner));
+  if (isMap(value)) return new Map([...value].map(([key, item]) => [inner(key), inner(item)]));
+  if (isSet(value)) return new Set([...value].map(inner));
   if (isPlain(value)) return mapFields(value, inner);
   return unlessThrown(() => canonical(value)) === undefined ? new ObjectGraph(value) : value;
 }
@@ -37,9 +37,8 @@ class ObjectGraph {
 
 function partsOf(value: object): readonly unknown[] {
   if (value === globalThis) return [];
-  if (value instanceof Map || value instanceof Set) return [...value.entries()].flat();
-  const hasOwnText =
-    'toJSON' in value || value instanceof RegExp || value instanceof Error || ArrayBuffer.isView(value);
+  if (isMap(value) || isSet(value)) return [...value.entries()].flat();
+  const hasOwnText = 'toJSON' in value || value instanceof RegExp || isError(value) || ArrayBuffer.isView(value);
   const text = hasOwnText && unlessThrown(() => canonical(value));
   return text ? [text] : Object.entries(value).flat();
 }

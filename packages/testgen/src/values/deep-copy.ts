@@ -1,4 +1,4 @@
-import { isPlainDate } from '@synod/statechart/internal';
+import { isMap, isPlainDate, isSet, localPrototypeOf } from '@synod/statechart/internal';
 
 /**
  * Deep-copies arrays, plain objects, maps, sets and dates, so that a machine cannot mutate the original.
@@ -15,7 +15,7 @@ const MAX_CHAIN = 4;
  * It has neither cycles nor shared parts. Returns undefined for other values.
  */
 function copyOfChain(value: unknown, depth: number): Fields | undefined {
-  if (depth === 0 || !value || Object.getPrototypeOf(value) !== Object.prototype) return undefined;
+  if (depth === 0 || !value || localPrototypeOf(value) !== Object.prototype) return undefined;
   const copy: Fields = {};
   let objects = 0;
   for (const key of Object.keys(value)) {
@@ -36,12 +36,12 @@ function copyOf(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== 'object' || value === null) return value;
   const known = copies.get(value);
   if (known) return known;
-  const empty = isPlainDate(value) ? new Date(value) : EMPTY.get(Object.getPrototypeOf(value))?.(value);
+  const empty = isPlainDate(value) ? new Date(value) : EMPTY.get(localPrototypeOf(value))?.(value);
   if (!empty) return value;
   copies.set(value, empty);
-  if (value instanceof Map)
+  if (isMap(value))
     for (const [key, item] of value) (empty as typeof value).set(copyOf(key, copies), copyOf(item, copies));
-  else if (value instanceof Set) for (const item of value) (empty as typeof value).add(copyOf(item, copies));
+  else if (isSet(value)) for (const item of value) (empty as typeof value).add(copyOf(item, copies));
   else for (const key of Object.keys(value)) (empty as Fields)[key] = copyOf((value as Fields)[key], copies);
   return empty;
 }

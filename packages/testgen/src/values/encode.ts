@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn, isDate } from '@synod/statechart/internal';
+import { ActorStandIn, isBytes, isDate, isError, isMap, isSet } from '@synod/statechart/internal';
 import { mapFields } from './map-fields.ts';
 import { isStub, returns } from './returns.ts';
 
@@ -24,8 +24,10 @@ export function encodeReplayValue(value: unknown): unknown {
   if (value instanceof URL) return tagged('URL', value.href);
   if (value instanceof ActorStandIn) return tagged('actor', [value.id, value.context]);
   if (value instanceof RegExp) return tagged('RegExp', [value.source, value.flags]);
-  if (value instanceof Error) return tagged('Error', { ...value, name: value.name, message: value.message });
-  for (const list of [Map, Set, Uint8Array]) if (value instanceof list) return tagged(list.name, [...value]);
+  if (isError(value)) return tagged('Error', { ...value, name: value.name, message: value.message });
+  if (isMap(value)) return tagged('Map', [...value]);
+  if (isSet(value)) return tagged('Set', [...value]);
+  if (isBytes(value)) return tagged('Uint8Array', [...value]);
   if (isPlainObject(value)) {
     const fields = mapFields(value, encodeReplayValue);
     return TAG in value ? { [TAG]: 'object', value: fields } : fields;

@@ -1,4 +1,5 @@
 import { builtInStateOf, isPlain } from '@synod/protocol/internal/values';
+import { isError, isMap, isSet } from '@synod/statechart/internal';
 import { valueText } from './cycles.ts';
 import { memoizeWeak } from './memoize.ts';
 
@@ -7,7 +8,7 @@ export const structuralKey = (value: unknown): string =>
   typeof value === 'object' && value !== null ? identityOfObject(value) : valueText(value);
 
 const identityOfObject = memoizeWeak((value: object): string =>
-  value instanceof Error ? `${valueText(value)}${contentKey({ ...value })}` : contentKey(value),
+  isError(value) ? `${valueText(value)}${contentKey({ ...value })}` : contentKey(value),
 );
 
 /** Extends `valueText` with the state of built-in objects, such as the size of a `Blob`. */
@@ -19,7 +20,7 @@ function contentKey(value: object): string {
   for (const each of objects) {
     const state = builtInStateOf(each);
     if (state.length > 0) key += valueText(state);
-    const parts = each instanceof Map || each instanceof Set ? each : isPlain(each) ? Object.values(each) : state;
+    const parts = isMap(each) || isSet(each) ? each : isPlain(each) ? Object.values(each) : state;
     for (const part of parts) if (typeof part === 'object' && part !== null) objects.add(part);
   }
   return key;
@@ -33,8 +34,8 @@ const orderedKeyOfObject = memoizeWeak((value: object): string => {
   let key = contentKey(value);
   const objects = new Set([value]);
   for (const each of objects) {
-    const hasFields = isPlain(each) || each instanceof Error;
-    const entries = each instanceof Map || each instanceof Set ? each.entries() : hasFields ? Object.entries(each) : [];
+    const hasFields = isPlain(each) || isError(each);
+    const entries = isMap(each) || isSet(each) ? each.entries() : hasFields ? Object.entries(each) : [];
     for (const entry of entries)
       for (const part of entry)
         if (typeof part === 'object' && part !== null) objects.add(part);

@@ -1,5 +1,5 @@
 import { isObject, isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, isError, isMap } from '@synod/statechart/internal';
 import { DerivedCredential } from './derived-credential.ts';
 
 /**
@@ -35,7 +35,7 @@ export function maskIgnoredValues(expected: unknown, actual: unknown): unknown {
     return instance(actual.constructor.name, maskIgnoredValues({ ...expected }, { ...actual }) as object);
   if (Array.isArray(expected) && Array.isArray(actual))
     return actual.map((item, at) => maskIgnoredValues(expected[at], item));
-  if (expected instanceof Map && actual instanceof Map)
+  if (isMap(expected) && isMap(actual))
     return new Map([...actual].map(([key, item]) => [key, maskIgnoredValues(expected.get(key), item)]));
   if (!isPlainObject(expected) || !isPlainObject(actual)) return actual;
   return Object.fromEntries(
@@ -53,4 +53,4 @@ export function hasAnything(value: unknown, seen = new Set<object>()): boolean {
 }
 
 const isInstance = (value: unknown): value is object =>
-  isObject(value) && !(value instanceof Map || value instanceof Error) && !isPlain(value);
+  isObject(value) && !(isMap(value) || isError(value)) && !isPlain(value);

@@ -7,7 +7,7 @@ import {
   LiteralWriter,
   stringLiteral,
 } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, localPrototypeOf } from '@synod/statechart/internal';
 import { type FileConstants, onOneLine } from './constants.ts';
 import { CONVERTED } from './converted-credentials.ts';
 import type { CredentialCode } from './credential-code.ts';
@@ -135,7 +135,7 @@ class Writer extends LiteralWriter {
   protected override error(value: Error, at: LiteralPosition): string {
     if (!this.#expected) return super.error(value, at);
     const message = this.text(value.message, at);
-    return BUILT_IN_ERRORS.some((each) => value.constructor === each && value.name === each.name)
+    return BUILT_IN_ERRORS.some((each) => localPrototypeOf(value) === each.prototype && value.name === each.name)
       ? `new ${value.name}(${message})`
       : `Object.assign(new Error(${message}), { name: ${stringLiteral(value.name)} })`;
   }

@@ -1,4 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { isError, isMap, isSet } from '@synod/statechart/internal';
 
 /** Maps an array's items or an object's fields into a plain copy. Returns the value itself if none changes. */
 export function mapFields(value: object, map: (part: unknown) => unknown): object {
@@ -18,9 +19,9 @@ export function mapTexts<T>(value: T, map: (text: string, name: string) => unkno
   const inner = (part: unknown, key: unknown = name) => mapTexts(part, map, typeof key === 'string' ? key : name);
   if (typeof value === 'string') return map(value, name) as T;
   if (Array.isArray(value)) return value.map((item) => inner(item)) as T;
-  if (value instanceof Set) return new Set([...value].map((item) => inner(item))) as T;
-  if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, inner(item, key)])) as T;
-  if (value instanceof Error) map(value.message, 'message');
+  if (isSet(value)) return new Set([...value].map((item) => inner(item))) as T;
+  if (isMap(value)) return new Map([...value].map(([key, item]) => [key, inner(item, key)])) as T;
+  if (isError(value)) map(value.message, 'message');
   if (!isPlainObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inner(item, key)])) as T;
 }

@@ -1,5 +1,5 @@
 import { canonical, isObject, isPlain } from '@synod/protocol/internal/values';
-import { ActorStandIn, ParentStandIn, pathOf, unlessThrown } from '@synod/statechart/internal';
+import { ActorStandIn, isError, isMap, ParentStandIn, pathOf, unlessThrown } from '@synod/statechart/internal';
 import type { AnyActorRef } from 'xstate';
 import { mapFields } from './map-fields.ts';
 import { entryOf, memoizeWeak } from './memoize.ts';
@@ -25,7 +25,7 @@ export function withActorPaths(value: unknown): unknown {
   if (value instanceof ActorStandIn) return { actor: value.id };
   if (isActorRef(value)) return { actor: pathOf(value) };
   if (isPlain(value)) return mapFields(value, withActorPaths);
-  if (!(value instanceof Map)) return withInternedFunctions(value);
+  if (!isMap(value)) return withInternedFunctions(value);
   const entries = [...value];
   const mapped = withActorPaths(entries) as typeof entries;
   return mapped === entries ? value : new Map(mapped);
@@ -41,7 +41,7 @@ export function withInternedFunctions(value: object): object {
 function internedCopyOf(value: object, done: Map<object, object>): object {
   const known = done.get(value);
   if (known) return known;
-  if ((!Array.isArray(value) && Symbol.iterator in value) || 'toJSON' in value || value instanceof Error) return value;
+  if ((!Array.isArray(value) && Symbol.iterator in value) || 'toJSON' in value || isError(value)) return value;
   done.set(value, value);
   const copy = mapFields(value, (part) =>
     typeof part === 'function'

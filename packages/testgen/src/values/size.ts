@@ -1,4 +1,5 @@
 import { isPlain } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 
 /** Counts the nested values, and stops beyond `most`. Digits and bytes count as characters. */
 export function sizeOf(roots: readonly unknown[], most = Infinity) {
@@ -23,7 +24,7 @@ export function sizeOf(roots: readonly unknown[], most = Infinity) {
 
 /** The contents of actors and other class instances do not count. */
 function partsOf(value: object): readonly unknown[] {
-  if (value instanceof Map || value instanceof Set) return [...value.values()];
+  if (isMap(value) || isSet(value)) return [...value.values()];
   if (Array.isArray(value)) return value;
   return isPlain(value) ? Object.values(value) : [];
 }

@@ -1,4 +1,5 @@
 import { isPlain } from '@synod/protocol/internal/values';
+import { isMap, isSet } from '@synod/statechart/internal';
 import { hiddenPartsOf } from '../code/captured.ts';
 
 /** Reading private fields is slow, so only the first instances of each class are watched. */
@@ -6,7 +7,7 @@ const MAX_INSTANCES = 3;
 
 const fieldsOf = (instance: object) =>
   hiddenPartsOf(instance)?.flatMap((field) => {
-    if (field instanceof Map || field instanceof Set) return [...field.entries()].flat();
+    if (isMap(field) || isSet(field)) return [...field.entries()].flat();
     return isPlain(field) ? Object.entries(field).flat() : [field];
   });
 
@@ -31,7 +32,7 @@ export class PrivateFieldWatch {
       if (isPlain(value))
         for (const name of Object.getOwnPropertyNames(value))
           values.add(Object.getOwnPropertyDescriptor(value, name)?.value);
-      else if (value instanceof Map || value instanceof Set) for (const item of value.values()) values.add(item);
+      else if (isMap(value) || isSet(value)) for (const item of value.values()) values.add(item);
       else if (typeof value === 'object' && value !== null) this.#watch(value);
     }
   }

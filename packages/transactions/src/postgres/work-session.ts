@@ -1,7 +1,7 @@
 import type { EventEmitter } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { beginForApp, type PostgresClient, postgresFailedError, queryDurably } from '@synod/runtime/internal/postgres';
-import { isPlainDate } from '@synod/statechart/internal';
+import { isPlainDate, localPrototypeOf } from '@synod/statechart/internal';
 import type { Database } from './database.ts';
 import { resultChangedError } from './errors.ts';
 import type { RunningStatement, WorkCall } from './lock-waits.ts';
@@ -153,7 +153,7 @@ export class WorkSession {
   #copy(value: unknown): unknown {
     if (Object(value) !== value || !this.isRepeatable) return value;
     if (Buffer.isBuffer(value)) return Buffer.from(value);
-    const prototype = Object.getPrototypeOf(value);
+    const prototype = localPrototypeOf(value as object);
     if (prototype === Array.prototype) return (value as unknown[]).map((each) => this.#copy(each));
     if (isPlainDate(value)) return new Date(value);
     const { toJSON, toPostgres } = value as Record<string, unknown>;

@@ -1,4 +1,5 @@
 import { transactionControlIn } from '@synod/runtime/internal/postgres';
+import { isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
 import { endedWorkError, invalidWorkError } from './errors.ts';
 import { outsideWork, type WorkReport } from './work-report.ts';
 import type { WorkSession } from './work-session.ts';
@@ -29,10 +30,8 @@ function holdsLazyQuery(result: unknown): boolean {
   for (const value of values) {
     if (typeof value !== 'object' || value === null) continue;
     if (isLazyQuery(value)) return true;
-    if (Array.isArray(value) || value instanceof Set || value instanceof Map)
-      for (const each of value.values()) values.add(each);
-    else if (Object.getPrototypeOf(value) === Object.prototype)
-      for (const each of Object.values(value)) values.add(each);
+    if (Array.isArray(value) || isSet(value) || isMap(value)) for (const each of value.values()) values.add(each);
+    else if (localPrototypeOf(value) === Object.prototype) for (const each of Object.values(value)) values.add(each);
   }
   return false;
 }

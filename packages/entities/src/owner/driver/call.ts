@@ -1,7 +1,8 @@
 import { SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
-import { copyData } from '../../values/copy.ts';
+import { isMap, isSet } from '@synod/statechart/internal';
+import { copyData } from '@synod/statechart/internal/host';
 import type { RowView } from '../context.ts';
 import { type AttachReporter, beginProgress } from './report.ts';
 
@@ -11,7 +12,7 @@ function hasFunction(value: unknown): boolean {
   for (const part of parts) {
     if (typeof part === 'function') return true;
     if (typeof part !== 'object' || part === null || ArrayBuffer.isView(part)) continue;
-    const isCollection = part instanceof Map || part instanceof Set;
+    const isCollection = isMap(part) || isSet(part);
     for (const each of isCollection ? part : Object.values(part)) parts.add(each);
   }
   return false;

@@ -6,11 +6,10 @@ import type {
   RestoredPromises,
 } from '@synod/runtime/internal/hosting';
 import { isSqlActor } from '@synod/statechart/internal';
-import { idPathOf, resolvePromise } from '@synod/statechart/internal/host';
+import { copyData, idPathOf, resolvePromise } from '@synod/statechart/internal/host';
 import type { PromisePolicy } from '../../api/types.ts';
 import { fieldsOfResult, storedResultOf } from '../../row/run-result.ts';
 import type { EntityState, RunRecord } from '../../row/state.ts';
-import { copyData } from '../../values/copy.ts';
 import { idOfRow } from '../../values/ids.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { pauseUnlessAborted } from '../outputs/pause.ts';

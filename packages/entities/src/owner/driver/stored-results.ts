@@ -1,6 +1,7 @@
 import type { DrivenPromise } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import {
+  copyData,
   type Migration,
   migratedValue,
   rejectPromise,
@@ -12,7 +13,6 @@ import { isCommitted } from '../../row/results.ts';
 import { fieldsOfResult, resultOf, type StoredResult, storedResultOf } from '../../row/run-result.ts';
 import { type RunRecord, versionOf } from '../../row/state.ts';
 import { entityTooLargeError } from '../../shared/errors.ts';
-import { copyData } from '../../values/copy.ts';
 import { MAX_VALUE_BYTES, packError, packResult, packTransient, unpackArgument } from '../../values/values.ts';
 import type { PromiseCall } from './call.ts';
 import type { SqlEntity } from './sql-call.ts';

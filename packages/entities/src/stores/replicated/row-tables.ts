@@ -2,6 +2,7 @@ import { SynodError } from '@synod/protocol';
 import type { Clock, StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { FIRST_ROW_KEY, readPage } from '../sorted/keys.ts';
 import { storageTableOf } from '../sorted/storage-tables.ts';
@@ -23,7 +24,7 @@ export const rowKeySchema = v.pipe(v.string(), v.minValue(FIRST_ROW_KEY), v.maxB
 /** Consecutive entries of a table that has `layers` layers. A chunk without entries ends the table. */
 export const rowChunkSchema = v.object({
   layers: v.number(),
-  entries: v.array(v.strictTuple([rowKeySchema, v.custom<Uint8Array>((value) => value instanceof Uint8Array)])),
+  entries: v.array(v.strictTuple([rowKeySchema, v.custom<Uint8Array>((value) => isBytes(value))])),
 });
 export type RowChunk = v.InferOutput<typeof rowChunkSchema>;
 

@@ -7,6 +7,7 @@ import {
 import type { StateMachine } from '@synod/machines/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
 import type { SortedPages } from '@synod/runtime/internal/hosting';
+import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { EntityDetails, EntityFields, EntityWrite } from '../../contract/store.ts';
 import {
@@ -60,7 +61,7 @@ type SnapshotHead = Pick<EntityTableState, 'ownership' | 'bytes'> &
 
 const text = v.string();
 const number = v.number();
-const bytes = v.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const bytes = v.custom<Uint8Array>((value) => isBytes(value));
 const isField = (value: unknown) => value === null || ['string', 'number', 'boolean'].includes(typeof value);
 const shards = v.pipe(number, v.integer(), v.minValue(1), v.maxValue(65_536));
 const shardOwner = { owner: v.nullable(text), token: number, version: number };

@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import type { ServedApi, ViewedEntity } from '../wire.ts';
 import { callListeners, createEntry, type Entry, firstState } from './entry.ts';
 import type { Endpoint } from './http.ts';
@@ -40,7 +40,7 @@ export function createEntityClient<TApi extends ServedApi = ServedApi>(
   return clientOf({
     url,
     options,
-    user: [fetch, headers?.constructor === Object ? JSON.stringify(headers) : headers],
+    user: [fetch, isPlainObject(headers) ? JSON.stringify(headers) : headers],
   }) as unknown as LiveEntities<TApi['~types']>;
 }
 

@@ -1,3 +1,4 @@
+import { isError } from '@synod/statechart/internal';
 import type { EntityProblem } from '../wire.ts';
 import type { EntityClientError } from './types.ts';
 
@@ -8,7 +9,7 @@ export const clientError = (code: string, message: string, fields?: Partial<Enti
 export const problemError = (problem: EntityProblem) => clientError(problem.code, problem.detail, problem);
 
 export function unreachableError(cause: unknown): EntityClientError {
-  const reason = cause instanceof Error ? cause.message : cause;
+  const reason = isError(cause) ? cause.message : cause;
   return clientError('SERVER_UNREACHABLE', `No answer from the server: ${reason}`, { cause, definite: false });
 }
 

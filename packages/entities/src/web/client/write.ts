@@ -1,3 +1,4 @@
+import { isPlainObject } from '@synod/statechart/internal';
 import { KEY_PREFIX, READ_HEADER, type ViewedEntity } from '../wire.ts';
 import {
   cancelledError,
@@ -52,7 +53,7 @@ export function prepareWrite(
   options?: LiveWriteOptions,
 ) {
   // A missing or misspelt revision gives a tag that never matches. A caller such as `forEach` passes other values.
-  const tag = options?.constructor === Object ? `"${options.ifRevision}"` : undefined;
+  const tag = isPlainObject(options) ? `"${options.ifRevision}"` : undefined;
   let body: string | undefined;
   let invalid = idError(id);
   try {

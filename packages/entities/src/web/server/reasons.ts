@@ -1,4 +1,4 @@
-import { guardName, guardOperatorOf, guardsByTransition, withCaller } from '@synod/statechart/internal';
+import { guardName, guardOperatorOf, guardsByTransition, isPromise, withCaller } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { evaluateGuard } from 'xstate/guards';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
@@ -76,7 +76,7 @@ export function reasonFor(
   for (const name of [...names, code, '*']) {
     const reason = Object.hasOwn(reasons, name) ? reasons[name] : undefined;
     const text: unknown = typeof reason === 'function' ? reason(snapshot, caller, event) : reason;
-    if (text instanceof Promise) text.catch(() => {});
+    if (isPromise(text)) text.catch(() => {});
     if (text && typeof text !== 'string') throw new Error('it must return a text, and not be async.');
     if (text) return text as string;
   }

@@ -1,7 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { describeError, misspeltName, withCaller } from '@synod/statechart/internal';
+import { describeError, isError, isPromise, misspeltName, withCaller } from '@synod/statechart/internal';
 import { eventDescriptorsOf, handlesEvent, promiseNamesOf } from '@synod/statechart/internal/host';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { Entities } from '../../api/types.ts';
@@ -35,13 +35,13 @@ export async function callApp<T>(what: string, call: () => T | Promise<T>): Prom
  */
 export function isDenial(result: unknown): boolean {
   const { status, headers } = Object(result);
-  return !result || result instanceof Error || (typeof status === 'number' && typeof headers?.get === 'function');
+  return !result || isError(result) || (typeof status === 'number' && typeof headers?.get === 'function');
 }
 
 function callView(what: string, call: () => unknown): unknown {
   try {
     const view = call();
-    if (!(view instanceof Promise)) return isDenial(view) ? undefined : view;
+    if (!isPromise(view)) return isDenial(view) ? undefined : view;
     view.catch(() => {});
     throw new Error('it must not be async; load the rights of a user in "caller".');
   } catch (error) {
@@ -221,7 +221,7 @@ export class EntityService {
   report(error: unknown): EntityProblem {
     const problem = publicProblemOf(error);
     if (problem.status === 500 || isSynodError(error, 'EVENT_REFUSED'))
-      this.instance.warn(problem.code, error instanceof Error ? error.message : describeError(error), error);
+      this.instance.warn(problem.code, isError(error) ? error.message : describeError(error), error);
     return withFixedReason(problem, this.options.reasons);
   }
 

@@ -1,7 +1,7 @@
 // Recognises an error that depends on an invented value, although no replacement gets past it.
 import { userPlaceOf } from '@synod/files/internal/modules';
 import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { describeError } from '@synod/statechart/internal';
+import { describeError, isError } from '@synod/statechart/internal';
 import type { Part } from '../../payloads/vary.ts';
 import { structuralKey } from '../../values/identity.ts';
 import { contextsOf } from '../search/describe.ts';
@@ -60,7 +60,7 @@ function isRefusedByLibrary(error: RunError, source: InventedSource): boolean {
   const parts = partsIn(source.value).filter((part) =>
     typeof part.value === 'string' ? isInvented(error, source, part) : part.path !== '' && isPlainObject(part.value),
   );
-  if (!(thrown instanceof Error) || parts.length === 0) return false;
+  if (!isError(thrown) || parts.length === 0) return false;
   if (WRONG_FORMAT.test(thrown.message)) return true;
   if (/(of|Received) (null|undefined)|Invalid URL/.test(thrown.message)) return false;
   const thrower = /^ +at .*/m.exec(thrown.stack ?? '')?.[0] ?? '';

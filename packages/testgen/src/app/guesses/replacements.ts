@@ -1,7 +1,7 @@
 // Looks for a value in place of an invented one, with which a run takes the same transitions and gets past its error.
 
 import { isPlain, isPlainObject } from '@synod/protocol/internal/values';
-import { functionsOn, machineAndDescendants } from '@synod/statechart/internal';
+import { functionsOn, isMap, isSet, machineAndDescendants } from '@synod/statechart/internal';
 import { tryReadProperty } from '../../code/term.ts';
 import { minimiseSteps } from '../../explore/minimise.ts';
 import { collectionKeys, collectionValues } from '../../payloads/lookup.ts';
@@ -178,9 +178,7 @@ const dataOf = (owner: object): readonly unknown[] =>
 
 /** Lists the texts that may name the first entry of each outer table which some functions use. */
 function keysOfTables(functions: readonly unknown[]): readonly string[] {
-  const tables = constantsUsedBy(functions).filter(
-    (each) => isPlain(each) || each instanceof Map || each instanceof Set,
-  );
+  const tables = constantsUsedBy(functions).filter((each) => isPlain(each) || isMap(each) || isSet(each));
   const texts = tables.flatMap((table) => {
     const [first] = isPlainObject(table) ? dataOf(table) : collectionValues(table);
     return [collectionKeys(table)[0], ...(isPlainObject(first) ? dataOf(first) : [first])];

@@ -5,6 +5,7 @@ import {
   contextFactoryOf,
   describeError,
   functionsOn,
+  isError,
   machineAndDescendants,
   silenced,
 } from '@synod/statechart/internal';
@@ -85,7 +86,7 @@ interface Read {
 
 /** Wraps a value, so that each read of one of its parts is added to `reads`. A look-up that fails repeats its key. */
 function watch(whole: unknown, isPayload: boolean, reads: Read[], path?: readonly string[]): unknown {
-  if (!isPlain(whole) && !(isPayload && whole instanceof Error)) return whole;
+  if (!isPlain(whole) && !(isPayload && isError(whole))) return whole;
   return new Proxy(whole, {
     get(target, key) {
       const value = Reflect.get(target, key);

@@ -1,6 +1,6 @@
 // Recognises the errors that come from something which the app sets before it uses the machine.
 import { isPlain } from '@synod/protocol/internal/values';
-import { describeError, machineAndDescendants } from '@synod/statechart/internal';
+import { describeError, isMap, machineAndDescendants } from '@synod/statechart/internal';
 import { allActionsOf } from '../../code/machine-parts.ts';
 import { isPlaceholder } from '../../summary/actions.ts';
 import { partsOf, type Reference } from '../../summary/reference.ts';
@@ -15,7 +15,7 @@ import type { RunError } from './run-error.ts';
 /** Returns the empty collection on the path of a read, or the unset variable that the error concerns. */
 function unsetPartOf(read: Reference | undefined, error: unknown, keys: unknown[] = []): Reference | undefined {
   if (!read) return undefined;
-  const isEmpty = (value: unknown) => (value instanceof Map || isPlain(value)) && partsOf(value).length === 0;
+  const isEmpty = (value: unknown) => (isMap(value) || isPlain(value)) && partsOf(value).length === 0;
   const isUnset = (value: unknown) => value === null || (value === undefined && !read.parent);
   const isBlamed = (key: unknown) => !(error instanceof TypeError) || error.message.includes(`'${String(key)}'`);
   // A setting from a missing environment variable spoils the values that are computed from it.

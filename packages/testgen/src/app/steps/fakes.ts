@@ -1,4 +1,4 @@
-import { describeError, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
+import { describeError, isPromise, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
 import { deepCopy } from '../../values/deep-copy.ts';
 import { appOptionsError } from '../model/options.ts';
 import type { AppState, FakeCall, FakeOutcome } from '../model/state.ts';
@@ -18,7 +18,7 @@ function outcomeOf({ fake, input, path }: FakeCall, shared: unknown, now: number
     if (!(error instanceof TypeError || error instanceof ReferenceError)) return { error };
     throw appOptionsError(`the fake of "${path}" has a bug: ${describeError(error)}`);
   }
-  if (!(output instanceof Promise)) return { output };
+  if (!isPromise(output)) return { output };
   output.catch(() => {});
   throw appOptionsError(`the fake of "${path}" returned a promise; make it synchronous`);
 }

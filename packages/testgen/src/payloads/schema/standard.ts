@@ -2,7 +2,7 @@ import type { StandardJSONSchemaV1, StandardSchemaV1 } from '@standard-schema/sp
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import { isPlain } from '@synod/protocol/internal/values';
-import { describeError, unlessThrown } from '@synod/statechart/internal';
+import { describeError, isPromise, unlessThrown } from '@synod/statechart/internal';
 import { toJsonSchema } from '@valibot/to-json-schema';
 import type fc from 'fast-check';
 import { CUSTOM_TYPE_KEYWORD, type JsonSchema, jsonSchemaArbitrary } from './json-schema.ts';
@@ -32,7 +32,7 @@ function validationIssues(schema: PayloadSchema, value: unknown, what: string): 
       { cause },
     );
   }
-  if (result instanceof Promise) {
+  if (isPromise(result)) {
     result.catch(() => {});
     throw new SynodError(
       'SCHEMA_ASYNC',

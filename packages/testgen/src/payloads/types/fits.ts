@@ -1,5 +1,5 @@
 import { isObject } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, isMap, isSet } from '@synod/statechart/internal';
 import { constrainsValues, type TypeShape } from './shape.ts';
 
 /** The type that each object has last matched. The samples of a large type share most of their parts. */
@@ -37,9 +37,9 @@ export function matchesType(value: unknown, shape: TypeShape, parts: 'any' | 'de
       // Without the copy, `every` would skip the holes of a sparse array.
       return Array.isArray(value) && [...value].every((item) => fits(item, shape.item));
     case 'set':
-      return value instanceof Set && [...value].every((item) => fits(item, shape.item));
+      return isSet(value) && [...value].every((item) => fits(item, shape.item));
     case 'map':
-      return value instanceof Map && [...value].every(([key, item]) => fits(key, shape.key) && fits(item, shape.value));
+      return isMap(value) && [...value].every(([key, item]) => fits(key, shape.key) && fits(item, shape.value));
     case 'tuple':
       if (!Array.isArray(value) || value.length < shape.required) return false;
       return [...value].every((item, index) => fits(item, shape.items[index] ?? shape.rest));

@@ -1,5 +1,5 @@
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { ActorStandIn } from '@synod/statechart/internal';
+import { ActorStandIn, isMap, isSet } from '@synod/statechart/internal';
 import { returns } from '../../values/returns.ts';
 import { defaultFieldValues } from '../defaults.ts';
 import { lastFieldName } from '../names.ts';
@@ -164,8 +164,8 @@ export function fillUnknownParts(value: unknown, read?: unknown): unknown {
   if (value === OPEN) return read;
   if (Array.isArray(value))
     return value.map((item) => fillUnknownParts(item, Array.isArray(read) ? read[0] : undefined));
-  if (value instanceof Map) return new Map(fillUnknownParts([...value]) as [unknown, unknown][]);
-  if (value instanceof Set) return new Set(fillUnknownParts([...value]) as unknown[]);
+  if (isMap(value)) return new Map(fillUnknownParts([...value]) as [unknown, unknown][]);
+  if (isSet(value)) return new Set(fillUnknownParts([...value]) as unknown[]);
   if (!isPlainObject(value)) return value;
   const parts = Object.entries(value).map(([key, part]) => [
     key,

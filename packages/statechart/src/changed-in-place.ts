@@ -1,0 +1,14 @@
+import type { AnyStateMachine } from 'xstate';
+
+/** The name under which a machine implements an action, or `fallback` for an inline one. */
+export const nameOfAction = ({ implementations: { actions } }: AnyStateMachine, action: unknown, fallback: string) =>
+  Object.keys(actions).find((name) => actions[name] === action) ?? fallback;
+
+const ADVICE = 'A stored machine can lose such a change; return a new value from assign() instead.';
+
+export const describeChangeInPlace = (action: string, machine: string, field: string): string =>
+  `The action "${action}" of the machine "${machine}" changes the context field "${field}" in place. ${ADVICE}`;
+
+/** Other code runs while an async action waits, so this text does not say which code has made the change. */
+export const describeLateChange = (action: string, machine: string, field: string): string =>
+  `The context field "${field}" was changed in place while the async action "${action}" of the machine "${machine}" ran. ${ADVICE}`;
