@@ -121,6 +121,7 @@ function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOp
       placeLine(warning),
       ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
     ]),
+    ...forTerminal(report.changesInPlace ?? []).map((note) => `Note: ${note}`),
   ];
 }
 

@@ -1,8 +1,16 @@
-import { assignmentOf, enqueueCallbackOf, functionsOf, rebuildMachine } from '@synod/statechart/internal';
+import {
+  assignmentOf,
+  describeChangeInPlace,
+  enqueueCallbackOf,
+  functionsOf,
+  nameOfAction,
+  rebuildMachine,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import * as xstate from 'xstate';
 import { firstVariablesOf } from '../code/captured.ts';
 import { type Callable, isCallable } from '../code/source.ts';
+import { actionTitle } from '../summary/actions.ts';
 import { actsAsAssignment } from '../summary/own-methods.ts';
 import { mayMutate } from '../summary/summary.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
@@ -78,9 +86,11 @@ const isFunction = (value: unknown): value is Custom => typeof value === 'functi
 
 function replacementOf(machine: AnyStateMachine, action: unknown, purpose: Purpose): unknown {
   if (!isFunction(action)) return action;
-  if (!('resolve' in action)) return isAssignment(machine, action, purpose) ? assigningCustom(action, purpose) : action;
+  const onChange: OnChange = (before, after) => reportChanges(machine, action, before, after);
+  if (!('resolve' in action))
+    return isAssignment(machine, action, purpose) ? assigningCustom(action, purpose, onChange) : action;
   const collect = enqueueCallbackOf(action);
-  if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect) : action;
+  if (isFunction(collect)) return needsCheckpoint(collect) ? enqueuing(collect, onChange) : action;
   const assignment = assignmentOf(action) ?? {};
   return [assignment, ...Object.values(assignment)].filter(isFunction).some(needsCheckpoint)
     ? assigning(assignment)
@@ -90,15 +100,30 @@ function replacementOf(machine: AnyStateMachine, action: unknown, purpose: Purpo
 /** Receives each rewritten custom action that does not run. */
 export const skipListener = new ScopedValue<(action: Callable, args: readonly unknown[]) => void>();
 
+/** Receives the text that reports each field which a custom action or an `enqueueActions` has changed in place. */
+export const changeListener = new ScopedValue<(text: string) => void>();
+
+/** Gets a context, and its copy with the changes of an action. They share the fields that have not changed. */
+type OnChange = (before: object, after: object) => void;
+
+function reportChanges(machine: AnyStateMachine, action: Custom, before: object, after: object): void {
+  const listener = changeListener.current;
+  if (!listener) return;
+  const name = nameOfAction(machine, action, actionTitle(action.name));
+  for (const field of Object.keys({ ...before, ...after }))
+    if (!Object.is(Reflect.get(before, field), Reflect.get(after, field)))
+      listener(describeChangeInPlace(name, machine.id, field));
+}
+
 /** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */
-function assigningCustom(action: Custom, purpose: Purpose) {
+function assigningCustom(action: Custom, purpose: Purpose, onChange: OnChange) {
   return assigning((...args: Parameters<Custom>) => {
     if (purpose === 'run' || callsOnlyHarmlessMethods(action, args, purpose === 'test')) action(...args);
     else skipListener.current?.(action, args);
-  });
+  }, onChange);
 }
 
-const assigning = (assignment: object) =>
+const assigning = (assignment: object, onChange?: OnChange) =>
   xstate.assign((args: { readonly context: object }, params: unknown) => {
     const resolved = (part: unknown) => (isFunction(part) ? part(args, params) : part);
     const checkpoint = isWatched ? NOTHING : new ContextCheckpoint(args.context);
@@ -107,21 +132,29 @@ const assigning = (assignment: object) =>
         ? (resolved(assignment) as object)
         : Object.fromEntries(Object.entries(assignment).map(([key, part]) => [key, resolved(part)])),
     );
-    return checkpoint.undo({ ...args.context, ...values });
+    const context = checkpoint.undo({ ...args.context, ...values });
+    onChange?.(args.context, context);
+    return context;
   });
 
 /** Maps each rewritten `enqueueActions` callback to the one that the machine's author wrote. */
 export const writtenCallbacks = new WeakMap<object, unknown>();
 
-function enqueuing(collect: Custom) {
+function enqueuing(collect: Custom, onChange: OnChange) {
   const action = xstate.enqueueActions((args, params) => {
     const checkpoint = new ContextCheckpoint(args.context);
     const enqueue = Object.assign((action: never) => args.enqueue(action), args.enqueue, {
       assign: (assignment: object) => args.enqueue(assigning(assignment) as never),
     });
     undoneOnError(checkpoint, () => collect({ ...args, enqueue }, params));
+    if (!checkpoint.isChanged) return;
     // The enqueued actions must see the mutation, so it is rolled back last.
-    if (checkpoint.isChanged) args.enqueue.assign(({ context }) => checkpoint.undo({ ...context }));
+    args.enqueue.assign(({ context }) => {
+      // `own` has the changes of the callback, without those of the enqueued assignments.
+      const [own, result] = checkpoint.undo([{ ...args.context }, { ...context }] as const);
+      onChange(args.context, own);
+      return result;
+    });
   });
   writtenCallbacks.set(enqueueCallbackOf(action) as object, collect);
   return action;

@@ -19,7 +19,7 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { codeOfLogic } from '../code/actor-code.ts';
 import { type Callable, isCallable } from '../code/source.ts';
 import { tryReadProperty } from '../code/term.ts';
-import { mutationsAsAssigns, skipListener } from '../in-place/as-assign.ts';
+import { changeListener, mutationsAsAssigns, skipListener } from '../in-place/as-assign.ts';
 import type { GuardResults } from '../steps/test-case.ts';
 import { actionTitle, changesIn, fieldsEscapingFrom, sendingOf } from '../summary/actions.ts';
 import { withErrorClasses } from '../summary/error-classes.ts';
@@ -88,6 +88,9 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   skippedCalls: (readonly [action: Callable, args: readonly unknown[]])[] = [];
   /** The custom actions that seemed to change only the context, but have a receiver with methods of its own. */
   readonly assignmentsSkipped = new Set<Callable>();
+  /** Describes each field that an action has changed in place. */
+  readonly changesInPlace = new Set<string>();
+  readonly #onChange = (text: string) => void this.changesInPlace.add(text);
   readonly #onSkip = (action: Callable, args: readonly unknown[]) => {
     this.assignmentsSkipped.add(action);
     this.wholeApp?.runsAction(action, args);
@@ -266,7 +269,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     this.skippedCalls = [];
     try {
-      const result = skipListener.during(this.#onSkip, () => this.#run(before, input));
+      const run = () => changeListener.during(this.#onChange, () => this.#run(before, input));
+      const result = skipListener.during(this.#onSkip, run);
       if (this.wholeApp) this.#noteActors(result);
       addWorkOfStep(before?.open, result);
       return result;

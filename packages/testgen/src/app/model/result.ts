@@ -55,6 +55,8 @@ export interface AppResult {
   readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly failures: readonly AppFailure[];
   readonly warnings: readonly AppWarning[];
+  /** Notes on the actions that have changed a context in place, if there are any. They fail no check. */
+  readonly changesInPlace?: readonly string[];
   readonly properties: readonly {
     readonly name: string;
     readonly verdict: AppResult['verdict'];

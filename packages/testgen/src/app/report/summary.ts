@@ -87,10 +87,12 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     const caveat = verdict === success && caveatOf(app, assumptions, name);
     return { name, verdict, ...(caveat && { caveat }) };
   });
+  const changesInPlace = changesInPlaceOf([app, ...(repeated ? [repeated] : [])]);
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : success,
     failures,
     warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings],
+    ...(changesInPlace.length > 0 && { changesInPlace }),
     properties: markBroken(properties, warnings),
     states,
     steps,
@@ -104,6 +106,11 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     gaps,
     ...app.coverage.chart.summary(app.machines),
   };
+}
+
+function changesInPlaceOf(apps: readonly App[]): readonly string[] {
+  const members = apps.flatMap(({ members }) => [...members.values()]);
+  return [...new Set(members.flatMap(({ changesInPlace }) => [...changesInPlace]))].sort();
 }
 
 /** Marks the properties that the run of a warning breaks. */
