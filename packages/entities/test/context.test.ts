@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assign, createActor, createMachine, enqueueActions, fromTransition } from 'xstate';
 import { type Entities, entities } from '../src/index.ts';
 
-type Args = { context: { notes: string[] }; event: { text?: string } };
+type Args = { context: { notes: string[] }; event: { type: string; text?: string } };
 
 const push = ({ context, event }: Args) => void context.notes.push(event.text ?? 'entered');
 const pushing = assign({ notes: (args: Args) => (push(args) ?? args.context.notes) as string[] });
@@ -155,7 +155,7 @@ describe('the values of an event', () => {
     const code = `({ type: 'KEEP', value: [
       { a: [1] }, new Date(5), new Map([[1, {}]]), new Set([2]), Uint8Array.of(3), new TypeError('bad')] })`;
     await rooms.get('ann').send(runInNewContext(code));
-    const { context } = await (await host.deploy(keeping())).get('ann').getSnapshot();
+    const snapshot = await (await host.deploy(keeping())).get('ann').getSnapshot();
     const expected = [
       { a: [1] },
       new Date(5),
@@ -164,7 +164,7 @@ describe('the values of an event', () => {
       Uint8Array.of(3),
       new TypeError('bad'),
     ];
-    expect(context.kept).toStrictEqual(expected);
+    expect(snapshot?.context.kept).toStrictEqual(expected);
     expect(host.logs.filter(({ level }) => level === 'warning')).toEqual([]);
   });
 

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine } from 'xstate';
 import { Table } from './rows.ts';
 
-type Args = { context: { notes: unknown[] }; event: { text?: unknown } };
+type Args = { context: { notes: unknown[] }; event: { type: string; text?: unknown } };
 
 const push = ({ context, event }: Args) => void context.notes.push(event.text);
 const chart = (config: object, implementations = {}): AnyStateMachine =>
