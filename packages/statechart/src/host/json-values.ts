@@ -1,4 +1,5 @@
 import { isDate } from '../dates.ts';
+import { isBytes, isMap, isPlainObject, isSet } from '../realms.ts';
 import { ACTOR, CHILD, type Fields } from './storable.ts';
 
 // Converts encoded values to a form that survives JSON, and back. The values that JSON would change are listed beside
@@ -17,7 +18,7 @@ const placeOf = (path: Path): string => path.join('.').replace(/^snapshot\./, ''
 /** Copies a result of `StorageEncoder`. A Date stays one, for the databases that have that type. */
 export function toJsonValue(value: unknown, types: TypedPlace[], path: Path = []): unknown {
   if (Array.isArray(value)) return itemsToJson(value, types, path);
-  if (typeof value === 'object' && value !== null && isPlain(value)) return fieldsToJson(value as Fields, types, path);
+  if (isPlainObject(value)) return fieldsToJson(value as Fields, types, path);
   const [kind, form] = typedForm(value, types, path) ?? [];
   if (!kind) return value;
   types.push([kind, ...path.map(String)]);
@@ -29,9 +30,9 @@ function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind
   if (typeof value === 'number' && !Number.isFinite(value)) return [String(value) as Kind, null];
   if (typeof value === 'bigint') return ['bigint', String(value)];
   if (isDate(value)) return ['Date', Number.isNaN(value.getTime()) ? null : value];
-  if (value instanceof Map) return ['Map', itemsToJson([...value], types, path)];
-  if (value instanceof Set) return ['Set', itemsToJson([...value], types, path)];
-  if (value instanceof Uint8Array) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
+  if (isMap(value)) return ['Map', itemsToJson([...value], types, path)];
+  if (isSet(value)) return ['Set', itemsToJson([...value], types, path)];
+  if (isBytes(value)) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
   return undefined;
 }
 
@@ -67,18 +68,12 @@ function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path:
   return converted;
 }
 
-/** Also true for the plain objects of another realm, as under Jest. */
-function isPlain(value: object): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
-}
-
 /** Throws if a value from the app's storage has a part that the next write would change, such as an `ObjectId`. */
 export function checkLoaded(value: unknown, path: Path): void {
   if (typeof value !== 'object' || value === null) return;
   if (Array.isArray(value)) {
     for (let at = 0; at < value.length; at++) checkPart(value[at], at, path);
-  } else if (isPlain(value)) {
+  } else if (isPlainObject(value)) {
     for (const key in value) checkPart((value as Fields)[key], key, path);
   } else if (!isDate(value)) {
     throw new Error(`${placeOf(path)} is an instance of ${value.constructor?.name || 'a class'}; convert it to JSON`);
