@@ -207,7 +207,9 @@ export class Draft implements ActorHost {
       else throw needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`);
     }
     if (own.length > 0) this.#add(live.runEffects({ effects: own, deliveries: step.deliveries }));
-    this.work.follow(live.timers, [...live.living].filter(hasEffects), this.#now);
+    // A restore also lists the promises that have finished, if their state is still active.
+    const promises = [...live.living].filter((actor) => hasEffects(actor) && actor._snapshot.status === 'active');
+    this.work.follow(live.timers, promises, this.#now);
   }
 
   #defer({ run }: DeferredEffect): void {

@@ -117,6 +117,15 @@ describe('a promise', () => {
     expect(table.wakesIn('1')).toBeNull();
   });
 
+  it('leaves no work once it has finished, even if its state stays active', async () => {
+    const table = new Table();
+    const payments = table.open(paymentOf(async () => 'R-1', { onDone: { actions: assign({ isPaid: true }) } }));
+    await payments.create('1');
+    expect((await payments.wake('1')).snapshot).toMatchObject({ value: 'paying', context: { isPaid: true } });
+    expect(table.wakesIn('1')).toBeNull();
+    expect(table.changes).toHaveLength(2);
+  });
+
   it('is called again by one of several wakes after its process has died', async () => {
     const charge = vi.fn(async () => 'R-1');
     const table = new Table();
