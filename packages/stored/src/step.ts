@@ -121,7 +121,8 @@ function stepOfEvent(input: StepInput, draft: Draft, { event, key, path }: Task 
   const [trigger] = step.triggers;
   const before = trigger?.before as AnyMachineSnapshot;
   const outcome = trigger?.selected ? outcomeOfEvent(before, event, trigger.selected) : NOT_TAKEN;
-  if (key !== undefined && outcome.taken) {
+  // An eventless transition may act on an event that no transition has taken.
+  if (key !== undefined && (outcome.taken || step.hasChanged)) {
     work.addKey(key);
     draft.hasChanged = true;
   }

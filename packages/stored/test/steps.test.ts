@@ -112,6 +112,22 @@ describe('concurrent calls', () => {
   });
 });
 
+it('a keyed event that only an eventless transition reads takes effect once', async () => {
+  const count = assign(({ context }) => ({ n: context.n + 1 }));
+  const machine = createMachine({
+    context: { n: 0 },
+    initial: 'idle',
+    states: {
+      idle: { always: { guard: ({ event }) => event.type === 'ADD', target: 'added', actions: count } },
+      added: { after: { 0: 'idle' } },
+    },
+  });
+  const stored = new Table().open(machine);
+  await stored.create('1');
+  await stored.send('1', ADD, { key: 'a' });
+  expect(await stored.send('1', ADD, { key: 'a' })).toMatchObject({ isRepeat: true, snapshot: { context: { n: 1 } } });
+});
+
 describe('actions', () => {
   it('are awaited, and their errors go to onError', async () => {
     const ended = vi.fn();
