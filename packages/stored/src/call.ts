@@ -94,6 +94,8 @@ export class Call implements EffectListener {
   }
 
   #call(start: PromiseStart, run: Run): void {
+    // After a slow save or a late `defer`, the claim may have ended, and another process may be making the call.
+    if (run.dueAt <= this.#settings.now()) return;
     const called = callPromise(this.#settings, start, run, (error) => this.report(error));
     this.waitFor(called.then((result) => this.#follow({ kind: 'result', run, result })));
   }

@@ -140,6 +140,19 @@ describe('a promise', () => {
     expect(table.snapshotOf('1').value).toBe('paid');
   });
 
+  it('is not called by a process whose claim has ended before its effects run', async () => {
+    const charge = vi.fn(async () => 'R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge));
+    const deferred: (() => Promise<void>)[] = [];
+    await payments.create('1', undefined, { defer: (effects) => deferred.push(effects) });
+    table.now += 61_000;
+    await payments.wake('1', { defer: (effects) => deferred.push(effects) });
+    await Promise.all(deferred.map((effects) => effects()));
+    expect(charge).toHaveBeenCalledTimes(1);
+    expect(table.snapshotOf('1').value).toBe('paid');
+  });
+
   it('fails after 20 calls that have ended their processes', async () => {
     const table = new Table();
     const payments = table.open(paymentOf(async () => 'R-1'));
