@@ -100,7 +100,7 @@ export class Draft implements ActorHost {
 
   /** The timers that have not failed, the earliest first. */
   get timers(): HostedTimer[] {
-    return this.live.timers.filter((timer) => !this.work.hasFailed(timer)).sort((a, b) => a.dueAt - b.dueAt);
+    return this.work.withoutFailed(this.live.timers).sort((a, b) => a.dueAt - b.dueAt);
   }
 
   /** Starts the actors. It throws the machine's error. */

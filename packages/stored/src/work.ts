@@ -39,7 +39,8 @@ export interface WorkRecord {
   readonly keys?: readonly string[] | undefined;
 }
 
-const keyOf = ({ source, event, dueAt }: HostedTimer): string => JSON.stringify([idPathOf(source), event.type, dueAt]);
+const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
+  JSON.stringify([idPathOf(source), id, event.type, dueAt]);
 
 const orUndefined = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
 
@@ -73,8 +74,14 @@ export class Work {
     return this.failedTimers[0]?.error ?? [...this.runs.values()].find(({ error }) => error)?.error ?? null;
   }
 
-  hasFailed(timer: HostedTimer): boolean {
-    return this.failedTimers.some((each) => each.timer === keyOf(timer));
+  /** Timers without an id may have the same key. They fire in their order, so a failure belongs to the first. */
+  withoutFailed(timers: readonly HostedTimer[]): HostedTimer[] {
+    const rest = [...timers];
+    for (const { timer } of this.failedTimers) {
+      const index = rest.findIndex((each) => keyOf(each) === timer);
+      if (index >= 0) rest.splice(index, 1);
+    }
+    return rest;
   }
 
   failTimer(timer: HostedTimer, error: string): void {

@@ -1,6 +1,6 @@
 import { deadline, dueAt } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { assign, createMachine, fromPromise, raise, setup } from 'xstate';
 import { START, Table } from './rows.ts';
 
 const HOUR = 3_600_000;
@@ -71,6 +71,20 @@ describe('a timer', () => {
     await orders.create('1');
     table.now += HOUR;
     expect(await orders.send('1', { type: 'PAY' })).toMatchObject({ snapshot: { value: 'paid' }, error: null });
+  });
+
+  it('that has failed does not hold up another one with the same type and time', async () => {
+    const machine = createMachine({
+      entry: ['{', '"second"'].map((json) => raise({ type: 'READ', json }, { delay: HOUR })),
+      on: { READ: { actions: assign({ read: ({ event }) => JSON.parse(event.json) }) } },
+    });
+    const table = new Table();
+    await table.open(machine).create('1');
+    table.now += HOUR;
+    const { snapshot, error } = await table.open(machine).wake('1');
+    expect(snapshot.context).toEqual({ read: 'second' });
+    expect(error).toMatch(/^The timer "READ" has failed/);
+    expect(table.wakesIn('1')).toBeNull();
   });
 
   it('without a delay leaves an endless loop to wake after 100 steps', async () => {
