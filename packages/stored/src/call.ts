@@ -10,7 +10,10 @@ import { nextStep, type Step, type Task } from './step.ts';
 import type { StoredResult, StoredRow } from './types.ts';
 import type { Run } from './work.ts';
 
-/** After this many stored steps, a call leaves the timers and promises that are due to `wake`. */
+/**
+ * After this many stored steps, a call leaves the timers and promises that are due to `wake`. The timers that must go
+ * before an event or a result have the same limit, but a count of their own.
+ */
 const MAX_STEPS = 100;
 
 /** The most events of actions that a call takes without a break. More are a loop. */
@@ -24,6 +27,8 @@ export class Call implements EffectListener {
   readonly #id: unknown;
   readonly #name: string;
   #steps = 0;
+  /** The stored steps that went before a task. */
+  #dueSteps = 0;
   #sentEvents = 0;
   /** The stored steps whose effects have not begun. */
   readonly #stored: Step[] = [];
@@ -46,7 +51,9 @@ export class Call implements EffectListener {
     for (;;) {
       const loaded = checkLoaded(await rows.load(this.#id));
       const row = loaded?.snapshot === undefined || loaded.snapshot === null ? undefined : loaded;
-      const step = nextStep({ settings, name, row, task, now: settings.now(), takesDueWork: this.#steps < MAX_STEPS });
+      const claimsCalls = this.#steps < MAX_STEPS;
+      const firesTimers = task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS;
+      const step = nextStep({ settings, name, row, task, now: settings.now(), claimsCalls, firesTimers });
       if (step.change && !checkSaved(await rows.save(this.#id, step.change, loaded?.revision))) {
         conflicts ??= new Conflicts(name);
         await conflicts.pause(loaded?.revision);
@@ -56,6 +63,7 @@ export class Call implements EffectListener {
       this.latest = { snapshot: step.draft.live.snapshot, error: step.draft.work.error };
       this.#stored.push(step);
       if (step.isOfTask) return step;
+      this.#dueSteps++;
     }
   }
 
@@ -67,7 +75,7 @@ export class Call implements EffectListener {
 
   send(path: readonly string[], event: EventObject): void {
     // A timer of the app may send for as long as it likes.
-    if (this.#pending.size === 0) this.#sentEvents = this.#steps = 0;
+    if (this.#pending.size === 0) this.#sentEvents = this.#steps = this.#dueSteps = 0;
     if (++this.#sentEvents <= MAX_SENT_EVENTS) this.#follow({ kind: 'event', event, path });
     else this.report(busyError(this.#name, `its actions have sent over ${MAX_SENT_EVENTS} events; look for a loop`));
   }

@@ -45,8 +45,9 @@ export interface StepInput {
   readonly row: StoredRow | undefined;
   readonly task: Task;
   readonly now: number;
-  /** False once the call has taken its share of steps. Due work is then left to `wake`. */
-  readonly takesDueWork: boolean;
+  /** Each is false once the call has taken its share of steps. That work is then left to `wake`. */
+  readonly claimsCalls: boolean;
+  readonly firesTimers: boolean;
 }
 
 export interface Step {
@@ -65,13 +66,13 @@ const NOT_TAKEN: EventOutcome = { taken: false, guards: [] };
 
 /** @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft`. */
 export function nextStep(input: StepInput): Step {
-  const { name, row, task, now, takesDueWork } = input;
+  const { name, row, task, now, firesTimers } = input;
   if (!row && task.kind !== 'create') throw notFoundError(name);
   const draft = open(input);
   const kept = [...draft.work.runs.values()].find(({ result, error }) => result && !error);
   const isTimerDue = !!row && (draft.timers[0]?.dueAt ?? Infinity) <= now;
   if (!kept?.result && !isTimerDue) return stepOfTask(input, draft);
-  if (!takesDueWork) {
+  if (!firesTimers) {
     if (task.kind === 'wake') return finish(input, draft);
     throw busyError(name, 'it has more overdue timers than one call fires; call wake, and try again');
   }
@@ -195,7 +196,7 @@ function clearFailures(draft: Draft, discardResults: boolean, now: number): void
 }
 
 function finish(input: StepInput, draft: Draft): Step {
-  const claimed = input.takesDueWork ? claimCalls(input, draft) : [];
+  const claimed = input.claimsCalls ? claimCalls(input, draft) : [];
   draft.close();
   return { draft, change: draft.hasChanged ? draft.toChange() : undefined, claimed, isOfTask: true };
 }

@@ -87,6 +87,22 @@ describe('a timer', () => {
     expect(table.wakesIn('1')).toBeNull();
   });
 
+  it('that is due after 100 steps of a call does not cost the events of its actions', async () => {
+    const types = [...Array(120).fill('ADD'), 'CLOSE', 'ADD'];
+    const machine = createMachine({
+      context: { n: 0 },
+      entry: ({ self }) => {
+        for (const type of types) self.send({ type });
+      },
+      on: { ADD: { actions: assign({ n: ({ context }) => context.n + 1 }) } },
+      initial: 'open',
+      states: { open: { on: { CLOSE: 'closing' } }, closing: { after: { 0: 'closed' } }, closed: {} },
+    });
+    const table = new Table();
+    expect((await table.open(machine).create('1')).snapshot).toMatchObject({ value: 'closed', context: { n: 121 } });
+    expect(table.codes).toEqual([]);
+  });
+
   it('without a delay leaves an endless loop to wake after 100 steps', async () => {
     const table = new Table();
     const loop = table.open(
