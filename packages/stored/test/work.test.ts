@@ -75,7 +75,7 @@ describe('a timer', () => {
 
   it('that has failed does not hold up another one with the same type and time', async () => {
     const machine = createMachine({
-      entry: ['{', '"second"'].map((json) => raise({ type: 'READ', json }, { delay: HOUR })),
+      entry: ['{', '"second"'].map((json) => raise({ type: 'READ', ...{ json } }, { delay: HOUR })),
       on: { READ: { actions: assign({ read: ({ event }) => JSON.parse(event.json) }) } },
     });
     const table = new Table();
