@@ -1,0 +1,173 @@
+import { type Model, nextStep } from './step.ts';
+import { type Call, PROCESSES, type ProcessId, type Row, type Run, type Step, type Task, type World } from './world.ts';
+
+// The model of `src/call.ts`, and of its surroundings. A move is all that happens between two waits of a process.
+
+interface Acting extends Model {
+  readonly world: World;
+  readonly id: ProcessId;
+  /** Null only for the moves that begin a call. */
+  readonly call: Call;
+}
+
+interface Kind {
+  /** A fault may occur, up to the scenario's number. Any other move must occur if it stays possible. */
+  readonly isFault?: true;
+  isPossible(world: World, call: Call | null, id: ProcessId): boolean;
+  apply(acting: Acting): void;
+}
+
+const isAnyoneBusy = ({ processes }: World) => PROCESSES.some((id) => processes[id].call);
+const waits = ({ row, now }: World) => (row?.wakeAt ?? now) > now;
+const endsClaim = ({ row, seen }: World) =>
+  seen.claims.some(({ run }) => run.invocation === row?.run?.invocation && run.dueAt === row.wakeAt);
+
+function advanceClock({ world }: Acting): void {
+  world.now = world.row?.wakeAt as number;
+  world.seen.claims = world.seen.claims.filter(({ run }) => run.dueAt > world.now);
+}
+
+const PROCESS_MOVES = {
+  /** The app makes its next call, which loads the row. */
+  request: {
+    isPossible: ({ processes, row }, call, id) => {
+      const [next] = processes[id].requests;
+      return !call && !!next && (!!row || next.kind === 'create');
+    },
+    apply: (acting) => begin(acting, acting.world.processes[acting.id].requests.shift() as Task),
+  },
+  wake: {
+    isPossible: ({ row, now }, call) => !call && (row?.wakeAt ?? Infinity) <= now,
+    apply: (acting) => begin(acting, { kind: 'wake' }),
+  },
+  load: { isPossible: (_, call) => !!call && call.tasks.length > 0 && !call.saving, apply: load },
+  /** The database writes the row, or `save` returns false. */
+  write: { isPossible: (_, call) => call?.saving?.isWritten === false, apply: write },
+  /** `save` returns true. */
+  confirm: {
+    isPossible: (_, call) => call?.saving?.isWritten === true,
+    apply: (acting) => endStep(acting, acting.call.saving?.step as Step),
+  },
+  /** `save` throws, before or after the write. */
+  throw: {
+    isFault: true,
+    isPossible: (_, call) => !!call?.saving,
+    apply(acting) {
+      const outcome = acting.rules.afterFailedSave();
+      acting.call.saving = null;
+      if (outcome !== 'repeat') endTask(acting, outcome);
+    },
+  },
+  /** The oldest running promise of the process ends. */
+  resolve: { isPossible: (_, call) => !!call?.running.length, apply: (acting) => settle(acting, true) },
+  reject: { isFault: true, isPossible: (_, call) => !!call?.running.length, apply: (acting) => settle(acting, false) },
+  crash: { isFault: true, isPossible: (_, call) => !!call, apply: (acting) => endCall(acting, 'failed') },
+} satisfies Record<string, Kind>;
+
+const CLOCK_MOVES = {
+  /** The time of `wakeAt` comes. */
+  tick: { isPossible: (world) => waits(world) && !(endsClaim(world) && isAnyoneBusy(world)), apply: advanceClock },
+  /** A process is so slow that a claim ends. */
+  stall: {
+    isFault: true,
+    isPossible: (world) => waits(world) && endsClaim(world) && isAnyoneBusy(world),
+    apply: advanceClock,
+  },
+} satisfies Record<string, Kind>;
+
+export interface Move extends Kind {
+  readonly name: string;
+  readonly kind: keyof typeof PROCESS_MOVES | keyof typeof CLOCK_MOVES;
+  /** The moves of the clock ignore it. */
+  readonly id: ProcessId;
+}
+
+export const MOVES = [
+  ...PROCESSES.flatMap((id) =>
+    Object.entries(PROCESS_MOVES).map(([kind, move]) => ({ ...move, kind, id, name: `${id}-${kind}` })),
+  ),
+  ...Object.entries(CLOCK_MOVES).map(([kind, move]) => ({ ...move, kind, id: 'a', name: kind })),
+] as readonly Move[];
+
+export const canMove = (world: World, move: Move): boolean =>
+  (!move.isFault || world.faults > 0) && move.isPossible(world, world.processes[move.id].call, move.id);
+
+export function afterMove(model: Model, before: World, { id, isFault, apply }: Move): World {
+  // Unlike `structuredClone`, JSON leaves no object in two places.
+  const world: World = JSON.parse(JSON.stringify(before));
+  if (isFault) world.faults--;
+  apply({ ...model, world, id, call: world.processes[id].call as Call });
+  for (const list of [world.seen.acknowledged, world.seen.actions, world.seen.calls]) list.sort();
+  return world;
+}
+
+function begin(acting: Acting, request: Task): void {
+  const call: Call = { tasks: [request], saving: null, stored: [], wakeAt: null, running: [], request, answer: 'open' };
+  acting.world.processes[acting.id].call = call;
+  load({ ...acting, call });
+}
+
+function load(acting: Acting): void {
+  const { world, call, rules } = acting;
+  const step = nextStep(acting, world.row, call.tasks[0] as Task, world.now);
+  world.seen.actions.push(...rules.actionsBeforeSave(step));
+  if (step.row) call.saving = { step, isWritten: false };
+  else endStep(acting, step);
+}
+
+function write({ world, call, id, rules }: Acting): void {
+  const { seen } = world;
+  const saving = call.saving as NonNullable<Call['saving']>;
+  const { name, claim, isOfTask, wasTimerDue } = saving.step;
+  const row = saving.step.row as Row;
+  if (!rules.maySave(world.row, row)) {
+    call.saving = null;
+    return;
+  }
+  world.row = { ...row, revision: (world.row?.revision ?? 0) + 1 };
+  saving.isWritten = true;
+  const [task] = call.tasks;
+  const ended = isOfTask && task?.kind === 'result' ? task.claim : undefined;
+  seen.claims = seen.claims.filter(({ run }) => run.invocation !== ended?.invocation || run.calls !== ended.calls);
+  if (claim && claim.dueAt > world.now) seen.claims.push({ by: id, run: claim });
+  seen.hasOvertakenTimer ||= wasTimerDue && name !== 'timer';
+}
+
+function endStep(acting: Acting, { name, claim, row, isOfTask }: Step): void {
+  const { call } = acting;
+  call.saving = null;
+  if (name || claim) call.stored.push({ name, claim });
+  call.wakeAt = row?.wakeAt ?? null;
+  if (isOfTask) endTask(acting, 'done');
+}
+
+/** Runs the effects of the stored steps, also if the task has failed. */
+function endTask(acting: Acting, answer: Call['answer']): void {
+  const { world, call, id, rules } = acting;
+  const { seen, now } = world;
+  call.tasks.shift();
+  if (call.answer === 'open') call.answer = answer;
+  for (const { name, claim } of call.stored) {
+    if (name) seen.actions.push(name);
+    if (!claim || !rules.mayCall(claim, now)) continue;
+    call.running.push(claim);
+    seen.calls.push(claim.invocation);
+    seen.hasCalledDuringClaim ||= seen.claims.some(({ by, run }) => by !== id && run.invocation === claim.invocation);
+  }
+  call.stored = rules.storedAfterEffects(call);
+  if ((call.wakeAt ?? Infinity) <= now) call.tasks.push({ kind: 'wake' });
+  call.wakeAt = null;
+  if (call.tasks.length + call.running.length === 0) endCall(acting, call.answer);
+}
+
+function settle({ call }: Acting, isSuccess: boolean): void {
+  call.tasks.push({ kind: 'result', claim: call.running.shift() as Run, isSuccess });
+}
+
+/** After a failure, the app repeats the calls that are safe to repeat. */
+function endCall({ world, id, call: { request } }: Acting, answer: Call['answer']): void {
+  const process = world.processes[id];
+  process.call = null;
+  if (answer === 'done' && request.kind === 'event') world.seen.acknowledged.push(request.name);
+  if (answer === 'failed' && (request.kind === 'create' || 'key' in request)) process.requests.unshift(request);
+}

@@ -1,0 +1,102 @@
+import type { Call, Row, Run, Step, Task } from './world.ts';
+
+/** The decisions of the loop that its guarantees rest on. A mutant replaces one. */
+export const rules = {
+  maySave: (stored: Row | null, next: Row): boolean => (stored?.revision ?? 0) === next.revision,
+  isRepeat: (row: Row, key: string): boolean => row.keys.includes(key),
+  firesTimerBefore: (_: Task): boolean => true,
+  timerAfterFiring: (_: Row): number | null => null,
+  isResultOf: (run: Run, claim: Run): boolean => run.invocation === claim.invocation,
+  runAfterResult: (_: Run): Run | null => null,
+  /** Only the latest call may fail, because a later one could still succeed. */
+  mayFail: (run: Run, claim: Run): boolean => run.calls === claim.calls,
+  mayClaim: (run: Run, now: number): boolean => run.dueAt <= now,
+  mayCall: (claim: Run, now: number): boolean => now < claim.dueAt,
+  dueTimes: ({ timerAt, run }: Row): (number | null)[] => [timerAt, run?.dueAt ?? null],
+  actionsBeforeSave: (_: Step): string[] => [],
+  storedAfterEffects: (_: Call): Call['stored'] => [],
+  /** A save that throws may have written the row. */
+  afterFailedSave: (): 'failed' | 'done' | 'repeat' => 'failed',
+  claimsIn: (_: Task): boolean => true,
+};
+
+export type Rules = typeof rules;
+
+/** Each mistake, with the property that it must violate in a scenario. */
+export const mutants: readonly { name: string; scenario: string; violates: string; rules: Partial<Rules> }[] = [
+  { name: 'save ignores the revision', scenario: 'events', violates: 'No Lost Event', rules: { maySave: () => true } },
+  {
+    name: 'a save that throws is acknowledged',
+    scenario: 'events',
+    violates: 'No Lost Event',
+    rules: { afterFailedSave: () => 'done' },
+  },
+  {
+    name: 'a save that throws counts as a conflict',
+    scenario: 'events',
+    violates: 'Event Once',
+    rules: { afterFailedSave: () => 'repeat' },
+  },
+  { name: 'keys are forgotten', scenario: 'events', violates: 'Event Once', rules: { isRepeat: () => false } },
+  {
+    name: 'actions run before the save',
+    scenario: 'events',
+    violates: 'Action After Save',
+    rules: { actionsBeforeSave: ({ name }) => (name ? [name] : []) },
+  },
+  {
+    name: 'a call keeps the steps whose effects have run',
+    scenario: 'promise',
+    violates: 'Action At Most Once',
+    rules: { storedAfterEffects: ({ stored }) => stored },
+  },
+  {
+    name: 'only wake fires timers',
+    scenario: 'timer',
+    violates: 'Timer First',
+    rules: { firesTimerBefore: ({ kind }) => kind === 'wake' },
+  },
+  {
+    name: 'a fired timer stays in the row',
+    scenario: 'timer',
+    violates: 'Timer Once',
+    rules: { timerAfterFiring: ({ timerAt }) => timerAt },
+  },
+  {
+    name: 'a result goes to any invocation',
+    scenario: 'invocations',
+    violates: 'Own Result',
+    rules: { isResultOf: () => true },
+  },
+  {
+    name: 'a run outlasts its result',
+    scenario: 'promise',
+    violates: 'Result At Most Once',
+    rules: { runAfterResult: (run) => run },
+  },
+  { name: 'claims are ignored', scenario: 'all', violates: 'Exclusive Claim', rules: { mayClaim: () => true } },
+  {
+    name: 'the failure of an earlier call ends the latest claim',
+    scenario: 'promise',
+    violates: 'Exclusive Claim',
+    rules: { mayFail: () => true },
+  },
+  {
+    name: 'a process calls after its claim has ended',
+    scenario: 'promise',
+    violates: 'Exclusive Claim',
+    rules: { mayCall: () => true },
+  },
+  {
+    name: 'wakeAt leaves out promises',
+    scenario: 'promise',
+    violates: 'Work Has wakeAt',
+    rules: { dueTimes: ({ timerAt }) => [timerAt] },
+  },
+  {
+    name: 'wake claims nothing',
+    scenario: 'promise',
+    violates: 'Work Finishes',
+    rules: { claimsIn: ({ kind }) => kind !== 'wake' },
+  },
+];

@@ -1,0 +1,137 @@
+// The state of the model: one row, two processes, a clock, and what an observer has seen. Times are in seconds.
+//
+// The row's machine has one state, which invokes a promise. The event `again` and the timer enter that state anew, and
+// so begin the next invocation. Each transition appends its name to `steps`, and has an action of that name.
+
+export const TIMER_AT = 90;
+export const CLAIM = 60;
+export const BACKOFF = 10;
+export const ATTEMPTS = 2;
+
+export const PROCESSES = ['a', 'b'] as const;
+export type ProcessId = (typeof PROCESSES)[number];
+
+/** A promise whose result the machine has not taken. */
+export interface Run {
+  readonly invocation: number;
+  dueAt: number;
+  calls: number;
+  failures: number;
+}
+
+export interface Row {
+  revision: number;
+  steps: string[];
+  keys: string[];
+  invocation: number;
+  timerAt: number | null;
+  run: Run | null;
+  wakeAt: number | null;
+}
+
+export type Task =
+  | { readonly kind: 'create' | 'wake' }
+  | { readonly kind: 'event'; readonly name: string; readonly key?: string }
+  | { readonly kind: 'result'; readonly claim: Run; readonly isSuccess: boolean };
+
+/** The result of computing a step. */
+export interface Step {
+  /** Null if there is nothing to save. Otherwise it has the revision that was loaded. */
+  readonly row: Row | null;
+  /** The transition that the machine has taken. */
+  readonly name: string | null;
+  readonly claim: Run | null;
+  /** False for a timer that goes before the task. */
+  readonly isOfTask: boolean;
+  /** Whether the timer was due when the row was loaded. */
+  readonly wasTimerDue: boolean;
+}
+
+/** The call of a process. A crash loses all of it. */
+export interface Call {
+  /** The task in progress, and those that wait for it. */
+  tasks: Task[];
+  /** The step for which `save` was called, and whether that has written it. */
+  saving: { readonly step: Step; isWritten: boolean } | null;
+  /** The stored steps whose effects have not begun. */
+  stored: Pick<Step, 'name' | 'claim'>[];
+  /** The `wakeAt` that the latest of those steps has stored. */
+  wakeAt: number | null;
+  /** The promises that are running. */
+  running: Run[];
+  /** What the app has asked for, and the answer that it gets once all effects have ended. */
+  readonly request: Task;
+  answer: 'open' | 'done' | 'failed';
+}
+
+export interface World {
+  now: number;
+  row: Row | null;
+  readonly processes: Record<ProcessId, { call: Call | null; requests: Task[] }>;
+  /** How many faults may still occur. */
+  faults: number;
+  /** Only properties read this. Its lists are sorted, so that the order of past moves makes no new state. */
+  readonly seen: {
+    acknowledged: string[];
+    actions: string[];
+    /** The invocation of each call of a promise. */
+    calls: number[];
+    /** The stored claims, except those whose failure is stored. */
+    claims: { readonly by: ProcessId; readonly run: Run }[];
+    hasCalledDuringClaim: boolean;
+    hasOvertakenTimer: boolean;
+  };
+}
+
+export interface Scenario {
+  readonly name: string;
+  /** The calls of each process, in order. Besides, an idle process may call `wake` when the row's `wakeAt` is due. */
+  readonly requests: Readonly<Record<ProcessId, readonly Task[]>>;
+  readonly hasTimer: boolean;
+  readonly hasPromise: boolean;
+  readonly faults: number;
+  /** The number of distinct states. */
+  readonly states: number;
+}
+
+export const initialWorld = ({ requests, faults }: Scenario): World => ({
+  now: 0,
+  row: null,
+  processes: { a: { call: null, requests: [...requests.a] }, b: { call: null, requests: [...requests.b] } },
+  faults,
+  seen: { acknowledged: [], actions: [], calls: [], claims: [], hasCalledDuringClaim: false, hasOvertakenTimer: false },
+});
+
+const CREATE: Task = { kind: 'create' };
+const AGAIN: Task = { kind: 'event', name: 'again' };
+const UNKEYED: Task = { kind: 'event', name: 'unkeyed' };
+const KEYED: Task = { kind: 'event', name: 'keyed', key: 'k' };
+
+export const scenarios: readonly Scenario[] = [
+  {
+    name: 'events',
+    requests: { a: [CREATE, KEYED], b: [CREATE, UNKEYED, KEYED] },
+    hasTimer: false,
+    hasPromise: false,
+    faults: 2,
+    states: 895,
+  },
+  {
+    name: 'timer',
+    requests: { a: [CREATE, KEYED], b: [UNKEYED] },
+    hasTimer: true,
+    hasPromise: false,
+    faults: 1,
+    states: 4_611,
+  },
+  { name: 'promise', requests: { a: [CREATE], b: [] }, hasTimer: false, hasPromise: true, faults: 2, states: 4_793 },
+  {
+    name: 'invocations',
+    requests: { a: [CREATE], b: [AGAIN] },
+    hasTimer: false,
+    hasPromise: true,
+    faults: 1,
+    states: 2_576,
+  },
+  { name: 'all', requests: { a: [CREATE], b: [KEYED] }, hasTimer: true, hasPromise: true, faults: 0, states: 701 },
+];
