@@ -65,7 +65,9 @@ const childInput = ({ self, context }: Any) => ({ parent: self, count: context.c
 
 const toChildren = (src: string, type: string) =>
   enqueueActions(({ self, enqueue }: Any) => {
-    for (const child of Object.values<Any>(self.getSnapshot().children))
+    // A database may change the order of the children.
+    const children = Object.values<Any>(self.getSnapshot().children).sort((a, b) => (a.id < b.id ? -1 : 1));
+    for (const child of children)
       if (child.src === src && child.getSnapshot().status === 'active') enqueue.sendTo(child, { type });
   });
 
