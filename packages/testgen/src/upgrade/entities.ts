@@ -3,6 +3,7 @@ import { redactValue } from '@synod/protocol/internal/secrets';
 import { canonical } from '@synod/protocol/internal/values';
 import { describeError, withPatchedGlobals } from '@synod/statechart/internal';
 import {
+  type ActorHost,
   type ActorRecord,
   changesValues,
   checkVersions,
@@ -93,10 +94,16 @@ const NO_STEPS = ['start', 'parked', 'resumed', 'migrated'];
 
 const WITHHELD = 'the error is withheld, because it may quote a secret';
 
+/** The errors of a persisted snapshot say what to do. Others may quote the row. */
+const whyUnreadable = (error: unknown): string =>
+  isSynodError(error) && ['SNAPSHOT_INVALID', 'SNAPSHOT_VERSION_UNKNOWN'].includes(error.code)
+    ? redactValue(error.message)
+    : 'its row is unreadable';
+
 const childIdsOf = ({ children = {} }: ActorRecord['snapshot']): string[] =>
   Object.entries(children).flatMap(([id, { snapshot }]) => [id, ...childIdsOf(snapshot)]);
 
-class EntityCheck {
+export class EntityCheck {
   readonly progress = { entities: 0, steps: 0 };
   readonly senders: string[] = [];
   readonly #found = {
@@ -117,14 +124,19 @@ class EntityCheck {
   #withHistory = 0;
   #same = 0;
 
-  constructor(before: AnyStateMachine, after: AnyStateMachine, options: EntityUpgradeOptions) {
+  constructor(
+    before: AnyStateMachine,
+    after: AnyStateMachine,
+    options: Omit<EntityUpgradeOptions, 'entities'>,
+    host?: ActorHost,
+  ) {
     const { version = 1, from = Math.max(1, version - 1), migrate = {} } = options;
     const earlier = Object.fromEntries(Object.entries(migrate).filter(([key]) => Number(key) < from));
     this.#releases = [
       { machine: before, version: from, migrate: earlier },
       { machine: after, version, migrate },
     ];
-    this.#restore = restorerOf(this.#releases[0], after, options);
+    this.#restore = restorerOf(this.#releases[0], after, options, host);
   }
 
   async check(entity: StoredEntity, signal: AbortSignal | undefined): Promise<void> {
@@ -138,9 +150,9 @@ class EntityCheck {
       for (const each of started(restored).restored.added) this.#added.add(each);
       for (const each of unconverted) this.#found.unconverted.add(each, entity.id);
       for (const each of dropped) this.#found.dropped.add(redactValue(each), entity.id);
-      for (const each of missingTimers) this.#found.missingTimers.add(each, entity.id);
+      for (const each of [...missingTimers, ...restored.unstarted]) this.#found.missingTimers.add(each, entity.id);
     } catch (error) {
-      const cause = record ? this.#causeWithoutSecrets(error, record, entity) : 'its row is unreadable';
+      const cause = record ? this.#causeWithoutSecrets(error, record, entity) : whyUnreadable(error);
       this.#found[record?.snapshot.status === 'done' ? 'outdated' : 'unrestorable'].add(cause, entity.id);
     }
     this.progress.entities++;
@@ -218,6 +230,17 @@ class EntityCheck {
     return unknownNames(machine, migrate?.[version] ?? {}, mayExist);
   }
 
+  /** Returns the report. `what` names the stored entities or rows. @throws SynodError `UPGRADE_FAILED`. */
+  unlessFailed<Report extends object>(what: string, report: Report): Report {
+    const failures = this.#found.unrestorable.list.map(({ cause, count, ids }) => {
+      const some = ids.slice(0, 3).map((id) => JSON.stringify(id));
+      return `${count} of ${this.progress.entities}, such as ${some.join(', ')}: ${cause}`;
+    });
+    failures.unshift(...this.misspelt);
+    if (failures.length === 0) return report;
+    throw upgradeFailed(what, { failures, report });
+  }
+
   get report(): EntityUpgradeReport {
     const { unrestorable, outdated, different, unchecked, unconverted, dropped, missingTimers } = this.#found;
     return {
@@ -269,11 +292,5 @@ export async function checkEntityUpgrade(
       'UPGRADE_UNCHECKED',
       `The store has no entities "${entities.name}"; check the name and the store.`,
     );
-  const failures = report.unrestorable.map(({ cause, count, ids }) => {
-    const some = ids.slice(0, 3).map((id) => JSON.stringify(id));
-    return `${count} of ${report.entities}, such as ${some.join(', ')}: ${cause}`;
-  });
-  failures.unshift(...check.misspelt);
-  if (failures.length === 0) return report;
-  throw upgradeFailed(`entities "${entities.name}"`, { failures, report });
+  return check.unlessFailed(`entities "${entities.name}"`, report);
 }

@@ -69,6 +69,7 @@ export function restorerOf(
   old: Release,
   machine: AnyStateMachine,
   options: Versions & PayloadOptions,
+  host = IDLE_HOST,
 ): (record: ActorRecord, dropped?: readonly DroppedFields[]) => CheckedRestore {
   const fieldsOf = memoizeWeak((each: AnyStateMachine) => initialFieldsOf(each, options));
   /** Throws if a restored machine or child machine lacks a field that a new one has. Describes the optional ones. */
@@ -86,7 +87,7 @@ export function restorerOf(
     ];
   };
   const restoreInOld = (record: ActorRecord, version = old.version) =>
-    unlessThrown(() => restoreActor(machine.id, old.machine, record, { ...old, version }, IDLE_HOST));
+    unlessThrown(() => restoreActor(machine.id, old.machine, record, { ...old, version }, host));
   /** The old machine's schema has the same doubts about a draft. A restore asks it only for a higher version. */
   const newSchemaDoubts = (record: ActorRecord, { schemaDoubts }: Restored) =>
     schemaDoubts.filter((each) => !restoreInOld(record, options.version)?.schemaDoubts.includes(each));
@@ -103,7 +104,7 @@ export function restorerOf(
     if (lost !== undefined) throw new UnhandledEventError(describeUnhandled(lost));
   };
   return (record, dropped) => {
-    const restored = restoreActor(machine.id, machine, record, options, IDLE_HOST, dropped);
+    const restored = restoreActor(machine.id, machine, record, options, host, dropped);
     saveActor(machine.id, restored.actor, options.version);
     const optional = checkFields(restored.actor.snapshot, 'its context');
     checkValues(record, restored);

@@ -34,6 +34,7 @@ import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport
 import { Failures } from './failures.ts';
 import { tolerantSubjectOf, unlessRefused } from './generated.ts';
 import { restorerOf, upgradeFailed } from './restore.ts';
+import { checkRowUpgrade, type RowUpgradeOptions, type RowUpgradeReport } from './rows.ts';
 import { UnmatchedNames } from './unmatched.ts';
 
 /**
@@ -95,6 +96,16 @@ export function checkUpgrade(
   options: EntityUpgradeOptions,
 ): Promise<EntityUpgradeReport>;
 /**
+ * Restores each of the app's rows in the new machine, as `synod/stored` would. It runs no effect.
+ * @throws SynodError `UPGRADE_FAILED` if an unfinished row would not restore, with the report in `details.report`;
+ * `UPGRADE_UNCHECKED` if no row has a snapshot; `MIGRATION_INVALID`.
+ */
+export function checkUpgrade(
+  before: AnyStateMachine,
+  after: AnyStateMachine,
+  options: RowUpgradeOptions,
+): Promise<RowUpgradeReport>;
+/**
  * Explores the old machine, and restores each snapshot in the new one as `spawn` would. No promise or callback runs.
  * @throws SynodError `UPGRADE_FAILED` with each kind of mismatch and the steps that lead to it; `UPGRADE_UNCHECKED`
  * for states that the search did not reach; `MIGRATION_INVALID`.
@@ -103,13 +114,17 @@ export function checkUpgrade(before: AnyStateMachine, after: AnyStateMachine, op
 export function checkUpgrade(
   before: AnyStateMachine,
   after: AnyStateMachine,
-  options: UpgradeOptions | EntityUpgradeOptions = {},
-): UpgradeReport | Promise<EntityUpgradeReport> {
+  options: UpgradeOptions | EntityUpgradeOptions | RowUpgradeOptions = {},
+): UpgradeReport | Promise<EntityUpgradeReport | RowUpgradeReport> {
   checkSupported(before, 'The old machine');
   checkSupported(after, 'The new machine');
   if ('entities' in options) {
     checkOptions('checkUpgrade', options, 'entities from version migrate inputs onProgress signal');
     return checkEntityUpgrade(before, after, options);
+  }
+  if ('rows' in options) {
+    checkOptions('checkUpgrade', options, 'rows plainVersion from version migrate inputs signal');
+    return checkRowUpgrade(before, after, options);
   }
   checkOptions('checkUpgrade', options, `${PAYLOAD_OPTIONS} from version migrate maxSnapshots unreachable`);
   return checkReachable(before, after, options);
