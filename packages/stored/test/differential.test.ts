@@ -16,7 +16,7 @@ import {
 import { type StoredMachine, storedMachine } from '../src/index.ts';
 
 // Random machines run under `createActor` and under `storedMachine`, and must agree after each step.
-// SEEDS=5000 runs more of them, and prints what they have covered.
+// SEEDS=1000 runs more of them, and prints what they have covered.
 
 const SEEDS = Number(process.env.SEEDS ?? few([40, 150]).at(-1));
 const input = { seed: 'own', colour: 'red' };
