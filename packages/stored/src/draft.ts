@@ -101,7 +101,7 @@ export class Draft implements ActorHost {
 
   /** The timers that have not failed, the earliest first. */
   get timers(): HostedTimer[] {
-    return this.live.timers.filter((timer) => !this.work.hasFailed(timer)).sort((a, b) => a.dueAt - b.dueAt);
+    return this.work.withoutFailed(this.live.timers).sort((a, b) => a.dueAt - b.dueAt);
   }
 
   /** Starts the actors. It throws the machine's error. */
@@ -212,7 +212,9 @@ export class Draft implements ActorHost {
       else this.#fail(needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`));
     }
     if (own.length > 0) this.#add(live.runEffects({ effects: own, deliveries: step.deliveries }));
-    this.work.follow(live.timers, [...live.living].filter(hasEffects), this.#now);
+    // A restore also lists the promises that have finished, if their state is still active.
+    const promises = [...live.living].filter((actor) => hasEffects(actor) && actor._snapshot.status === 'active');
+    this.work.follow(live.timers, promises, this.#now);
   }
 
   #fail(error: unknown): never {

@@ -1,6 +1,6 @@
 import { deadline, dueAt } from '@synod/protocol';
 import { describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { assign, createMachine, fromPromise, raise, setup } from 'xstate';
 import { START, Table } from './rows.ts';
 
 const HOUR = 3_600_000;
@@ -73,6 +73,36 @@ describe('a timer', () => {
     expect(await orders.send('1', { type: 'PAY' })).toMatchObject({ snapshot: { value: 'paid' }, error: null });
   });
 
+  it('that has failed does not hold up another one with the same type and time', async () => {
+    const machine = createMachine({
+      entry: ['{', '"second"'].map((json) => raise({ type: 'READ', ...{ json } }, { delay: HOUR })),
+      on: { READ: { actions: assign({ read: ({ event }) => JSON.parse(event.json) }) } },
+    });
+    const table = new Table();
+    await table.open(machine).create('1');
+    table.now += HOUR;
+    const { snapshot, error } = await table.open(machine).wake('1');
+    expect(snapshot.context).toEqual({ read: 'second' });
+    expect(error).toMatch(/^The timer "READ" has failed/);
+    expect(table.wakesIn('1')).toBeNull();
+  });
+
+  it('that is due after 100 steps of a call does not cost the events of its actions', async () => {
+    const types = [...Array(120).fill('ADD'), 'CLOSE', 'ADD'];
+    const machine = createMachine({
+      context: { n: 0 },
+      entry: ({ self }) => {
+        for (const type of types) self.send({ type });
+      },
+      on: { ADD: { actions: assign({ n: ({ context }) => context.n + 1 }) } },
+      initial: 'open',
+      states: { open: { on: { CLOSE: 'closing' } }, closing: { after: { 0: 'closed' } }, closed: {} },
+    });
+    const table = new Table();
+    expect((await table.open(machine).create('1')).snapshot).toMatchObject({ value: 'closed', context: { n: 121 } });
+    expect(table.codes).toEqual([]);
+  });
+
   it('without a delay leaves an endless loop to wake after 100 steps', async () => {
     const table = new Table();
     const loop = table.open(
@@ -117,6 +147,15 @@ describe('a promise', () => {
     expect(table.wakesIn('1')).toBeNull();
   });
 
+  it('leaves no work once it has finished, even if its state stays active', async () => {
+    const table = new Table();
+    const payments = table.open(paymentOf(async () => 'R-1', { onDone: { actions: assign({ isPaid: true }) } }));
+    await payments.create('1');
+    expect((await payments.wake('1')).snapshot).toMatchObject({ value: 'paying', context: { isPaid: true } });
+    expect(table.wakesIn('1')).toBeNull();
+    expect(table.changes).toHaveLength(2);
+  });
+
   it('is called again by one of several wakes after its process has died', async () => {
     const charge = vi.fn(async () => 'R-1');
     const table = new Table();
@@ -127,6 +166,19 @@ describe('a promise', () => {
     expect(table.wakesIn('1')).toBe(61_000);
     table.now += 61_000;
     await Promise.all([1, 2, 3].map(() => payments.wake('1')));
+    expect(charge).toHaveBeenCalledTimes(1);
+    expect(table.snapshotOf('1').value).toBe('paid');
+  });
+
+  it('is not called by a process whose claim has ended before its effects run', async () => {
+    const charge = vi.fn(async () => 'R-1');
+    const table = new Table();
+    const payments = table.open(paymentOf(charge));
+    const deferred: (() => Promise<void>)[] = [];
+    await payments.create('1', undefined, { defer: (effects) => deferred.push(effects) });
+    table.now += 61_000;
+    await payments.wake('1', { defer: (effects) => deferred.push(effects) });
+    await Promise.all(deferred.map((effects) => effects()));
     expect(charge).toHaveBeenCalledTimes(1);
     expect(table.snapshotOf('1').value).toBe('paid');
   });
