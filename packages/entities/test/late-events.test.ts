@@ -79,7 +79,7 @@ describe('an event for an entity that has left memory', () => {
 
   it('arrives at a child, also through its systemId', async () => {
     const workingOf = (keep: Keep) => {
-      const on = { GO: { actions: sendParent(({ event }) => note(event.text)) } };
+      const on = { GO: { actions: sendParent(({ event }) => note(Object(event).text)) } };
       return { invoke: { systemId: 'helper', src: createMachine({ entry: keep, on } as never) } };
     };
     const { t, jobs, start, notesOf } = await site(workingOf);

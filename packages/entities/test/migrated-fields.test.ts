@@ -42,7 +42,7 @@ const HISTORICAL = {
 
 /** These fields mean the same in all versions. */
 const BOOKKEEPING = {
-  ActorRecord: 'version unnamed fired',
+  ActorRecord: 'version unnamed fired plain',
   SnapshotRecord: 'status',
   DroppedRecord: 'owner version until row',
   DroppedFields: 'owner version until',

@@ -92,7 +92,8 @@ export class Draft implements ActorHost {
     const hasTimers = record.timers.length + restored.timers.length + restored.unstarted.length > 0;
     this.hasChanged = this.isOutdated ? hasTimers : restored.added.length > 0;
     if (!this.isOutdated) warnOfAdditions(machine.id, restored, this);
-    warnOfRestore(name, restored, this, settings);
+    // A row is restored for each step, so a delayed event without a transition is reported only after a change.
+    warnOfRestore(name, this.isOutdated ? restored : { ...restored, unhandled: [] }, this, settings);
   }
 
   get wallClock(): (() => number) | undefined {
@@ -106,6 +107,8 @@ export class Draft implements ActorHost {
 
   /** Starts the actors. It throws the machine's error. */
   start(): void {
+    // XState would throw the stored error of a machine that has failed.
+    if (this.before?.status === 'error') return;
     const step = this.#restored?.start() ?? this.live.start();
     this.#add(step);
     // A restore takes a step only for an eventless transition that the machine has gained.

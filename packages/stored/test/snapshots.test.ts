@@ -80,6 +80,13 @@ describe('a row of plain XState', () => {
     expect(table.codes).toEqual(['SNAPSHOT_INCOMPLETE']);
   });
 
+  it('whose machine has failed takes no event, as under XState', async () => {
+    const table = new Table();
+    table.put('1', { status: 'error', error: {}, value: 'cart', context: {} });
+    const result = await table.open(orderOf({})).send('1', { type: 'ORDER' });
+    expect(result).toMatchObject({ snapshot: { status: 'error' }, outcome: { taken: false } });
+  });
+
   it('keeps a field undefined that JSON has left out', async () => {
     const machine = createMachine({
       context: { user: 'ann' as unknown },

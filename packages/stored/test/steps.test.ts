@@ -142,7 +142,7 @@ describe('actions', () => {
   it('send their events as further steps, in order, and each once', async () => {
     const note = vi.fn(({ context, event }) => [...context.notes, event.text]);
     const machine = createMachine({
-      context: { notes: [] },
+      context: { notes: [] as string[] },
       on: {
         NOTE: { actions: assign({ notes: note }) },
         GO: {

@@ -113,7 +113,7 @@ export function reviveTypes(root: object, types: readonly TypedPlace[]): void {
 /** Replaces an array or a plain object by a shallow copy, unless it is one of `copies`. Undefined for other values. */
 function copiedPart(owner: Fields, key: string, copies: Set<unknown>): Fields | undefined {
   const part = Object.hasOwn(owner, key) ? owner[key] : undefined;
-  if (typeof part !== 'object' || part === null || !(Array.isArray(part) || isPlain(part))) return undefined;
+  if (typeof part !== 'object' || part === null || !(Array.isArray(part) || isPlainObject(part))) return undefined;
   if (!copies.has(part)) owner[key] = Array.isArray(part) ? [...part] : { ...part };
   copies.add(owner[key]);
   return owner[key] as Fields;
