@@ -14,6 +14,7 @@ const COMMON = /^(xstate|valibot|#platform)$/;
 const LOADED_ALONE = [
   'inspector/src/record/predicate-reads',
   'statechart/src/check-options',
+  'statechart/src/realms',
   'testgen/src/findings/findings',
   'testgen/src/saved/file',
   'testgen/src/saved/run-secrets',

@@ -46,7 +46,7 @@ it.each(['vitest', 'playwright'])('keeps no copy of a file that was generated fo
 it('accepts and keeps CRLF and a byte order mark', async () => {
   const { file, replace, source, files } = await generated();
   const converted = `\uFEFF${source.replaceAll('\n', '\r\n')}`;
-  const outdated = converted.replace('Covered: ', 'Covered: 1');
+  const outdated = `${converted}export {};\r\n`;
   expect((await replace(converted, '--check')).code).toBe(0);
   expect((await replace(outdated, '--check')).code).toBe(1);
   await replace(outdated);

@@ -33,7 +33,6 @@ const UNCHECKED: Readonly<Record<string, string>> = {
   Lab: CALLED_BY_SYNOD,
   Payloads: CALLED_BY_SYNOD,
   QueryClient: CALLED_BY_SYNOD,
-  StoredRows: CALLED_BY_SYNOD,
   'StorageTable.read': NO_OPTIONS,
   Implementation$testgen_play: CALLED_BY_SYNOD,
   Storyteller: NO_OPTIONS,

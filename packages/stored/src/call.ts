@@ -1,9 +1,9 @@
 import { SynodError } from '@synod/statechart/internal';
 import type { PromiseStart } from '@synod/statechart/internal/host';
 import type { EventObject } from 'xstate';
-import { Conflicts } from './conflicts.ts';
+import { Conflicts, revisionTextOf } from './conflicts.ts';
 import type { EffectListener } from './draft.ts';
-import { busyError, invalidError } from './errors.ts';
+import { busyError, invalidError, notCommittedError } from './errors.ts';
 import { callPromise } from './promise-call.ts';
 import type { AnyRows, Settings } from './settings.ts';
 import { nextStep, type Step, type Task } from './step.ts';
@@ -27,6 +27,8 @@ export class Call implements EffectListener {
   readonly #id: unknown;
   readonly #name: string;
   #steps = 0;
+  /** The revision that its first step has replaced. */
+  #firstRevision: unknown;
   /** The stored steps that went before a task. */
   #dueSteps = 0;
   #sentEvents = 0;
@@ -49,7 +51,7 @@ export class Call implements EffectListener {
     const name = this.#name;
     let conflicts: Conflicts | undefined;
     for (;;) {
-      const loaded = checkLoaded(await rows.load(this.#id));
+      const loaded = checkLoaded(name, await rows.load(this.#id));
       const row = loaded?.snapshot === undefined || loaded.snapshot === null ? undefined : loaded;
       const claimsCalls = this.#steps < MAX_STEPS;
       const firesTimers = task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS;
@@ -59,7 +61,7 @@ export class Call implements EffectListener {
         await conflicts.pause(loaded?.revision);
         continue;
       }
-      if (step.change) this.#steps++;
+      if (step.change && this.#steps++ === 0) this.#firstRevision = loaded?.revision;
       this.latest = { snapshot: step.draft.live.snapshot, error: step.draft.work.error };
       this.#stored.push(step);
       if (step.isOfTask) return step;
@@ -71,6 +73,23 @@ export class Call implements EffectListener {
   async runEffects(): Promise<void> {
     this.#beginEffects();
     while (this.#pending.size > 0) await Promise.all(this.#pending);
+  }
+
+  /**
+   * As `runEffects`, for steps that were saved in a transaction. The app cannot always tell that this has failed:
+   * PostgreSQL accepts a COMMIT after a failed statement, and rolls back. The row then still has its old revision.
+   */
+  async runEffectsIfCommitted(): Promise<void> {
+    if (this.#stored.some(({ change, draft, claimed }) => change && (draft.hasEffects || claimed.length > 0))) {
+      try {
+        const loaded = checkLoaded(this.#name, await this.#settings.rows.load(this.#id));
+        if (revisionTextOf(loaded?.revision) === revisionTextOf(this.#firstRevision))
+          throw notCommittedError(this.#name);
+      } catch (error) {
+        return this.report(error);
+      }
+    }
+    return this.runEffects();
   }
 
   send(path: readonly string[], event: EventObject): void {
@@ -120,12 +139,13 @@ export class Call implements EffectListener {
   }
 }
 
-function checkLoaded(loaded: StoredRow | null | undefined): StoredRow | undefined {
+function checkLoaded(name: string, loaded: StoredRow | null | undefined): StoredRow | undefined {
   if (loaded === undefined || loaded === null) return undefined;
   // Taking a misshapen row for an empty one would let `create` overwrite it.
-  if (typeof loaded !== 'object' || !('snapshot' in loaded) || loaded.revision === undefined)
-    throw invalidError('result of load', 'return { snapshot, revision }, or undefined if there is no row');
-  return loaded;
+  const lacking = !('snapshot' in Object(loaded)) ? 'snapshot' : loaded.revision === undefined && 'revision';
+  if (!lacking) return loaded;
+  const what = `result of load for "${name}": it has no field "${lacking}"`;
+  throw invalidError(what, 'return { snapshot, revision }, or undefined if there is no row');
 }
 
 function checkSaved(isSaved: unknown): boolean {

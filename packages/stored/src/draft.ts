@@ -38,7 +38,6 @@ export interface EffectListener {
 }
 
 const NO_TIMER = { cancel() {} };
-const STOP = { type: 'xstate.stop' };
 
 /**
  * A machine that is created or restored for one step. It has no effect until that step is stored, so a draft whose
@@ -100,6 +99,10 @@ export class Draft implements ActorHost {
     return this.#settings.testClock;
   }
 
+  get hasEffects(): boolean {
+    return this.#effects.length > 0;
+  }
+
   /** The timers that have not failed, the earliest first. */
   get timers(): HostedTimer[] {
     return this.work.withoutFailed(this.live.timers).sort((a, b) => a.dueAt - b.dueAt);
@@ -144,9 +147,7 @@ export class Draft implements ActorHost {
   close(): void {
     this.live.forwardTo((target, event) => this.afterSave((listener) => listener.send(idPathOf(target), event)));
     // An inspector would list the actors of each draft as running, and give the row a new name for each step.
-    const rootId = this.live.root.sessionId;
-    for (const actor of [...this.live.living].reverse())
-      this.inspect({ type: '@xstate.snapshot', rootId, actorRef: actor, event: STOP, snapshot: actor.getSnapshot() });
+    this.live.reportEnd();
   }
 
   /** Call it once the step is stored. */

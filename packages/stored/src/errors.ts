@@ -9,6 +9,12 @@ export const notFoundError = (name: string): SynodError =>
 export const busyError = (name: string, why: string): SynodError =>
   new SynodError('STORED_BUSY', `"${name}" has not taken the step, because ${why}.`);
 
+export const notCommittedError = (name: string): SynodError =>
+  new SynodError(
+    'STORED_NOT_COMMITTED',
+    `The actions and promises of "${name}" have not run, because its row lacks their step. The transaction was rolled back, or has not committed yet.`,
+  );
+
 export const needsEntitiesError = (name: string, what: string): SynodError =>
   new SynodError(
     'ENTITY_REQUIRED',

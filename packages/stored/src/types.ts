@@ -92,6 +92,7 @@ export interface StoredCallOptions<
   /**
    * Gets the actions and promises of the stored steps, which the call then does not run. Call `effects` after the
    * COMMIT, or pass its result to `waitUntil`. It never rejects, and its further steps do not use `rows`.
+   * With `rows`, it runs nothing if the row still has its old revision, as after a rollback.
    */
   readonly defer?: ((effects: () => Promise<void>) => unknown) | undefined;
 }

@@ -159,6 +159,12 @@ describe('the values of a context', () => {
     expect(loaded).toStrictEqual(table.snapshotOf('1'));
   });
 
+  it('may be Maps and Sets in a row of plain XState, as in a storage that clones values', async () => {
+    const context = { value: new Map([['tags', new Set(['new'])]]) };
+    const stored = new Table().open(machine, { load: () => ({ snapshot: { value: {}, context }, revision: 1 }) });
+    expect((await stored.create('1')).snapshot.context).toEqual(context);
+  });
+
   it('follow an edit of the row', async () => {
     const table = new Table();
     await table.open(machine).create('1', { date: new Date(START), absent: undefined });

@@ -190,7 +190,7 @@ describe('actions', () => {
   });
 });
 
-it("runs a step in the app's transaction, and its effects once the app says so", async () => {
+it("runs a step in the app's transaction, and its effects only once that has committed", async () => {
   const action = vi.fn();
   const { table, stored } = await created(counterOf(action));
   const transaction = new Table();
@@ -200,6 +200,12 @@ it("runs a step in the app's transaction, and its effects once the app says so",
   expect(transaction.snapshotOf('1').context.n).toBe(1);
   expect(table.snapshotOf('1').context.n).toBe(0);
   expect(action).not.toHaveBeenCalled();
+
+  await deferred[0]?.();
+  expect(action).not.toHaveBeenCalled();
+  expect(table.codes).toEqual(['STORED_NOT_COMMITTED']);
+
+  table.put('1', transaction.snapshotOf('1'));
   for (const effects of [...deferred, ...deferred]) await effects();
   expect(action).toHaveBeenCalledTimes(1);
 });

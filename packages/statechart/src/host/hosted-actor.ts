@@ -180,6 +180,13 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#forward = forward;
   }
 
+  /** Tells the host's inspection that the actors have stopped, without changing their snapshots. */
+  reportEnd(): void {
+    const stop = { type: '@xstate.snapshot', rootId: this.root.sessionId, event: { type: 'xstate.stop' } } as const;
+    for (const actor of [...this.living].reverse())
+      this.#host.inspect({ ...stop, actorRef: actor, snapshot: actor._snapshot });
+  }
+
   /** Runs `work` as one step. */
   transact(work: (step: StepTransaction) => unknown): StepTransaction {
     const step = new StepTransaction();

@@ -75,6 +75,8 @@ export function checkLoaded(value: unknown, path: Path): void {
     for (let at = 0; at < value.length; at++) checkPart(value[at], at, path);
   } else if (isPlainObject(value)) {
     for (const key in value) checkPart((value as Fields)[key], key, path);
+  } else if (isMap(value) || isSet(value)) {
+    checkLoaded([...value], path);
   } else if (!isDate(value)) {
     throw new Error(`${placeOf(path)} is an instance of ${value.constructor?.name || 'a class'}; convert it to JSON`);
   }

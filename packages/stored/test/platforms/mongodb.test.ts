@@ -38,4 +38,10 @@ it('a stored machine runs the scenario on MongoDB', async (context) => {
   expect(await runScenario(orderRows(collection), (now) => dueOrders(collection, now))).toEqual(EXPECTED_REPORT);
   // The snapshot is a document that queries can read, and its Date is one of MongoDB.
   expect(await collection.distinct('_id', { 'snapshot.context.deliverAt': { $type: 'date' } })).toEqual(['quote']);
+
+  await collection.updateOne({ _id: 'quote' }, { $unset: { revision: true } });
+  const rows = orderRows(collection);
+  const { snapshot, revision } = (await rows.load('quote')) ?? expect.unreachable();
+  const save = () => rows.save('quote', { snapshot, wakeAt: null } as never, revision);
+  expect({ first: await save(), second: await save() }).toEqual({ first: true, second: false });
 });
