@@ -50,7 +50,7 @@ const BOOKKEEPING = {
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation droppedAfter
-    creation sameRevisions scan`,
+    creation sameRevisions scan importedAfter`,
   ScanRecord: 'code at reported',
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt pauseMs isWaiting',

@@ -217,7 +217,7 @@ export class Draft implements ActorHost {
     }
     if (own.length > 0) this.#add(live.runEffects({ effects: own, deliveries: step.deliveries }));
     // A restore also lists the promises that have finished, if their state is still active.
-    const promises = [...live.living].filter((actor) => hasEffects(actor) && actor._snapshot.status === 'active');
+    const promises = [...live.living].filter((actor) => hasEffects(actor) && actor.getSnapshot().status === 'active');
     this.work.follow(live.timers, promises, this.#now);
   }
 

@@ -12,7 +12,7 @@ const HEADER = 24;
 const NODE_HEADER = 8;
 const OVERFLOW_POINTER = 24;
 const MAGIC = 0xbeefc0de;
-const DATA_VERSION = 2;
+const DATA_VERSION_OF_LMDB = 2;
 const BRANCH = 1;
 const LEAF = 2;
 const OVERFLOW = 4;
@@ -92,7 +92,7 @@ export function readMeta(fd: number, page: number): LmdbMeta {
   const body = bytes.subarray(META_BODY);
   assertIntact(word(bytes, 0) === page && bytes.readUInt16LE(18) === META, `page ${page} is not a meta page`);
   assertIntact(
-    body.readUInt32LE(0) === MAGIC && body.readUInt32LE(4) === DATA_VERSION,
+    body.readUInt32LE(0) === MAGIC && body.readUInt32LE(4) === DATA_VERSION_OF_LMDB,
     'it is not a supported LMDB file',
   );
   assertIntact(body.readUInt32LE(FREE_TREE) === PAGE_SIZE, 'the page size is wrong');
