@@ -1,14 +1,14 @@
 import { SynodError } from '@synod/statechart/internal';
-import type { PromiseStart } from '@synod/statechart/internal/host';
+import { fromPersistedSnapshot, type InternalActor, type PromiseStart } from '@synod/statechart/internal/host';
 import type { EventObject } from 'xstate';
-import { Conflicts, revisionTextOf } from './conflicts.ts';
+import { Conflicts } from './conflicts.ts';
 import type { EffectListener } from './draft.ts';
 import { busyError, invalidError, notCommittedError } from './errors.ts';
 import { callPromise } from './promise-call.ts';
 import type { AnyRows, Settings } from './settings.ts';
 import { nextStep, type Step, type Task } from './step.ts';
 import type { StoredResult, StoredRow } from './types.ts';
-import type { Run } from './work.ts';
+import type { Run, WorkRecord } from './work.ts';
 
 /**
  * After this many stored steps, a call leaves the timers and promises that are due to `wake`. The timers that must go
@@ -27,13 +27,15 @@ export class Call implements EffectListener {
   readonly #id: unknown;
   readonly #name: string;
   #steps = 0;
-  /** The revision that its first step has replaced. */
-  #firstRevision: unknown;
   /** The stored steps that went before a task. */
   #dueSteps = 0;
   #sentEvents = 0;
+  /** The `wakeAt` of the latest step, if that was saved. */
+  #wakeAt: number | null | undefined;
   /** The stored steps whose effects have not begun. */
   readonly #stored: Step[] = [];
+  /** The saved steps whose effects wait for the commit of the app's transaction. */
+  readonly #uncommitted: Step[] = [];
   /** The async actions, promises and further steps that have not ended. None of them rejects. */
   readonly #pending = new Set<Promise<unknown>>();
   /** The latest further step. Each waits for the one before, so that they keep their order and have no conflicts. */
@@ -46,8 +48,10 @@ export class Call implements EffectListener {
   }
 
   /** Loads, computes and saves, until the task's own step is stored or has nothing to store. */
-  async commit(task: Task, rows: AnyRows): Promise<Step> {
+  async commit(task: Task, transaction?: AnyRows): Promise<Step> {
     const settings = this.#settings;
+    const rows = transaction ?? settings.rows;
+    const isInTransaction = transaction !== undefined;
     const name = this.#name;
     let conflicts: Conflicts | undefined;
     for (;;) {
@@ -55,15 +59,25 @@ export class Call implements EffectListener {
       const row = loaded?.snapshot === undefined || loaded.snapshot === null ? undefined : loaded;
       const claimsCalls = this.#steps < MAX_STEPS;
       const firesTimers = task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS;
-      const step = nextStep({ settings, name, row, task, now: settings.now(), claimsCalls, firesTimers });
+      const step = nextStep({
+        settings,
+        name,
+        row,
+        task,
+        now: settings.now(),
+        claimsCalls,
+        firesTimers,
+        isInTransaction,
+      });
       if (step.change && !checkSaved(await rows.save(this.#id, step.change, loaded?.revision))) {
         conflicts ??= new Conflicts(name);
         await conflicts.pause(loaded?.revision);
         continue;
       }
-      if (step.change && this.#steps++ === 0) this.#firstRevision = loaded?.revision;
+      if (step.change) this.#steps++;
+      this.#wakeAt = step.change?.wakeAt;
       this.latest = { snapshot: step.draft.live.snapshot, error: step.draft.work.error };
-      this.#stored.push(step);
+      (step.mark ? this.#uncommitted : this.#stored).push(step);
       if (step.isOfTask) return step;
       this.#dueSteps++;
     }
@@ -76,19 +90,27 @@ export class Call implements EffectListener {
   }
 
   /**
-   * As `runEffects`, for steps that were saved in a transaction. The app cannot always tell that this has failed:
-   * PostgreSQL accepts a COMMIT after a failed statement, and rolls back. The row then still has its old revision.
+   * As `runEffects`, for steps that were saved in a transaction. The app cannot always tell which of them have
+   * committed: PostgreSQL accepts a COMMIT after a failed statement, and rolls back. So the row decides.
    */
-  async runEffectsIfCommitted(): Promise<void> {
-    if (this.#stored.some(({ change, draft, claimed }) => change && (draft.hasEffects || claimed.length > 0))) {
-      try {
-        const loaded = checkLoaded(this.#name, await this.#settings.rows.load(this.#id));
-        if (revisionTextOf(loaded?.revision) === revisionTextOf(this.#firstRevision))
-          throw notCommittedError(this.#name);
-      } catch (error) {
-        return this.report(error);
-      }
+  async runCommittedEffects(): Promise<void> {
+    let work: WorkRecord | undefined;
+    try {
+      if (this.#uncommitted.length > 0) work = await this.#loadWork();
+    } catch (error) {
+      return this.report(notCommittedError(this.#name, error));
     }
+    for (const step of this.#uncommitted.splice(0)) {
+      if (!work?.marks?.includes(step.mark as string)) {
+        this.#uncommitted.push(step);
+        continue;
+      }
+      // A later step of the transaction may have left the state of a promise.
+      const isRunning = (actor: InternalActor) =>
+        work?.runs?.some(({ id }) => id === step.draft.work.runs.get(actor)?.id);
+      this.#stored.push({ ...step, claimed: step.claimed.filter(isRunning) });
+    }
+    if (this.#uncommitted.length > 0) this.report(notCommittedError(this.#name));
     return this.runEffects();
   }
 
@@ -109,6 +131,12 @@ export class Call implements EffectListener {
     this.#settings.report(error, this.#id);
   }
 
+  async #loadWork(): Promise<WorkRecord | undefined> {
+    const { rows, machine } = this.#settings;
+    const snapshot = checkLoaded(this.#name, await rows.load(this.#id))?.snapshot;
+    return snapshot ? fromPersistedSnapshot<WorkRecord>(this.#name, snapshot, { machine }).work : undefined;
+  }
+
   #beginEffects(): void {
     const steps = this.#stored.splice(0);
     for (const { draft, claimed } of steps) {
@@ -116,8 +144,8 @@ export class Call implements EffectListener {
       for (const actor of claimed)
         this.#call(draft.starts.get(actor) as PromiseStart, draft.work.runs.get(actor) as Run);
     }
-    const wakeAt = steps.at(-1)?.change?.wakeAt ?? Infinity;
-    if (wakeAt <= this.#settings.now() && this.#steps < MAX_STEPS) this.#follow({ kind: 'wake' });
+    const isDue = (this.#wakeAt ?? Infinity) <= this.#settings.now();
+    if (isDue && steps.length > 0 && this.#steps < MAX_STEPS) this.#follow({ kind: 'wake' });
   }
 
   #call(start: PromiseStart, run: Run): void {
@@ -130,7 +158,7 @@ export class Call implements EffectListener {
   /** Takes a step that follows from an effect. Its error does not reach the caller, whose own step is stored. */
   #follow(task: Task): void {
     const commit = () =>
-      this.commit(task, this.#settings.rows)
+      this.commit(task)
         .catch((error: unknown) => this.report(error))
         .then(() => this.#beginEffects());
     // The first one waits too, so that all actions of a step have run before their events are taken.

@@ -8,8 +8,8 @@ const MAX_STALE_LOADS = 8;
 /** The longest pause before the next try, in milliseconds. */
 const MAX_PAUSE_MS = 500;
 
-/** Makes revisions comparable. One may be an object, such as a Date. */
-export const revisionTextOf = (revision: unknown): string | undefined =>
+/** A revision may be an object, such as a Date. */
+const textOf = (revision: unknown): string | undefined =>
   typeof revision === 'object' ? unlessThrown(() => JSON.stringify(revision)) : String(revision);
 
 /** Counts the saves of one step that have met another writer. Each conflict means that this writer has got on. */
@@ -25,7 +25,7 @@ export class Conflicts {
 
   /** Waits for a random time, so that the writers spread out. @throws SynodError `STORED_BUSY`. */
   async pause(revision: unknown): Promise<void> {
-    const text = revisionTextOf(revision);
+    const text = textOf(revision);
     this.#staleLoads = text === this.#revision ? this.#staleLoads + 1 : 0;
     this.#revision = text;
     if (this.#staleLoads >= MAX_STALE_LOADS)

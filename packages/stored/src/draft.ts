@@ -24,7 +24,7 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject, InspectionEvent } from 'xstate';
-import { needsEntitiesError } from './errors.ts';
+import { needsEntitiesError, unversionedError } from './errors.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { Work, type WorkRecord } from './work.ts';
@@ -80,6 +80,8 @@ export class Draft implements ActorHost {
     }
     const origin = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
     const { record, dropped = [], work } = fromPersistedSnapshot<WorkRecord>(name, row.snapshot, origin);
+    const isMigrated = !!migrate && record.machineVersion !== version;
+    if (isMigrated && record.plain && !('status' in Object(row.snapshot))) throw unversionedError(name);
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);

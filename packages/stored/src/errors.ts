@@ -9,10 +9,20 @@ export const notFoundError = (name: string): SynodError =>
 export const busyError = (name: string, why: string): SynodError =>
   new SynodError('STORED_BUSY', `"${name}" has not taken the step, because ${why}.`);
 
-export const notCommittedError = (name: string): SynodError =>
+/** `cause` is set if the row could not be read. */
+export function notCommittedError(name: string, cause?: unknown): SynodError {
+  const why = cause
+    ? `its row could not be read to confirm the commit; call the effects again. ${describeError(cause)}`
+    : 'its row lacks that step. The transaction was rolled back or has not committed yet, or save does not store all of the snapshot.';
+  return new SynodError('STORED_NOT_COMMITTED', `The effects of a step of "${name}" have not run, because ${why}`, {
+    cause,
+  });
+}
+
+export const unversionedError = (name: string): SynodError =>
   new SynodError(
-    'STORED_NOT_COMMITTED',
-    `The actions and promises of "${name}" have not run, because its row lacks their step. The transaction was rolled back, or has not committed yet.`,
+    'SNAPSHOT_VERSION_UNKNOWN',
+    `The snapshot of "${name}" has no "status", so load may have built it from columns, and would have it migrated on each call. Store all of the snapshot, and wake such rows before you add a migration.`,
   );
 
 export const needsEntitiesError = (name: string, what: string): SynodError =>

@@ -48,6 +48,8 @@ export interface StepInput {
   /** Each is false once the call has taken its share of steps. That work is then left to `wake`. */
   readonly claimsCalls: boolean;
   readonly firesTimers: boolean;
+  /** Whether the save may still be rolled back after it has returned. */
+  readonly isInTransaction: boolean;
 }
 
 export interface Step {
@@ -56,6 +58,8 @@ export interface Step {
   readonly change: StoredChange | undefined;
   /** The promises to call after the save. */
   readonly claimed: readonly InternalActor[];
+  /** Set if its effects must wait for a commit. The row has this mark once that has happened. */
+  readonly mark: string | undefined;
   /** False if the step has done work that goes before the task. */
   readonly isOfTask: boolean;
   readonly isRepeat?: boolean;
@@ -166,14 +170,16 @@ function stepOfResult(input: StepInput, draft: Draft, id: string, result: CallRe
   } catch (error) {
     // The output is kept, so that `retry` does not call the promise again. That fails if it cannot be stored.
     const keeping = 'output' in result ? unlessThrown(() => failedRun(input, id, error, result)) : undefined;
-    return keeping ?? failedRun(input, id, error);
+    return keeping ?? failedRun(input, id, error, 'output' in result ? 'unstorable' : undefined);
   }
 }
 
-function failedRun(input: StepInput, id: string, cause: unknown, result?: Run['result']): Step {
+function failedRun(input: StepInput, id: string, cause: unknown, kept?: Run['result'] | 'unstorable'): Step {
   const draft = open(input);
   const actor = actorOf(draft, id) as InternalActor;
-  const error = noteFailure(draft, `The promise "${actor.id}"`, cause);
+  const remark = kept === 'unstorable' ? ', whose result cannot be stored, so that retry calls it again,' : '';
+  const error = noteFailure(draft, `The promise "${actor.id}"${remark}`, cause);
+  const result = kept === 'unstorable' ? undefined : kept;
   draft.work.runs.set(actor, { ...(draft.work.runs.get(actor) as Run), error, result });
   return finish(input, draft);
 }
@@ -198,7 +204,9 @@ function clearFailures(draft: Draft, discardResults: boolean, now: number): void
 function finish(input: StepInput, draft: Draft): Step {
   const claimed = input.claimsCalls ? claimCalls(input, draft) : [];
   draft.close();
-  return { draft, change: draft.hasChanged ? draft.toChange() : undefined, claimed, isOfTask: true };
+  const mustWait = input.isInTransaction && draft.hasChanged && (draft.hasEffects || claimed.length > 0);
+  const mark = mustWait ? draft.work.addMark() : undefined;
+  return { draft, change: draft.hasChanged ? draft.toChange() : undefined, claimed, mark, isOfTask: true };
 }
 
 /** The save stores the claims. Only one of several saves of a revision succeeds, so only one process makes a call. */

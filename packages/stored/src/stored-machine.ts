@@ -56,8 +56,8 @@ async function perform(
   if (rows && !defer) throw invalidError('options', 'with rows, pass defer too, and run the effects after the COMMIT');
   const call = new Call(settings, id);
   // The steps of overdue timers stay stored if the task fails, so their effects must run in either case.
-  const effects = () => (rows ? call.runEffectsIfCommitted() : call.runEffects());
+  const effects = () => (rows ? call.runCommittedEffects() : call.runEffects());
   const finish = () => (defer ? void defer(effects) : effects());
-  const { isRepeat = false, outcome } = await call.commit(task, rows ?? settings.rows).finally(finish);
+  const { isRepeat = false, outcome } = await call.commit(task, rows ?? undefined).finally(finish);
   return { ...(call.latest as NonNullable<Call['latest']>), isRepeat, ...(outcome && { outcome }) };
 }

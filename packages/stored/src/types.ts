@@ -92,7 +92,8 @@ export interface StoredCallOptions<
   /**
    * Gets the actions and promises of the stored steps, which the call then does not run. Call `effects` after the
    * COMMIT, or pass its result to `waitUntil`. It never rejects, and its further steps do not use `rows`.
-   * With `rows`, it runs nothing if the row still has its old revision, as after a rollback.
+   * With `rows`, it first loads the row, and runs only the effects of the steps that have committed. The row remembers
+   * its last 100 such steps.
    */
   readonly defer?: ((effects: () => Promise<void>) => unknown) | undefined;
 }

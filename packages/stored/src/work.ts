@@ -8,9 +8,11 @@ import {
   StorageEncoder,
 } from '@synod/statechart/internal/host';
 
-// The part of a row's field `synod` that only a stored machine needs: its promises, its failed timers, and its keys.
+// The part of a row's field `synod` that only a stored machine needs: its promises, its failed timers, its keys, and
+// the marks of its steps in transactions.
 
 const MAX_KEYS = 20;
+const MAX_MARKS = 100;
 
 /** A promise whose result the machine has not taken. */
 export interface Run {
@@ -37,6 +39,8 @@ export interface WorkRecord {
   readonly runs?: readonly (Run & { readonly path: readonly string[] })[] | undefined;
   readonly failedTimers?: readonly FailedTimer[] | undefined;
   readonly keys?: readonly string[] | undefined;
+  /** A random mark for each of the latest steps that had effects, and was saved in a transaction of the app. */
+  readonly marks?: readonly string[] | undefined;
 }
 
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
@@ -44,8 +48,11 @@ const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
 
 const orUndefined = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
 
+const randomId = (): string =>
+  Array.from(crypto.getRandomValues(new Uint32Array(2)), (part) => part.toString(36)).join('');
+
 export const newRun = (now: number): Run => ({
-  id: crypto.getRandomValues(new Uint32Array(2)).join('-'),
+  id: randomId(),
   dueAt: now,
   calls: 0,
   failures: 0,
@@ -56,10 +63,12 @@ export class Work {
   readonly runs = new Map<InternalActor, Run>();
   failedTimers: readonly FailedTimer[];
   keys: readonly string[];
+  #marks: readonly string[];
 
-  constructor({ runs = [], failedTimers = [], keys = [] }: WorkRecord = {}, restored?: RestoreResult) {
+  constructor({ runs = [], failedTimers = [], keys = [], marks = [] }: WorkRecord = {}, restored?: RestoreResult) {
     this.failedTimers = failedTimers;
     this.keys = keys;
+    this.#marks = marks;
     for (const { path, result: stored, ...run } of runs) {
       const actor = restored?.actorAt(path);
       if (!restored || !actor) continue;
@@ -92,6 +101,12 @@ export class Work {
     this.keys = [...this.keys, key].slice(-MAX_KEYS);
   }
 
+  addMark(): string {
+    const mark = randomId();
+    this.#marks = [...this.#marks, mark].slice(-MAX_MARKS);
+    return mark;
+  }
+
   /** Forgets the timers and promises that have ended, and gives each new promise a run. */
   follow(timers: readonly HostedTimer[], promises: readonly InternalActor[], now: number): void {
     this.failedTimers = this.failedTimers.filter(({ timer }) => timers.some((each) => keyOf(each) === timer));
@@ -101,12 +116,17 @@ export class Work {
 
   /** `pathOf` gives the path of an actor in the record. @throws SynodError `NOT_SERIALISABLE`. */
   toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord | undefined {
-    if (this.runs.size + this.failedTimers.length + this.keys.length === 0) return undefined;
+    if (this.runs.size + this.failedTimers.length + this.keys.length + this.#marks.length === 0) return undefined;
     const runs = Array.from(this.runs, ([actor, { result, ...run }]) => ({
       ...run,
       path: pathOf(actor) ?? [],
       result: result && { output: new StorageEncoder(name, () => undefined).value(result.output, 'output') },
     }));
-    return { runs: orUndefined(runs), failedTimers: orUndefined(this.failedTimers), keys: orUndefined(this.keys) };
+    return {
+      runs: orUndefined(runs),
+      failedTimers: orUndefined(this.failedTimers),
+      keys: orUndefined(this.keys),
+      marks: orUndefined(this.#marks),
+    };
   }
 }

@@ -114,6 +114,13 @@ describe('a migration', () => {
     expect(table.snapshotOf('1').context).toEqual({ cents: 500 });
   });
 
+  it('is refused for a snapshot that load has made up, because load may do so again after the save', async () => {
+    const table = new Table();
+    table.put('1', { value: {}, context: { euros: 5 } });
+    const stored = table.open(v2, { version: 2, migrate, plainVersion: 1 });
+    await expect(stored.wake('1')).rejects.toMatchObject({ code: 'SNAPSHOT_VERSION_UNKNOWN' });
+  });
+
   it('keeps a dropped field for recover, and old code refuses its result', async () => {
     const table = new Table();
     await table.open(v1).create('1');

@@ -1,5 +1,16 @@
 import { describe, expect, it, vi } from 'vitest';
-import { assign, createActor, createMachine, emit, fromCallback, sendParent, sendTo, setup } from 'xstate';
+import {
+  type AnyEventObject,
+  assign,
+  createActor,
+  createMachine,
+  emit,
+  fromCallback,
+  fromPromise,
+  sendParent,
+  sendTo,
+  setup,
+} from 'xstate';
 import { storedMachine } from '../src/index.ts';
 import { Table } from './rows.ts';
 
@@ -208,6 +219,54 @@ it("runs a step in the app's transaction, and its effects only once that has com
   table.put('1', transaction.snapshotOf('1'));
   for (const effects of [...deferred, ...deferred]) await effects();
   expect(action).toHaveBeenCalledTimes(1);
+});
+
+describe('the effects of steps in a transaction', () => {
+  async function site() {
+    const charge = vi.fn(async (_: { input: number }) => 'R-1');
+    const mail = vi.fn();
+    const machine = setup({ actors: { charge: fromPromise(charge) } }).createMachine({
+      initial: 'cart',
+      on: { MAIL: { actions: ({ event }) => mail(event.to) } },
+      states: {
+        cart: { on: { PAY: 'paying' } },
+        paying: {
+          invoke: { src: 'charge', input: ({ event }) => event.cents, onDone: 'paid' },
+          on: { CANCEL: 'cart' },
+        },
+        paid: {},
+      },
+    });
+    const { table, stored } = await created(machine);
+    const deferred: (() => Promise<void>)[] = [];
+    async function transact(end: 'commit' | 'rollback', ...events: AnyEventObject[]): Promise<void> {
+      const rows = new Table();
+      rows.put('1', table.snapshotOf('1'));
+      for (const event of events) await stored.send('1', event, { rows, defer: (run) => deferred.push(run) });
+      if (end === 'commit') table.put('1', rows.snapshotOf('1'));
+    }
+    async function runEffects() {
+      for (const run of deferred) await run();
+      return { mails: mail.mock.calls.flat(), charges: charge.mock.calls.map(([{ input }]) => input) };
+    }
+    return { table, transact, runEffects };
+  }
+
+  it('run only for the attempt that has committed', async () => {
+    const { table, transact, runEffects } = await site();
+    await transact('rollback', { type: 'MAIL', to: 'ann' }, { type: 'PAY', cents: 100 });
+    await transact('commit', { type: 'MAIL', to: 'bob' }, { type: 'PAY', cents: 5 });
+    expect(await runEffects()).toEqual({ mails: ['bob'], charges: [5] });
+    expect(table.codes).toEqual(['STORED_NOT_COMMITTED', 'STORED_NOT_COMMITTED']);
+    expect(table.snapshotOf('1').value).toBe('paid');
+  });
+
+  it('call no promise whose state a later step has left', async () => {
+    const { table, transact, runEffects } = await site();
+    await transact('commit', { type: 'PAY', cents: 100 }, { type: 'CANCEL' }, { type: 'PAY', cents: 5 });
+    expect(await runEffects()).toEqual({ mails: [], charges: [5] });
+    expect(table.errors).toEqual([]);
+  });
 });
 
 describe('a refusal', () => {
