@@ -144,7 +144,7 @@ describe('createFrom', () => {
     const second = { version: 2, migrate: { 1: drop } };
     const third = { version: 3, migrate: { 1: drop, 2: { recover: [1] } } };
     const { test, orders: notes } = await begin(machine, second);
-    const plain = { value: {}, context: { text: 'hello' } };
+    const plain = { status: 'active', value: {}, context: { text: 'hello' } };
     const { row, api } = storedRow(test, machine, { ...second, plainVersion: 1 } as never);
     row.snapshot = plain;
     await api.wake('1');

@@ -2,6 +2,7 @@ import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
+  checkMigratesOnce,
   type DeferredEffect,
   type DroppedFields,
   fromPersistedSnapshot,
@@ -24,7 +25,7 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject, InspectionEvent } from 'xstate';
-import { needsEntitiesError, unversionedError } from './errors.ts';
+import { needsEntitiesError } from './errors.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { Work, type WorkRecord } from './work.ts';
@@ -80,8 +81,7 @@ export class Draft implements ActorHost {
     }
     const origin = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
     const { record, dropped = [], work } = fromPersistedSnapshot<WorkRecord>(name, row.snapshot, origin);
-    const isMigrated = !!migrate && record.machineVersion !== version;
-    if (isMigrated && record.plain && !('status' in Object(row.snapshot))) throw unversionedError(name);
+    checkMigratesOnce(name, row.snapshot, record, settings);
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);

@@ -19,12 +19,6 @@ export function notCommittedError(name: string, cause?: unknown): SynodError {
   });
 }
 
-export const unversionedError = (name: string): SynodError =>
-  new SynodError(
-    'SNAPSHOT_VERSION_UNKNOWN',
-    `The snapshot of "${name}" has no "status", so load may have built it from columns, and would have it migrated on each call. Store all of the snapshot, and wake such rows before you add a migration.`,
-  );
-
 export const needsEntitiesError = (name: string, what: string): SynodError =>
   new SynodError(
     'ENTITY_REQUIRED',

@@ -92,6 +92,13 @@ it('migrates a row from its own version, and one of plain XState from plainVersi
   }
 });
 
+it('refuses to migrate a snapshot without a status, as synod/stored does', async () => {
+  const rows = [{ id: 'built', snapshot: { value: 'cart', context: {} } }];
+  const options = { rows, version: 2, migrate: { 1: {} }, plainVersion: 1 };
+  const { details } = await failureOf(checkUpgrade(before, before, options));
+  expect(details.report.unrestorable).toMatchObject([{ ids: ['built'], cause: expect.stringContaining('"status"') }]);
+});
+
 it('reports a timer that would not start in a row of plain XState', async () => {
   const machine = createMachine({ after: { [HOUR]: { actions: () => {} } }, initial: 'open', states: { open: {} } });
   const snapshot = plainOf(machine);

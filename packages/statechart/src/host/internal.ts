@@ -28,6 +28,7 @@ export {
   settleChild,
 } from './internals.ts';
 export {
+  checkMigratesOnce,
   fromPersistedSnapshot,
   type PersistedSnapshot,
   type PlainOrigin,

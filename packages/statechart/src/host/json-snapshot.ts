@@ -90,6 +90,20 @@ export function fromPersistedSnapshot<Work>(
   }
 }
 
+/**
+ * Refuses to migrate a row's snapshot that XState has not written. The app may build it from columns at each load, and
+ * never store its version.
+ * @throws SynodError `SNAPSHOT_VERSION_UNKNOWN`.
+ */
+export function checkMigratesOnce(name: string, given: unknown, record: ActorRecord, versions: Versions): void {
+  const { version = 1, migrate } = versions;
+  if (!migrate || !record.plain || record.machineVersion === version || 'status' in Object(given)) return;
+  throw new SynodError(
+    'SNAPSHOT_VERSION_UNKNOWN',
+    `The snapshot of "${name}" has no "status", so load may have built it from columns, and would have it migrated on each call. Store all of the snapshot, and wake such rows before you add a migration.`,
+  );
+}
+
 /** Some libraries leave out empty objects, and some apps store only `value` and `context`. */
 function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotRecord {
   if (stored.value === undefined) return stored;

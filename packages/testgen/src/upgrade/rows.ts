@@ -1,6 +1,11 @@
 import { SynodError } from '@synod/protocol';
 import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
-import { type ActorRecord, checkVersions, fromPersistedSnapshot } from '@synod/statechart/internal/host';
+import {
+  type ActorRecord,
+  checkMigratesOnce,
+  checkVersions,
+  fromPersistedSnapshot,
+} from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { IDLE_HOST } from './restore.ts';
@@ -61,6 +66,7 @@ function entityOf(row: UpgradeRow, machine: AnyStateMachine, options: RowUpgrade
   try {
     // With the machine's id for a name, equal errors of several rows become one finding.
     const { record, dropped } = fromPersistedSnapshot(machine.id, snapshot, { ...options, machine, enteredAt });
+    checkMigratesOnce(machine.id, snapshot, record, options);
     return { ...entity, dropped, actor: () => record };
   } catch (error) {
     const actor = () => {
