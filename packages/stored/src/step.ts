@@ -25,7 +25,7 @@ const MAX_INTERRUPTIONS = 20;
 
 const MAX_ERROR_LENGTH = 1_000;
 
-/** What a call wants of a row. `path` names a child, and `run` is the run as its call has claimed it. */
+/** The work that a call asks of a row. `path` names a child, and `run` is the run as its call has claimed it. */
 export type Task =
   | { readonly kind: 'create'; readonly input: unknown }
   | {

@@ -8,7 +8,7 @@ import { ATTEMPTS, BACKOFF, CLAIM, PROCESSES, type ProcessId, type Scenario, TIM
 
 const SECOND = 1_000;
 
-/** What the model and the real code must agree on after each move. */
+/** The parts of a world that the model and the real code must agree on after each move. */
 export function viewOfModel({ row, processes, seen }: World) {
   const waitsFor = PROCESSES.map((id) => {
     const { call } = processes[id];

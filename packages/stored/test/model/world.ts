@@ -59,7 +59,7 @@ export interface Call {
   wakeAt: number | null;
   /** The promises that are running. */
   running: Run[];
-  /** What the app has asked for, and the answer that it gets once all effects have ended. */
+  /** The app's request, and the answer that it gets once all effects have ended. */
   readonly request: Task;
   answer: 'open' | 'done' | 'failed';
 }

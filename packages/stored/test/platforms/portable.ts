@@ -1,4 +1,4 @@
-// What an app with a stored machine imports from Synod.
+// The names that an app with a stored machine imports from Synod.
 
 export { deadline } from '@synod/protocol';
 export { cron } from '@synod/protocol/cron';
