@@ -43,6 +43,7 @@ export {
   type SpecificationDefinition,
 } from './verify/define-specification.ts';
 export type { OperationEvent, SequentialObject } from './verify/history.ts';
+export type { Lesson } from './verify/lesson.ts';
 export { forgetting, replacing } from './verify/mutate.ts';
 export type { Oracle, SimulationConfiguration } from './verify/simulation.ts';
 export { type CheckConfiguration, type Specification, upTo } from './verify/specification.ts';

@@ -125,7 +125,7 @@ export function chartOf(machine: AnyStateMachine, view?: ProtocolView): Chart {
   return {
     id: machine.id,
     root: state(root(machine), (name) => (Object.hasOwn(delays, name) ? delays[name] : Number(name))),
-    ...(view && { view }),
+    ...(view && { view: withoutCurve(view) }),
   };
 }
 
@@ -239,3 +239,6 @@ export function guardName(guard: unknown, nameOf = implementationName): string {
   const parts = guards.map((part) => (isJunction(part) ? `(${guardName(part, nameOf)})` : guardName(part, nameOf)));
   return operator === 'not' ? `not ${parts[0]}` : parts.join(` ${operator} `);
 }
+
+/** A chart is plain data, and a curve has functions. */
+const withoutCurve = ({ curve: _, ...data }: ProtocolView): ProtocolView => data;

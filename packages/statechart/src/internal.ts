@@ -128,7 +128,15 @@ export { packageOfStandIn, packageStandIn } from './package-stand-in.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';
-export type { CallView, LogView, ProtocolView, QuorumView, RequestView, StoryView } from './protocol-view.ts';
+export type {
+  CallView,
+  LogView,
+  ProtocolView,
+  QuorumView,
+  RequestView,
+  StateMeaning,
+  StoryView,
+} from './protocol-view.ts';
 export { nextRandom, type RandomState, seedFrom } from './random.ts';
 export {
   hasMetOtherRealm,

@@ -2,7 +2,7 @@
  * Describes what a viewer shows beside a protocol's chart, such as a replicated log, a quorum's answers or a token's
  * holder. Fields and states are given by name, so viewers need no knowledge of the protocol.
  */
-export interface ProtocolView<TField extends string = string> {
+export interface ProtocolView<TField extends string = string, TContext = unknown> {
   readonly log?: LogView<TField>;
   readonly quorums?: readonly QuorumView<TField>[];
   readonly holds?: HoldsView;
@@ -20,6 +20,32 @@ export interface ProtocolView<TField extends string = string> {
   readonly badge?: string;
   readonly health?: HealthView;
   readonly story?: StoryView;
+  /**
+   * The meaning of states, by their paths: `{ commit: 'good', abort: 'bad' }`. It selects their colours.
+   * A state's children have its meaning, unless they have their own.
+   */
+  readonly meanings?: Readonly<Record<string, StateMeaning>>;
+  /**
+   * The arrows of the textbook's figure, with their labels: `{ 'init > wait': 'votes yes' }`.
+   * The chart of a cluster shows the others on request.
+   */
+  readonly arrows?: Readonly<Record<string, string>>;
+  readonly curve?: CurveView<TContext>;
+}
+
+/** `good` is green, `bad` red, `waiting` amber, `active` blue and `idle` grey. */
+export type StateMeaning = 'good' | 'bad' | 'waiting' | 'active' | 'idle';
+
+/**
+ * A quantity that changes with time, such as a level of suspicion. `synod run --play` draws it on the node's card.
+ * Traces do not contain it.
+ */
+export interface CurveView<TContext = unknown> {
+  readonly label: string;
+  /** The value at the time `nowMs` of the node's clock. Undefined while there is none. */
+  value(context: TContext, nowMs: number): number | undefined;
+  /** Levels to draw as lines, by their labels. */
+  thresholds?(context: TContext): Readonly<Record<string, number>>;
 }
 
 /** A group of actors with the same name is healthy while one running actor is in one of `states`. */

@@ -1,3 +1,4 @@
+import type { PlayState } from '@synod/protocol/internal/verify';
 import type { Control, FaultState } from './controls.ts';
 import type { EntityAnswerFrame } from './entities.ts';
 import type { LabServerFrame } from './lab.ts';
@@ -51,6 +52,8 @@ export type ServerFrame =
   | { readonly type: 'faults'; readonly faults: FaultState }
   /** The check results of a recording, or those so far of a live run. */
   | { readonly type: 'verdicts'; readonly verdicts: Verdicts }
+  /** The state of a cluster that is being played. It follows the records that lead to it. */
+  | { readonly type: 'play'; readonly state: PlayState }
   /** The available tours, if any. Sent before all other frames. */
   | { readonly type: 'tours'; readonly tours: readonly TourInfo[] }
   | LabServerFrame

@@ -59,7 +59,7 @@ export interface ProtocolDefinition<TMachine extends AnyStateMachine> {
   readonly messages: Readonly<Record<string, StandardSchemaV1>>;
   readonly durable?: readonly (keyof ContextOf<TMachine> & string)[];
   readonly properties?: readonly Property<ContextOf<TMachine>>[];
-  readonly view?: ProtocolView<keyof ContextOf<TMachine> & string>;
+  readonly view?: ProtocolView<keyof ContextOf<TMachine> & string, ContextOf<TMachine>>;
   readonly memberMachine?: AnyStateMachine;
   /**
    * Names of secret fields in requests, emitted events, input and context.

@@ -34,7 +34,7 @@ export interface MutantDefinition
     Partial<Pick<Mutant, 'source' | 'violates'>> {}
 
 /** The argument of `defineSpecification`. Omitted fields have defaults. */
-export interface SpecificationDefinition extends Pick<Specification, 'name' | 'roles' | 'cases' | 'charts'> {
+export interface SpecificationDefinition extends Pick<Specification, 'name' | 'roles' | 'cases' | 'charts' | 'lesson'> {
   /** Default: the name. */
   readonly title?: string;
   /** Properties of the models and simulations that name none. Default: those of the roles' protocols. */
@@ -47,7 +47,8 @@ export interface SpecificationDefinition extends Pick<Specification, 'name' | 'r
 const NODES = { default: 3, min: 1, max: 9 } as const;
 const NO_CLIENTS = { default: 0, min: 0, max: 0 } as const;
 
-const OPTIONS = 'name title roles properties models simulations mutants cases charts';
+const OPTIONS = 'name title roles properties models simulations mutants cases charts lesson';
+const LESSON_OPTIONS = 'about members properties requests latencyMs exercises object crashStop';
 
 /** Defines a specification. Throws an `AssertionError` when it is inconsistent. */
 export function defineSpecification(definition: SpecificationDefinition): Specification {
@@ -57,12 +58,14 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
     models = [],
     simulations = [],
     mutants = [],
+    lesson,
     ...rest
   } = definition;
   for (const model of models) checkOptions('A model', model, 'name about nodes expected configure');
   for (const each of simulations) checkOptions('A simulation', each, 'name about nodes clients swarm live configure');
   for (const mutant of mutants)
     checkOptions('A mutant', mutant, 'name mistake source role mutate violates check simulate');
+  if (lesson) checkOptions('A lesson', lesson, LESSON_OPTIONS);
   const withProperties = <T extends ClusterConfiguration>(given: Configured<T>) =>
     ({ ...given, properties: given.properties ?? properties }) as unknown as T;
   const [first] = models;
@@ -70,6 +73,7 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
   const specification: Specification = {
     title: definition.name,
     ...rest,
+    ...(lesson && { lesson: { properties, ...lesson } }),
     models: models.map((model) => ({
       about: '',
       nodes: NODES,

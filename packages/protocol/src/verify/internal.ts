@@ -6,6 +6,8 @@ export type { ExternalRequest } from './cluster.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options.ts';
 export { LINEARIZABILITY } from './history.ts';
+export type { Exercise, ExerciseStep, LessonRequest, PlayedCluster, VisitorActions } from './lesson.ts';
+export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlayState } from './play-state.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
 export { withMutant } from './specification.ts';

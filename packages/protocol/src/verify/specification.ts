@@ -4,6 +4,7 @@ import type { NetworkView, NodeView } from '../define/property.ts';
 import type { Protocol } from '../define/protocol.ts';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
 import type { SequentialObject } from './history.ts';
+import type { Lesson } from './lesson.ts';
 import type { Simulation } from './simulation.ts';
 
 /** A protocol's roles by name, as in the paper: `{ coordinator, participant }`. Symmetric protocols have one role. */
@@ -195,6 +196,8 @@ export interface Specification {
   readonly cases?: Readonly<Record<string, Cases>>;
   /** Additional charts to draw in the readme, by name: smaller machines whose states the roles store. */
   readonly charts?: Readonly<Record<string, AnyStateMachine>>;
+  /** What `synod run --play` starts. Default: the members and requests of a simulation. */
+  readonly lesson?: Lesson;
 }
 
 /** Returns the specification with one role replaced by a mutant. */

@@ -1,0 +1,65 @@
+import type { Address } from '@synod/statechart/internal';
+
+// What a page or a command shows of a cluster that is being played, besides its trace. All of it is plain data.
+
+/** A button that makes a request. */
+export interface OfferedRequest {
+  readonly node: string;
+  readonly actor: Address;
+  readonly label: string;
+  /** The fields of the next event besides its type, as text: `value: 1`. Empty if it has none. */
+  readonly detail: string;
+  /** The field that the visitor can change, with its default. */
+  readonly editable?: { readonly field: string; readonly value: string };
+  /** Why the request cannot be made now. */
+  readonly refusal?: string;
+}
+
+/** A message between two nodes that is on its way. */
+export interface MessageInFlight {
+  /** Unique within a run. */
+  readonly id: number;
+  readonly from: Address;
+  readonly to: Address;
+  readonly type: string;
+  readonly sentMs: number;
+  readonly arrivesMs: number;
+}
+
+/** The recent values of an actor's `view.curve`. */
+export interface PlayedCurve {
+  readonly actor: Address;
+  readonly label: string;
+  /** Oldest first. They span at most `spanMs`. */
+  readonly points: readonly (readonly [atMs: number, value: number])[];
+  readonly spanMs: number;
+  readonly thresholds: Readonly<Record<string, number>>;
+}
+
+/** The texts of an exercise. */
+export interface ExerciseText {
+  readonly title: string;
+  readonly steps: readonly string[];
+  readonly outcome: string;
+}
+
+export interface PlayState {
+  readonly title: string;
+  readonly about: string;
+  readonly exercises: readonly ExerciseText[];
+  /** The exercise that is being played, the number of its steps that are done, and whether its outcome has come true. */
+  readonly exercise?: { readonly index: number; readonly done: number; readonly isSeen: boolean };
+  /** The time of the run. The trace's records have the same clock. */
+  readonly nowMs: number;
+  /** The time of the run that passes in a unit of real time: 0 is paused, and 1 is real time. */
+  readonly speed: number;
+  /** The speed at the start, at which a person can follow each message. */
+  readonly firstSpeed: number;
+  readonly requests: readonly OfferedRequest[];
+  readonly flights: readonly MessageInFlight[];
+  readonly curves: readonly PlayedCurve[];
+  /** Whether a node that was killed can restart. */
+  readonly restarts: boolean;
+  /** Why the run, or its exercise, has stopped. */
+  readonly problem?: string;
+}
