@@ -20,7 +20,10 @@ for (const name of specificationNames()) {
     ...Object.entries(specification.charts ?? {}),
   ]);
   const messages = messageTable(await readFile(new URL('messages.ts', folder), 'utf8'));
-  checkListed(name, await write(new URL('README.md', folder), { ...all, messages }));
+  checkListed(
+    name,
+    await write(new URL('README.md', folder), { ...all, messages, exercises: exerciseList(specification) }),
+  );
 }
 if (check && stale > 0) process.exitCode = 1;
 
@@ -54,6 +57,16 @@ function checkListed(name, readme) {
   const link = `](src/${name}/README.md)`;
   if (!overview.includes(link) || overview.includes(`${link}**`) !== (purpose === 'production'))
     throw new Error(`machines/README.md must link src/${name}/README.md, in bold only if it is for production`);
+}
+
+/** The command that plays a protocol, and the things to try that its page shows. */
+function exerciseList({ name, lesson }) {
+  const items = (lesson?.exercises ?? []).map(
+    ({ title, steps, outcome }) => `- **${title}.** ${steps.map(({ text }) => text).join(' ')}\n  ${outcome.text}`,
+  );
+  return [`\`npx synod run ${name} --play\` starts a small cluster, in which you can try this:`, '', ...items].join(
+    '\n',
+  );
 }
 
 /** Mermaid diagrams of the machines, keyed by the name of the generated part. */

@@ -14,6 +14,7 @@ export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/
 export type { LabChoicePoint, LabGraph } from './model/system/lab.ts';
 export type * from './model/system/machine-guide.ts';
 export type * from './model/system/machine-page.ts';
+export { type PlayCommand, playCommand } from './model/system/play.ts';
 export { NODE_GONE } from './model/system/state.ts';
 export {
   type ClientHistory,
@@ -36,4 +37,5 @@ export type { Permission } from './server/access.ts';
 export type { Controls } from './server/controls.ts';
 export type { ContinueOptions, Lab, LabRun } from './server/lab.ts';
 export { type MachineHost, startMachineInspector } from './server/machine-page.ts';
+export type { Play, PlayWatcher } from './server/play.ts';
 export type { Recording } from './server/recording.ts';

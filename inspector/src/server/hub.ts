@@ -1,5 +1,6 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
+import type { PlayState } from '@synod/protocol/internal/verify';
 import { type Control, type FaultState, noFaults } from '../model/system/controls.ts';
 import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../model/system/lines.ts';
 import { packSystem } from '../model/system/packed.ts';
@@ -61,6 +62,8 @@ interface ViewerState {
    * history does not make the page seem slow.
    */
   greeting: number;
+  /** The last frame with the state of a played cluster. */
+  play?: string;
 }
 
 /** Distributes records to pages. Keeps the current system state, the latest records and each page's backlog. */
@@ -68,7 +71,8 @@ export class TraceHub {
   readonly #options: HubOptions;
   readonly #viewers = new Map<PageConnection, ViewerState>();
   readonly #listeners = new Set<HubListener>();
-  readonly #clocks: NodeClocks;
+  readonly #now: () => number;
+  #clocks: NodeClocks;
   #faults: FaultState = noFaults;
   /** The frame with the latest verdicts. */
   #verdicts: string | undefined;
@@ -87,7 +91,8 @@ export class TraceHub {
   constructor(options: HubOptions) {
     this.#options = options;
     const began = performance.now();
-    this.#clocks = new NodeClocks(options.now ?? (() => performance.now() - began));
+    this.#now = options.now ?? (() => performance.now() - began);
+    this.#clocks = new NodeClocks(this.#now);
   }
 
   get world(): SystemState {
@@ -152,6 +157,30 @@ export class TraceHub {
     const frame = encodeTextFrame({ type: 'verdicts', verdicts } satisfies ServerFrame);
     if (frame !== this.#verdicts) for (const viewer of this.#viewers.keys()) viewer.send(frame);
     this.#verdicts = frame;
+  }
+
+  /** Sends the state of a played cluster to each page that lacks it, unless the page is behind. */
+  play(state: PlayState): void {
+    const frame = encodeTextFrame({ type: 'play', state } satisfies ServerFrame);
+    for (const [viewer, known] of this.#viewers) {
+      if (known.play === frame || viewer.backlog > SMALL_BACKLOG) continue;
+      known.play = frame;
+      viewer.send(frame);
+    }
+  }
+
+  /** Forgets the run, and starts all pages on a new one. */
+  startOver(): void {
+    this.#clocks = new NodeClocks(this.#now);
+    this.#faults = noFaults;
+    this.#verdicts = undefined;
+    this.#fresh = [];
+    this.#unapplied = [];
+    this.#base = emptySystem;
+    this.#system = emptySystem;
+    this.#kept.length = 0;
+    this.#keptText = 0;
+    for (const viewer of this.#viewers.keys()) this.join(viewer);
   }
 
   join(viewer: PageConnection): void {

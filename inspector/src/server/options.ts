@@ -6,6 +6,7 @@ import type { Verdicts } from '../model/system/verdicts.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';
+import type { Play } from './play.ts';
 import type { DeliverEvent } from './receivers/deliver.ts';
 import type { Recording } from './recording.ts';
 
@@ -42,6 +43,8 @@ export interface InspectorOptions {
   readonly recording?: Recording;
   /** Lets the user continue the recording, which is the lab's first run. */
   readonly lab?: Lab;
+  /** Shows a cluster that runs in this process, and lets the user set its speed and make requests. */
+  readonly play?: Play;
   /** Guided tours that the page offers on its start page. Default: none. */
   readonly tours?: readonly Tour[];
   /** The directory of the built page. Default: the one in this package. */

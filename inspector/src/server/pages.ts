@@ -13,16 +13,19 @@ import {
   sendEventFrame,
 } from '../model/system/control-frame.ts';
 import { entityQueryFrame } from '../model/system/entities.ts';
+import { type PlayFrame, playFrame } from '../model/system/play.ts';
 import type { ServerFrame } from '../model/system/wire.ts';
 import { type Controls, prepareControl } from './controls.ts';
 import type { EntityQueries } from './entity-queries.ts';
 import { inspectorRecord, type PageConnection, type TraceHub } from './hub.ts';
 import { accessKey, mayHaveWritten } from './keys.ts';
+import type { Play } from './play.ts';
 import type { DeliverEvent } from './receivers/deliver.ts';
 
 /** A page's permission, and the handlers for its actions. */
 interface PageActions {
   readonly controls: Controls | undefined;
+  readonly play: Play | undefined;
   readonly deliver: DeliverEvent;
   readonly entities: EntityQueries;
   readonly mayAct: boolean;
@@ -57,7 +60,7 @@ export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageAction
     }
     if (v.is(entityQueryFrame, json))
       return actions.entities.ask(json, (answer) => socket.send(JSON.stringify(answer)), operator);
-    const frame = v.safeParse(v.union([controlFrame, keyFrame, sendEventFrame]), json);
+    const frame = v.safeParse(v.union([controlFrame, keyFrame, sendEventFrame, playFrame]), json);
     if (!frame.success)
       return socket.close(4400, 'FRAME_INVALID: a page can send only controls, events, queries and acknowledgements.');
     void carryOut(frame.output, hub, actions).then((result) => socket.send(JSON.stringify(result)));
@@ -65,14 +68,19 @@ export function acceptPage(socket: WebSocket, hub: TraceHub, actions: PageAction
 }
 
 async function carryOut(
-  frame: ControlFrame | KeyFrame | SendEventFrame,
+  frame: ControlFrame | KeyFrame | SendEventFrame | PlayFrame,
   hub: TraceHub,
   actions: PageActions,
 ): Promise<ServerFrame> {
   const { id } = frame;
-  const { controls, deliver, mayAct } = actions;
+  const { controls, play, deliver, mayAct } = actions;
   try {
-    if (!mayAct && (controls || frame.type === 'event')) throw forbidden();
+    if (!mayAct && (controls || frame.type !== 'control')) throw forbidden();
+    if (frame.type === 'play') {
+      if (!play) throw new SynodError('CONTROL_UNAVAILABLE', 'This cluster is not being played; start it with --play.');
+      play.command(frame.command);
+      return { type: 'result', id, ok: true };
+    }
     if (frame.type === 'event') {
       await sendEvent(frame, hub, deliver);
       return { type: 'result', id, ok: true };

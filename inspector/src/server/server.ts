@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type Address, assert } from '@synod/protocol';
+import { type Address, assert, encodeTrace } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { checkOptions } from '@synod/statechart/internal';
@@ -10,6 +10,7 @@ import type { EventObject } from 'xstate';
 import { type FaultState, noFaults } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
 import type { Verdicts } from '../model/system/verdicts.ts';
+import { labelledRecord } from '../record/labelled-record.ts';
 import { AccessControl, hasOwnHostName, isOurOrigin, type Permission, parseRequestUrl } from './access.ts';
 import type { AppSources } from './app-records.ts';
 import { implementedControlNames } from './controls.ts';
@@ -37,7 +38,7 @@ const MAX_PAGE_FRAME_BYTES = 16 * 1024;
 const MAX_STATELY_FRAME_BYTES = 16 * 1024 * 1024;
 
 const OPTIONS = `host port appToken publisherToken receiverToken background controls deliver lab
-  maxRecords pageDirectory recording tours`;
+  maxRecords pageDirectory play recording tours`;
 
 /**
  * Starts an inspector.
@@ -84,7 +85,7 @@ export class Inspector implements InspectorServer {
 
   constructor(files: ReadonlyMap<string, PageFile>, options: InspectorOptions, embedding: Embedding = {}) {
     const { recordings = new RecordingDownloads(), access = new AccessControl(options), sources } = embedding;
-    const { host = '127.0.0.1', maxRecords = 50_000, controls, recording, lab, background = false } = options;
+    const { host = '127.0.0.1', maxRecords = 50_000, controls, recording, lab, play, background = false } = options;
     assert(!lab || recording, 'a lab needs a recording');
     this.#access = access;
     this.#files = files;
@@ -103,6 +104,11 @@ export class Inspector implements InspectorServer {
       delivers: options.deliver !== undefined,
       background,
       watched: (isWatched) => this.#watched(isWatched),
+      ...(play && { now: () => play.nowMs }),
+    });
+    play?.watch({
+      startedOver: () => this.#hub.startOver(),
+      record: (record) => this.#hub.records([record], [encodeTrace(labelledRecord(record))]),
     });
     this.#publishers = new PublisherConnections(this.#hub, sources);
     this.#stately = new StatelyApps(this.#hub);
@@ -175,6 +181,7 @@ export class Inspector implements InspectorServer {
   start(): void {
     this.#flushing = setInterval(() => {
       this.#hub.flush();
+      if (this.#options.play) this.#hub.play(this.#options.play.state);
       this.#receivers.flush();
     }, FLUSH_MS).unref();
   }
@@ -193,10 +200,11 @@ export class Inspector implements InspectorServer {
 
   /** Connects a page to this inspector's recording or live run. */
   attachPage(socket: WebSocket, mayAct: boolean, address?: string): void {
-    const { recording, lab, controls } = this.#options;
+    const { recording, lab, controls, play } = this.#options;
     const deliver: DeliverEvent = (actor, event) => this.#sendEvent(actor, event);
     if (recording) acceptRecordingPage(socket, recording, { recordings: this.#recordings, lab });
-    else acceptPage(socket, this.#hub, { controls, deliver, mayAct, address, entities: this.#publishers.entities });
+    else
+      acceptPage(socket, this.#hub, { controls, play, deliver, mayAct, address, entities: this.#publishers.entities });
   }
 
   /** Stops the publishers only after a delay, so that a page reload does not interrupt them. */

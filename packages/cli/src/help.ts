@@ -34,6 +34,7 @@ export const OVERVIEW = {
   },
   'Run real clusters:': {
     run: 'start a cluster on this computer: a protocol, or kv (the key-value store)',
+    request: 'make a request to a protocol that runs with --play',
     status: 'show the nodes of the running cluster',
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',

@@ -21,7 +21,8 @@ import { addNewCommand } from './commands/new.ts';
 import { addPropertyCommand } from './commands/property.ts';
 import { addRecoverCommand } from './commands/recover.ts';
 import { addReplayCommand } from './commands/replay.ts';
-import { addRunCommand, runsProtocol } from './commands/run.ts';
+import { addRequestCommand } from './commands/request.ts';
+import { addRunCommand, runsProtocol, withPlayedProtocol } from './commands/run.ts';
 import { addSimCommand } from './commands/sim.ts';
 import { addTortureCommand } from './commands/torture.ts';
 import { addValidateCommand } from './commands/validate.ts';
@@ -43,6 +44,7 @@ export function createProgram(): Command {
     .exitOverride();
   addRunCommand(program);
   addClusterCommands(program);
+  addRequestCommand(program);
   addInspectCommand(program);
   for (const command of program.commands) command.addHelpText('after', EXIT_HELP);
   // The commands below document exit statuses of their own.
@@ -99,7 +101,7 @@ function withNestedHelp(args: readonly string[]): readonly string[] {
 
 /** Runs one command. Prints an error to stderr and sets the exit code of the process. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
-  const run = () => createProgram().parseAsync(withNestedHelp(args), { from: 'user' });
+  const run = () => createProgram().parseAsync(withNestedHelp(withPlayedProtocol(args)), { from: 'user' });
   try {
     await (runsModules(args) ? withUserModules(run) : run());
   } catch (thrown) {

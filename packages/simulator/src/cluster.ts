@@ -3,7 +3,7 @@ import { nodeOf, SynodError } from '@synod/protocol';
 import { toReceivedEvent, toTimedEvent, viewOf } from '@synod/protocol/internal/define';
 import { type DurableChange, Stepper } from '@synod/protocol/internal/host';
 import type { DropReason } from '@synod/protocol/internal/trace';
-import { auditMessage, type ProtocolWarning, type Roles } from '@synod/protocol/internal/verify';
+import { auditMessage, type ExternalRequest, type ProtocolWarning, type Roles } from '@synod/protocol/internal/verify';
 import { isError } from '@synod/statechart/internal';
 import type { Recorder } from '@synod/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
@@ -99,6 +99,16 @@ export class SimCluster implements SimHost {
 
   node(name: string): SimNode | undefined {
     return this.#nodesByName.get(name);
+  }
+
+  actor(address: Address): SimActor | undefined {
+    return this.#byAddress.get(address);
+  }
+
+  /** The event that a member receives if it gets a request now. */
+  eventOf({ to, event, from }: ExternalRequest): EventObject {
+    const timed = toTimedEvent(event, (this.#byAddress.get(to) as SimActor).node.clock.read(this.now));
+    return from ? toReceivedEvent(timed, from, timed.at) : timed;
   }
 
   /** Nodes that faults may affect. */
@@ -251,6 +261,7 @@ export class SimCluster implements SimHost {
     const scheduled = new ScheduledEvent('deliver', at, target);
     scheduled.source = source;
     scheduled.sentAfter = sentAfter;
+    scheduled.sentAt = this.now;
     scheduled.from = from;
     scheduled.message = message;
     scheduled.envelope = envelope;
@@ -283,8 +294,7 @@ export class SimCluster implements SimHost {
     const actor = this.#byAddress.get(request.to) as SimActor;
     if (!this.#awake(actor, scheduled)) return;
     this.steps++;
-    const event = toTimedEvent(request.event, actor.node.clock.read(this.now));
-    actor.take(request.from ? toReceivedEvent(event, request.from, event.at) : event);
+    actor.take(this.eventOf(request));
   }
 
   /** Whether an actor can handle an event now. A paused node queues the event; a crashed node loses it. */

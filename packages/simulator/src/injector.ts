@@ -1,10 +1,9 @@
 import { type Address, nodeOf, type SimulationConfiguration, streamOf } from '@synod/protocol';
-import { toTimedEvent } from '@synod/protocol/internal/define';
 import type { DurableState } from '@synod/protocol/internal/host';
 import type { TraceFault } from '@synod/protocol/internal/trace';
 import type { RandomStream } from '@synod/protocol/internal/values';
-import type { SimActor } from './actor.ts';
 import type { SimCluster } from './cluster.ts';
+import { detect, scheduleDetection } from './detection.ts';
 import type { DiskImage } from './disk.ts';
 import { OldMessagePool } from './echoes.ts';
 import { BUSIEST, type Fault, type FaultOf, type PartitionShape, type Schedule } from './faults.ts';
@@ -65,7 +64,7 @@ export class FaultInjector {
         this.#cluster.nodes.map(({ disk }) => disk.image()),
       );
     else if (kind === 'faultBegins') this.#begin(target);
-    else if (scheduled.from) this.#detect(scheduled, scheduled.from);
+    else if (scheduled.from) detect(this.#cluster, scheduled, this.#configuration);
     else this.#end(target);
   }
 
@@ -89,38 +88,10 @@ export class FaultInjector {
       this.#traced.set(index, { fault: this.#traceFaultOf(index, fault, nodes), by: nodes ?? cluster.movable });
     this.#record(index, 'begin');
     const end = this.#apply(index, fault, nodes ?? []);
-    if (isPermanent) return each(nodes ?? [], (node) => this.#scheduleDetection(index, node));
+    const delay = () => micros(this.#stream.between(0, this.#stream.pick(DETECTION_MS)));
+    if (isPermanent) return each(nodes ?? [], (node) => scheduleDetection(cluster, index, node, delay));
     this.#active.set(index, end);
     cluster.queue.push(new ScheduledEvent('faultEnds', cluster.now + micros(fault.forMs), index));
-  }
-
-  /**
-   * Schedules each member's detection of a permanent crash. In these events, `source` is the detecting member and
-   * `from` the crashed one.
-   */
-  #scheduleDetection(index: number, down: SimNode): void {
-    const { queue, actors, now } = this.#cluster;
-    const inFlight = queue.all().filter(({ kind, source }) => kind === 'deliver' && source === down.index);
-    for (const { index: member } of actors) {
-      const last = inFlight.reduce(
-        (latest, { target, at }) => (target === member ? Math.max(latest, at) : latest),
-        now,
-      );
-      const at = last + micros(this.#stream.between(0, this.#stream.pick(DETECTION_MS)));
-      for (const { address: from } of down.actors)
-        queue.push(Object.assign(new ScheduledEvent('faultEnds', at, index), { source: member, from }));
-    }
-  }
-
-  #detect(scheduled: ScheduledEvent, down: Address): void {
-    const cluster = this.#cluster;
-    const actor = cluster.actors[scheduled.source] as SimActor;
-    const node = cluster.nodes[actor.node.index] as SimNode;
-    const event = this.#configuration.crashStop?.(down);
-    if (!node.up || !event) return;
-    if (node.paused || node.blocked) return void node.backlog.push(scheduled);
-    cluster.steps++;
-    actor.take(toTimedEvent(event, node.clock.read(cluster.now)));
   }
 
   #end(index: number): void {

@@ -19,6 +19,8 @@ export { fingerprintOf } from './load/fingerprint.ts';
 export { loadSpecification, resolveModuleFile, type SpecificationReference } from './load/specification.ts';
 export { PropertyMonitor } from './monitor.ts';
 export { configurationOf, simulationOf } from './options.ts';
+export { lessonOf, type PlayedSimulation } from './play/lesson.ts';
+export { PlayedRun } from './play/run.ts';
 export { optionsOfReplay, type ReplayResult } from './replay.ts';
 export { parseSeeds, runSeeds, type SeedRange, type SeedsResult } from './seeds.ts';
 export type { ShrinkSize } from './shrink.ts';

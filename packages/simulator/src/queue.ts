@@ -30,6 +30,8 @@ export class ScheduledEvent {
   source = -1;
   /** For a delivery: the run's step count when the message was sent. */
   sentAfter = 0;
+  /** For a delivery: the time when the message was sent. */
+  sentAt: Micros = 0;
   /** For a delivery, if a trace is recorded. */
   envelope: Envelope | undefined = undefined;
   /** For a timer: its id. */

@@ -1,6 +1,7 @@
 import { defineSpecification } from '@synod/protocol';
 import { coordinator, participant, quorumCoordinator, quorumParticipant } from '../protocol.ts';
 import { orderedCases, recoveryCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 import { commitModels } from './model.ts';
 import { commitMutants } from './mutants.ts';
 import { nodeModels } from './node-models.ts';
@@ -14,5 +15,6 @@ export const specification = defineSpecification({
   models: [...commitModels, ...nodeModels],
   simulations: commitSimulations,
   mutants: commitMutants,
+  lesson,
   cases: { coordinator: recoveryCases, participant: recoveryCases, quorumCoordinator: orderedCases },
 });

@@ -34,7 +34,7 @@ interface KvOptions extends Omit<RunOptions, 'nodes'>, SecurityOptions {
   readonly nodes?: number;
 }
 
-type ProtocolOptions = Omit<RunOptions, 'nodes'> & SimulationChoice;
+type ProtocolOptions = Omit<RunOptions, 'nodes'> & SimulationChoice & { readonly play?: boolean };
 
 interface SwimOptions extends RunOptions {
   readonly period: number;
@@ -51,7 +51,7 @@ const RUN_HELP = `
 You can leave out "protocol": "synod run gossip" is "synod run protocol gossip".
 
 Examples:
-  synod run three-phase-commit
+  synod run three-phase-commit --play
   synod run ./my-protocol --nodes 5 --trace traces
   synod run kv
   synod run swim --nodes 50
@@ -62,15 +62,19 @@ Each node of the simulation's members is a process. Its disk outlasts kills and 
 deleted when the run stops. The simulation's requests are made at their times; a request to a node
 that is down is lost. After the last one, the nodes run on until you stop them.
 
+With --play, a small cluster runs in this process, on a simulated network and clock. You set its
+speed on the page, and make each request there or with "synod request".
+
 "synod sim" lists the built-in protocols and their simulations.
 
 Examples:
+  synod run three-phase-commit --play
   synod run three-phase-commit
   synod run gossip --simulation rumor --nodes 7
   synod run ./my-protocol --trace traces`;
 
 const PROTOCOL_FLAG_GROUPS = {
-  'The simulation:': '--simulation --nodes --clients --seed --seconds',
+  'The simulation:': '--play --simulation --nodes --clients --seed --seconds',
   'The cluster:': '--trace --data --cluster --port --host',
 };
 
@@ -100,8 +104,12 @@ const MUTEX_FLAG_GROUPS = {
 };
 
 /** Whether these arguments run a protocol's simulation, and not another kind of cluster. */
-export const runsProtocol = ([command, what = '-']: readonly string[]): boolean =>
-  command === 'run' && !/^(kv$|swim$|mutex$|-)/.test(what);
+export const runsProtocol = ([command, what = '-', ...flags]: readonly string[]): boolean =>
+  command === 'run' && (!/^(kv$|swim$|mutex$|-)/.test(what) || [what, ...flags].includes('--play'));
+
+/** Only a protocol can be played, so with `--play`, `swim` names the protocol and not the command. */
+export const withPlayedProtocol = (args: readonly string[]): readonly string[] =>
+  args[0] === 'run' && args[1] !== 'protocol' && args.includes('--play') ? args.toSpliced(1, 0, 'protocol') : args;
 
 export function addRunCommand(program: Command): void {
   const run = program
@@ -121,6 +129,7 @@ function addProtocol(run: Command): void {
   withRun(command, DEFAULT_DATA.protocol, 'protocol')
     .argument('<protocol>', 'the name of a built-in protocol, or a folder or module with a specification')
     .description("run a protocol's simulation in real processes, with disks and WebSockets")
+    .addOption(new Option('--play', 'start a small, slow cluster, in which you make the requests').conflicts('trace'))
     .option('--simulation <name>', 'simulation to run; default: the one that is marked live, else the first')
     .option('--nodes <count>', "number of nodes; default: the simulation's", wholeNumber(1, 64))
     .option('--clients <count>', "number of clients; default: the simulation's", wholeNumber(0, 1_000))
@@ -129,6 +138,7 @@ function addProtocol(run: Command): void {
     .option('--trace <directory>', TRACE_HELP, parseDirectory)
     .addHelpText('after', `${PROTOCOL_HELP}\n${EXIT_HELP}`)
     .action(async (protocol: string, options: ProtocolOptions) => {
+      if (options.play) return play(protocol, options);
       const { nodesOf, protocolKind } = await import('@synod/cluster/launcher/protocol');
       const { planRun } = await import('../run/plan.ts');
       const { announceProtocol } = await import('../run/announce-protocol.ts');
@@ -138,6 +148,16 @@ function addProtocol(run: Command): void {
         announceProtocol(output, plan, url(), options),
       );
     });
+}
+
+async function play(protocol: string, options: ProtocolOptions): Promise<void> {
+  const { announcePlay, preparePlay } = await import('../run/play.ts');
+  const { playedKind } = await import('../run/played-cluster.ts');
+  const prepared = await preparePlay(protocol, options);
+  const nodes = prepared.player.run.nodes.length;
+  await runCluster({ ...options, nodes }, playedKind(prepared.player), async (_cluster, output, url) =>
+    announcePlay(output, prepared, url(), options.data),
+  );
 }
 
 function addKv(run: Command): void {

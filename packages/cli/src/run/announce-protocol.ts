@@ -27,6 +27,7 @@ export function announceProtocol(
     `${label('Requests')} ${describeRequests(configuration)}`,
     ...(faults ? [`${label('Survives')} ${faults.length > 0 ? `only ${faults.join(', ')}` : 'no fault'}`] : []),
     `${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`,
+    `${label('Play')} add --play for a small, slow cluster in which you make the requests`,
     ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
   ];
   const { name: protocol } = specification;

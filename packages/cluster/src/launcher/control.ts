@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
-import { skewSchema } from '@synod/inspector/internal';
+import { type Play, playCommand, skewSchema } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { linkFaultSchema } from '@synod/protocol/internal/host';
 import { type FaultEvent, faultBegins, faultEnds } from '@synod/protocol/internal/trace';
@@ -33,6 +33,7 @@ export interface ControlTarget {
     | 'skew'
     | 'clear'
   >;
+  readonly play?: Play | undefined;
   /** Creates a one-time inspector URL, with or without permission to inject faults. Null without an inspector. */
   inspectorUrl(permission: { readonly faults: boolean }): string | null;
   /** Reports a command that affected these nodes: a fault event, or a text. */
@@ -113,6 +114,20 @@ function addFaults(app: Hono, { cluster, report }: ControlTarget): void {
   }
 }
 
+/** Adds the routes of a cluster that is being played. */
+function addPlay(app: Hono, { play }: ControlTarget): void {
+  app.on(['GET', 'POST'], '/play', async (context) => {
+    if (!play)
+      throw new SynodError(
+        'CLUSTER_KIND',
+        'This cluster takes no requests; start one with "synod run PROTOCOL --play".',
+      );
+    const text = 'Invalid request; its name, node and value may each have up to 1,000 characters.';
+    if (context.req.method === 'POST') play.command(await parseBody(context, playCommand, 'REQUEST_REFUSED', text));
+    return context.json(play.state);
+  });
+}
+
 /**
  * Starts the control server for commands in other terminals.
  * It listens on loopback; clients read its token from the state file.
@@ -122,6 +137,7 @@ export async function serveControl(controlled: ControlTarget): Promise<ControlSe
   const app = new Hono();
   app.use(bearerAuth({ token }));
   addFaults(app, controlled);
+  addPlay(app, controlled);
   addMemberRoutes(app, controlled.cluster, (node, change) => controlled.report([node], change));
   app.get('/properties', (context) => context.json(controlled.cluster.properties ?? []));
   app.post('/inspector', async (context) => {

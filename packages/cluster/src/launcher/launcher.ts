@@ -132,7 +132,9 @@ export class Launcher<T extends ManagedCluster> {
     };
     const fit = Object.entries(controls).filter(([name]) => kind.controls?.includes(name as keyof Controls) ?? true);
     const shown = { controls: Object.fromEntries(fit), tours, background: kind.keepsHistory ?? false };
-    return startInspector({ host, port, ...shown }).catch(refusePort(port, 'the inspector'));
+    return startInspector({ host, port, ...shown, ...(kind.play && { play: kind.play }) }).catch(
+      refusePort(port, 'the inspector'),
+    );
   }
 
   #newCluster(config: ClusterConfig): T {
@@ -155,6 +157,7 @@ export class Launcher<T extends ManagedCluster> {
   #serveControl(cluster: T): Promise<ControlServer> {
     return serveControl({
       cluster,
+      play: this.#options.kind.play,
       inspectorUrl: (permission) => this.inspectorUrl(permission),
       report: (nodes, what) => {
         const code = what === 'remove' ? NODE_GONE : undefined;

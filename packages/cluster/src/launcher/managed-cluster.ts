@@ -1,4 +1,11 @@
-import type { Controls, FaultState, JudgedProperty, NodeClockSkew, PartitionGroups } from '@synod/inspector/internal';
+import type {
+  Controls,
+  FaultState,
+  JudgedProperty,
+  NodeClockSkew,
+  PartitionGroups,
+  Play,
+} from '@synod/inspector/internal';
 import type { LinkFault } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import type { ClusterConfig } from './config-file.ts';
@@ -147,5 +154,7 @@ export interface ClusterKind<T extends ManagedCluster = ManagedCluster> {
   readonly controls?: readonly (keyof Controls)[];
   /** Whether the inspector collects the trace while no page is open, so that a later page shows it. Default false. */
   readonly keepsHistory?: boolean;
+  /** Set if a visitor makes the cluster's requests, and sets its speed. */
+  readonly play?: Play;
   create(context: ClusterContext): T;
 }

@@ -1,0 +1,48 @@
+import { lessonOf, PlayedRun } from '@synod/simulator/internal';
+import { specifications } from '@synod/test-support/specifications';
+import { describe, expect, it } from 'vitest';
+
+/** The time that a visitor waits for an outcome at the first speed. */
+const PATIENCE_MS = 90_000;
+
+/** The exercises that break a property on purpose, to show that an assumption is necessary. */
+const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {};
+
+const violated = (run: PlayedRun) =>
+  run.verdicts.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
+
+describe.each(specifications.map((each) => [each.name, each] as const))('the lesson of %s', (name, specification) => {
+  const lesson = lessonOf(specification);
+  const { exercises = [] } = lesson;
+
+  it('has one to three exercises', () => {
+    expect(specification.lesson?.about).toBeTruthy();
+    expect([1, 2, 3]).toContain(exercises.length);
+  });
+
+  it('keeps its properties, and still offers its first requests, if the visitor waits for ten minutes', () => {
+    const run = new PlayedRun(specification, lesson, { seed: 1 });
+    const possible = () => run.state.requests.filter(({ refusal }) => !refusal).map(({ label }) => label);
+    const first = possible();
+    run.advance(600_000 * run.state.firstSpeed);
+    expect({ problem: run.problem, violated: violated(run) }).toEqual({ problem: undefined, violated: [] });
+    expect(possible()).toEqual(expect.arrayContaining(first));
+  });
+
+  it.each(exercises.map(({ title }, index) => [title, index] as const))('%s', (title, exercise) => {
+    // The page plays seed 1. A visitor who follows the steps by hand has other runs.
+    for (const seed of [1, 2, 3, 4, 5]) {
+      const run = new PlayedRun(specification, lesson, { seed, exercise });
+      expect(run.state.exercise?.isSeen, 'the outcome must not hold at the start').toBe(false);
+      run.advance(PATIENCE_MS * run.state.firstSpeed * (seed === 1 ? 1 : 4));
+      expect({ seed, problem: run.problem, ...run.state.exercise, violated: violated(run) }).toEqual({
+        seed,
+        problem: undefined,
+        index: exercise,
+        done: exercises[exercise]?.steps.length,
+        isSeen: true,
+        violated: VIOLATIONS[`${name}: ${title}`] ?? [],
+      });
+    }
+  });
+});

@@ -1,0 +1,109 @@
+import { nodeOf, SynodError } from '@synod/protocol';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
+import { formatCompact, plainJson } from '@synod/protocol/internal/trace';
+import type { LessonRequest, OfferedRequest } from '@synod/protocol/internal/verify';
+import type { SimActor } from '../actor.ts';
+import type { SimCluster } from '../cluster.ts';
+
+/** The requests at one node that have the same label. */
+interface Button {
+  readonly node: string;
+  readonly label: string;
+  /** The requests that have not been made. */
+  readonly left: LessonRequest[];
+  /** The request to show when none is left. */
+  readonly first: LessonRequest;
+}
+
+/** The requests that a visitor can still make. */
+export class VisitorRequests {
+  readonly #cluster: SimCluster;
+  readonly #buttons: Button[] = [];
+
+  constructor(cluster: SimCluster, requests: readonly LessonRequest[]) {
+    this.#cluster = cluster;
+    for (const request of requests) {
+      const { label = request.event.type } = request;
+      const node = nodeOf(request.to);
+      const button = this.#find(label, node);
+      if (button) button.left.push(request);
+      else this.#buttons.push({ node, label, left: [request], first: request });
+    }
+  }
+
+  get offered(): readonly OfferedRequest[] {
+    return this.#buttons.map((button) => {
+      const { node, label } = button;
+      const { request, refusal } = this.#next(button);
+      const { to: actor, editable: field } = request;
+      const policy = SecretPolicy.of(this.#actorOf(request).protocol.secrets);
+      const { type: _, ...shown } = plainJson(request.event, {}, policy) as Record<string, unknown>;
+      const others = Object.entries(shown).filter(([name]) => name !== field);
+      return {
+        node,
+        actor,
+        label,
+        detail: others.map(([name, value]) => `${name}: ${formatCompact(value)}`).join(', '),
+        ...(field !== undefined && { editable: { field, value: String(shown[field]) } }),
+        ...(refusal !== undefined && { refusal }),
+      };
+    });
+  }
+
+  /** Makes the next request of a button. @throws SynodError `REQUEST_UNKNOWN`, `REQUEST_REFUSED`. */
+  make(label: string, node: string, value?: string): void {
+    const button = this.#find(label, node);
+    if (!button) {
+      const text = `There is no request "${label.slice(0, 50)}" at ${node.slice(0, 50)}; "synod request" lists them.`;
+      throw new SynodError('REQUEST_UNKNOWN', text);
+    }
+    const { request, refusal } = this.#next(button);
+    if (refusal !== undefined) throw refused(refusal);
+    const event = this.#cluster.eventOf(value === undefined ? request : withValue(request, value));
+    if (request.times !== 'always') button.left.splice(button.left.indexOf(request), 1);
+    this.#cluster.steps++;
+    this.#actorOf(request).take(event);
+  }
+
+  #find(label: string, node: string): Button | undefined {
+    return this.#buttons.find((button) => button.node === node && button.label === label);
+  }
+
+  /** The first request whose receiver would act on it. The requests to one member keep their order. */
+  #next({ node, label, left, first }: Button): { readonly request: LessonRequest; readonly refusal?: string } {
+    const [request = first] = left;
+    const { up, paused } = this.#cluster.node(node) ?? {};
+    if (left.length === 0) return { request, refusal: `${node} has no more requests "${label}"; start over.` };
+    if (!up || paused) return { request, refusal: `${node} is ${up ? 'paused' : 'down'}.` };
+    const asked = new Set<string>();
+    const heads = left.filter(({ to }) => !asked.has(to) && asked.add(to));
+    const possible = heads.find((each) => this.#isHandled(each));
+    return possible ? { request: possible } : { request, refusal: `${node} ignores "${label}" in its present state.` };
+  }
+
+  #isHandled(request: LessonRequest): boolean {
+    const { ended, snapshot } = this.#actorOf(request);
+    try {
+      return !ended && snapshot.can(this.#cluster.eventOf(request));
+    } catch {
+      // The guard throws again in the step, which reports it.
+      return true;
+    }
+  }
+
+  #actorOf({ to }: LessonRequest): SimActor {
+    return this.#cluster.actor(to) as SimActor;
+  }
+}
+
+/** Replaces the editable field, and keeps its type. */
+function withValue(request: LessonRequest, text: string): LessonRequest {
+  const { editable, event, label = event.type } = request;
+  if (editable === undefined) throw refused(`The request "${label}" takes no value; leave it out.`);
+  const isNumber = typeof Reflect.get(event, editable) === 'number';
+  if (text.trim() === '' || (isNumber && !Number.isFinite(Number(text))))
+    throw refused(`The request "${label}" needs a ${isNumber ? 'number' : 'text'} as its ${editable}.`);
+  return { ...request, event: { ...event, [editable]: isNumber ? Number(text) : text } };
+}
+
+const refused = (text: string): SynodError => new SynodError('REQUEST_REFUSED', text);

@@ -1,0 +1,228 @@
+import { type Address, type Lesson, type Specification, SynodError, type TraceRecord } from '@synod/protocol';
+import type {
+  MessageInFlight,
+  OfferedRequest,
+  PlayedCluster,
+  PlayState,
+  VisitorActions,
+} from '@synod/protocol/internal/verify';
+import { describeError, withPatchedGlobals } from '@synod/statechart/internal';
+import { Recorder } from '@synod/trace';
+import type { EventObject } from 'xstate';
+import { SimCluster } from '../cluster.ts';
+import { detect } from '../detection.ts';
+import { networkViewOf } from '../network-view.ts';
+import type { SimObserver } from '../observer.ts';
+import { micros, millis } from '../time.ts';
+import { assertionViolation } from '../violation.ts';
+import { CurveSampler } from './curves.ts';
+import { ExercisePlayer } from './exercise.ts';
+import { VisitorFaults } from './faults.ts';
+import { VisitorRequests } from './requests.ts';
+import { type PlayVerdict, PlayVerdicts } from './verdicts.ts';
+
+const DEFAULT_LATENCY_MS = 20;
+/** The real time that a message takes at the first speed, in milliseconds. */
+const FIRST_FLIGHT_MS = 1_500;
+/** The length of a curve, as a multiple of the latency. */
+const CURVE_LATENCIES = 50;
+/** A picture with more messages than this shows nothing more. */
+const MAX_FLIGHTS = 500;
+
+export interface PlayOptions {
+  readonly seed: number;
+  /** The index of the exercise whose steps the run takes by itself. */
+  readonly exercise?: number | undefined;
+  /** Receives the trace. */
+  readonly record?: (record: TraceRecord) => void;
+}
+
+/** What a run shows besides its trace. Its caller decides how fast it advances. */
+export type RunState = Omit<PlayState, 'speed'>;
+
+/**
+ * One run of a lesson, on the simulator's time, network and disks. It has no faults or requests of its own: its
+ * caller advances the time, and acts between two events.
+ */
+export class PlayedRun {
+  readonly #cluster: SimCluster;
+  readonly #lesson: Lesson;
+  readonly #texts: Pick<RunState, 'title' | 'about' | 'exercises' | 'firstSpeed' | 'restarts'>;
+  readonly #requests: VisitorRequests;
+  readonly #faults: VisitorFaults;
+  readonly #curves: CurveSampler;
+  readonly #stage: PlayedCluster & VisitorActions;
+  readonly #emitted: { actor: Address; event: EventObject }[] = [];
+  readonly #exercise: { readonly index: number; readonly player: ExercisePlayer } | undefined;
+  #verdicts: PlayVerdicts | undefined;
+  /** Undefined after a change. */
+  #offered: readonly OfferedRequest[] | undefined;
+  #problem: string | undefined;
+
+  /** @throws SynodError `SIMULATION_INVALID`, `EXERCISE_UNKNOWN`, or the error of a member that does not start. */
+  constructor({ title, roles }: Specification, lesson: Lesson, { seed, exercise: index, record }: PlayOptions) {
+    const { about = '', members, properties = [], requests = [], exercises = [], crashStop } = lesson;
+    const { latencyMs = DEFAULT_LATENCY_MS } = lesson;
+    this.#lesson = lesson;
+    this.#texts = {
+      title,
+      about,
+      exercises: exercises.map((each) => ({
+        title: each.title,
+        steps: each.steps.map(({ text }) => text),
+        outcome: each.outcome.text,
+      })),
+      firstSpeed: Math.min(1, latencyMs / FIRST_FLIGHT_MS),
+      restarts: crashStop === undefined,
+    };
+    if (index !== undefined) {
+      const exercise = exercises[index];
+      if (!exercise) throw new SynodError('EXERCISE_UNKNOWN', `${title} has no exercise ${index}; reload the page.`);
+      this.#exercise = { index, player: new ExercisePlayer(exercise) };
+    }
+    const cluster = new SimCluster({ members, properties }, roles, this.#observer(), {
+      seed,
+      network: { latency: { minMs: 0.8 * latencyMs, maxMs: 1.2 * latencyMs } },
+      // A step and its messages are then one moment for the visitor.
+      disk: { syncMs: [0, 0] },
+      recorder: record && new Recorder(record),
+    });
+    this.#cluster = cluster;
+    this.#requests = new VisitorRequests(cluster, requests);
+    this.#faults = new VisitorFaults(cluster, crashStop && micros(latencyMs));
+    this.#curves = new CurveSampler(cluster, micros(CURVE_LATENCIES * latencyMs));
+    this.#stage = this.#createStage();
+    withPatchedGlobals(() => cluster.start());
+    if (this.#problem) throw new SynodError('SIMULATION_INVALID', this.#problem);
+    this.#verdicts = new PlayVerdicts(this.#stage.nodes, properties, this.#stage.network);
+    this.advance(0);
+  }
+
+  get nowMs(): number {
+    return millis(this.#cluster.now);
+  }
+
+  get nodes(): readonly { readonly name: string; readonly up: boolean; readonly paused: boolean }[] {
+    return this.#cluster.nodes;
+  }
+
+  get faults(): VisitorFaults['active'] {
+    return this.#faults.active;
+  }
+
+  get verdicts(): readonly PlayVerdict[] {
+    return this.#verdicts?.verdicts ?? [];
+  }
+
+  /** Why the run has stopped: a machine, a property or an exercise threw. */
+  get problem(): string | undefined {
+    return this.#problem;
+  }
+
+  get state(): RunState {
+    this.#offered ??= this.#requests.offered;
+    const exercise = this.#exercise;
+    return {
+      ...this.#texts,
+      ...(exercise && { exercise: { index: exercise.index, ...exercise.player.progress } }),
+      nowMs: this.nowMs,
+      requests: this.#offered,
+      flights: this.#flights(),
+      curves: this.#problem === undefined ? this.#curves.curves : [],
+      ...(this.#problem !== undefined && { problem: this.#problem }),
+    };
+  }
+
+  /** Does what a visitor asks for. @throws SynodError if that is not possible. */
+  act(action: (cluster: PlayedCluster & VisitorActions) => void): void {
+    if (this.#problem !== undefined)
+      throw new SynodError('RUN_OVER', `The run has stopped; start over. ${this.#problem}`);
+    withPatchedGlobals(() => action(this.#stage));
+    this.#settle();
+    this.advance(0);
+  }
+
+  /** Lets simulated time pass. The run does not depend on how the time is divided among calls. */
+  advance(ms: number): void {
+    const cluster = this.#cluster;
+    const end = cluster.now + micros(ms);
+    try {
+      withPatchedGlobals(() => {
+        do {
+          const due = [this.#curves.due, this.#exercise?.player.due ?? end].filter((at) => at > cluster.now);
+          cluster.run(Math.min(end, cluster.queue.peek()?.at ?? end, ...due));
+          while (!cluster.over && this.#exercise?.player.step(cluster.now, this.#stage)) {
+            this.#settle();
+            cluster.run(cluster.now);
+          }
+          this.#curves.sample();
+        } while (!cluster.over && cluster.now < end);
+      });
+    } catch (error) {
+      this.#stop(describeError(error));
+    }
+  }
+
+  #createStage(): PlayedCluster & VisitorActions {
+    const cluster = this.#cluster;
+    const faults = this.#faults;
+    return {
+      get nodes() {
+        return cluster.actors.map((_, index) => cluster.view(index));
+      },
+      network: networkViewOf(cluster),
+      emitted: this.#emitted,
+      request: (label, node, value) => this.#requests.make(label, node, value),
+      kill: (node) => faults.kill(node),
+      restart: (node) => faults.restart(node),
+      pause: (node) => faults.pause(node),
+      resume: (node) => faults.resume(node),
+      partition: (groups) => faults.partition(groups),
+      heal: () => faults.heal(),
+      disturb: (fault) => faults.disturb(fault),
+      skew: (node, skew) => faults.skew(node, skew),
+      clear: () => faults.clear(),
+    };
+  }
+
+  #observer(): SimObserver {
+    return {
+      changed: (actor, view, stepped) => this.#verdicts?.monitor.update(actor, view, stepped),
+      emitted: (actor, event) => {
+        // Only an exercise reads the list, which would otherwise grow for ever.
+        if (this.#exercise?.player.progress.isSeen === false) this.#emitted.push({ actor, event });
+      },
+      failed: (actor, error) => this.#stop(assertionViolation(actor, error).message),
+      warned: () => {},
+      fault: (scheduled) => detect(this.#cluster, scheduled, this.#lesson),
+      settled: () => this.#settle(),
+    };
+  }
+
+  /** Completes a step or an action. */
+  #settle(): void {
+    this.#offered = undefined;
+    for (const text of this.#verdicts?.settle() ?? []) this.#cluster.note(this.nodes[0]?.name ?? '', 'VIOLATION', text);
+  }
+
+  #flights(): readonly MessageInFlight[] {
+    const { queue, actors } = this.#cluster;
+    return queue
+      .all()
+      .filter(({ kind, source, target }) => kind === 'deliver' && source !== actors[target]?.node.index)
+      .slice(0, MAX_FLIGHTS)
+      .map(({ order, from, target, message, sentAt, at }) => ({
+        id: order,
+        from: from as Address,
+        to: actors[target]?.address as Address,
+        type: message?.type ?? '',
+        sentMs: millis(sentAt),
+        arrivesMs: millis(at),
+      }));
+  }
+
+  #stop(problem: string): void {
+    this.#problem ??= problem;
+    this.#cluster.over = true;
+  }
+}
