@@ -6,7 +6,10 @@ import { describe, expect, it } from 'vitest';
 const PATIENCE_MS = 90_000;
 
 /** The exercises that break a property on purpose, to show that an assumption is necessary. */
-const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {};
+const VIOLATIONS: Readonly<Record<string, readonly string[]>> = {
+  'three-phase-commit: Split the decision with a partition': ['Agreement'],
+  'two-generals: Capture the last messenger': ['Agreement'],
+};
 
 const violated = (run: PlayedRun) =>
   run.verdicts.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);

@@ -28,6 +28,7 @@ export const multiPaxos = <State, Command, Response>(stateMachine: StateMachine<
     durable: ['promised', 'log', 'chosenThrough'],
     properties: multiPaxosProperties,
     view: {
+      facts: { ballot: 'promised.round', of: 'promised.proposer', log: 'log', chosen: 'chosenThrough' },
       log: { field: 'log', group: 'ballot', agreed: 'entry', marks: ['chosenThrough', 'lastApplied'] },
       quorums: [
         { name: 'promised', field: 'promisedBy', members: 'peers', withSelf: true, state: 'preparing' },

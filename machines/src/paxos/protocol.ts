@@ -16,7 +16,11 @@ export const proposer = defineProtocol({
     Inquire: messages.inquire,
   },
   durable: ['round', 'value'],
-  view: { badge: 'ballot {round}', story: proposerStory },
+  view: {
+    facts: { ballot: 'round', wants: 'value', proposes: 'proposed', chosen: 'chosen' },
+    badge: 'ballot {round}',
+    story: proposerStory,
+  },
 });
 
 /** The acceptor of single-decree Paxos. */
@@ -25,7 +29,10 @@ export const acceptor = defineProtocol({
   machine: acceptorMachine,
   messages: { Prepare: messages.prepare, Accept: messages.accept },
   durable: ['promised', 'accepted'],
-  view: { story: acceptorStory },
+  view: {
+    facts: { promised: 'promised.round', to: 'promised.proposer', accepted: 'accepted.value' },
+    story: acceptorStory,
+  },
 });
 
 /** The learner of single-decree Paxos. */
@@ -34,5 +41,5 @@ export const learner = defineProtocol({
   machine: learnerMachine,
   messages: { Accepted: messages.accepted, Chosen: messages.chosen, Inquire: messages.inquire },
   durable: ['chosen'],
-  view: { story: learnerStory },
+  view: { facts: { chosen: 'chosen' }, story: learnerStory },
 });

@@ -55,5 +55,5 @@ export const replica = defineProtocol({
   machine,
   messages: { Query: query, Propagate: propagate },
   durable: ['journal'],
-  view: { story: replicaStory },
+  view: { facts: { x: 'rows.x.value', version: 'rows.x.version.timestamp' }, story: replicaStory },
 });

@@ -6,8 +6,19 @@ import { requestSchemas } from './extensions/checks.ts';
 import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
-import { story } from './story.ts';
+import { figure2Story, story } from './story.ts';
 import { raftProperties } from './verify/properties.ts';
+
+const serverView = {
+  facts: { term: 'currentTerm', vote: 'votedFor', log: 'log', committed: 'commitIndex' },
+  log: { field: 'log', group: 'term', marks: ['commitIndex', 'lastApplied'] },
+  quorums: [
+    { name: 'votes', field: 'votesGranted', members: 'peers', withSelf: true, state: 'candidate' },
+    { name: 'replicated', field: 'matchIndex', members: 'peers', withSelf: true, state: 'leader' },
+  ],
+  badge: 'term {currentTerm} · {log} entries',
+  health: { missing: 'No leader', states: ['leader'], title: 'the leader', majority: true },
+} as const;
 
 /** Creates the Raft protocol for a state machine to replicate. */
 export const raft = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>
@@ -51,7 +62,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
     ],
     properties: raftProperties,
     view: {
-      log: { field: 'log', group: 'term', marks: ['commitIndex', 'lastApplied'] },
+      ...serverView,
       request: {
         commands: { ClientRequest: 'command', ClientRequests: 'commands' },
         answers: ['ClientReply', 'ClientReplies'],
@@ -62,12 +73,6 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
         applied: 'applied',
         transaction: { id: 'id', steps: 'steps' },
       },
-      quorums: [
-        { name: 'votes', field: 'votesGranted', members: 'peers', withSelf: true, state: 'candidate' },
-        { name: 'replicated', field: 'matchIndex', members: 'peers', withSelf: true, state: 'leader' },
-      ],
-      badge: 'term {currentTerm} · {log} entries',
-      health: { missing: 'No leader', states: ['leader'], title: 'the leader', majority: true },
       story,
     },
   });
@@ -87,4 +92,5 @@ export const figure2 = <State, Command, Response>(stateMachine: StateMachine<Sta
     },
     durable: ['currentTerm', 'votedFor', 'log'],
     properties: raftProperties,
+    view: { ...serverView, story: figure2Story },
   });

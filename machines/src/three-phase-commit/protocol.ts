@@ -27,6 +27,7 @@ export const coordinator = defineProtocol({
   },
   durable: ['started', 'prepared', 'decision'],
   view: {
+    facts: { 'yes votes': 'votes', acks: 'acks', decision: 'decision' },
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
@@ -53,7 +54,7 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { story: participantStory },
+  view: { facts: { 'voted yes': 'voted', decision: 'decision' }, story: participantStory },
 });
 
 /** The first coordinator of three-phase commit by quorums. */

@@ -96,5 +96,5 @@ export const general = defineProtocol({
   name: 'two-generals',
   machine,
   messages: { Messenger: messages.messenger },
-  view: { story },
+  view: { facts: { received: 'received', needs: 'needs' }, story },
 });

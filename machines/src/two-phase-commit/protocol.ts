@@ -17,6 +17,7 @@ export const coordinator = defineProtocol({
   messages: { Vote: messages.vote, Ack: messages.ack, DecisionRequest: messages.decisionRequest, ...forgetMessages },
   durable: ['committed', 'aborted', 'ended'],
   view: {
+    facts: { 'yes votes': 'votes', 'commit record': 'committed', acks: 'acks' },
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
@@ -41,5 +42,5 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['record'],
-  view: { story: participantStory },
+  view: { facts: { 'log record': 'record' }, story: participantStory },
 });

@@ -3,6 +3,7 @@ import type { Simulation } from '@synod/protocol/internal/verify';
 import { benOr } from '../machine.ts';
 import { act, guard, guards, withProposal } from '../rules.ts';
 import { consensusCluster, splitInitialValues } from './cluster.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { processesOf, safety } from './properties.ts';
 
@@ -36,6 +37,7 @@ export const specification = defineSpecification({
   roles: { process: benOr },
   models,
   simulations: [series],
+  lesson,
   mutants: [
     {
       ...common,

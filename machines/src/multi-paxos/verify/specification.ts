@@ -2,6 +2,7 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { client, keyValue, register, type StateMachine } from '../../_shared/replicated/index.ts';
 import { multiPaxos } from '../protocol.ts';
 import { replicaCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutantsOf } from './mutants.ts';
 import { simulations } from './simulation.ts';
@@ -17,6 +18,7 @@ export const specification = defineSpecification({
   roles: { replica: multiPaxos(keyValue) as unknown as Protocol, client: client as unknown as Protocol },
   models,
   simulations: [...simulations, swarm],
+  lesson,
   mutants: mutantsOf(keyValue as unknown as StateMachine),
   cases: { replica: replicaCases },
 });

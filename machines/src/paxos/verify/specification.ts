@@ -1,5 +1,6 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
 import { acceptor, learner, proposer } from '../protocol.ts';
+import { lesson } from './lesson.ts';
 import { paxosModels } from './model.ts';
 import { paxosMutants } from './mutants.ts';
 import { paxosSimulations } from './simulation.ts';
@@ -11,5 +12,6 @@ export const specification = defineSpecification({
   roles: { proposer, acceptor, learner } as Readonly<Record<string, Protocol>>,
   models: paxosModels,
   simulations: paxosSimulations,
+  lesson,
   mutants: paxosMutants,
 });

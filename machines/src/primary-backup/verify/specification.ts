@@ -6,6 +6,7 @@ import { addressesOnNodes, colocatedClients, invalidRequests, SIMULATION_SIZES }
 import type { ServerSettings } from '../context.ts';
 import { server } from '../server.ts';
 import { viewService } from '../view-service.ts';
+import { lesson } from './lesson.ts';
 import { models, primaryBackupMembers } from './model.ts';
 import { mutants } from './mutants.ts';
 import { progressAfterFaults, sameData } from './properties.ts';
@@ -40,5 +41,6 @@ export const specification = defineSpecification({
     simulation('asynchronous', 'Like synchronous, but writes may be lost. The servers must agree again in the end.'),
     swarm,
   ],
+  lesson,
   mutants,
 });

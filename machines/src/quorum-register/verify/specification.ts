@@ -6,6 +6,7 @@ import { addressesOnNodes, colocatedClients, invalidRequests, SIMULATION_SIZES }
 import { act, guard, type QuorumSettings } from '../context.ts';
 import { coordinator } from '../coordinator.ts';
 import { replica } from '../replica.ts';
+import { lesson } from './lesson.ts';
 import { models, quorumMembers } from './model.ts';
 import { versionProperties } from './properties.ts';
 
@@ -55,6 +56,7 @@ export const specification = defineSpecification({
       reads: 'repair',
     }),
   ],
+  lesson,
   mutants: [
     {
       name: 'no-write-back',

@@ -11,6 +11,7 @@ import { diskMutants } from './disk-mutants.ts';
 import { extensionMutants } from './extension-mutants.ts';
 import { featureModels } from './feature-models.ts';
 import { featureMutants } from './feature-mutants.ts';
+import { lesson } from './lesson.ts';
 import { linkMutants } from './link-mutants.ts';
 import { figure2Model, raftModels } from './model.ts';
 import { raftMutants } from './mutants.ts';
@@ -34,6 +35,7 @@ export const specification = defineSpecification({
   },
   models: [...raftModels, ...featureModels, ...diskModels, ...deploymentModels, figure2Model],
   simulations: [...raftSimulations, swarm],
+  lesson,
   mutants: [
     ...raftMutants,
     ...extensionMutants,

@@ -122,7 +122,7 @@ export const shard = defineProtocol({
     ]),
   ),
   durable: ['index', 'records', 'decisions', 'done'],
-  view: { story: shardStory },
+  view: { facts: { log: 'index', applied: 'done' }, story: shardStory },
 });
 
 const part = { reads: [], writes: ['k1'], holds: true, isImpossible: false };

@@ -1,6 +1,7 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
 import { coordinator } from '../coordinator.ts';
 import { participant } from '../participant.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { shard, shardCases } from './shard.ts';
@@ -13,6 +14,7 @@ export const specification = defineSpecification({
   roles: { coordinator, participant, shard } as Readonly<Record<string, Protocol>>,
   models,
   simulations: [swarm],
+  lesson,
   mutants,
   cases: { shard: shardCases },
 });

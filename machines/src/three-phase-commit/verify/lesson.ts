@@ -1,15 +1,14 @@
 import type { Address, Lesson } from '@synod/protocol';
-import type { ExerciseStep } from '@synod/protocol/internal/verify';
 import { areIn, countInFlight } from '../../_shared/lesson.ts';
+import { DAY_MS, LATENCY_MS, press } from '../../_shared/lesson-agreement.ts';
 import { atomicCommitment } from './properties.ts';
 
 const PARTICIPANTS = ['p1', 'p2', 'p3'];
 const coordinator: Address = 'coordinator@c';
 const participants = PARTICIPANTS.map((node): Address => `participant@${node}`);
-/** The participants wait a day for the visitor's request. */
-const timing = { maxDelayMs: 30, voteRequestTimeoutMs: 86_400_000 };
+const timing = { maxDelayMs: 1.25 * LATENCY_MS, voteRequestTimeoutMs: DAY_MS };
 
-const commit = { text: 'Press Commit at c.', act: ({ request }) => request('Commit', 'c') } satisfies ExerciseStep;
+const commit = press('Commit', 'c');
 
 /** One transaction of Skeen's protocol, without quorums. */
 export const lesson: Lesson = {
@@ -27,6 +26,7 @@ export const lesson: Lesson = {
     { to: coordinator, label: 'Commit', event: { type: 'coordinator.commit' } },
     ...participants.map((to) => ({ to, label: 'Vote no', event: { type: 'participant.abort' } })),
   ],
+  latencyMs: LATENCY_MS,
   exercises: [
     {
       title: 'Kill the coordinator after the votes',
@@ -41,6 +41,36 @@ export const lesson: Lesson = {
       outcome: {
         text: 'p1 takes over. Nobody has PreCommit, so nobody can have committed, and all abort. Two-phase commit blocks here.',
         when: (cluster) => areIn(cluster, 'abort', PARTICIPANTS),
+      },
+    },
+    {
+      title: 'Kill the coordinator after PreCommit',
+      steps: [
+        commit,
+        {
+          text: 'Kill c while it is in preCommit.',
+          when: (cluster) => areIn(cluster, 'preCommit', ['c']) && countInFlight(cluster, 'Ack') > 0,
+          act: ({ kill }) => kill('c'),
+        },
+      ],
+      outcome: {
+        text: 'p1 takes over. PreCommit proves that all have voted yes, so nobody can have aborted, and all commit without c.',
+        when: (cluster) => areIn(cluster, 'commit', PARTICIPANTS),
+      },
+    },
+    {
+      title: 'Split the decision with a partition',
+      steps: [
+        { ...commit, text: 'Select p1, and press Commit at c.' },
+        {
+          text: 'Isolate p1 while PreCommit is on its way.',
+          when: (cluster) => countInFlight(cluster, 'PreCommit') > 0,
+          act: ({ partition }) => partition([['p1']]),
+        },
+      ],
+      outcome: {
+        text: 'Each side takes the silence of the other for a crash: c, p2 and p3 commit, and p1, which has no PreCommit, aborts. Agreement is violated. Three-phase commit survives crashes, but not partitions.',
+        when: (cluster) => areIn(cluster, 'commit', ['c', 'p2', 'p3']) && areIn(cluster, 'abort', ['p1']),
       },
     },
   ],

@@ -8,6 +8,7 @@ import {
 } from '@synod/protocol';
 import { describeFirstPair } from '../../_shared/evidence.ts';
 import { general, guard } from '../machine.ts';
+import { lessonWith } from './lesson.ts';
 
 /** The protocol parameters that the generals agreed on beforehand. */
 export interface AttackPlan {
@@ -93,6 +94,7 @@ export const specification = defineSpecification({
       }),
     },
   ],
+  lesson: lessonWith(generals(PLAN)),
   mutants: [
     {
       name: 'awaits-confirmation',

@@ -2,6 +2,7 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { coordinator, participant } from '../protocol.ts';
 import { resource } from '../resource.ts';
 import { resourceManager, transactionManager } from './gray-lamport.ts';
+import { lesson } from './lesson.ts';
 import { commitModels } from './model.ts';
 import { commitMutants } from './mutants.ts';
 import { commitSimulations } from './simulation.ts';
@@ -15,5 +16,6 @@ export const specification = defineSpecification({
   >,
   models: commitModels,
   simulations: commitSimulations,
+  lesson,
   mutants: commitMutants,
 });

@@ -48,7 +48,7 @@ const NODES = { default: 3, min: 1, max: 9 } as const;
 const NO_CLIENTS = { default: 0, min: 0, max: 0 } as const;
 
 const OPTIONS = 'name title roles properties models simulations mutants cases charts lesson';
-const LESSON_OPTIONS = 'about members properties requests latencyMs exercises object crashStop';
+const LESSON_OPTIONS = 'about members roles properties requests latencyMs exercises object crashStop';
 
 /** Defines a specification. Throws an `AssertionError` when it is inconsistent. */
 export function defineSpecification(definition: SpecificationDefinition): Specification {

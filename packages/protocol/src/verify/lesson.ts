@@ -1,6 +1,7 @@
 import type { Address } from '@synod/statechart/internal';
-import type { EventObject } from 'xstate';
+import type { AnyEventObject, EventObject } from 'xstate';
 import type { NetworkView, NodeView, Property } from '../define/property.ts';
+import type { Protocol } from '../define/protocol.ts';
 import type { LinkFault } from '../host/network-faults.ts';
 import type { ExternalRequest, Member } from './cluster.ts';
 import type { SimulationConfiguration } from './simulation.ts';
@@ -10,6 +11,7 @@ import type { SimulationConfiguration } from './simulation.ts';
  * their order. One with `times: 'always'` is never used up.
  */
 export interface LessonRequest extends ExternalRequest {
+  readonly event: AnyEventObject;
   /** The text of the button. Default: the event's type. */
   readonly label?: string;
   /** A field of the event with a string or number, which the visitor can change. */
@@ -67,6 +69,8 @@ export interface Lesson extends Pick<SimulationConfiguration, 'object' | 'crashS
   /** The idea, in one or two sentences. */
   readonly about?: string;
   readonly members: readonly Member[];
+  /** Roles that only the lesson needs, such as a client that waits for the visitor. */
+  readonly roles?: Readonly<Record<string, Protocol>>;
   /** Default: those of the specification. */
   readonly properties?: readonly Property[];
   readonly requests?: readonly LessonRequest[];

@@ -80,7 +80,7 @@ export class PlayedRun {
       if (!exercise) throw new SynodError('EXERCISE_UNKNOWN', `${title} has no exercise ${index}; reload the page.`);
       this.#exercise = { index, player: new ExercisePlayer(exercise) };
     }
-    const cluster = new SimCluster({ members, properties }, roles, this.#observer(), {
+    const cluster = new SimCluster({ members, properties }, { ...roles, ...lesson.roles }, this.#observer(), {
       seed,
       network: { latency: { minMs: 0.8 * latencyMs, maxMs: 1.2 * latencyMs } },
       // A step and its messages are then one moment for the visitor.
