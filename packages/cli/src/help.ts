@@ -46,7 +46,6 @@ export const OVERVIEW = {
   },
   '': {
     explain: 'say what an error code means, and what to do',
-    help: 'show the flags and examples of a command, as "synod COMMAND --help" does',
   },
 };
 
@@ -62,7 +61,7 @@ export function formatOverview(_program: Command, help: Help): string {
       .filter(Boolean)
       .join('\n'),
   );
-  const usage = 'Usage: synod [--version] [--help] <command> [options]';
+  const usage = 'Usage: synod [--version] <command> [options]; "synod help <command>" shows its flags and examples';
   return `${[usage, PITCH, ...groups].join('\n\n')}\n${footer()}\n`;
 }
 

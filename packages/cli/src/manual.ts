@@ -31,6 +31,7 @@ const PAGES: Readonly<Record<string, string>> = {
   property: book('values'),
   recover: book('restore'),
   replay: book('replay'),
+  request: book('play'),
   run: book('run-protocol'),
   sim: book('models'),
   status: book('kv'),

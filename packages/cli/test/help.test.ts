@@ -47,7 +47,8 @@ describe('synod --help', () => {
     const short = grouped.map(({ path }) => shortForm(path));
     const names = program.commands.map((each) => each.name()).filter((name) => !short.includes(`synod ${name}`));
     const listed = find('synod').help.match(/(?<=^ {2})\w+(?= {2})/gm);
-    expect(listed?.sort()).toEqual([...names, 'help'].sort());
+    expect(listed?.sort()).toEqual(names.sort());
+    expect(find('synod').help).toMatch(/^Usage: .*"synod help <command>"/);
   });
 });
 
@@ -82,11 +83,7 @@ describe('the help of check', () => {
 });
 
 describe('the line "Manual:"', () => {
-  it.each(
-    Object.values(OVERVIEW)
-      .flatMap(Object.keys)
-      .filter((name) => name !== 'help'),
-  )('of %s names a page of its own', (name) => {
+  it.each(Object.values(OVERVIEW).flatMap(Object.keys))('of %s names a page of its own', (name) => {
     const [, page = ''] = /^Manual: (.+)$/m.exec(find(`synod ${name}`).help) ?? [];
     expect(page).not.toMatch(/index\.md$/);
     expect(existsSync(page), page).toBe(true);

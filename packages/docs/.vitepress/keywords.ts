@@ -38,5 +38,6 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   kv: 'read write keys etcd',
   'first-bug': 'write own custom protocol algorithm',
   models: 'simulate simulation network partition fault injection chaos',
+  play: 'lesson teach exercise speed request visitor slow motion',
   'run-protocol': 'launch real processes record trace validation Stately inspector',
 };

@@ -40,6 +40,7 @@ const COMMANDS: readonly (readonly [command: string, output: RegExp, status?: nu
   ['inspect lock --role server --export svg --theme dark --out server.svg', /server\.svg/],
   ['inspect lock --model once --nodes 2 --port 0', /http:\/\/127/, 'keeps running'],
   ['inspect found.json --module lock --port 0', /http:\/\/127/, 'keeps running'],
+  ['run lock --play --port 0', /^Request +synod request acquire n1/m, 'keeps running'],
   ['run lock --simulation rounds --nodes 2 --port 0 --trace traces', /^Validate/m, 'keeps running'],
 ];
 
@@ -87,14 +88,14 @@ describe('in an app', { tags: 'exhaustive' }, () => {
     expect(tests.output).toMatch(/Test Files +4 passed/);
   }, 600_000);
 
-  it('the page "Run your protocol" works from top to bottom', () => {
-    const page = 'packages/docs/book/run-protocol.md';
+  it.for(['run-protocol', 'play'])('the page %s works from top to bottom', { timeout: 300_000 }, (name) => {
+    const page = `packages/docs/book/${name}.md`;
     return followPage(page, fencedBlocksOf(read(page)));
-  }, 300_000);
+  });
 
-  it("the README's command starts three-phase commit", async () => {
-    const [command] = /(?<=`)npx synod run three-phase-commit(?=`)/.exec(read('README.md')) ?? [];
+  it("the README's command plays three-phase commit", async () => {
+    const [command] = /(?<=`)npx synod run three-phase-commit --play(?=`)/.exec(read('README.md')) ?? [];
     const running = shell(await installedApp(), `${command} --port 0`);
-    expect(await running.shows(/^Inspector +http/m), running.output).toBe(true);
+    expect(await running.shows(/^Try +Kill the coordinator/m), running.output).toBe(true);
   }, 120_000);
 });

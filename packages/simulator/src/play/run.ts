@@ -13,7 +13,7 @@ import { SimCluster } from '../cluster.ts';
 import { detect } from '../detection.ts';
 import { networkViewOf } from '../network-view.ts';
 import type { SimObserver } from '../observer.ts';
-import { micros, millis } from '../time.ts';
+import { type Micros, micros, millis } from '../time.ts';
 import { assertionViolation } from '../violation.ts';
 import { CurveSampler } from './curves.ts';
 import { ExercisePlayer } from './exercise.ts';
@@ -26,6 +26,8 @@ const DEFAULT_LATENCY_MS = 20;
 const FIRST_FLIGHT_MS = 1_500;
 /** The length of a curve, as a multiple of the latency. */
 const CURVE_LATENCIES = 50;
+/** Ends a moment in which the members of one node send each other messages for ever. */
+const LONGEST_MOMENT: Micros = 1_000;
 /** A picture with more messages than this shows nothing more. */
 const MAX_FLIGHTS = 500;
 
@@ -83,7 +85,6 @@ export class PlayedRun {
     const cluster = new SimCluster({ members, properties }, roles, this.#observer(), {
       seed,
       network: { latency: { minMs: 0.8 * latencyMs, maxMs: 1.2 * latencyMs } },
-      // A step and its messages are then one moment for the visitor.
       disk: { syncMs: [0, 0] },
       recorder: record && new Recorder(record),
     });
@@ -128,7 +129,7 @@ export class PlayedRun {
       nowMs: this.nowMs,
       requests: this.#offered,
       flights: this.#flights(),
-      curves: this.#problem === undefined ? this.#curves.curves : [],
+      curves: this.#curves.curves,
       ...(this.#problem !== undefined && { problem: this.#problem }),
     };
   }
@@ -138,7 +139,7 @@ export class PlayedRun {
     if (this.#problem !== undefined)
       throw new SynodError('RUN_OVER', `The run has stopped; start over. ${this.#problem}`);
     withPatchedGlobals(() => action(this.#stage));
-    this.#settle();
+    this.#stopOnError(() => this.#settle());
     this.advance(0);
   }
 
@@ -146,21 +147,30 @@ export class PlayedRun {
   advance(ms: number): void {
     const cluster = this.#cluster;
     const end = cluster.now + micros(ms);
-    try {
+    this.#stopOnError(() =>
       withPatchedGlobals(() => {
         do {
           const due = [this.#curves.due, this.#exercise?.player.due ?? end].filter((at) => at > cluster.now);
-          cluster.run(Math.min(end, cluster.queue.peek()?.at ?? end, ...due));
+          this.#runThrough(Math.min(end, cluster.queue.peek()?.at ?? end, ...due));
           while (!cluster.over && this.#exercise?.player.step(cluster.now, this.#stage)) {
             this.#settle();
-            cluster.run(cluster.now);
+            this.#runThrough(cluster.now);
           }
           this.#curves.sample();
         } while (!cluster.over && cluster.now < end);
-      });
-    } catch (error) {
-      this.#stop(describeError(error));
-    }
+      }),
+    );
+  }
+
+  /**
+   * Runs until a time, and on through the events that follow it at once. A write and a message within a node take a
+   * microsecond, and nobody should see or interrupt a step before they are done.
+   */
+  #runThrough(until: Micros): void {
+    const cluster = this.#cluster;
+    cluster.run(until);
+    while (!cluster.over && cluster.now < until + LONGEST_MOMENT && cluster.queue.peek()?.at === cluster.now + 1)
+      cluster.run(cluster.now + 1);
   }
 
   #createStage(): PlayedCluster & VisitorActions {
@@ -187,7 +197,7 @@ export class PlayedRun {
 
   #observer(): SimObserver {
     return {
-      changed: (actor, view, stepped) => this.#verdicts?.monitor.update(actor, view, stepped),
+      changed: (actor, view, stepped) => this.#stopOnError(() => this.#verdicts?.monitor.update(actor, view, stepped)),
       emitted: (actor, event) => {
         // Only an exercise reads the list, which would otherwise grow for ever.
         if (this.#exercise?.player.progress.isSeen === false) this.#emitted.push({ actor, event });
@@ -219,6 +229,15 @@ export class PlayedRun {
         sentMs: millis(sentAt),
         arrivesMs: millis(at),
       }));
+  }
+
+  /** Runs code of the specification, such as a property. */
+  #stopOnError(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#stop(describeError(error));
+    }
   }
 
   #stop(problem: string): void {
