@@ -17,6 +17,7 @@ export const story: StoryView = {
     'disconnected > passive': 'reaches a majority again',
     enqueue: 'takes a request of {from} and proposes it[. The command: {event.command}] (§3)',
   },
+  emits: { applied: 'knows that slot {lastApplied} is chosen and applies it (§3)' },
   outcomes: {
     leading: 'became leader',
   },

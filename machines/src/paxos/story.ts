@@ -12,7 +12,7 @@ export const proposerStory: StoryView = {
     '> preparing': 'asks the acceptors for promises for its ballot {round}[. Its own value is {value}] (§2.2)',
     countPromise: 'gets a promise from {from}[, which has accepted {event.accepted.value} before] (§2.2)',
     '> backingOff':
-      'gives up its ballot[, as {from} has promised a higher one][ after {timeout} without an answer] (§2.4)',
+      'gives up its ballot[, as {from} has promised a higher one][ after {timeout} without enough answers] (§2.4)',
   },
 };
 

@@ -6,6 +6,8 @@ export const serverStory: StoryView = {
   steps: {
     '> primary.serving': 'serves as primary of view {view.number}',
     '> primary': 'learns that it is primary of view {view.number}',
+    '> primary.transferring': 'brings its backups up to date for view {view.number}',
+    execute: 'takes a request[ of {from}] as entry {log}[, and sends it to {*view.backups}]',
     '> backup': 'is a backup of {view.primary} in view {view.number}',
     '> idle': 'has no part in view {view.number}',
   },

@@ -5,7 +5,7 @@ import type { StoryView } from '@synod/protocol';
 export const coordinatorStory: StoryView = {
   steps: {
     giveUp: 'reaches no quorum and gives up the operation',
-    '> propagating': 'has heard a quorum and sends the latest version to the replicas',
+    '> propagating': 'has heard a quorum and sends the latest version[, {latest.value},] to the replicas',
     '> querying': 'asks the replicas for their versions',
   },
   routineSteps: {

@@ -41,16 +41,15 @@ export const story: StoryView = {
   },
 };
 
-/** Figure 2 is for study, so its story also follows each entry into the logs of the followers. */
+/** Figure 2 is for study, so its story also explains the entries that are no commands. */
 export const figure2Story: StoryView = {
   ...story,
   steps: {
     ...story.steps,
     '> leader':
       'has a majority of votes and leads term {currentTerm}. It begins with an empty entry, number {log} (§5.2, §8)',
+    'leader > follower': 'steps down, as {from} is in term {event.term} (§5.1)',
     appendRequest:
       'logs {event.type} of {from} as entry {log} and sends it to the followers[. The command: {event.command}] (§5.3)',
-    appendEntries: 'copies the log of {from} up to entry {log}. Entries that conflict with it are overwritten (§5.3)',
   },
-  changes: { appendEntries: 'log' },
 };

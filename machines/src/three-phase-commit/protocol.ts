@@ -4,7 +4,7 @@ import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { quorumCoordinatorMachine } from './quorum-coordinator.ts';
 import { quorumParticipantMachine } from './quorum-participant.ts';
-import { coordinatorStory, participantStory } from './story.ts';
+import { coordinatorStory, participantStory, plainParticipantStory } from './story.ts';
 
 const forgetMessages = {
   FinishedRequest: messages.finishedRequest,
@@ -54,7 +54,7 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { facts: { 'voted yes': 'voted', decision: 'decision' }, story: participantStory },
+  view: { facts: { 'voted yes': 'voted', decision: 'decision' }, story: plainParticipantStory },
 });
 
 /** The first coordinator of three-phase commit by quorums. */

@@ -39,3 +39,15 @@ export const participantStory: StoryView = {
     abort: 'aborted',
   },
 };
+
+/** Without quorums, one state is reason enough for the decision of a new coordinator. */
+export const plainParticipantStory: StoryView = {
+  ...participantStory,
+  steps: {
+    sendCommit:
+      'commits as the new coordinator, and tells the others. Somebody has had PreCommit, so all have voted yes',
+    sendAbort:
+      'aborts as the new coordinator, and tells the others. Nobody that it has heard has PreCommit, or somebody has aborted',
+    ...participantStory.steps,
+  },
+};

@@ -6,6 +6,7 @@ export const coordinatorStory: StoryView = {
   steps: {
     '> preparing': 'asks {*participants} to prepare',
     'preparing > committing': 'has a yes from all and commits',
+    'initial > aborted': 'finds no commit record[ when {from} asks], and presumes abort',
     '> aborted': 'aborts[, as no vote has come for {timeout}]',
     '> ended': 'has all acknowledgements and ends the transaction',
     '> forgotten': 'knows that all have finished, and forgets the transaction',
@@ -22,8 +23,8 @@ export const participantStory: StoryView = {
     voteNo: 'votes no',
     'waiting > asking': 'has heard no decision and asks the others',
     '> blocked': 'is blocked: nobody that it reaches knows the decision',
-    '> committing': 'commits',
-    '> aborting': 'aborts',
+    '> committing': 'commits[ on {event.type} from {from}]',
+    '> aborting': 'aborts[ on {event.type} from {from}]',
     '> forgotten': 'knows that all have finished, and forgets the transaction',
   },
   outcomes: {

@@ -35,15 +35,8 @@ const { types, guard, act, delay } = rulesFor<{
   emitted: never;
 }>();
 
-/** Without a hint there is no leader yet, so the client waits for its timeout. */
-const retryIn = (target: string) =>
-  ({
-    after: { patience: { target, reenter: true, actions: 'tryNext' } },
-    redirect: { guard: 'namesLeader', target, reenter: true, actions: 'followHint' },
-  }) as const;
-
-const registering = retryIn('registering');
-const writing = retryIn('writing');
+const nextServer = ({ servers, server }: WriterContext) =>
+  servers[(servers.indexOf(server) + 1) % servers.length] as Address;
 
 const machine = setup({
   types,
@@ -55,7 +48,10 @@ const machine = setup({
       'ClientReply',
       (client, reply) => reply.status === 'OK' && reply.sequenceNum === client.sequenceNum,
     ),
-    namesLeader: guard((_, reply) => 'leaderHint' in reply && reply.leaderHint !== null),
+    isRefused: guard(
+      ['RegisterClientReply', 'ClientReply'],
+      ({ server }, { status, from }) => status === 'NOT_LEADER' && from === server,
+    ),
   },
   actions: {
     enqueue: act('client.write', ({ queue }, { value }) => ({ change: { queue: [...queue, value] } })),
@@ -71,12 +67,10 @@ const machine = setup({
     confirm: act('ClientReply', ({ queue: [written = null, ...queue], sequenceNum }, { from }) => ({
       change: { written, queue, sequenceNum: sequenceNum + 1, server: from },
     })),
-    followHint: act((_, reply) =>
-      'leaderHint' in reply && reply.leaderHint ? { change: { server: reply.leaderHint } } : {},
-    ),
-    tryNext: act(({ servers, server }) => ({
-      change: { server: servers[(servers.indexOf(server) + 1) % servers.length] as Address },
+    followHint: act((client, reply) => ({
+      change: { server: ('leaderHint' in reply ? reply.leaderHint : null) ?? nextServer(client) },
     })),
+    tryNext: act((client) => ({ change: { server: nextServer(client) } })),
   },
 }).createMachine({
   id: 'client',
@@ -89,16 +83,24 @@ const machine = setup({
   states: {
     registering: {
       entry: 'register',
-      after: registering.after,
+      after: { patience: { target: 'registering', reenter: true, actions: 'tryNext' } },
       on: {
-        RegisterClientReply: [{ guard: 'isRegistered', target: 'ready', actions: 'openSession' }, registering.redirect],
+        RegisterClientReply: [
+          { guard: 'isRegistered', target: 'ready', actions: 'openSession' },
+          { guard: 'isRefused', target: 'registering', reenter: true, actions: 'followHint' },
+        ],
       },
     },
     ready: { always: { guard: 'hasValue', target: 'writing' } },
     writing: {
       entry: 'write',
-      after: writing.after,
-      on: { ClientReply: [{ guard: 'isWritten', target: 'ready', actions: 'confirm' }, writing.redirect] },
+      after: { patience: { target: 'writing', reenter: true, actions: 'tryNext' } },
+      on: {
+        ClientReply: [
+          { guard: 'isWritten', target: 'ready', actions: 'confirm' },
+          { guard: 'isRefused', target: 'writing', reenter: true, actions: 'followHint' },
+        ],
+      },
     },
   },
 });
@@ -112,11 +114,12 @@ export const writer = defineProtocol({
     facts: { asks: 'server', writing: 'queue.0', written: 'written' },
     story: {
       steps: {
+        'registering > registering': '',
         openSession: 'has a session at {from}, and can write',
         confirm: 'hears from {from} that x = {written} is written',
         '> writing': 'asks {server} to write x = {queue.0}',
-        followHint: 'is told by {from} that {server} leads, and asks there',
-        tryNext: 'has found no leader that answers, and tries {server}',
+        followHint: 'is refused by {from}, which is not the leader, and tries {server}',
+        tryNext: 'has had no answer in time, and tries {server}',
       },
     },
     meanings: { registering: 'idle', ready: 'idle', writing: 'waiting' },
