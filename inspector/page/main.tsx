@@ -42,8 +42,11 @@ import './views/machine/machine.css';
 import './views/machine/machine-marks.css';
 import './views/machine/machine-steps.css';
 import './views/machine/state-card.css';
+import './play/play.css';
+import './play/stage.css';
 import { render } from 'preact';
 import { isStandalone, openEmbeddedRun } from './open/standalone.ts';
+import { forgetChoicesOfOldRuns } from './play/start-over.ts';
 import { connectToServer } from './state/connection.ts';
 import { openAtFirstViolation } from './state/first-violation.ts';
 import { listenForKeys } from './state/keys.ts';
@@ -62,6 +65,7 @@ if (root?.dataset.page === 'machine') {
   listenForKeys();
   if (!syncUrl()) openAtFirstViolation();
   expireNotices();
+  forgetChoicesOfOldRuns();
   if (isStandalone) void openEmbeddedRun();
   else connectToServer();
 }

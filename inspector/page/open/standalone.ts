@@ -7,6 +7,7 @@ import {
 } from '../../src/model/saved-page.ts';
 import { unpackSystem } from '../../src/model/system/packed.ts';
 import { streamLines } from '../../widgets/read-run.ts';
+import { isPlayed } from '../state/play.ts';
 import { appendLinesWithGaps, beginRecording, chartCache, createEventLoopYielder, endRecording } from '../state/run.ts';
 import { notice, recording, storedRecordRange, trace } from '../state/store.ts';
 import { verdicts } from '../state/verdicts.ts';
@@ -52,7 +53,7 @@ export async function savePage(): Promise<void> {
     },
     {
       head: {
-        about,
+        about: isPlayed.value ? { ...about, played: true } : about,
         unit,
         total: storedRecordRange.value.length - storedRecordRange.value.first,
         ...(verdict !== undefined && { verdict }),

@@ -1,11 +1,13 @@
 import { computed } from '@preact/signals';
 import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type ControlRequest, controlOf, type KeyRequest } from '../../src/model/system/controls.ts';
+import type { PlayCommand } from '../../src/model/system/play.ts';
 import { abandonEntityQueries, internalActors, setEntityQuerySender, showsInternalActors } from './entities.ts';
 import { ACTIONS_DISABLED_TEXT, isShowingLive } from './faults.ts';
 import { discardFrames, queueFrame, setAckSender } from './frames.ts';
 import { abandonKeyRequest, keyRequest } from './key-request.ts';
 import { resetLab, setLabSender } from './lab.ts';
+import { askedSpeed, isPlayed, playState } from './play.ts';
 import { connected, follow, notice, storedRecordRange, trace } from './store.ts';
 import { WorkerSocket } from './thread-socket.ts';
 import { tourId } from './tours.ts';
@@ -28,6 +30,9 @@ export function connectToServer(): void {
       if (socket !== mine) return;
       connected.value = true;
       resetLab();
+      // Another server may have taken the port.
+      playState.value = undefined;
+      askedSpeed.value = undefined;
       retryMs = MIN_RETRY_MS;
     },
     frame(text) {
@@ -100,6 +105,13 @@ export function requestKey(asked: KeyRequest): void {
   keyRequest.value = { id, control: asked.control, key, trace: trace.value, from: trace.value.length };
 }
 
+/** Sends a command to a cluster that is being played. Only a failure appears as a notice. */
+export function requestPlay(command: PlayCommand): void {
+  if (!sendFrame({ type: 'play', id: ++id, command })) return;
+  if (command.play === 'speed') askedSpeed.value = { id, speed: command.speed };
+  else notice.value = undefined;
+}
+
 function request(text: string, frames: readonly object[]): void {
   // Refuse actions unless the page shows the live state, so that the user does not act on outdated information.
   if (!isShowingLive.value) {
@@ -110,7 +122,8 @@ function request(text: string, frames: readonly object[]): void {
     notice.value = { ok: false, text: 'The page is not connected to the inspector.' };
     return;
   }
-  notice.value = { ok: true, text: `${text} …` };
+  // A played cluster shows the effect at once.
+  notice.value = isPlayed.value ? undefined : { ok: true, text: `${text} …` };
   for (const frame of frames) socket.send(JSON.stringify({ ...frame, id: ++id }));
 }
 

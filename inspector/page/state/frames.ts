@@ -10,6 +10,7 @@ import { liveFaults } from './faults.ts';
 import { settleKeyRequest } from './key-request.ts';
 import { handleLabFrame } from './lab.ts';
 import { nextTask } from './next-task.ts';
+import { forgetPlayedRun, isPlayed, playState, settleSpeed } from './play.ts';
 import { appendLines, beginRecording, beginRun, chartCache } from './run.ts';
 import {
   canPerformActions,
@@ -149,10 +150,11 @@ function takeLiveVerdicts({ properties }: Verdicts, length: number): void {
   if (broken) notice.value = { ok: false, text: `${broken.name}: ${broken.message}` };
 }
 
+const ACKNOWLEDGED: ReadonlySet<ServerFrame['type']> = new Set(['world', 'records', 'missed', 'faults', 'play']);
+
 function apply(text: string): void {
   const { head: frame, lines } = readFrame<ServerFrame>(text);
-  if (frame.type === 'world' || frame.type === 'records' || frame.type === 'missed' || frame.type === 'faults')
-    unacknowledged += text.length;
+  if (ACKNOWLEDGED.has(frame.type)) unacknowledged += text.length;
   switch (frame.type) {
     case 'world':
       if (frame.version !== PAGE_PROTOCOL_VERSION) {
@@ -165,6 +167,7 @@ function apply(text: string): void {
       liveFaults.value = frame.faults;
       recording.value = undefined;
       cancelDownload();
+      forgetPlayedRun();
       return beginLiveRun(frame, lines);
     case 'recording':
       if (frame.version !== PAGE_PROTOCOL_VERSION) {
@@ -202,10 +205,14 @@ function apply(text: string): void {
     case 'faults':
       liveFaults.value = frame.faults;
       return;
+    case 'play':
+      playState.value = { ...frame.state, receivedAt: performance.now() };
+      return;
     case 'result':
+      settleSpeed(frame);
       if (settleKeyRequest(frame)) return;
       if (!frame.ok) notice.value = { ok: false, text: frame.message };
       // In a batch of requests, a success must not replace an error notice.
-      else if (notice.value?.ok !== false) notice.value = { ok: true, text: 'Done.' };
+      else if (notice.value?.ok !== false && !isPlayed.value) notice.value = { ok: true, text: 'Done.' };
   }
 }

@@ -1,8 +1,10 @@
 import { signal } from '@preact/signals';
+import { togglePause } from '../play/speed.ts';
 import { stepCursor, toggleBookmark, togglePlay } from '../timeline/playback.ts';
 import { changeEntitySelection } from './entity-selection.ts';
 import { stepStoryLine } from './narration.ts';
 import { chosenViews, isPresenting } from './panes.ts';
+import { isPlayed } from './play.ts';
 import { cursor, follow, following, recording, seek, selectedRecord, selectNode, storedRecordRange } from './store.ts';
 import { toggleTheme } from './theme.ts';
 
@@ -17,7 +19,7 @@ export interface Binding {
 
 /** Global keyboard shortcuts. They do not apply inside controls that handle keys themselves. */
 export const KEY_BINDINGS: readonly Binding[] = [
-  { keys: [' '], words: 'play or stop', act: togglePlay },
+  { keys: [' '], words: 'play or stop', act: () => (isPlayed.value ? togglePause() : togglePlay()) },
   { keys: ['.', 'ArrowRight'], words: 'go to the next record', act: () => seekBy(1) },
   { keys: [',', 'ArrowLeft'], words: 'go to the previous record', act: () => seekBy(-1) },
   { keys: ['>', 'n'], words: 'go to the next event of the kind chosen in "Step to"', act: () => stepCursor(1) },

@@ -4,6 +4,7 @@ import { formatExactTime } from '../../src/model/time-text.ts';
 import { captureElement } from '../pictures/picture.ts';
 import { appEvents, currentEvent } from '../state/app-events.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
+import { isPlayed } from '../state/play.ts';
 import {
   cursor,
   cursorTime,
@@ -44,21 +45,27 @@ export function Timeline() {
       <div class="player">
         <Move label="First record" text="«" to={() => seek(first)} disabled={atStart} />
         <Move label="Previous record" text="‹" to={() => stepCursor(-1)} disabled={atStart} />
-        <button
-          type="button"
-          data-unpictured
-          aria-pressed={playing.value}
-          disabled={length === first}
-          onClick={togglePlay}
-        >
-          {playing.value ? 'Stop' : 'Play'}
-        </button>
+        {!isPlayed.value && (
+          <button
+            type="button"
+            data-unpictured
+            aria-pressed={playing.value}
+            disabled={length === first}
+            onClick={togglePlay}
+          >
+            {playing.value ? 'Stop' : 'Play'}
+          </button>
+        )}
         <Move label="Next record" text="›" to={() => stepCursor(1)} disabled={atEnd} />
-        <Move label="Last record" text="»" to={() => seek(length)} disabled={atEnd} />
-        {!showsApp.value && <PlaybackChoices />}
-        <Bookmarks />
-        <Button label="Zoom in on the timeline" text="+" act={() => zoomBy(1 / 2)} disabled={length === first} />
-        <Button label="Zoom out of the timeline" text="−" act={() => zoomBy(2)} disabled={!zoomedRange.value} />
+        {!isPlayed.value && (
+          <>
+            <Move label="Last record" text="»" to={() => seek(length)} disabled={atEnd} />
+            {!showsApp.value && <PlaybackChoices />}
+            <Bookmarks />
+            <Button label="Zoom in on the timeline" text="+" act={() => zoomBy(1 / 2)} disabled={length === first} />
+            <Button label="Zoom out of the timeline" text="−" act={() => zoomBy(2)} disabled={!zoomedRange.value} />
+          </>
+        )}
         {zoomedRange.value && <Button label="Show the whole run" text="Show all" act={resetZoom} disabled={false} />}
         <span class="space" />
         {isLive && (
@@ -77,10 +84,12 @@ export function Timeline() {
           {cursorTime.value !== undefined &&
             ` · ${formatExactTime(cursorTime.value - timeOrigin.value, recording.value?.unit)}`}
         </span>
-        <SavePicture
-          title={title}
-          picture={() => (host.current ? captureElement(host.current, 'timeline') : undefined)}
-        />
+        {!isPlayed.value && (
+          <SavePicture
+            title={title}
+            picture={() => (host.current ? captureElement(host.current, 'timeline') : undefined)}
+          />
+        )}
       </div>
     </section>
   );

@@ -1,12 +1,14 @@
 import { computed } from '@preact/signals';
 import { DropZone } from '../open/drop-zone.tsx';
 import { openedFile } from '../open/open-file.ts';
+import { PlayLayout } from '../play/play-layout.tsx';
 import { showsApp } from '../state/app-runs.ts';
 import { DASHBOARD_BINDINGS, KEY_BINDINGS } from '../state/keys.ts';
 import { COMPACT_NODE_LIST_THRESHOLD } from '../state/membership.ts';
 import { isPresenting } from '../state/panes.ts';
+import { isPlayed } from '../state/play.ts';
 import { eventListHeight, PANE_WIDTHS } from '../state/sizes.ts';
-import { nodeNames } from '../state/store.ts';
+import { nodeNames, skippedCount } from '../state/store.ts';
 import { tourId, tours } from '../state/tours.ts';
 import { Timeline } from '../timeline/timeline.tsx';
 import { StartPage, showsStartPage } from '../tours/start-page.tsx';
@@ -36,6 +38,16 @@ export function App() {
         <EntitiesView />
         <DropZone />
         <KeysDialog bindings={DASHBOARD_BINDINGS} />
+      </div>
+    );
+  if (isPlayed.value && !showsStartPage.value)
+    return (
+      <div class={isPresenting.value ? 'page played presenting' : 'page played'}>
+        <TopBar />
+        <PlayLayout />
+        {skippedCount.value > 0 && <StatusBar />}
+        <DropZone />
+        <KeysDialog bindings={KEY_BINDINGS} />
       </div>
     );
   const mode = showsStartPage.value ? 'starting' : isPresenting.value && 'presenting';

@@ -5,6 +5,7 @@ import { requestControl } from '../state/connection.ts';
 import { ACTIONS_DISABLED_TEXT, faults, isShowingLive, liveFaults } from '../state/faults.ts';
 import { abbreviateNodes } from '../state/matrix.ts';
 import { canMarkNodes, markedNodes, partitionLetter } from '../state/membership.ts';
+import { canRestartNodes, isNodeUp } from '../state/play.ts';
 import { controls, follow, nodeNames, recording, system } from '../state/store.ts';
 
 /** The fault toolbar: bulk actions on nodes, and the network and clock faults active at the cursor. */
@@ -60,7 +61,12 @@ function Marked() {
       />
       <BulkButton control="resume" nodes={nodes} label="Resume selected" isFor={isPaused} />
       <BulkButton control="kill" nodes={nodes} label="Kill selected" isFor={isUp} />
-      <BulkButton control="restart" nodes={nodes} label="Restart selected" isFor={(node) => !isUp(node)} />
+      <BulkButton
+        control="restart"
+        nodes={nodes}
+        label="Restart selected"
+        isFor={(node) => canRestartNodes.value && !isUp(node)}
+      />
       <button
         type="button"
         onClick={() => {
@@ -73,7 +79,10 @@ function Marked() {
   );
 }
 
-const isUp = (node: string): boolean => system.value[node]?.up ?? false;
+const isUp = (node: string): boolean => {
+  const view = system.value[node];
+  return view !== undefined && isNodeUp(view);
+};
 const isPaused = (node: string): boolean => liveFaults.value.paused.includes(node);
 
 interface EachProps {

@@ -3,6 +3,8 @@ import { memo } from 'preact/compat';
 import { formatStateValue, shortenStateText, shortStateLabel } from '../../src/model/chart/active.ts';
 import type { NodeControl } from '../../src/model/system/controls.ts';
 import type { TracedNode } from '../../src/model/system/state.ts';
+import { NodeCurves } from '../play/curve.tsx';
+import { NodeRequests } from '../play/requests.tsx';
 import { actorHue, actorStatusText } from '../state/actor-status.ts';
 import { requestControl } from '../state/connection.ts';
 import { nodeCardFacts } from '../state/facts.ts';
@@ -14,6 +16,7 @@ import {
   partitionLetter,
   toggleNodeMark,
 } from '../state/membership.ts';
+import { canRestartNodes, isNodeUp, isPlayed } from '../state/play.ts';
 import { singleNode } from '../state/single-node.ts';
 import { controls, mainActorOf, nodeNames, recording, selectedNode, selectNode, system } from '../state/store.ts';
 import { ActorList } from './actor-list.tsx';
@@ -22,6 +25,8 @@ import { Notice } from './notice.tsx';
 
 /** Maximum length of the state text on a node's card. */
 const MAX_WORDS = 20;
+/** A played cluster with more nodes than this has compact cards, since each card has more buttons. */
+const MAX_FULL_PLAYED_CARDS = 6;
 
 /** The state text for a card. Falls back to the top-level state if the leaf states do not fit. */
 function fittingState(value: unknown): string {
@@ -50,7 +55,7 @@ export function NodeList() {
                 selected={selectedNode.value === node}
                 paused={faults.value.paused.includes(node)}
                 group={partitionLetter(node)}
-                short={nodeNames.value.length > COMPACT_NODE_LIST_THRESHOLD}
+                short={nodeNames.value.length > (isPlayed.value ? MAX_FULL_PLAYED_CARDS : COMPACT_NODE_LIST_THRESHOLD)}
               />
             )
           );
@@ -73,7 +78,8 @@ interface NodeProps {
 
 /** Memoized, so that it renders only when this node changes. */
 const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
-  const { node, up } = view;
+  const { node } = view;
+  const up = isNodeUp(view);
   const actor = mainActorOf(view);
   const running = up && actor?.phase === 'running';
   const held = up && paused;
@@ -81,7 +87,11 @@ const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
   const stateOf = short ? shortStateLabel : fittingState;
   const words = held ? 'paused' : actorStatusText(actor, up, stateOf);
   return (
-    <li class={`node ${hue}${selected ? ' selected' : ''}${held ? ' held' : ''}`} data-node={node} data-up={up}>
+    <li
+      class={`node ${hue}${selected ? ' selected' : ''}${held ? ' held' : ''}${short && !selected ? ' short' : ''}`}
+      data-node={node}
+      data-up={up}
+    >
       <div class="node-line">
         <Mark node={node} />
         <button
@@ -101,8 +111,21 @@ const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
           </span>
         </button>
       </div>
-      {(!short || selected) && <Facts facts={running ? nodeCardFacts(actor) : []} />}
-      {canControlNodes.value && (!short || selected) && <NodeControls node={node} up={up} />}
+      {isPlayed.value ? (
+        <>
+          <Facts facts={actor ? nodeCardFacts(actor) : []} />
+          <NodeCurves node={node} />
+          <div class="play-actions">
+            <NodeRequests node={node} />
+            {canControlNodes.value && <NodeControls node={node} up={up} />}
+          </div>
+        </>
+      ) : (
+        <>
+          {(!short || selected) && <Facts facts={running ? nodeCardFacts(actor) : []} />}
+          {canControlNodes.value && (!short || selected) && <NodeControls node={node} up={up} />}
+        </>
+      )}
     </li>
   );
 });
@@ -123,14 +146,16 @@ function Mark({ node }: { node: string }) {
 /** Whether the page offers any action on a node. */
 export const canControlNodes = computed(() => !recording.value && controls.value.some((control) => control in LABELS));
 
-export function NodeControls({ node, up }: { node: string; up: boolean }) {
+export function NodeControls({ node, up: isConnected }: { node: string; up: boolean }) {
+  const view = system.value[node];
+  const up = isConnected && view !== undefined && isNodeUp(view);
   const held = up && liveFaults.value.paused.includes(node);
   const canPause = controls.value.includes('pause');
   return (
     <div class="controls">
       <ControlButton what="kill" node={node} possible={up} />
       {canPause && <ControlButton what={held ? 'resume' : 'pause'} node={node} possible={up} />}
-      <ControlButton what="restart" node={node} possible={true} />
+      {canRestartNodes.value && <ControlButton what="restart" node={node} possible={true} />}
     </div>
   );
 }

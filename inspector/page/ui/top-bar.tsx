@@ -2,9 +2,11 @@ import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { OpenButton } from '../open/drop-zone.tsx';
 import { closeOpenedFile, openedFile } from '../open/open-file.ts';
 import { isStandalone, savePage } from '../open/standalone.ts';
+import { PlayControls } from '../play/play-controls.tsx';
 import { isRunConnected, showsApp } from '../state/app-runs.ts';
 import { goToFirstViolation } from '../state/first-violation.ts';
 import { showsShortcuts } from '../state/keys.ts';
+import { isPlayed } from '../state/play.ts';
 import { singleNode } from '../state/single-node.ts';
 import {
   connected,
@@ -44,6 +46,7 @@ export function TopBar() {
       {openedFile.value && loading.value && (
         <progress aria-label={`Reading ${openedFile.value.name}`} max={1} value={openedFile.value.share} />
       )}
+      {isPlayed.value && !showsStartPage.value && <PlayControls />}
       <span class="space" />
       {selectedNode.value !== undefined && (
         <button type="button" onClick={() => selectNode(undefined)}>
@@ -55,7 +58,7 @@ export function TopBar() {
           Close file
         </button>
       )}
-      {tours.value.length > 0 && !openedFile.value && !showsStartPage.value && (
+      {tours.value.length > 0 && !isPlayed.value && !openedFile.value && !showsStartPage.value && (
         <button
           type="button"
           onClick={() => {
@@ -65,7 +68,7 @@ export function TopBar() {
           Tours
         </button>
       )}
-      <OpenButton />
+      {!isPlayed.value && <OpenButton />}
       <button type="button" onClick={() => void savePage()}>
         Save page
       </button>
@@ -108,6 +111,7 @@ const KeysButton = () => (
 );
 
 function Liveness() {
+  if (isPlayed.value) return null;
   if (showsApp.value && !isRunConnected.value) return <span class="liveness">this run has ended</span>;
   return (
     <span class={following.value ? 'liveness good' : 'liveness'}>{following.value ? 'live' : 'viewing the past'}</span>

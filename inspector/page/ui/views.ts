@@ -7,6 +7,7 @@ import { lab } from '../state/lab.ts';
 import { membershipActorNames } from '../state/membership.ts';
 import { shownExplanation } from '../state/narration.ts';
 import { chosenViews, isPresenting, type PaneName } from '../state/panes.ts';
+import { isPlayed } from '../state/play.ts';
 import { type RunKind, runKind } from '../state/run-kind.ts';
 import { tourId } from '../state/tours.ts';
 import { verdicts } from '../state/verdicts.ts';
@@ -141,6 +142,8 @@ export function viewInPane(pane: PaneName): PaneView | undefined {
   const views = availableViews(pane);
   const find = (id: string | undefined) => views.find((view) => view.id === id);
   const opening = showsApp.value ? undefined : OPENING[runKind.value][pane];
+  // The chart accompanies the messages of a played cluster, unless the protocol has a ring.
+  if (isPlayed.value && pane === 'middle') return find(chosenViews.middle.value) ?? find('ring') ?? find('charts');
   // A tour leads through the story itself.
   const isToured = opening === 'why' && tourId.value !== undefined;
   return find(chosenViews[pane].value) ?? find(isToured ? 'story' : opening) ?? views[0];

@@ -205,6 +205,7 @@ export class Inspector implements InspectorServer {
     if (recording) acceptRecordingPage(socket, recording, { recordings: this.#recordings, lab });
     else
       acceptPage(socket, this.#hub, { controls, play, deliver, mayAct, address, entities: this.#publishers.entities });
+    if (play) this.#hub.play(play.state);
   }
 
   /** Stops the publishers only after a delay, so that a page reload does not interrupt them. */

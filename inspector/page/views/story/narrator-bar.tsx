@@ -17,6 +17,7 @@ import {
   timeUnit,
 } from '../../state/narration.ts';
 import { isPresenting } from '../../state/panes.ts';
+import { timeDigits } from '../../state/play.ts';
 import { runKind } from '../../state/run-kind.ts';
 import { controls, cursor, loading, trace } from '../../state/store.ts';
 import { currentTourStep, tourId } from '../../state/tours.ts';
@@ -93,7 +94,9 @@ function Headline() {
   if (broken)
     return (
       <>
-        <span class="narrator-time">{formatTime(trace.value.at(broken.end - 1), timeUnit.value)}</span>
+        <span class="narrator-time">
+          {formatTime(trace.value.at(broken.end - 1), timeUnit.value, timeDigits.value)}
+        </span>
         <div class="narrator-text">
           <p class="headline alarm">
             {showsApp.value ? `“${broken.property.name}” is violated.` : broken.verdict}
@@ -116,7 +119,7 @@ function Headline() {
   const alarm = current.alarm ?? (outage.value && `${outage.value.name}.`);
   return (
     <>
-      <span class="narrator-time">{formatTime(current.until ?? current.at, timeUnit.value)}</span>
+      <span class="narrator-time">{formatTime(current.until ?? current.at, timeUnit.value, timeDigits.value)}</span>
       <div class={`narrator-text ${current.tone}`}>
         <p class="headline" aria-live="polite">
           <StorySentence line={current} /> {alarm && <span class={outage.value ? 'alarm' : 'bygone'}>{alarm}</span>}
@@ -139,7 +142,7 @@ function Subline({ line }: { line: NarratedLine }) {
     <p class="subline">
       {cause && (
         <button type="button" class="because" onClick={() => goToStoryLine(cause)}>
-          {causeText(cause, timeUnit.value)}
+          {causeText(cause, timeUnit.value, timeDigits.value)}
         </button>
       )}{' '}
       {isStart ? 'Nothing happens by itself in a model: choose each step in the lab.' : line.detail}

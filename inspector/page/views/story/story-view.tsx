@@ -13,6 +13,7 @@ import {
   storyLines,
   timeUnit,
 } from '../../state/narration.ts';
+import { timeDigits } from '../../state/play.ts';
 import { following, loading, recording, trace } from '../../state/store.ts';
 import { SearchField } from '../../ui/search-field.tsx';
 import { KeyForm } from './key-form.tsx';
@@ -59,7 +60,7 @@ function Outages() {
           <button type="button" key={`${outage.name} ${outage.began}`} onClick={() => goToOutage(outage)}>
             {outage.name}{' '}
             {outage.to === undefined ? 'since' : `for ${formatDuration(length(outage), timeUnit.value)} at`}{' '}
-            {formatTime(outage.from, timeUnit.value)}
+            {formatTime(outage.from, timeUnit.value, timeDigits.value)}
           </button>
         ))}
       {all.length > longest.length && <span>and {(all.length - longest.length).toLocaleString('en')} shorter</span>}
@@ -133,7 +134,7 @@ function Row({ line, isCurrent }: { line: NarratedLine; isCurrent: boolean }) {
         title={lineTimeText(line, timeUnit.value)}
         onClick={() => goToStoryLine(line)}
       >
-        {formatTime(at, timeUnit.value)}
+        {formatTime(at, timeUnit.value, timeDigits.value)}
       </button>
       <p>
         <StorySentence line={line} />
@@ -141,7 +142,7 @@ function Row({ line, isCurrent }: { line: NarratedLine; isCurrent: boolean }) {
         {alarm && <span class="alarm">{alarm}</span>}
         {(cause ?? detail) && (
           <span class="told-detail">
-            {cause && causeText(cause, timeUnit.value)} {detail}
+            {cause && causeText(cause, timeUnit.value, timeDigits.value)} {detail}
           </span>
         )}
       </p>

@@ -4,6 +4,7 @@ import type { TracedActor } from '../../../src/model/system/state.ts';
 import { actorHue, actorStatusText } from '../../state/actor-status.ts';
 import { faults } from '../../state/faults.ts';
 import { canMarkNodes, markedNodes, partitionLetter, toggleNodeMark } from '../../state/membership.ts';
+import { isNodeUp } from '../../state/play.ts';
 import { shortAddress, showsActorsAsNodes, singleNode } from '../../state/single-node.ts';
 import { mainActor, system } from '../../state/store.ts';
 import { ActorBadge } from '../../ui/badge.tsx';
@@ -153,7 +154,7 @@ function stateOf(node: string): {
 } {
   const view = system.value[showsActorsAsNodes.value ? (singleNode.value ?? '') : node];
   const actor = showsActorsAsNodes.value ? view?.actors[node] : mainActor(node);
-  if (!view?.up) return { hue: 'hue-down', words: 'down' };
+  if (!view || !isNodeUp(view)) return { hue: 'hue-down', words: 'down' };
   if (faults.value.paused.includes(node)) return { hue: 'held', words: 'paused' };
   const words = actorStatusText(actor, view.up, shortStateLabel);
   return { hue: actorHue(actor, view.up), words, actor: actor?.phase === 'running' ? actor : undefined };

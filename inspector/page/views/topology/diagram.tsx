@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect } from 'preact/hooks';
 import { canMarkNodes, toggleNodeMark } from '../../state/membership.ts';
 import { DiagramLink, LinkLabels } from './diagram-link.tsx';
@@ -25,24 +26,12 @@ interface Size {
   readonly height: number;
 }
 
-/** Draws nodes or actors on a circle, their links, and any partition that the user is drawing. */
+/** Draws nodes or actors on a circle, and their links. */
 export function TopologyDiagram({ nodes, width, height }: { readonly nodes: readonly string[] } & Size) {
   const places = placeNodes(nodes, width, height);
   const busiest = Math.max(1, ...[...traffic.value.links.values()].map(({ sent }) => sent));
-  const sides = sidesNow(places);
   return (
-    // biome-ignore lint/a11y/useSemanticElements: an SVG has no field sets
-    <svg
-      class={isDrawingPartition.value ? 'diagram drawing' : 'diagram'}
-      viewBox={`0 0 ${width} ${height}`}
-      role="group"
-      aria-label="Nodes and links. Arrow keys move between nodes"
-      onKeyDown={(event) => press(event, nodes)}
-      onPointerLeave={() => {
-        hoveredItem.value = undefined;
-        hoveredNode.value = undefined;
-      }}
-    >
+    <NodeDiagram {...{ nodes, places, width, height }}>
       <defs>
         <marker
           id="head"
@@ -63,6 +52,35 @@ export function TopologyDiagram({ nodes, width, height }: { readonly nodes: read
       ))}
       <DiagramMessages places={places} />
       <LinkLabels links={shownLinks.value} places={places} />
+    </NodeDiagram>
+  );
+}
+
+interface NodeDiagramProps extends Size {
+  readonly nodes: readonly string[];
+  readonly places: NodeLayout;
+  /** Drawn below the nodes. */
+  readonly children: ComponentChildren;
+  readonly above?: ComponentChildren;
+}
+
+/** Draws nodes that the user can select, and any partition that the user is drawing. */
+export function NodeDiagram({ nodes, places, width, height, children, above }: NodeDiagramProps) {
+  const sides = sidesNow(places);
+  return (
+    // biome-ignore lint/a11y/useSemanticElements: an SVG has no field sets
+    <svg
+      class={isDrawingPartition.value ? 'diagram drawing' : 'diagram'}
+      viewBox={`0 0 ${width} ${height}`}
+      role="group"
+      aria-label="Nodes and links. Arrow keys move between nodes"
+      onKeyDown={(event) => press(event, nodes)}
+      onPointerLeave={() => {
+        hoveredItem.value = undefined;
+        hoveredNode.value = undefined;
+      }}
+    >
+      {children}
       {nodes.map((node) => (
         <DiagramNode
           key={node}
@@ -72,6 +90,7 @@ export function TopologyDiagram({ nodes, width, height }: { readonly nodes: read
           side={sides?.[0].includes(node) ? 0 : sides ? 1 : undefined}
         />
       ))}
+      {above}
       {isDrawingPartition.value && <DrawingOverlay places={places} width={width} height={height} />}
     </svg>
   );

@@ -15,6 +15,8 @@ export interface NodeLayout {
   readonly radius: number;
   readonly at: ReadonlyMap<string, DiagramPoint>;
   readonly centre: DiagramPoint;
+  /** The ellipse's ratio of width to height, if it is so flat that labels must stand at right angles to it. */
+  readonly flatness?: number;
 }
 
 /** The margin around the circle for names, in pixels. */
@@ -49,9 +51,10 @@ export function placeNodes(nodes: readonly string[], width: number, height: numb
 export const NAME_LINE_HEIGHT = 14;
 
 /** Positions a node's label outside the circle. `width` is that of its longest line. */
-export function placeNodeLabel({ radius, centre }: NodeLayout, at: DiagramPoint, lines: number, width: number) {
+export function placeNodeLabel(places: NodeLayout, at: DiagramPoint, lines: number, width: number) {
+  const { radius, centre, flatness = 1 } = places;
   const dx = at.x - centre.x;
-  const dy = at.y - centre.y;
+  const dy = (at.y - centre.y) * flatness ** 2;
   const length = Math.hypot(dx, dy) || 1;
   // Stay outside the disc's bounding square in every direction.
   const away = (radius + 3) / (Math.max(Math.abs(dx), Math.abs(dy)) / length || 1) + 6;

@@ -77,7 +77,7 @@ function Frame() {
   );
 }
 
-function DrawButton() {
+export function DrawButton() {
   if (!canPartition.value) return null;
   return (
     <button
@@ -127,7 +127,7 @@ function Hint() {
   );
 }
 
-function DrawHint() {
+export function DrawHint() {
   const sides = partitionOfMarkedNodes.value;
   return (
     <span class="draw-hint" role="status">

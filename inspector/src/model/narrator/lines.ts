@@ -48,9 +48,9 @@ export const narratedSentenceOf = (line: Pick<NarratedLine, 'who' | 'text' | 'ot
   `${line.who} ${sentenceWithoutSubject(line)}`.trimStart();
 
 /** Formats a cause: `Because at 1:56.5 you killed n3, the leader.` */
-export function causeText(cause: NonNullable<NarratedLine['cause']>, unit: TimeUnit): string {
+export function causeText(cause: NonNullable<NarratedLine['cause']>, unit: TimeUnit, digits?: number): string {
   const sentence = narratedSentenceOf(cause).replace(/^(You|The|A)\b/, (word) => word.toLowerCase());
-  return `Because at ${formatTime(cause.at, unit)} ${sentence}`;
+  return `Because at ${formatTime(cause.at, unit, digits)} ${sentence}`;
 }
 
 /** Formats a line's time: `1:56.5`, or `1:57.3 … 2:10.0`. */

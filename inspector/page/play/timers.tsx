@@ -1,0 +1,71 @@
+import { computed } from '@preact/signals';
+import { shortEventName } from '../../src/model/store/record-text.ts';
+import { firstSpeed } from '../state/play.ts';
+import { system } from '../state/store.ts';
+import { isMotionReduced } from '../ui/motion.ts';
+import type { NodeLayout } from '../views/topology/geometry.ts';
+import { shownMs } from './clock.ts';
+
+/** A timer that takes longer than this at the first speed would not be seen to move. */
+const MAX_SEEN_MS = 3_600_000;
+/** With reduced motion, a ring shrinks in this many steps. */
+const STILL_STEPS = 4;
+
+/** The timer of each node that fires next. */
+const nextTimers = computed(() =>
+  Object.values(system.value).flatMap(({ node, actors }) =>
+    Object.values(actors)
+      .flatMap(({ timers }) => Object.entries(timers))
+      .filter(([, { delayMs }]) => delayMs > 0 && delayMs <= MAX_SEEN_MS * firstSpeed.value)
+      .map(([id, { setAt, delayMs }]) => ({ node, name: shortEventName(id), dueMs: setAt + delayMs, delayMs }))
+      .sort((a, b) => a.dueMs - b.dueMs)
+      .slice(0, 1),
+  ),
+);
+
+/** Draws a ring around each node, which runs down until its next timer fires. */
+export function TimerRings({ places }: { readonly places: NodeLayout }) {
+  return (
+    <g>
+      {nextTimers.value.map(({ node, dueMs, delayMs }) => {
+        const at = places.at.get(node);
+        const left = Math.max(0, Math.min(1, (dueMs - shownMs.value) / delayMs));
+        const shown = isMotionReduced.value ? Math.ceil(left * STILL_STEPS) / STILL_STEPS : left;
+        return (
+          at && (
+            <circle
+              key={node}
+              class="stage-timer"
+              data-timer-of={node}
+              r={places.radius + 5}
+              pathLength={1}
+              stroke-dasharray={`${shown.toFixed(3)} 1`}
+              transform={`translate(${at.x} ${at.y}) rotate(-90)`}
+            />
+          )
+        );
+      })}
+    </g>
+  );
+}
+
+const legend = computed(() => {
+  const byName = Map.groupBy(nextTimers.value, ({ name }) => name);
+  const nodesOf = (timers: readonly { node: string }[]) =>
+    timers.length > 4 ? `${timers.length} nodes` : timers.map(({ node }) => node).join(', ');
+  return [...byName].map(([name, timers]) => `${name} (${nodesOf(timers)})`).join(' · ');
+});
+
+/** Names the timers that the rings show. */
+export const TimerLegend = () => (
+  <p class="stage-legend" title={legend.value}>
+    {legend.value && (
+      <>
+        <svg viewBox="-8 -8 16 16" aria-hidden="true">
+          <path class="stage-timer" d="M0 -5A5 5 0 1 1 -5 0" />
+        </svg>
+        Next timer: {legend.value}
+      </>
+    )}
+  </p>
+);
