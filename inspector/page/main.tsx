@@ -44,6 +44,8 @@ import './views/machine/machine-steps.css';
 import './views/machine/state-card.css';
 import './play/play.css';
 import './play/stage.css';
+import './play/curve.css';
+import './play/lesson.css';
 import { render } from 'preact';
 import { isStandalone, openEmbeddedRun } from './open/standalone.ts';
 import { forgetChoicesOfOldRuns } from './play/start-over.ts';

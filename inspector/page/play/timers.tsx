@@ -10,6 +10,8 @@ import { shownMs } from './clock.ts';
 const MAX_SEEN_MS = 3_600_000;
 /** With reduced motion, a ring shrinks in this many steps. */
 const STILL_STEPS = 4;
+/** The legend counts the nodes of a timer if there are more than this. */
+const MAX_LISTED = 4;
 
 /** The timer of each node that fires next. */
 const nextTimers = computed(() =>
@@ -49,12 +51,14 @@ export function TimerRings({ places }: { readonly places: NodeLayout }) {
   );
 }
 
-const legend = computed(() => {
-  const byName = Map.groupBy(nextTimers.value, ({ name }) => name);
-  const nodesOf = (timers: readonly { node: string }[]) =>
-    timers.length > 4 ? `${timers.length} nodes` : timers.map(({ node }) => node).join(', ');
-  return [...byName].map(([name, timers]) => `${name} (${nodesOf(timers)})`).join(' · ');
-});
+const legend = computed(() =>
+  [...new Set(nextTimers.value.map(({ name }) => name))]
+    .map((name) => {
+      const nodes = nextTimers.value.filter((timer) => timer.name === name).map(({ node }) => node);
+      return `${name} (${nodes.length > MAX_LISTED ? `${nodes.length} nodes` : nodes.join(', ')})`;
+    })
+    .join(' · '),
+);
 
 /** Names the timers that the rings show. */
 export const TimerLegend = () => (

@@ -1,3 +1,4 @@
+import { isPlayed } from '../state/play.ts';
 import { type Signal, useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
 import { formatDuration, formatExactTime, formatTime } from '../../src/model/time-text.ts';
@@ -18,6 +19,8 @@ const CLICK = 5;
 const LANE = 13;
 const LEAST = 26;
 const MOST = 104;
+/** A played cluster needs the height for its pictures, so it names fewer lanes. */
+const MAX_PLAYED_LANES = 5;
 
 const KEYS: Readonly<Record<string, () => void>> = {
   '+': () => zoomBy(1 / 2),
@@ -42,11 +45,9 @@ export function TimelineTrack() {
   const bounds = useElementSize(host);
   const pointer = useSignal<Pointer | undefined>(undefined);
   const all = timelineLanes.value;
-  const names = all.length <= MAX_NAMED_LANES ? all : [all[0], { name: '⋮' }, all.at(-1)];
-  const height =
-    all.length > MAX_NAMED_LANES
-      ? 60
-      : Math.max(LEAST, Math.min(MOST, all.length * (showsApp.value ? LABELLED_LANE : LANE)));
+  const isNamed = all.length <= (isPlayed.value ? MAX_PLAYED_LANES : MAX_NAMED_LANES);
+  const names = isNamed ? all : [all[0], { name: '⋮' }, all.at(-1)];
+  const height = isNamed ? Math.max(LEAST, Math.min(MOST, all.length * (showsApp.value ? LABELLED_LANE : LANE))) : 60;
   return (
     <div class="track" onPointerEnter={() => freezeTimeline(true)} onPointerLeave={() => freezeTimeline(false)}>
       <div class="lane-names" style={{ height }} aria-hidden="true">
