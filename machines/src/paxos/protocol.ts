@@ -31,6 +31,7 @@ export const acceptor = defineProtocol({
   durable: ['promised', 'accepted'],
   view: {
     facts: { promised: 'promised.round', to: 'promised.proposer', accepted: 'accepted.value' },
+    badge: 'value {accepted.value}',
     story: acceptorStory,
   },
 });

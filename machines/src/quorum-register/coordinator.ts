@@ -76,5 +76,5 @@ export const coordinator = defineProtocol({
   machine,
   messages: { Read: read, Write: write, QueryReply: queryReply, PropagateReply: propagateReply },
   durable: ['life', 'timestamp'],
-  view: { facts: { answers: 'answered', latest: 'latest.value', copies: 'holders' }, story: coordinatorStory },
+  view: { facts: { latest: 'latest.value', answers: 'answered', copies: 'holders' }, story: coordinatorStory },
 });

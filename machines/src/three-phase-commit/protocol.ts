@@ -27,7 +27,7 @@ export const coordinator = defineProtocol({
   },
   durable: ['started', 'prepared', 'decision'],
   view: {
-    facts: { 'yes votes': 'votes', acks: 'acks', decision: 'decision' },
+    facts: { decision: 'decision', prepared: 'prepared' },
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
@@ -54,7 +54,7 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { facts: { 'voted yes': 'voted', decision: 'decision' }, story: plainParticipantStory },
+  view: { facts: { decision: 'decision', willing: 'willing', 'voted yes': 'voted' }, story: plainParticipantStory },
 });
 
 /** The first coordinator of three-phase commit by quorums. */

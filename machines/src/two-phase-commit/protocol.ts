@@ -17,7 +17,8 @@ export const coordinator = defineProtocol({
   messages: { Vote: messages.vote, Ack: messages.ack, DecisionRequest: messages.decisionRequest, ...forgetMessages },
   durable: ['committed', 'aborted', 'ended'],
   view: {
-    facts: { 'yes votes': 'votes', 'commit record': 'committed', acks: 'acks' },
+    facts: { 'commit record': 'committed', 'end record': 'ended' },
+    badge: '',
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },

@@ -22,7 +22,7 @@ export const participantStory: StoryView = {
     voteYes: 'has its locks and votes yes. From now on it cannot decide by itself',
     voteNo: 'votes no',
     'waiting > asking': 'has heard no decision and asks the others',
-    '> blocked': 'is blocked: nobody that it reaches knows the decision',
+    '> blocked': 'blocks: nobody that it reaches knows the decision',
     '> committing': 'commits[ on {event.type} from {from}]',
     '> aborting': 'aborts[ on {event.type} from {from}]',
     '> forgotten': 'knows that all have finished, and forgets the transaction',

@@ -53,10 +53,11 @@ export const firstWrite: ExerciseStep = {
 /** Writes a value and kills the leader, which is the server in `state`. */
 export const writeAndKillLeader = (state: string): readonly ExerciseStep[] => [
   firstWrite,
+  { text: 'Wait until c has its answer.', when: (cluster) => writtenValue(cluster) === 1 },
   {
-    text: 'When c has its answer, kill the leader.',
+    text: 'Kill the leader.',
     afterMs: GLANCE_MS,
-    when: (cluster) => writtenValue(cluster) === 1 && inState(cluster, state).length === 1,
+    when: (cluster) => inState(cluster, state).length === 1,
     act: (cluster) => cluster.kill((inState(cluster, state)[0] as NodeView).node),
   },
 ];

@@ -26,11 +26,8 @@ export const lesson: Lesson = {
       title: 'Kill the primary',
       steps: [
         press('Write', 'n1'),
-        {
-          text: 'When c has its answer, kill n1.',
-          when: (cluster) => wasAnswered(cluster, 'n1', 'OK', 'red'),
-          act: ({ kill }) => kill('n1'),
-        },
+        { text: 'Wait until c has its answer.', when: (cluster) => wasAnswered(cluster, 'n1', 'OK', 'red') },
+        { text: 'Kill n1.', afterMs: GLANCE_MS, act: ({ kill }) => kill('n1') },
         {
           ...press('Read', 'n2'),
           text: 'When n2 serves as primary, press Read at n2.',

@@ -20,9 +20,10 @@ export const lesson: Lesson = {
       steps: [
         { text: 'Kill n3.', act: ({ kill }) => kill('n3') },
         { ...press('Write', 'a'), afterMs: GLANCE_MS },
+        { text: 'Wait until c has its answer.', when: (cluster) => wasAnswered(cluster, 'a', 'OK', 'red') },
         {
-          text: 'When c has its answer, restart n3 and kill n1.',
-          when: (cluster) => wasAnswered(cluster, 'a', 'OK', 'red'),
+          text: 'Restart n3 and kill n1.',
+          afterMs: GLANCE_MS,
           act: ({ restart, kill }) => {
             restart('n3');
             kill('n1');

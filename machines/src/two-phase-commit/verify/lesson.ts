@@ -56,7 +56,8 @@ export const lesson: Lesson = {
       steps: [
         commit,
         killCoordinator,
-        { text: 'When p1 and p2 are blocked, restart c.', when: areBlocked, act: ({ restart }) => restart('c') },
+        { text: 'Wait until p1 and p2 are blocked.', when: areBlocked },
+        { text: 'Restart c.', afterMs: GLANCE_MS, act: ({ restart }) => restart('c') },
       ],
       outcome: {
         text: 'c finds no commit record in its log, so nobody can have committed. It answers the next question with Abort, and both participants release their locks.',
