@@ -73,7 +73,7 @@ const machine = setup({
     tryNext: act((client) => ({ change: { server: nextServer(client) } })),
   },
 }).createMachine({
-  id: 'client',
+  id: 'writer',
   context: ({ input: { servers, patienceMs } }) => ({
     ...{ servers, patienceMs, server: servers[0] as Address },
     ...{ clientId: 0, sequenceNum: 1, queue: [], written: null },

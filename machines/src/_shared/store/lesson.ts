@@ -37,7 +37,7 @@ const note = act('Reply', (_, answer) => ({
 const listener = defineProtocol({
   name: 'store-listener',
   machine: setup({ types, actions: { note } }).createMachine({
-    id: 'client',
+    id: 'listener',
     context: { server: null, status: null, value: null },
     initial: 'listening',
     states: { listening: { on: { Reply: { actions: 'note' } } } },
