@@ -70,3 +70,27 @@ it("a node's card shows the context values declared in chart.view.facts", () => 
     succ: '–',
   });
 });
+
+it.each([
+  ['*queue', '1 n2, 3 n1'],
+  ['*long', '…, n1'],
+  ['*empty', '–'],
+  ['*clocks.$self', 'n1:2 n3:1'],
+  ['*clocks.$missing', '–'],
+  ['*offset', '0.33'],
+  ['offset', '0.33'],
+])("a node's card shows the fact %s as %s", (fact, text) => {
+  const { chart } = spawns[0] as (typeof spawns)[number];
+  const context = {
+    self: 'a@n1',
+    queue: [
+      { timestamp: 1, process: 'a@n2' },
+      { timestamp: 3, process: 'a@n1' },
+    ],
+    long: ['… 30 more', 'a@n1'],
+    empty: [],
+    clocks: { 'a@n1': { 'a@n3': 1, 'a@n1': 2 } },
+    offset: 1 / 3,
+  };
+  expect(nodeCardFacts({ chart: { ...chart, view: { facts: { fact } } }, context })).toEqual([['fact', text]]);
+});

@@ -1,5 +1,5 @@
 import { isRecordObject, readTraceList } from '../../src/model/lists.ts';
-import { fillStoryTemplate } from '../../src/model/narrator/phrases.ts';
+import { fillStoryTemplate, valueText } from '../../src/model/narrator/phrases.ts';
 import type { TracedActor } from '../../src/model/system/state.ts';
 
 /** Maximum number of context values ("facts") on a node's card in the node list. */
@@ -22,9 +22,27 @@ function textOf(value: unknown): string {
   const list = readTraceList(value);
   if (list) return String(list.hidden + list.items.length);
   if (value === undefined || typeof value === 'object') return '–';
-  if (typeof value !== 'string') return String(value);
+  if (typeof value !== 'string') return valueText(value, nodeName);
   const text = nodeName(value);
   return isShort(text) ? text : `${text.slice(0, MAX_CHARACTERS / 2)}…`;
+}
+
+/** The items of a list, as `1 n1, 2 n3`, or the entries of a record, as `n1:2 n3:1`. */
+function itemsOf(value: unknown): string {
+  const list = readTraceList(value);
+  if (list) return [...(list.hidden ? ['…'] : []), ...list.items].map((item) => valueText(item, nodeName)).join(', ');
+  if (!isRecordObject(value)) return textOf(value);
+  const entries = Object.entries(value).map(([key, item]) => `${nodeName(key)}:${valueText(item, nodeName)}`);
+  return entries.sort().join(' ');
+}
+
+/** The text of one of `view.facts`. `ProtocolView` documents the syntax. */
+function factText(fact: string, context: TracedActor['context']): string {
+  const keys = fact.replace(/^\*/, '').split('.');
+  const value = keys
+    .map((key) => String(/^\$/.test(key) ? (context[key.slice(1)] ?? key) : key))
+    .reduce(within, context);
+  return fact.startsWith('*') ? itemsOf(value) || '–' : textOf(value);
 }
 
 /**
@@ -37,7 +55,7 @@ export function nodeCardFacts({
 }: Pick<TracedActor, 'chart' | 'context'>): [name: string, text: string][] {
   const declared = chart.view?.facts;
   const facts = isRecordObject(declared)
-    ? Object.entries(declared).map(([name, path]) => [name, textOf(String(path).split('.').reduce(within, context))])
+    ? Object.entries(declared).map(([name, fact]) => [name, factText(String(fact), context)])
     : Object.entries(context).filter(([, value]) => isShort(value));
   return facts.slice(0, MAX_FACTS).map(([name, value]) => [String(name), String(value)]);
 }

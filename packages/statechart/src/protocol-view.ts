@@ -9,9 +9,10 @@ export interface ProtocolView<TField extends string = string, TContext = unknown
   readonly ring?: RingView<TField>;
   /**
    * Up to four labelled values to show on a node's card. Each is a context field or a path such as `view.number`.
-   * Lists are shown as their length, and addresses as their node name.
+   * In a path, `$field` stands for the value of that field: `clocks.$self`. Addresses are shown as their node name.
+   * A list shows its length. With `*`, a list shows its items and a record its entries: `*queue`.
    */
-  readonly facts?: Readonly<Record<string, TField | `${TField}.${string}`>>;
+  readonly facts?: Readonly<Record<string, `${'' | '*'}${TField}${'' | `.${string}`}`>>;
   readonly call?: CallView;
   readonly request?: RequestView<TField>;
   /** The event that an actor emits when it records its state for a global snapshot. `field` holds the snapshot's id. */
