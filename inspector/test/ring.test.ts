@@ -73,6 +73,8 @@ it("a node's card shows the context values declared in chart.view.facts", () => 
 
 it.each([
   ['*queue', '1 n2, 3 n1'],
+  ['*queue.*.process', 'n2, n1'],
+  ['*clocks.*.a@n3', 'n1:1'],
   ['*long', '…, n1'],
   ['*empty', '–'],
   ['*clocks.$self', 'n1:2 n3:1'],

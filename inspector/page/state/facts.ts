@@ -36,12 +36,21 @@ function itemsOf(value: unknown): string {
   return entries.sort().join(' ');
 }
 
+/** The value at a path. The key `*` follows the rest of the path in each item. */
+function valueAt(value: unknown, [key, ...rest]: readonly string[]): unknown {
+  if (key === undefined) return value;
+  if (key !== '*') return valueAt(within(value, key), rest);
+  const list = readTraceList(value);
+  if (list)
+    return [...(list.hidden ? [`… ${list.hidden} more`] : []), ...list.items.map((item) => valueAt(item, rest))];
+  if (!isRecordObject(value)) return undefined;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, valueAt(item, rest)]));
+}
+
 /** The text of one of `view.facts`. `ProtocolView` documents the syntax. */
 function factText(fact: string, context: TracedActor['context']): string {
-  const keys = fact.replace(/^\*/, '').split('.');
-  const value = keys
-    .map((key) => String(/^\$/.test(key) ? (context[key.slice(1)] ?? key) : key))
-    .reduce(within, context);
+  const keyOf = (key: string) => String(key.startsWith('$') ? (context[key.slice(1)] ?? key) : key);
+  const value = valueAt(context, fact.replace(/^\*/, '').split('.').map(keyOf));
   return fact.startsWith('*') ? itemsOf(value) || '–' : textOf(value);
 }
 

@@ -4,14 +4,13 @@ import type { StoryView } from '@synod/protocol';
 
 export const story: StoryView = {
   steps: {
-    broadcast: 'broadcasts a message',
+    broadcast: 'broadcasts a message[: {event.value}]',
+    receive:
+      'gets a message of {event.sender}[, and holds back "{waiting.0.value}" of {waiting.0.sender} until its causes arrive]',
     'pending > stable': 'knows that all have its messages',
-  },
-  routineSteps: {
-    receive: 'gets a message of {event.sender} and delivers what is ready (messages held back: {waiting})',
   },
   payloads: { Broadcast: '' },
   emits: {
-    delivered: 'delivers a message[ of {event.sender}]',
+    delivered: 'delivers a message[ of {event.sender}][: {event.value}]',
   },
 };

@@ -51,5 +51,9 @@ export const causalStore = defineProtocol({
   machine,
   messages: { Read: read, Write: write, Broadcast: broadcast, Probe: probe, Known: known },
   durable: ['delivered', 'log', 'journal'],
-  view: { facts: { spreading: 'log', waiting: 'waiting' }, story },
+  view: {
+    facts: { data: '*rows.*.value', waiting: 'waiting', clock: '*delivered.$self', spreading: 'log' },
+    badge: 'spreading {log}',
+    story,
+  },
 });

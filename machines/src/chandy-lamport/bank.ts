@@ -62,5 +62,13 @@ export const bank = defineProtocol({
   name: 'chandy-lamport-bank',
   machine,
   messages: { Marker: marker, Transfer: transfer },
-  view: { cut: { event: 'recording', field: 'snapshot' }, story },
+  view: {
+    facts: {
+      balance: 'state.balance',
+      recorded: '*recordings.*.state.balance',
+      'in channels': '*recordings.*.messages.*.message.amount',
+    },
+    cut: { event: 'recording', field: 'snapshot' },
+    story,
+  },
 });

@@ -121,5 +121,8 @@ export const safra = defineProtocol({
   name: 'ewd998',
   machine,
   messages: { Work: messages.work, Token: messages.token },
-  view: { story },
+  view: {
+    facts: { counter: 'counter', colour: 'color', 'token sum': 'token.q', 'token colour': 'token.color' },
+    story,
+  },
 });

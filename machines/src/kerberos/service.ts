@@ -157,5 +157,5 @@ export const service = defineProtocol({
   messages: { KRB_AP_REQ: apReq },
   durable: ['replayCache', 'accepted'],
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: serviceStory },
+  view: { facts: { accepted: 'accepted' }, story: serviceStory },
 });

@@ -136,5 +136,5 @@ export const mutex = defineProtocol({
   name: 'lamport-mutex',
   machine,
   messages: { Request: messages.request, Acknowledge: messages.acknowledge, Release: messages.release },
-  view: { holds: { name: 'resource', states: ['critical'] }, story },
+  view: { facts: { clock: 'clock', queue: '*queue' }, holds: { name: 'resource', states: ['critical'] }, story },
 });

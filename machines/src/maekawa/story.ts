@@ -9,6 +9,11 @@ export const story: StoryView = {
     'critical > idle': 'leaves the critical section and releases its quorum',
     inquire: 'asks the holder of its lock, {holder.process}, to yield, as {from} comes first by timestamp, then name',
     yield: 'gives a lock back to {from}, to avoid a deadlock',
+    yieldAll: 'learns that {from} prefers another request[, and gives back the lock of {*before.inquired}]',
+    lock: 'gives its lock to {from}',
+    refuse: 'lets {from} wait, as it is locked for {holder.process}',
+    lockNext: 'gives its lock to {holder.process}, who has waited for it',
+    exchange: 'has its lock back, and gives it to {holder.process}',
   },
   outcomes: {
     critical: 'entered the critical section',

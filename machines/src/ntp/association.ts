@@ -1,7 +1,13 @@
 import type { Received } from '@synod/protocol';
 import { read } from './clock.ts';
 import { act, dispersionAt, guard, type NtpContext, type ServerAssociation } from './context.ts';
-import { type FilterResult, filterClockSamples, sampleFromResponse, shiftInSample } from './filter.ts';
+import {
+  type FilterResult,
+  filterClockSamples,
+  offsetFromSample,
+  sampleFromResponse,
+  shiftInSample,
+} from './filter.ts';
 import type { Response, Update } from './messages.ts';
 import { BTIME, MAXDIST, MAXSTRAT, MINDISP, PHI } from './parameters.ts';
 import { type CandidateServer, combineOffsets, dropOutliers, truechimers } from './selection.ts';
@@ -60,6 +66,12 @@ function updateBy(survivors: readonly CandidateServer[], at: number): Update | u
   const error = Math.max(...survivors.map((each) => Math.abs(each.offset - offset) + each.distance));
   const { address: refid, stratum, rootDelay } = peer;
   return { type: 'update', at, offset, stratum: stratum + 1, refid, rootDelay, rootDispersion: error - rootDelay / 2 };
+}
+
+/** The offset by the newest sample of the server that the clock follows, or else of its first server. */
+export function latestOffset({ clock, servers, system }: NtpContext, at: number): number | undefined {
+  const [newest] = (servers.find(({ address }) => address === system.refid) ?? servers[0])?.samples ?? [];
+  return newest && offsetFromSample(clock, at, newest);
 }
 
 /** Selects the servers that the clock follows. */

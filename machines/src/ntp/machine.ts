@@ -1,7 +1,7 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
-import { associationActions, associationGuards } from './association.ts';
+import { associationActions, associationGuards, latestOffset } from './association.ts';
 import { initialContext, types } from './context.ts';
 import { disciplineActions, disciplineGuards } from './discipline.ts';
 import * as messages from './messages.ts';
@@ -85,5 +85,9 @@ export const ntp = defineProtocol({
   name: 'ntp',
   machine,
   messages: { Request: messages.request, Response: messages.response },
-  view: { story },
+  view: {
+    facts: { stratum: 'system.stratum', 'round trip (ms)': 'system.rootDelay', follows: 'system.refid' },
+    curve: { label: 'offset (ms)', value: latestOffset },
+    story,
+  },
 });

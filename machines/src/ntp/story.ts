@@ -6,8 +6,9 @@ export const story: StoryView = {
   steps: {
     '> FREQ': 'sets its clock and begins to measure its frequency',
     'SPIK > SYNC': 'trusts its measurements again',
-    '> SYNC': 'is synchronised',
-    '> SPIK': 'sees a large offset and waits whether it lasts',
+    '> SYNC':
+      'is synchronised[ with {system.refid}]. A round trip to the primary server takes {system.rootDelay} ms, so its clock may be wrong by half of that',
+    '> SPIK': 'sees a large offset ({system.doubt} ms) and waits whether it lasts',
   },
   emits: {
     stepped: 'steps its clock by {event.offset} ms',

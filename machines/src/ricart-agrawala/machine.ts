@@ -107,6 +107,7 @@ export const mutex = defineProtocol({
   machine,
   messages: { Request: messages.request, Reply: messages.reply },
   view: {
+    facts: { timestamp: 'sequenceNumber', deferred: '*deferred', clock: 'highest', replies: '*replied' },
     quorums: [{ name: 'replies', field: 'replied', members: 'peers', needs: 'all', state: 'requesting' }],
     holds: { name: 'resource', states: ['critical'] },
     story,

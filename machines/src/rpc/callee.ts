@@ -85,5 +85,5 @@ export const callee = defineProtocol({
   machine,
   messages: toCallee,
   durable: ['generation', 'runs'],
-  view: { facts: { call: 'seq', items: 'yielded' }, story: calleeStory },
+  view: { facts: { call: 'seq', runs: 'runs', items: 'yielded' }, story: calleeStory },
 });

@@ -87,7 +87,7 @@ export const caller = defineProtocol({
   messages: toCaller,
   durable: ['seq'],
   view: {
-    facts: { call: 'seq', items: 'received' },
+    facts: { call: 'seq', outcome: 'outcome', items: 'received' },
     call: {
       id: ['activity', 'seq'],
       begins: { event: 'rpc.called', name: 'procedure', timeoutMs: 'timeoutMs' },

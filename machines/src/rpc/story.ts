@@ -5,6 +5,8 @@ import type { StoryView } from '@synod/protocol';
 export const calleeStory: StoryView = {
   steps: {
     execute: 'runs call {seq} of {from}',
+    sendResult: 'returns the result of call {seq}',
+    retransmit: 'knows call {seq} already, and does not run it again',
     abort: 'aborts call {seq}',
   },
   payloads: { Bind: '', Call: 'number {seq}' },

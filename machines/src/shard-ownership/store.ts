@@ -78,5 +78,9 @@ export const ownershipStore = defineProtocol({
   machine,
   messages: { Update: messages.update, Load: messages.load, Commit: messages.commit },
   durable: ['members', 'shards', 'entities'],
-  view: { story: ownershipStoreStory },
+  view: {
+    facts: { owners: '*shards.*.owner', tokens: '*shards.*.token' },
+    badge: '{members} members',
+    story: ownershipStoreStory,
+  },
 });

@@ -96,5 +96,9 @@ export const mutex = defineProtocol({
   name: 'token-ring',
   machine,
   messages: { Request: messages.request, Token: messages.token, Election: messages.election },
-  view: { holds: { name: 'token', states: ['critical', 'resting'], message: 'Token' }, story },
+  view: {
+    facts: { 'last token': 'number', ring: '*ring' },
+    holds: { name: 'token', states: ['critical', 'resting'], message: 'Token' },
+    story,
+  },
 });

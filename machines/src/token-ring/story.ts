@@ -9,6 +9,8 @@ export const story: StoryView = {
     'critical > idle': 'leaves the critical section and passes the token on',
     'critical > resting': 'leaves the critical section and keeps the token',
     stand: 'stands for election, as the token may be lost',
+    replace: 'wins the election, which has found no token, and makes token {number}',
+    pass: 'passes the token on',
   },
   outcomes: {
     critical: 'entered the critical section',

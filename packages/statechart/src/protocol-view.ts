@@ -9,8 +9,10 @@ export interface ProtocolView<TField extends string = string, TContext = unknown
   readonly ring?: RingView<TField>;
   /**
    * Up to four labelled values to show on a node's card. Each is a context field or a path such as `view.number`.
-   * In a path, `$field` stands for the value of that field: `clocks.$self`. Addresses are shown as their node name.
-   * A list shows its length. With `*`, a list shows its items and a record its entries: `*queue`.
+   *
+   * - An address shows its node name, and a list its length.
+   * - After a leading `*`, a list shows its items and a record its entries: `*queue`.
+   * - In a path, `$field` stands for that field's value, and `*` for each item: `*clocks.$self`, `*rows.*.value`.
    */
   readonly facts?: Readonly<Record<string, `${'' | '*'}${TField}${'' | `.${string}`}`>>;
   readonly call?: CallView;

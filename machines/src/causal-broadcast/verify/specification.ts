@@ -15,6 +15,7 @@ import { describeFirst, describeFirstPair } from '../../_shared/evidence.ts';
 import { act, type CausalContext } from '../context.ts';
 import { causal } from '../machine.ts';
 import { createReceiveAction } from '../rules.ts';
+import { lesson } from './lesson.ts';
 
 const contextsOf = (nodes: readonly NodeView[]) => inRole<CausalContext>(nodes, 'member').map(({ context }) => context);
 const deliveredBy = ({ self, delivered }: CausalContext) => delivered?.[self] ?? {};
@@ -99,6 +100,7 @@ export const specification = defineSpecification({
   name: 'causal-broadcast',
   title: 'Causal broadcast',
   roles: { member: causal },
+  lesson: { ...lesson, properties },
   models: [
     {
       name: 'answer',

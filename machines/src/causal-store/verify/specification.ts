@@ -16,6 +16,7 @@ import {
 import type { CausalStoreContext } from '../context.ts';
 import { causalStore } from '../machine.ts';
 import { createApplyAction } from '../rules.ts';
+import { lesson } from './lesson.ts';
 import { appliedClockOf, causality, convergence, hasApplied, replicaContexts } from './properties.ts';
 
 type Conflicts = CausalStoreContext['conflicts'];
@@ -94,6 +95,7 @@ export const specification = defineSpecification({
   name: 'causal-store',
   title: 'Causal store',
   roles: { replica: causalStore, client },
+  lesson,
   cases: { replica: { events: invalidRequests } },
   models: [
     answer,

@@ -17,6 +17,7 @@ import type { Transfer } from '../messages.ts';
 import { recorder } from '../recorder.ts';
 import { act, type RecorderContext, type SnapshotRecording } from '../rules.ts';
 import { processCases, recorderCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 
 type Cut = readonly (readonly [Address, SnapshotRecording<Account>])[];
 
@@ -168,6 +169,7 @@ export const specification = defineSpecification({
   name: 'chandy-lamport',
   title: "Chandy and Lamport's snapshots",
   roles: { process: bank, recorder },
+  lesson: { ...lesson, properties: [consistentCut, conservation] },
   cases: { process: processCases, recorder: recorderCases },
   models: [
     {

@@ -64,4 +64,9 @@ const machine = setup({
 });
 
 /** All clients are one actor, which therefore knows whether a call began after another had ended. */
-export const entityClients = defineProtocol({ name: 'entity-clients', machine, messages: { Answer: answer } });
+export const entityClients = defineProtocol({
+  name: 'entity-clients',
+  machine,
+  messages: { Answer: answer },
+  view: { facts: { calls: 'calls', outcomes: '*calls.*.outcome' } },
+});

@@ -77,4 +77,5 @@ export const rowStore = defineProtocol({
   name: 'row-store',
   machine,
   messages: { Load: load, Commit: commit, Assign: assign },
+  view: { facts: { token: 'token', steps: '*row.entity.steps', revision: 'row.revision' } },
 });

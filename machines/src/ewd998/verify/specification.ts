@@ -1,5 +1,6 @@
 import { address, type CheckConfiguration, defineSpecification, type NodeView, replacing, upTo } from '@synod/protocol';
 import { act, guard, type SafraContext, safra } from '../machine.ts';
+import { lesson } from './lesson.ts';
 import { properties } from './properties.ts';
 
 function ring(count: number) {
@@ -34,6 +35,7 @@ export const specification = defineSpecification({
   name: 'ewd998',
   title: 'Termination detection (EWD998)',
   roles: { node: safra },
+  lesson: { ...lesson, properties },
   properties,
   models: [
     {

@@ -5,6 +5,7 @@ import { service } from '../service.ts';
 import { ticketGrantingServer } from '../ticket-granting-server.ts';
 import { cases } from './cases.ts';
 import { intruder } from './intruder.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { simulations } from './simulation.ts';
@@ -14,6 +15,7 @@ export const specification = defineSpecification({
   name: 'kerberos',
   title: 'Kerberos',
   roles: { client, authenticationServer, ticketGrantingServer, service, intruder },
+  lesson,
   models,
   simulations,
   mutants,

@@ -3,6 +3,7 @@ import { address, defineSpecification, inRole, type Member, type Property, repla
 import { describeFirstPair, describeHolders } from '../../_shared/evidence.ts';
 import { roundsSimulation } from '../../_shared/mutual-exclusion/turns.ts';
 import { guard, type MutexContext, mutex } from '../machine.ts';
+import { lesson } from './lesson.ts';
 
 const properties: readonly Property[] = [
   {
@@ -79,6 +80,7 @@ export const specification = defineSpecification({
   name: 'lamport-mutex',
   title: "Lamport's mutual exclusion",
   roles: { process: mutex },
+  lesson: { ...lesson, properties },
   models: [
     {
       name: 'again',

@@ -11,6 +11,7 @@ import {
 import { act, guard, type MutexContext } from '../context.ts';
 import { mutex } from '../machine.ts';
 import { requestOf, withQueuedRequest } from '../member.ts';
+import { lesson } from './lesson.ts';
 
 interface States {
   readonly process: 'idle' | 'requesting' | 'critical';
@@ -79,6 +80,7 @@ export const specification = defineSpecification({
   name: 'maekawa',
   title: "Maekawa's mutual exclusion",
   roles: { process: mutex },
+  lesson: { ...lesson, properties: [mutualExclusion] },
   models: [
     {
       name: 'once',

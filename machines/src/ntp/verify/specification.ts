@@ -16,6 +16,7 @@ import { disciplineActions } from '../discipline.ts';
 import { filterClockSamples, maxSampleError, offsetFromSample } from '../filter.ts';
 import { ntp } from '../machine.ts';
 import { dropOutliers } from '../selection.ts';
+import { lesson } from './lesson.ts';
 
 // In models and simulations, the hosts' clocks are correct and start at 0.
 // The inputs `time` and `frequency` give a machine its initial error.
@@ -137,6 +138,7 @@ export const specification = defineSpecification({
   name: 'ntp',
   title: 'Network Time Protocol',
   roles: { clock: ntp },
+  lesson: { ...lesson, properties: [bestSample, noStepOnASpike] },
   models: [
     {
       name: 'first-time',

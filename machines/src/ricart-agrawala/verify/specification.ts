@@ -12,6 +12,7 @@ import {
   roundsSimulation,
 } from '../../_shared/mutual-exclusion/turns.ts';
 import { act, guard, type MutexContext, mutex } from '../machine.ts';
+import { lesson } from './lesson.ts';
 
 const processesOf = (nodes: readonly NodeView[]) => inRole<MutexContext>(nodes, 'process').filter(({ up }) => up);
 
@@ -91,6 +92,7 @@ export const specification = defineSpecification({
   name: 'ricart-agrawala',
   title: "Ricart and Agrawala's mutual exclusion",
   roles: { process: mutex },
+  lesson: { ...lesson, properties },
   models: [
     {
       name: 'again',

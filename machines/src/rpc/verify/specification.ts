@@ -1,6 +1,7 @@
 import { defineSpecification } from '@synod/protocol';
 import { callee } from '../callee.ts';
 import { caller } from '../caller.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { simulations } from './simulation.ts';
@@ -10,6 +11,7 @@ export const specification = defineSpecification({
   name: 'rpc',
   title: 'Remote procedure call',
   roles: { caller, callee },
+  lesson,
   models,
   simulations,
   mutants,

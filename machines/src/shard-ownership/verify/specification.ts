@@ -1,6 +1,7 @@
 import { defineSpecification } from '@synod/protocol';
 import { instance } from '../instance.ts';
 import { ownershipStore } from '../store.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { shardServer } from './server.ts';
@@ -11,6 +12,7 @@ export const specification = defineSpecification({
   name: 'shard-ownership',
   title: 'Shard ownership',
   roles: { instance, server: shardServer, store: ownershipStore },
+  lesson,
   cases: {
     instance: {
       events: [

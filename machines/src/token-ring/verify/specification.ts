@@ -13,6 +13,7 @@ import {
 } from '../../_shared/mutual-exclusion/turns.ts';
 import { act, guard, type MutexContext } from '../context.ts';
 import { mutex } from '../machine.ts';
+import { lesson } from './lesson.ts';
 
 const members = (nodes: readonly NodeView[]) => inRole<MutexContext>(nodes, 'member').filter(({ up }) => up);
 const holders = (nodes: readonly NodeView[]) =>
@@ -75,6 +76,7 @@ export const specification = defineSpecification({
   name: 'token-ring',
   title: 'Token ring',
   roles: { member: mutex },
+  lesson: { ...lesson, properties: [oneToken, fencing] },
   models: [
     {
       name: 'once',
