@@ -38,5 +38,5 @@ export const causal = defineProtocol({
   machine,
   messages: { Broadcast: messages.broadcast, Probe: messages.probe, Known: messages.known },
   durable: ['delivered', 'log'],
-  view: { facts: { clock: '*delivered.$self', 'held back': '*waiting.*.value' }, badge: 'holds {waiting}', story },
+  view: { facts: { clock: '*delivered.$self', 'held back': '*waiting.*.value' }, badge: 'waiting {waiting}', story },
 });

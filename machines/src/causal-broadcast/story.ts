@@ -4,13 +4,13 @@ import type { StoryView } from '@synod/protocol';
 
 export const story: StoryView = {
   steps: {
-    broadcast: 'broadcasts a message[: {event.value}]',
+    broadcast: 'broadcasts a message[, "{event.value}"]',
     receive:
       'gets a message of {event.sender}[, and holds back "{waiting.0.value}" of {waiting.0.sender} until its causes arrive]',
     'pending > stable': 'knows that all have its messages',
   },
   payloads: { Broadcast: '' },
   emits: {
-    delivered: 'delivers a message[ of {event.sender}][: {event.value}]',
+    delivered: 'delivers[ "{event.value}",] a message[ of {event.sender}]',
   },
 };

@@ -6,8 +6,8 @@ export const story: StoryView = {
   steps: {
     write: 'writes[ {event.key}][ = {event.value}] at once and tells the others later',
     'spreading > stable': 'knows that all have its writes',
-    apply: 'applies a write of {event.sender}[: {event.value.key} = {event.value.value}]',
   },
+  routineSteps: { apply: 'applies a write of {event.sender}' },
   changes: { apply: 'journal' },
   payloads: { Read: 'key {key}' },
 };

@@ -9,5 +9,6 @@ export const story: StoryView = {
     keep: 'records the message[ from {from}][, a Transfer of {event.amount},] as part of its channel',
     record: 'records its state[, with balance {state.balance},] for snapshot {event.snapshot}',
   },
+  emits: { recording: '' },
   changes: { keep: 'recordings' },
 };

@@ -92,5 +92,5 @@ export const client = defineProtocol({
   messages: replies,
   durable: ['sessions'],
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { facts: { tickets: 'tickets', 'login ends': 'tgt.endtime' }, story: clientStory },
+  view: { facts: { tickets: 'tickets', TGT: 'tgt.ticket.sname' }, story: clientStory },
 });

@@ -116,5 +116,5 @@ export const instance = defineProtocol({
   machine,
   messages: { Table: table, Drained: drained },
   durable: ['incarnation'],
-  view: { facts: { id: 'member.id', shards: '*held.*.shard', version: 'member.version' }, story: instanceStory },
+  view: { facts: { id: 'member.id', assigned: '*held.*.shard', version: 'member.version' }, story: instanceStory },
 });

@@ -27,7 +27,7 @@ it('synod sim --story and synod replay both explain why there was no leader', as
 
 it('a delivery of causal broadcast names the sender of the message', async () => {
   const { out } = await synod('sim', 'causal-broadcast', '--seed', '1', '--seconds', '2', '--story', '--no-save');
-  expect(out).toMatch(/n\d delivers a message of n\d\./);
+  expect(out).toMatch(/n\d delivers "\d+", a message of n\d\./);
 });
 
 it('the story of a counterexample names both conflicting steps and the message', async () => {

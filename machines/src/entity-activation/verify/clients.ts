@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { answer, type ModelAnswer, type ModelRequest } from '../messages.ts';
+import { clientsStory } from './story.ts';
 
 export const ENTITY_CLIENTS = 'clients@app';
 
@@ -68,5 +69,5 @@ export const entityClients = defineProtocol({
   name: 'entity-clients',
   machine,
   messages: { Answer: answer },
-  view: { facts: { calls: 'calls', outcomes: '*calls.*.outcome' } },
+  view: { facts: { calls: 'calls', outcomes: '*calls.*.outcome' }, story: clientsStory },
 });

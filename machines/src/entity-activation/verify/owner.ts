@@ -112,5 +112,5 @@ export const modelOwner = defineProtocol({
   name: 'entity-owner',
   machine,
   messages: { Request: messages.request, Result: messages.result, Grant: messages.grant },
-  view: { facts: { token: 'token', steps: '*published' } },
+  view: { facts: { token: 'token', steps: '*published' }, story: { steps: { driveChart: '' } } },
 });

@@ -1,6 +1,7 @@
 import { address, defineProtocol, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { assign, commit, type FromRowStore, load, type ModelRow, type ToRowStore } from '../messages.ts';
+import { rowStoreStory } from './story.ts';
 
 export const ROW_STORE = 'store@db';
 export const NO_ROW: ModelRow = { revision: 0, entity: { revision: 0, steps: [], receipts: [] }, isMislabelled: false };
@@ -77,5 +78,5 @@ export const rowStore = defineProtocol({
   name: 'row-store',
   machine,
   messages: { Load: load, Commit: commit, Assign: assign },
-  view: { facts: { token: 'token', steps: '*row.entity.steps', revision: 'row.revision' } },
+  view: { facts: { token: 'token', steps: '*row.entity.steps', revision: 'row.revision' }, story: rowStoreStory },
 });

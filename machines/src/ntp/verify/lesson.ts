@@ -5,7 +5,7 @@ import { contextAt, delayLink } from '../../_shared/steps.ts';
 import { read } from '../clock.ts';
 import type { NtpContext } from '../context.ts';
 
-const input = { servers: ['server'], time: 1_000, frequency: 0, pollMs: 250, minSamples: 2, stepoutMs: 250 };
+const input = { servers: ['server'], time: 1_000, frequency: 0, pollMs: 250, minSamples: 2, stepoutMs: 500 };
 
 const isSet = (cluster: PlayedCluster) => areIn(cluster, 'SYNC', ['client']);
 
@@ -43,26 +43,8 @@ export const lesson: Lesson = {
       title: 'Make one way slower',
       steps: [delayLink('server', 'client', 100), restart],
       outcome: {
-        text: 'The client steps its clock by about −1,050 ms, and is then 50 ms behind, although it measures an offset near 0. It sees only the round trip, so half of the difference between the two ways becomes its error.',
+        text: 'The client steps its clock by about −1,050 ms, and is then about 50 ms behind, although it measures an offset near 0. It sees only the round trip, so half of the difference between the two ways becomes its error.',
         when: (cluster) => isAheadBy(cluster, -50),
-      },
-    },
-    {
-      title: 'Let the clock jump',
-      steps: [
-        {
-          text: 'When client is in SYNC, let its clock jump by 500 ms in the Topology tab.',
-          when: isSet,
-          act: ({ skew }) => skew('client', { rate: 1, jumpMs: 500 }),
-        },
-        {
-          text: 'Raise the speed, and wait for the state SPIK.',
-          when: (cluster) => areIn(cluster, 'SPIK', ['client']),
-        },
-      ],
-      outcome: {
-        text: 'An offset above 128 ms may be a bad measurement, so the client at first leaves its clock alone. Only when the offset lasts does it step the clock back by about 500 ms.',
-        when: (cluster) => isAheadBy(cluster, -500),
       },
     },
   ],
