@@ -53,7 +53,7 @@ export const causalStore = defineProtocol({
   durable: ['delivered', 'log', 'journal'],
   view: {
     facts: { data: '*rows.*.value', waiting: 'waiting', clock: '*delivered.$self', spreading: 'log' },
-    badge: 'spreading {log}',
+    badge: 'waiting {waiting}',
     story,
   },
 });

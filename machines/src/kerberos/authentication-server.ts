@@ -130,5 +130,5 @@ export const authenticationServer = defineProtocol({
   machine,
   messages: { KRB_AS_REQ: asReq },
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: authenticationStory },
+  view: { facts: {}, story: authenticationStory },
 });

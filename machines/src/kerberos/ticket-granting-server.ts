@@ -165,5 +165,5 @@ export const ticketGrantingServer = defineProtocol({
   machine,
   messages: { KRB_TGS_REQ: tgsReq },
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: grantingStory },
+  view: { facts: {}, story: grantingStory },
 });

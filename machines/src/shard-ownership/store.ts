@@ -80,7 +80,7 @@ export const ownershipStore = defineProtocol({
   durable: ['members', 'shards', 'entities'],
   view: {
     facts: { owners: '*shards.*.owner', tokens: '*shards.*.token' },
-    badge: '{members} members',
+    badge: 'members {members}',
     story: ownershipStoreStory,
   },
 });
