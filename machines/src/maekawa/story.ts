@@ -9,7 +9,6 @@ export const story: StoryView = {
     'critical > idle': 'leaves the critical section and releases its quorum',
     inquire: 'asks the holder of its lock, {holder.process}, to yield, as {from} comes first by timestamp, then name',
     yield: 'gives a lock back to {from}, to avoid a deadlock',
-    yieldAll: 'learns that {from} prefers another request[, and gives back the lock of {*before.inquired}]',
     lock: 'gives its lock to {from}',
     refuse: 'lets {from} wait, as it is locked for {holder.process}',
     lockNext: 'gives its lock to {holder.process}, who has waited for it',
