@@ -9,9 +9,12 @@ export interface ProtocolView<TField extends string = string, TContext = unknown
   readonly ring?: RingView<TField>;
   /**
    * Up to four labelled values to show on a node's card. Each is a context field or a path such as `view.number`.
-   * Lists are shown as their length, and addresses as their node name.
+   *
+   * - An address shows its node name, and a list its length.
+   * - After a leading `*`, a list shows its items and a record its entries: `*queue`.
+   * - In a path, `$field` stands for that field's value, and `*` for each item: `*clocks.$self`, `*rows.*.value`.
    */
-  readonly facts?: Readonly<Record<string, TField | `${TField}.${string}`>>;
+  readonly facts?: Readonly<Record<string, `${'' | '*'}${TField}${'' | `.${string}`}`>>;
   readonly call?: CallView;
   readonly request?: RequestView<TField>;
   /** The event that an actor emits when it records its state for a global snapshot. `field` holds the snapshot's id. */

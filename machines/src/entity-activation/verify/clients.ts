@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { answer, type ModelAnswer, type ModelRequest } from '../messages.ts';
+import { clientsStory } from './story.ts';
 
 export const ENTITY_CLIENTS = 'clients@app';
 
@@ -64,4 +65,9 @@ const machine = setup({
 });
 
 /** All clients are one actor, which therefore knows whether a call began after another had ended. */
-export const entityClients = defineProtocol({ name: 'entity-clients', machine, messages: { Answer: answer } });
+export const entityClients = defineProtocol({
+  name: 'entity-clients',
+  machine,
+  messages: { Answer: answer },
+  view: { facts: { calls: 'calls', outcomes: '*calls.*.outcome' }, story: clientsStory },
+});
