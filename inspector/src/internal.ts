@@ -14,7 +14,7 @@ export type { FaultState, NodeClockSkew, PartitionGroups } from './model/system/
 export type { LabChoicePoint, LabGraph } from './model/system/lab.ts';
 export type * from './model/system/machine-guide.ts';
 export type * from './model/system/machine-page.ts';
-export { NODE_GONE } from './model/system/state.ts';
+export { GAPLESS_FIELD, NODE_GONE } from './model/system/state.ts';
 export {
   type ClientHistory,
   type ClientOperation,

@@ -143,6 +143,40 @@ describe('the narrator', () => {
     ]);
   });
 
+  it('keeps up with a live run whose steps repeat without a pause', () => {
+    const { records, step } = fakeRun({ story: { steps: VIEW.story?.steps } });
+    for (let turn = 0; turn < 600; turn++) step(turn * 100, 'a', turn % 2 ? 'RETIRE' : 'PROMOTE');
+    const timesOfNews = (isLive: boolean) => {
+      const narrator = new Narrator(storeOf(records));
+      narrator.isLive = isLive;
+      narrator.go();
+      return narrator.lines.filter(({ tone }) => tone !== 'routine').map(({ at }) => at);
+    };
+    const times = [...timesOfNews(true), 60_000];
+    expect(Math.max(...times.slice(1).map((at, before) => at - (times[before] as number)))).toBeLessThan(2_500);
+    expect(times.length).toBeLessThan(40);
+    expect(timesOfNews(false).at(-1)).toBeLessThan(1_000);
+  });
+
+  it('narrates what a person causes each time, in a line of its own', () => {
+    const { add, step, narrated } = fakeRun();
+    for (let turn = 0; turn < 24; turn++) {
+      const node = turn % 2 ? 'b' : 'a';
+      add(turn, node, { type: 'note', code: 'CONTROL', actor: `crew@${node}`, text: 'sent by a person' });
+      step(turn, node, turn % 4 < 2 ? 'PROMOTE' : 'RETIRE');
+    }
+    const round = ['a goes from hand', 'b goes from hand', 'a goes from captain', 'b goes from captain'];
+    expect(narrated().slice(1)).toEqual(
+      Array.from({ length: 24 }, (_, turn) => expect.stringContaining(round[turn % 4] as string)),
+    );
+  });
+
+  it('says that a node is shown in an earlier state', () => {
+    const { add, narrated } = fakeRun();
+    add(5, 'a', { type: 'note', code: 'TRACE_LATE', text: 'a is behind.' });
+    expect(narrated().at(-1)).toBe('0:00.0 a is behind.');
+  });
+
   it('narrates the transaction steps declared in chart.view.request', () => {
     const { add, narrated } = fakeRun({
       ...VIEW,

@@ -7,6 +7,7 @@ import {
 } from '../../src/model/saved-page.ts';
 import { unpackSystem } from '../../src/model/system/packed.ts';
 import { streamLines } from '../../widgets/read-run.ts';
+import { caption } from '../state/caption.ts';
 import { appendLinesWithGaps, beginRecording, chartCache, createEventLoopYielder, endRecording } from '../state/run.ts';
 import { notice, recording, storedRecordRange, trace } from '../state/store.ts';
 import { verdicts } from '../state/verdicts.ts';
@@ -43,7 +44,8 @@ export async function openEmbeddedRun(): Promise<void> {
 /** Saves the page and all retained records as one HTML file. */
 export async function savePage(): Promise<void> {
   notice.value = { ok: true, text: 'Saving the page …' };
-  const { about, unit, verdict } = recording.value ?? { about: { saved: new Date().toISOString() }, unit: 'ms' };
+  const live = { saved: new Date().toISOString(), protocol: caption.value.title };
+  const { about, unit, verdict } = recording.value ?? { about: live, unit: 'ms' };
   const html = await buildStandaloneHtml(
     {
       script: await textOf('script[type=module]', 'src'),

@@ -4,6 +4,7 @@ import { readFrame } from '../../src/model/system/lines.ts';
 import { type PackedSystem, unpackSystem } from '../../src/model/system/packed.ts';
 import type { Verdicts } from '../../src/model/system/verdicts.ts';
 import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../../src/model/system/wire.ts';
+import { caption } from './caption.ts';
 import { cancelDownload, downloadRecording } from './download.ts';
 import { handleEntityAnswer, internalActors, showsInternalActors } from './entities.ts';
 import { liveFaults } from './faults.ts';
@@ -164,6 +165,7 @@ function apply(text: string): void {
       hostDeliversEvents.value = frame.delivers;
       liveFaults.value = frame.faults;
       recording.value = undefined;
+      caption.value = {};
       cancelDownload();
       return beginLiveRun(frame, lines);
     case 'recording':
@@ -182,6 +184,10 @@ function apply(text: string): void {
       return;
     case 'trouble':
       notice.value = { ok: false, text: frame.text };
+      return;
+    case 'caption':
+      unacknowledged += text.length;
+      caption.value = frame.caption;
       return;
     case 'tours':
       tours.value = frame.tours;

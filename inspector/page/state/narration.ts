@@ -28,7 +28,11 @@ const DRAW_MS = 200;
 const HEADLINE_MS = 2_000;
 
 export const timeUnit = computed(() => recording.value?.unit ?? 'ms');
-export const narrator = computed(() => new Narrator(trace.value, timeUnit.value));
+export const narrator = computed(() => {
+  const created = new Narrator(trace.value, timeUnit.value);
+  created.isLive = !recording.value;
+  return created;
+});
 // Narration starts after a recording has loaded, so that it does not slow loading.
 const narrated = runInSlices(computed(() => (loading.value || showsApp.value ? undefined : narrator.value)));
 
@@ -124,7 +128,16 @@ export const currentStoryLineIndex = computed((): number => {
   const news = all.findLastIndex(({ tone }) => tone !== 'routine');
   const major = all.findLastIndex(({ tone }) => tone !== 'routine' && tone !== 'plain');
   const isRecent = (all[news]?.at ?? 0) - (all[major]?.at ?? Number.NEGATIVE_INFINITY) < HEADLINE_MS;
-  return isRecent && all[major]?.tone === 'major' ? major : news < 0 ? last : news;
+  const line = all[major];
+  return isRecent && line?.tone === 'major' && line.index > narrator.value.lastRequest ? major : news < 0 ? last : news;
+});
+
+/** In a live run, the summary of the routine activity since the headline, once the headline is old. */
+export const routineSinceHeadline = computed((): string | undefined => {
+  const last = storyLines.value.at(-1);
+  const headline = storyLines.value[currentStoryLineIndex.value];
+  if (!following.value || recording.value || last?.until === undefined || !headline || headline === last) return;
+  return last.until - headline.at > HEADLINE_MS * 2 ? last.text : undefined;
 });
 
 /** Moves the cursor to a story line. */

@@ -1,8 +1,10 @@
+import { useEffect } from 'preact/hooks';
 import type { RecordingHeader } from '../../src/model/system/wire.ts';
 import { OpenButton } from '../open/drop-zone.tsx';
 import { closeOpenedFile, openedFile } from '../open/open-file.ts';
 import { isStandalone, savePage } from '../open/standalone.ts';
 import { isRunConnected, showsApp } from '../state/app-runs.ts';
+import { shownCaption } from '../state/caption.ts';
 import { goToFirstViolation } from '../state/first-violation.ts';
 import { showsShortcuts } from '../state/keys.ts';
 import { singleNode } from '../state/single-node.ts';
@@ -26,7 +28,16 @@ import { showsWhy } from './views.ts';
 
 /** The header: the run's name, file actions and the theme switch. */
 export function TopBar() {
-  const declared = recording.value?.about.protocol;
+  const { title, remark } = shownCaption.value;
+  const declared = title ?? recording.value?.about.protocol;
+  useEffect(() => {
+    if (title === undefined) return;
+    const before = document.title;
+    document.title = `${title} · ${before}`;
+    return () => {
+      document.title = before;
+    };
+  }, [title]);
   const protocol = typeof declared === 'string' ? declared : protocolOfMost(nodeNames.value);
   return (
     <header class="top-bar">
@@ -38,6 +49,11 @@ export function TopBar() {
         </span>
       )}
       {connected.value && !recording.value && nodeNames.value.length > 0 && <Liveness />}
+      {remark && (
+        <span class="badge" role="status">
+          {remark}
+        </span>
+      )}
       <InDoubtButton />
       {recording.value && <Recorded head={recording.value} />}
       {!connected.value && !openedFile.value && !isStandalone && <span class="badge bad">disconnected</span>}

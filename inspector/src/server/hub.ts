@@ -5,7 +5,8 @@ import { encodeTextFrame, splitAxisTimePrefix, withAxisTime } from '../model/sys
 import { packSystem } from '../model/system/packed.ts';
 import { applyRecords, connectionRecord, emptySystem, type SystemState } from '../model/system/state.ts';
 import type { Verdicts } from '../model/system/verdicts.ts';
-import { PAGE_PROTOCOL_VERSION, type ServerFrame } from '../model/system/wire.ts';
+import { PAGE_PROTOCOL_VERSION, type RunCaption, type ServerFrame } from '../model/system/wire.ts';
+import { CausalOrder, type TimedRecord } from './causal-order.ts';
 import { NodeClocks } from './node-clocks.ts';
 
 /** The hub's connection to a page. */
@@ -48,10 +49,7 @@ const MAX_KEPT = 32 * 1024 * 1024;
 /** Maximum number of records per frame; a full frame is sent at once. A page processes each frame without a break. */
 const MAX_FRAME = 250;
 
-interface TimedLine {
-  readonly axisMs: number;
-  readonly text: string;
-}
+type TimedLine = Omit<TimedRecord, 'record'>;
 
 interface ViewerState {
   /** The number of lines skipped because the page is slow. */
@@ -72,8 +70,13 @@ export class TraceHub {
   #faults: FaultState = noFaults;
   /** The frame with the latest verdicts. */
   #verdicts: string | undefined;
+  /** The frame with the latest caption. */
+  #caption: string | undefined;
   /** The lines received since the last flush. */
-  #fresh: TimedLine[] = [];
+  readonly #fresh: TimedRecord[] = [];
+  readonly #order = new CausalOrder();
+  /** The system state after the records that pages may see. */
+  #shown: SystemState = emptySystem;
   /** The system state before the retained records. */
   #base: SystemState = emptySystem;
   #system: SystemState = emptySystem;
@@ -121,7 +124,7 @@ export class TraceHub {
     else for (const record of records) this.#notify(record);
     for (const [at, record] of records.entries()) {
       const axisMs = this.#clocks.axis(record.node, record.at);
-      this.#take({ axisMs, text: withAxisTime(axisMs, lines[at] ?? '') });
+      this.#take({ record, axisMs, text: withAxisTime(axisMs, lines[at] ?? '') });
     }
   }
 
@@ -129,7 +132,7 @@ export class TraceHub {
   note(record: TraceRecord): void {
     this.#notify(record);
     const axisMs = this.#clocks.stamp(record.node);
-    this.#take({ axisMs, text: withAxisTime(axisMs, JSON.stringify({ ...record, at: axisMs })) });
+    this.#take({ record, axisMs, text: withAxisTime(axisMs, JSON.stringify({ ...record, at: axisMs })) });
   }
 
   /** Reports that a node connected or disconnected. */
@@ -142,6 +145,7 @@ export class TraceHub {
   /** Sets the active faults and sends them to all pages. */
   faults(faults: FaultState): void {
     this.#faults = faults;
+    this.#order.paused = faults.paused;
     this.flush();
     const frame: ServerFrame = { type: 'faults', faults };
     for (const viewer of this.#viewers.keys()) viewer.send(encodeTextFrame(frame));
@@ -154,10 +158,18 @@ export class TraceHub {
     this.#verdicts = frame;
   }
 
+  /** Sets the caption and sends it to all pages. */
+  caption(caption: RunCaption): void {
+    const frame = encodeTextFrame({ type: 'caption', caption } satisfies ServerFrame);
+    if (frame !== this.#caption) for (const viewer of this.#viewers.keys()) viewer.send(frame);
+    this.#caption = frame;
+  }
+
   join(viewer: PageConnection): void {
     this.flush();
     this.#sendInitialFrame(viewer);
     if (this.#verdicts) viewer.send(this.#verdicts);
+    if (this.#caption) viewer.send(this.#caption);
     this.#viewers.set(viewer, { skipped: 0, greeting: viewer.backlog });
     this.#updateWatched();
   }
@@ -167,14 +179,16 @@ export class TraceHub {
     this.#updateWatched();
   }
 
-  /** Sends the new records to each page, sorted by time. */
-  flush(): void {
-    const fresh = this.#fresh.sort((a, b) => a.axisMs - b.axisMs);
-    this.#fresh = [];
+  /** Sends the new records to each page, in causal order. `passedMs` counts as time that records have waited. */
+  flush(passedMs = 0): void {
+    // Nodes publish only while someone watches, so a missing record cannot arrive at other times.
+    if (this.isWatched) this.#order.advance(passedMs);
+    const fresh = this.#order.release(this.#fresh.splice(0));
     // Apply the pending records, which would pile up if nothing read the state.
-    void this.world;
+    const { world } = this;
+    this.#shown = this.#order.isEmpty ? world : applyRecords(this.#shown, recordsOf(fresh));
     this.#keep(fresh);
-    const frame = fresh.length > 0 && encodeTextFrame({ type: 'records' } satisfies ServerFrame, texts(fresh));
+    const frames = recordFrames(fresh);
     for (const [viewer, state] of this.#viewers) {
       if (viewer.backlog < state.greeting) state.greeting = 0;
       if (viewer.backlog - state.greeting > (state.skipped > 0 ? SMALL_BACKLOG : MAX_BACKLOG))
@@ -184,11 +198,11 @@ export class TraceHub {
         const missed: ServerFrame = {
           type: 'missed',
           count: state.skipped + fresh.length,
-          world: packSystem(this.world),
+          world: packSystem(this.#shown),
         };
         viewer.send(encodeTextFrame(missed));
         state.skipped = 0;
-      } else if (frame) viewer.send(frame);
+      } else for (const frame of frames) viewer.send(frame);
     }
   }
 
@@ -204,16 +218,16 @@ export class TraceHub {
     this.#options.watched?.(this.isWatched);
   }
 
-  #take(line: TimedLine): void {
+  #take(line: TimedRecord): void {
     this.#fresh.push(line);
     if (this.#fresh.length >= MAX_FRAME) this.flush();
   }
 
   #keep(fresh: readonly TimedLine[]): void {
     const { maxRecords } = this.#options;
-    for (const line of fresh) {
-      this.#kept.push(line);
-      this.#keptText += line.text.length;
+    for (const { axisMs, text } of fresh) {
+      this.#kept.push({ axisMs, text });
+      this.#keptText += text.length;
     }
     // Trim in batches, since each trim moves the whole array.
     if (this.#kept.length <= maxRecords + Math.min(maxRecords, MAX_FRAME) && this.#keptText <= MAX_KEPT) return;
@@ -251,4 +265,13 @@ export const inspectorRecord = (node: string, event: TraceEvent): TraceRecord =>
   ...event,
 });
 
+const recordFrames = (lines: readonly TimedLine[]): string[] =>
+  Array.from({ length: Math.ceil(lines.length / MAX_FRAME) }, (_, at) =>
+    encodeTextFrame(
+      { type: 'records' } satisfies ServerFrame,
+      texts(lines.slice(at * MAX_FRAME, (at + 1) * MAX_FRAME)),
+    ),
+  );
+
+const recordsOf = (lines: readonly TimedRecord[]): TraceRecord[] => lines.map(({ record }) => record);
 const texts = (lines: readonly TimedLine[]): string[] => lines.map(({ text }) => text);

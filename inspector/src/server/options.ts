@@ -3,6 +3,7 @@ import type { FaultState } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
 import type { TourInfo } from '../model/system/tours.ts';
 import type { Verdicts } from '../model/system/verdicts.ts';
+import type { RunCaption } from '../model/system/wire.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';
@@ -77,6 +78,8 @@ export interface InspectorServer {
   showFaults(faults: Partial<FaultState>): void;
   /** Sets the verdicts that the page shows for the live run. */
   showVerdicts(verdicts: Verdicts): void;
+  /** Sets the title of the live run, and a remark beside it. */
+  showCaption(caption: RunCaption): void;
   /** Adds a note to the displayed trace of these nodes. */
   note(nodes: readonly string[], text: string, code?: string): void;
   /** Adds the start or end of a fault to the displayed trace of these nodes. */

@@ -5,7 +5,7 @@ import { describeError } from '@synod/statechart/internal';
 import type { RawData, WebSocket } from 'ws';
 import type { EventObject } from 'xstate';
 import { ACCEPTS_EVENTS_FIELD } from '../model/system/facts.ts';
-import { skimLine, TraceLineError } from '../model/system/read.ts';
+import { readLine, TraceLineError } from '../model/system/read.ts';
 import { encodeEventFrame, encodeWatchFrame, ON_DEMAND_FIELD } from '../record/back-channel.ts';
 import { DELTAS_FIELD, DELTAS_FRAME, DeltaReader } from '../record/deltas.ts';
 import { type AppSources, placeAppRecord } from './app-records.ts';
@@ -156,7 +156,7 @@ export class PublisherConnections {
 function recordIn(line: string): TraceRecord | undefined {
   try {
     if (!line.startsWith('{')) throw new TraceLineError('is not a trace record');
-    return skimLine(line)?.record;
+    return readLine(line)?.record;
   } catch (error) {
     if (!(error instanceof TraceLineError)) throw error;
     throw new SynodError('TRACE_INVALID', `A published line ${error.message}.`, { cause: error });

@@ -10,6 +10,7 @@ import type { EventObject } from 'xstate';
 import { type FaultState, noFaults } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
 import type { Verdicts } from '../model/system/verdicts.ts';
+import type { RunCaption } from '../model/system/wire.ts';
 import { AccessControl, hasOwnHostName, isOurOrigin, type Permission, parseRequestUrl } from './access.ts';
 import type { AppSources } from './app-records.ts';
 import { implementedControlNames } from './controls.ts';
@@ -155,6 +156,11 @@ export class Inspector implements InspectorServer {
     this.#hub.verdicts(verdicts);
   }
 
+  showCaption(caption: RunCaption): void {
+    checkOptions('showCaption', caption, 'title remark');
+    this.#hub.caption(caption);
+  }
+
   note(nodes: readonly string[], text: string, code = 'CONTROL'): void {
     for (const node of nodes) this.#hub.note(inspectorRecord(node, { type: 'note', code, text }));
   }
@@ -174,7 +180,7 @@ export class Inspector implements InspectorServer {
 
   start(): void {
     this.#flushing = setInterval(() => {
-      this.#hub.flush();
+      this.#hub.flush(FLUSH_MS);
       this.#receivers.flush();
     }, FLUSH_MS).unref();
   }

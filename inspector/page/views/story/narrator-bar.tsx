@@ -11,6 +11,7 @@ import {
   goToStoryLine,
   nodesMeetingHealthCondition,
   outages,
+  routineSinceHeadline,
   shownExplanation,
   stepStoryLine,
   storyLines,
@@ -144,6 +145,7 @@ function Subline({ line }: { line: NarratedLine }) {
       )}{' '}
       {isStart ? 'Nothing happens by itself in a model: choose each step in the lab.' : line.detail}
       <Citations line={line} />
+      {routineSinceHeadline.value && ` Since then: ${routineSinceHeadline.value}`}
     </p>
   );
 }

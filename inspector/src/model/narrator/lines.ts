@@ -86,16 +86,14 @@ export class StoryBuffer {
 
   /**
    * Merges a narration into a recent line with the same text, and returns whether it did. It does not merge across a
-   * fault or another action of either actor. `suppressed` is the index of the actor's last record that was skipped as
-   * a repeat.
+   * fault or another action of either actor. Nor does it merge into a line before the record `first`.
    */
-  join({ who, text, detail }: Narration, at: number, suppressed: number): boolean {
+  join({ who, text, detail }: Narration, at: number, first: number): boolean {
     const since = new Set<string>();
     for (let place = this.all.length - 1; place >= Math.max(0, this.all.length - NEAR_LINES); place--) {
       const line = this.all[place] as NarratedLine;
       if (line.tone === 'routine') continue;
-      if (line.tone === 'fault' || line.tone === 'repair' || at - line.at > NEAR_MS || line.index < suppressed)
-        return false;
+      if (line.tone === 'fault' || line.tone === 'repair' || at - line.at > NEAR_MS || line.index < first) return false;
       const actors = [line.who, ...(line.others ?? [])];
       if (actors.includes(who)) return false;
       if (line.tone === 'plain' && line.text === text && line.detail === detail && !since.has(line.who)) {

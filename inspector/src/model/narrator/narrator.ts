@@ -4,7 +4,7 @@ import { formatStateValue } from '../chart/active.ts';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { RECORD_KIND_CODES } from '../system/read.ts';
-import { NODE_DOWN, NODE_GONE, type SystemState } from '../system/state.ts';
+import { NODE_DOWN, NODE_GONE, type SystemState, TRACE_LATE } from '../system/state.ts';
 import type { TimeUnit } from '../time-text.ts';
 import { type FaultNarration, FaultTracker, finishSentence, narrateFault, type TimelineFlag } from './faults.ts';
 import { alarmOf, HealthTracker } from './health.ts';
@@ -25,6 +25,8 @@ const MAX_FLAGS = 2_000;
  */
 const NOTABLE_TIMES = 4;
 const OTHER_TIMES = 2;
+/** In a live run, a repeat is narrated after all if the story has had no line for this long. */
+const QUIET_MS = 2_000;
 
 interface Actor {
   readonly book: Phrasebook;
@@ -47,6 +49,10 @@ export class Narrator extends TraceScan {
   readonly writes = new WriteTracker(this.trace);
   /** The timeline's flags. Replaced on each change. */
   flags: readonly TimelineFlag[] = [];
+  /** Whether the run is being watched as it happens. Set it before the first record is read. */
+  isLive = false;
+  /** The index of the last note that a person has sent an event to an actor; -1 if there is none. */
+  lastRequest = -1;
   readonly #lines: StoryBuffer;
   readonly #faults: FaultTracker;
   readonly #repeats = new RepeatCounter();
@@ -153,7 +159,7 @@ export class Narrator extends TraceScan {
       if (outages.length > 0) return this.#addLine({ ...cause, tone: 'major', ...alarmOf(outages, this.unit) });
     }
     if (phrase.isRoutine && this.unit === 'ms') this.#routine.step(index);
-    else this.#offer(index, phrase.key, phrase.sentence !== undefined, narrate);
+    else this.#offer(index, phrase.key, phrase.sentence !== undefined, narrate, before !== after);
   }
 
   #emit(index: number): void {
@@ -188,8 +194,15 @@ export class Narrator extends TraceScan {
       const text = `${this.#titled(node)} ${code === NODE_GONE ? 'left the cluster' : 'went down'}`;
       this.#ends(index, text, code === NODE_GONE);
     }
-    const record = code === 'CONTROL' || code === IN_DOUBT_NOTE ? trace.peekRecord(index) : undefined;
-    if (record?.type !== 'note' || record.actor !== undefined) return;
+    const record = ['CONTROL', IN_DOUBT_NOTE, TRACE_LATE].includes(code) ? trace.peekRecord(index) : undefined;
+    if (record?.type !== 'note') return;
+    if (code === TRACE_LATE)
+      return this.#addLine({ index, at: trace.at(index), who: '', text: record.text, tone: 'major' });
+    if (record.actor !== undefined) {
+      // What a person causes is news each time.
+      if (code === 'CONTROL') this.#request(index);
+      return;
+    }
     const write = this.writes.note(index, record.text, this.health);
     if (write) this.#addLine({ ...write, index, at: trace.at(index), tone: 'major' });
     else if (record.inDoubt) this.#inDoubt(index, record.text, record.inDoubt.parts.length === 0);
@@ -199,6 +212,11 @@ export class Narrator extends TraceScan {
       this.#addFault(index, { kind: 'repair', label: `restart ${node}`, nodes: [node], text });
       this.#down.delete(node);
     }
+  }
+
+  #request(index: number): void {
+    this.lastRequest = index;
+    this.#repeats.reset();
   }
 
   #inDoubt(index: number, text: string, isEmpty: boolean): void {
@@ -280,16 +298,17 @@ export class Narrator extends TraceScan {
   }
 
   /** Narrates a record, or only counts it if it has repeated too often. Model runs narrate every record. */
-  #offer(index: number, key: string, isNamed: boolean, narrate: () => Narration): void {
+  #offer(index: number, key: string, isNamed: boolean, narrate: () => Narration, changesState = false): void {
     const at = this.trace.at(index);
     const isNotable = isNamed || this.#isApp;
     const repeat = this.#repeats.of(key, at, isNotable);
     const most = this.unit === 'ms' ? (isNotable ? NOTABLE_TIMES : OTHER_TIMES) : Number.POSITIVE_INFINITY;
     const actor = this.#actors.get(this.trace.actor(index));
-    const narration = repeat.count <= most ? narrate() : undefined;
-    if (narration && (this.unit === 'ms' || at === 0) && this.#lines.join(narration, at, actor?.suppressed ?? -1))
-      return;
-    if (repeat.count++ >= most || !narration) {
+    const isDue = this.isLive && (isNotable || changesState) && at - (this.#lines.all.at(-1)?.at ?? at) >= QUIET_MS;
+    const narration = repeat.count <= most || isDue ? narrate() : undefined;
+    const since = Math.max(actor?.suppressed ?? -1, this.lastRequest);
+    if (narration && (this.unit === 'ms' || at === 0) && this.#lines.join(narration, at, since)) return;
+    if ((repeat.count++ >= most && !isDue) || !narration) {
       if (actor && isNamed) actor.suppressed = index;
       return this.#routine.step(index, isNotable ? repeat : undefined);
     }

@@ -28,6 +28,11 @@ export class RepeatCounter {
   faults = 0;
   readonly #all = new Map<string, RepeatCount>();
 
+  /** Counts all events from zero again. */
+  reset(): void {
+    this.#all.clear();
+  }
+
   /** Returns an event's counter, resetting it after a pause or a fault. */
   of(key: string, at: number, isNotable: boolean): RepeatCount {
     let repeat = this.#all.get(key);

@@ -121,9 +121,13 @@ export const NODE_UP = 'NODE_UP';
 export const NODE_DOWN = 'NODE_DOWN';
 /** The note code with which the host application reports that a node has left its cluster. */
 export const NODE_GONE = 'NODE_GONE';
+/** The note code with which the server reports that it no longer waits for a node's records. */
+export const TRACE_LATE = 'TRACE_LATE';
+/** The field of a trace header with which a node says that it publishes a record of every message that it sends. */
+export const GAPLESS_FIELD = 'gapless';
 
 /** A record about a node's connection. `about` is the metadata from its trace header. */
-type NodeRecord = TraceRecord & { readonly about?: Readonly<Record<string, unknown>> };
+export type NodeRecord = TraceRecord & { readonly about?: Readonly<Record<string, unknown>> };
 
 /** Creates the note for a node's connection or disconnection. */
 export const connectionRecord = (

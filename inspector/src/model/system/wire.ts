@@ -22,6 +22,14 @@ export interface RecordingHeader {
   readonly unit: 'ms' | 'step';
 }
 
+/** What the top of the page says about a live run. */
+export interface RunCaption {
+  /** Default: the protocol that most nodes run. */
+  readonly title?: string | undefined;
+  /** A few words on the state of the run. */
+  readonly remark?: string | undefined;
+}
+
 export type ServerFrame =
   /** The first frame of a live run. It carries a system state and all records after that state. */
   | {
@@ -48,6 +56,7 @@ export type ServerFrame =
   | { readonly type: 'missed'; readonly count: number; readonly world: PackedSystem }
   /** An error while reading a recording or running a tour. */
   | { readonly type: 'trouble'; readonly text: string }
+  | { readonly type: 'caption'; readonly caption: RunCaption }
   /** The active faults have changed. */
   | { readonly type: 'faults'; readonly faults: FaultState }
   /** The check results of a recording, or those so far of a live run. */

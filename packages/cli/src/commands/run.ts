@@ -132,11 +132,13 @@ function addProtocol(run: Command): void {
       const { nodesOf, protocolKind } = await import('@synod/cluster/launcher/protocol');
       const { planRun } = await import('../run/plan.ts');
       const { announceProtocol } = await import('../run/announce-protocol.ts');
+      const { findVictim } = await import('../run/victim.ts');
       const plan = await planRun(protocol, options);
       const nodes = nodesOf(plan.configuration).length;
-      await runCluster({ ...options, nodes }, protocolKind(plan), async (_cluster, output, url) =>
-        announceProtocol(output, plan, url(), options),
-      );
+      await runCluster({ ...options, nodes }, protocolKind(plan), async (cluster, output, url, ended) => {
+        const victim = await Promise.race([findVictim(cluster, plan), ended]);
+        if (victim) announceProtocol(output, plan, url(), { ...options, victim });
+      });
     });
 }
 

@@ -1,7 +1,7 @@
 import { DEFAULT_DATA } from '@synod/cluster/launcher/defaults';
 import { traceFileOf } from '@synod/cluster/launcher/processes';
-import { nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
-import { nodeOf, type SimulationConfiguration } from '@synod/protocol';
+import { lastRequestMs, nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
+import type { SimulationConfiguration } from '@synod/protocol';
 import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { label } from './announce.ts';
 
@@ -10,13 +10,11 @@ export function announceProtocol(
   output: Output,
   { specification, configuration, run }: ProtocolPlan,
   url: string | null,
-  { data, trace }: { readonly data: string; readonly trace?: string },
+  { data, trace, victim }: { readonly data: string; readonly trace?: string; readonly victim: string },
 ): void {
-  const { members, faults, crashStop } = configuration;
+  const { faults, crashStop } = configuration;
   const { simulation, parameters } = run;
   const nodes = nodesOf(configuration);
-  const stable = members.filter((member) => member.stable).map(({ address }) => nodeOf(address));
-  const victim = nodes.findLast((node) => !stable.includes(node)) ?? nodes[0];
   const survivesCrashes = faults?.includes('crash') ?? true;
   const tries = survivesCrashes ? ['kill', ...(crashStop ? [] : ['restart'])] : ['pause', 'resume'];
   const where = data === DEFAULT_DATA.protocol ? '' : ` --data ${shellQuote(data)}`;
@@ -34,8 +32,9 @@ export function announceProtocol(
   output.result(lines.join('\n'), { protocol, simulation, seed: parameters.seed, nodes, inspector: url, traces });
 }
 
-function describeRequests({ requests = [] }: SimulationConfiguration): string {
-  if (requests.length === 0) return 'none; the members act by themselves';
-  const lastMs = requests.reduce((last, { atMs }) => Math.max(last, atMs), 0);
+function describeRequests(configuration: SimulationConfiguration): string {
+  const { requests = [] } = configuration;
+  const lastMs = lastRequestMs(configuration);
+  if (lastMs === undefined) return 'none; the members act by themselves';
   return `${formatCount(requests.length)} in the first ${Math.ceil(lastMs / 1_000)} s; those to a node that is down are lost`;
 }

@@ -16,6 +16,7 @@ const REMARK_MS = 3_000;
  */
 export const kvKind: ClusterKind<LaunchedKvCluster> = {
   name: 'kv',
+  title: 'Key-value store',
   isDurable: true,
   create: (context) => new LaunchedKvCluster(context),
 };

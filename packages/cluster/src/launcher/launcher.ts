@@ -138,6 +138,7 @@ export class Launcher<T extends ManagedCluster> {
   #newCluster(config: ClusterConfig): T {
     const { kind, port, tours: _, ...options } = this.#options;
     const inspector = this.#inspector;
+    inspector?.showCaption({ title: kind.title });
     const cluster = kind.create({
       ...options,
       config,
@@ -145,6 +146,7 @@ export class Launcher<T extends ManagedCluster> {
       inspector: inspector && { url: inspector.publishUrl, token: inspector.publisherToken },
       changed: () => {
         inspector?.showFaults(cluster.faults);
+        if (cluster.remark) inspector?.showCaption({ title: kind.title, remark: cluster.remark });
         if (cluster.properties) inspector?.showVerdicts({ properties: cluster.properties });
       },
       moved: () => void this.#writeState().catch((error: unknown) => options.tell(describeError(error))),

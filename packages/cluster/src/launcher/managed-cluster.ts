@@ -79,6 +79,8 @@ export interface ManagedCluster {
   readonly members?: MemberChanges;
   /** The verdicts so far. Undefined if this kind of cluster has no properties. */
   readonly properties?: readonly JudgedProperty[];
+  /** A few words for the page on the state of the run. */
+  readonly remark?: string | undefined;
   /** Starts the nodes. Rejects if the cluster cannot work. */
   start(): Promise<void>;
   /** @throws SynodError `NODE_UNKNOWN`, `NODE_DOWN`. */
@@ -132,7 +134,7 @@ export interface ClusterContext {
   readonly nats?: string | undefined;
   /** Prints a progress message. */
   readonly tell: (text: string) => void;
-  /** Called when the active faults or the verdicts have changed. */
+  /** Called when the active faults, the verdicts or the remark have changed. */
   readonly changed: () => void;
   /** Called when nodes were added or removed, or an API address changed. */
   readonly moved: () => void;
@@ -141,6 +143,8 @@ export interface ClusterContext {
 /** A kind of cluster that `synod run` starts. */
 export interface ClusterKind<T extends ManagedCluster = ManagedCluster> {
   readonly name: 'kv' | 'swim' | 'mutex' | 'protocol';
+  /** The title of the page, such as `Three-phase commit`. Default: the protocol that most nodes run. */
+  readonly title?: string;
   /** Whether the cluster keeps data in its directory after it has stopped. */
   readonly isDurable: boolean;
   /** The fault controls that the inspector offers. Default: all. */

@@ -21,6 +21,7 @@ export interface MembersOptions {
 /** A SWIM cluster. Nothing is stored on disk. */
 export const swimKind = ({ processes, periodMs }: MembersOptions): ClusterKind<HostedMembers> => ({
   name: 'swim',
+  title: 'SWIM',
   isDurable: false,
   create: (context) => new HostedMembers(context, processes, { kind: 'swim', periodMs }),
 });

@@ -14,6 +14,13 @@ const ALGORITHMS = {
 export type MutexAlgorithm = keyof typeof ALGORITHMS;
 export const MUTEX_ALGORITHMS = Object.keys(ALGORITHMS) as readonly MutexAlgorithm[];
 
+export const MUTEX_TITLES: Readonly<Record<MutexAlgorithm, string>> = {
+  lamport: "Lamport's mutual exclusion",
+  'ricart-agrawala': "Ricart and Agrawala's mutual exclusion",
+  maekawa: "Maekawa's mutual exclusion",
+  'token-ring': 'Token ring',
+};
+
 export const loadMutex = async (algorithm: MutexAlgorithm): Promise<Protocol> =>
   (await ALGORITHMS[algorithm]()).mutex as unknown as Protocol;
 

@@ -2,7 +2,7 @@ import { SynodError } from '@synod/protocol';
 import type { ClusterContext, ClusterKind, NodeInfo } from './managed-cluster.ts';
 import type { MutexRun, MutexUse } from './member-messages.ts';
 import { HostedMembers } from './members.ts';
-import { loadMutex, survivesCrashes } from './mutex-algorithms.ts';
+import { loadMutex, MUTEX_TITLES, survivesCrashes } from './mutex-algorithms.ts';
 import { type MutexSummary, MutexVisits, sharedNow } from './mutex-visits.ts';
 
 export interface MutexOptions extends Omit<MutexRun, 'kind'> {
@@ -15,6 +15,7 @@ export async function mutexKind({ processes, ...run }: MutexOptions): Promise<Cl
   const survives = survivesCrashes(await loadMutex(run.algorithm));
   return {
     name: 'mutex',
+    title: MUTEX_TITLES[run.algorithm],
     isDurable: false,
     controls: survives ? ['kill', 'pause', 'resume'] : ['pause', 'resume'],
     create: (context) => new MutexMembers(context, processes, { kind: 'mutex', ...run }, survives),

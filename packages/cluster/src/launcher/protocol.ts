@@ -45,6 +45,7 @@ export const memberInput = ({ input, changesOnRestart = [] }: Member, restarts: 
 /** The members of a simulation, with one process and one disk for each node. */
 export const protocolKind = (plan: ProtocolPlan): ClusterKind<ProtocolCluster> => ({
   name: 'protocol',
+  title: plan.specification.title,
   isDurable: false,
   keepsHistory: true,
   create: (context) => new ProtocolCluster(context, plan),
@@ -54,6 +55,13 @@ export const protocolKind = (plan: ProtocolPlan): ClusterKind<ProtocolCluster> =
 export const nodesOf = ({ members }: SimulationConfiguration): readonly string[] =>
   [...new Set(members.map(({ address }) => nodeOf(address)))].sort(new Intl.Collator('en', { numeric: true }).compare);
 
+/** The time of a simulation's last request; undefined if it has none. */
+export const lastRequestMs = ({ requests = [] }: SimulationConfiguration): number | undefined =>
+  requests.length === 0 ? undefined : requests.reduce((last, { atMs }) => Math.max(last, atMs), 0);
+
+/** The longest delay that `setTimeout` takes. */
+const MAX_TIMER_MS = 2 ** 31 - 1;
+
 /** Runs a simulation's members. Each run has new disks, because its workload starts from the beginning. */
 export class ProtocolCluster extends ProcessCluster {
   protected readonly processes: ProtocolProcesses;
@@ -61,6 +69,10 @@ export class ProtocolCluster extends ProcessCluster {
   readonly #disks: string;
   readonly #stopped = new AbortController();
   #judging: Promise<void> | undefined;
+  #lastRequest: NodeJS.Timeout | undefined;
+  remark: string | undefined;
+  /** Called with each record of the step log. */
+  onStep: ((record: RecordedLine) => void) | undefined;
 
   constructor(context: ClusterContext, plan: ProtocolPlan) {
     super(context);
@@ -80,6 +92,7 @@ export class ProtocolCluster extends ProcessCluster {
     await Promise.all(this.names.map((name) => this.processes.launch(name)));
     this.processes.origin = sharedNow();
     for (const name of this.names) this.#begin(name);
+    this.#awaitLastRequest(this.processes.origin);
   }
 
   override async restart(name: string): Promise<void> {
@@ -95,6 +108,7 @@ export class ProtocolCluster extends ProcessCluster {
 
   override async stop(): Promise<void> {
     this.#stopped.abort();
+    clearTimeout(this.#lastRequest);
     await super.stop();
     await this.#judging;
     await rm(this.#disks, { recursive: true, force: true });
@@ -110,10 +124,26 @@ export class ProtocolCluster extends ProcessCluster {
     };
     this.context.changed();
     try {
-      for await (const record of followSteps(this.processes.stepLog, this.#stopped.signal)) show(judge.next(record));
+      for await (const record of followSteps(this.processes.stepLog, this.#stopped.signal)) {
+        show(judge.next(record));
+        this.onStep?.(record);
+      }
     } catch (error) {
       show(judge.giveUp(describeError(error)));
     }
+  }
+
+  #awaitLastRequest(origin: number): void {
+    const lastMs = lastRequestMs(this.#plan.configuration);
+    if (lastMs === undefined || this.#stopped.signal.aborted) return;
+    const leftMs = origin + lastMs - sharedNow();
+    if (leftMs > 0) {
+      this.#lastRequest = setTimeout(() => this.#awaitLastRequest(origin), Math.min(leftMs, MAX_TIMER_MS));
+      return;
+    }
+    this.remark = 'requests have ended';
+    this.context.tell("The simulation's requests have ended; the nodes run on.");
+    this.context.changed();
   }
 
   #begin(name: string): void {

@@ -1,3 +1,4 @@
+import { GAPLESS_FIELD } from '@synod/inspector/internal';
 import { type Publisher, publishTrace } from '@synod/inspector/publisher';
 import { isSynodError } from '@synod/protocol';
 import { recordTrace, type System } from '@synod/runtime';
@@ -64,7 +65,9 @@ export function observe(setup: NodeSetup, system: System, machine: string): Publ
     const { closed } = recordTrace(system, traceFile, { about: { machine, ...about } });
     void closed.then((error) => error && process.stderr.write(`${node}: ${error.message}\n`));
   }
-  return inspector && publishTrace({ ...inspector, node, about, trace$: system.trace$ });
+  return (
+    inspector && publishTrace({ ...inspector, node, about: { ...about, [GAPLESS_FIELD]: true }, trace$: system.trace$ })
+  );
 }
 
 export function failureOf(error: unknown): NodeFailure {

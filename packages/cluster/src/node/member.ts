@@ -1,3 +1,4 @@
+import { GAPLESS_FIELD } from '@synod/inspector/internal';
 import { publishTrace } from '@synod/inspector/publisher';
 import { swim } from '@synod/machines/swim';
 import { isSynodError } from '@synod/protocol';
@@ -73,7 +74,14 @@ export class HostedMember {
     this.#wrappers = wrappers;
     this.url = url;
     const about = { pid: process.pid, cluster };
-    this.#publisher = inspector && publishTrace({ ...inspector, node: system.node, about, trace$: system.trace$ });
+    this.#publisher =
+      inspector &&
+      publishTrace({
+        ...inspector,
+        node: system.node,
+        about: { ...about, [GAPLESS_FIELD]: true },
+        trace$: system.trace$,
+      });
   }
 
   /** Starts the member. Chooses another port if the previous one is in use by now. */
