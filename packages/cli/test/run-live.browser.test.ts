@@ -26,7 +26,7 @@ it('the page of a mutex has its title, a headline that keeps up, and one holder 
     new MutationObserver(() => seen.add(holders().length)).observe(list, all);
     return seen;
   });
-  await expect.poll(() => page.locator('.narrator-time').innerText(), WITHIN).toMatch(/^0:[2-5]\d|^[1-9]/);
+  await expect.poll(() => page.locator('.narrator-time').textContent(), WITHIN).toMatch(/^0:[2-5]\d|^[1-9]/);
   expect(await counts.evaluate((seen) => Math.max(...seen))).toBe(1);
 });
 
@@ -34,5 +34,5 @@ it('the terminal and a later page say that the requests have ended', async (cont
   const { launcher, url } = await run('replicated-commit');
   await launcher.saw(/The simulation's requests have ended; the nodes run on\./);
   const { page } = await open(context, url);
-  await expect.poll(() => page.getByRole('banner').innerText(), WITHIN).toContain('requests have ended');
+  await expect.poll(() => page.getByRole('banner').textContent(), WITHIN).toContain('requests have ended');
 });
