@@ -34,6 +34,7 @@ export const OVERVIEW = {
   },
   'Run real clusters:': {
     run: 'start a cluster on this computer: a protocol, or kv (the key-value store)',
+    request: 'make a request to a protocol that runs with --play',
     status: 'show the nodes of the running cluster',
     stop: 'stop the running cluster, and keep its data',
     kv: 'use and operate the key-value store: put, get, watch, backup, node, doctor, ...',
@@ -45,7 +46,6 @@ export const OVERVIEW = {
   },
   '': {
     explain: 'say what an error code means, and what to do',
-    help: 'show the flags and examples of a command, as "synod COMMAND --help" does',
   },
 };
 
@@ -61,7 +61,7 @@ export function formatOverview(_program: Command, help: Help): string {
       .filter(Boolean)
       .join('\n'),
   );
-  const usage = 'Usage: synod [--version] [--help] <command> [options]';
+  const usage = 'Usage: synod [--version] <command> [options]; "synod help <command>" shows its flags and examples';
   return `${[usage, PITCH, ...groups].join('\n\n')}\n${footer()}\n`;
 }
 
