@@ -3,9 +3,11 @@
 import { join } from 'node:path';
 import { runningCluster } from '@synod/cluster/client/connect';
 import { askControl } from '@synod/cluster/launcher/control-client';
+import { Storyteller } from '@synod/inspector';
 import type { PlayState } from '@synod/protocol/internal/verify';
 import { emptyDirectory, startCommand, synod, WITHIN } from '@synod/test-support/command/synod';
 import { describe, expect, it } from 'vitest';
+import { preparePlay } from '../src/run/play.ts';
 
 async function run(...args: string[]) {
   const data = join(await emptyDirectory(), 'data');
@@ -41,6 +43,18 @@ describe('synod run --play', () => {
     expect((await command('status')).out).toMatch(/^c +up/m);
     expect(await command('stop')).toMatchObject({ code: 0 });
     expect(await launcher.ended).toMatchObject({ code: 0 });
+  });
+
+  it('tells the steps of each request, however often a visitor repeats it', async () => {
+    const { player } = await preparePlay('lamport-mutex', { simulation: 'rounds', nodes: 2, seconds: 10 });
+    const teller = new Storyteller();
+    player.watch({ startedOver: () => {}, record: (record) => teller.add(record) });
+    for (let turn = 0; turn < 8; turn++)
+      for (const label of ['mutex.request', 'mutex.release']) {
+        player.command({ play: 'request', label, node: 'n1' });
+        player.run.advance(100);
+      }
+    expect(teller.tell().lines.filter(({ text }) => /^n1 .*enters the critical section/.test(text))).toHaveLength(8);
   });
 
   it('takes swim for the protocol', async () => {

@@ -210,7 +210,7 @@ describe('the verdicts of a played run', () => {
       run.advance(100);
     }
     expect(run.verdicts[0]).toMatchObject({ verdict: 'violated', message: expect.stringContaining('b heard it.') });
-    expect(trace.filter((record) => record.type === 'note')).toHaveLength(1);
+    expect(trace.filter((record) => record.type === 'note' && record.code === 'VIOLATION')).toHaveLength(1);
     expect(heard()).toEqual(['x', 'x']);
   });
 

@@ -4,6 +4,7 @@ import { formatCompact, plainJson } from '@synod/protocol/internal/trace';
 import type { LessonRequest, OfferedRequest } from '@synod/protocol/internal/verify';
 import type { SimActor } from '../actor.ts';
 import type { SimCluster } from '../cluster.ts';
+import { millis } from '../time.ts';
 
 /** The requests at one node that have the same label. */
 interface Button {
@@ -62,6 +63,8 @@ export class VisitorRequests {
     const event = this.#cluster.eventOf(value === undefined ? request : withValue(request, value));
     if (request.times !== 'always') button.left.splice(button.left.indexOf(request), 1);
     this.#cluster.steps++;
+    const note = { type: 'note', code: 'CONTROL', actor: request.to, text: `a person requests "${label}"` } as const;
+    this.#cluster.recorder?.record(millis(this.#cluster.now), node, note);
     this.#actorOf(request).take(event);
   }
 
