@@ -44,7 +44,7 @@ export async function openEmbeddedRun(): Promise<void> {
 /** Saves the page and all retained records as one HTML file. */
 export async function savePage(): Promise<void> {
   notice.value = { ok: true, text: 'Saving the page …' };
-  const live = { saved: new Date().toISOString(), protocol: caption.value.title };
+  const live: Record<string, unknown> = { saved: new Date().toISOString(), protocol: caption.value.title };
   const { about, unit, verdict } = recording.value ?? { about: live, unit: 'ms' };
   const html = await buildStandaloneHtml(
     {
