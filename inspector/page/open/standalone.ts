@@ -8,6 +8,7 @@ import {
 import { unpackSystem } from '../../src/model/system/packed.ts';
 import { streamLines } from '../../widgets/read-run.ts';
 import { isPlayed } from '../state/play.ts';
+import { caption } from '../state/caption.ts';
 import { appendLinesWithGaps, beginRecording, chartCache, createEventLoopYielder, endRecording } from '../state/run.ts';
 import { notice, recording, storedRecordRange, trace } from '../state/store.ts';
 import { verdicts } from '../state/verdicts.ts';
@@ -44,7 +45,8 @@ export async function openEmbeddedRun(): Promise<void> {
 /** Saves the page and all retained records as one HTML file. */
 export async function savePage(): Promise<void> {
   notice.value = { ok: true, text: 'Saving the page …' };
-  const { about, unit, verdict } = recording.value ?? { about: { saved: new Date().toISOString() }, unit: 'ms' };
+  const live: Record<string, unknown> = { saved: new Date().toISOString(), protocol: caption.value.title };
+  const { about, unit, verdict } = recording.value ?? { about: live, unit: 'ms' };
   const html = await buildStandaloneHtml(
     {
       script: await textOf('script[type=module]', 'src'),

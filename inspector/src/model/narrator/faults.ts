@@ -22,6 +22,10 @@ export interface FaultNarration extends Omit<TimelineFlag, 'at' | 'index'> {
 const SAME_MS = 300;
 const MAX_FAULTS = 1_000;
 
+/** Whether a record is of a clock that jumps, and then runs at the normal rate. It ends a skew, if there is one. */
+const isJump = (phase: FaultEvent['phase'], fault: TraceFault): fault is TraceFault & { readonly jumpMs: number } =>
+  phase === 'end' && fault.kind === 'skew' && fault.rate === 1 && fault.jumpMs !== undefined;
+
 /** Tracks the active network and clock faults. */
 export class FaultTracker {
   readonly #active = new Map<string, TraceFault>();
@@ -36,7 +40,8 @@ export class FaultTracker {
   take({ id, phase, fault }: FaultEvent, at = Number.NaN): boolean {
     const json = JSON.stringify(fault);
     const last = this.#reported.get(id);
-    const isSame = last?.phase === phase && (phase === 'end' || last.json === json || at - last.at < SAME_MS);
+    const isRecent = at - (last?.at ?? Number.NaN) < SAME_MS;
+    const isSame = last?.phase === phase && (isJump(phase, fault) ? isRecent : phase === 'end' || last.json === json || isRecent);
     if (isSame) return false;
     if (fault.kind === 'all') {
       for (const [key, { kind }] of this.#active)
@@ -86,6 +91,11 @@ export function narrateFault(event: FaultEvent, titled: (node: string) => string
   const nodes = 'nodes' in fault ? fault.nodes : [];
   const says = (person: string, other: string): string => finishSentence(by === 'person' ? `You ${person}` : other);
   const who = joinWithAnd(nodes.map(titled));
+  if (isJump(phase, fault)) {
+    const how = `forward by ${fault.jumpMs} ms`;
+    const text = says(`moved the clock of ${who} ${how}`, `The clock of ${who} jumped ${how}`);
+    return { kind: 'fault', label: `skew ${nodes}`, nodes, text };
+  }
   if (phase === 'end') {
     const repair = { kind: 'repair', nodes } as const;
     if (fault.kind === 'partition' && isSplit)

@@ -173,7 +173,7 @@ export class RecordDescriber {
   }
 
   /** Whether a step did what its template says. Only in a model run do a step's messages follow it at once. */
-  #hasEffect(index: number, { changes }: StepPhrase, before: string): boolean {
+  hasEffect(index: number, { changes }: StepPhrase, before: string): boolean {
     const trace = this.#trace;
     if (changes !== undefined) return this.#hasChanged(index, changes);
     if (this.#unit === 'ms' || before !== trace.state(index) || this.#changed(index).length > 0) return true;
@@ -183,7 +183,7 @@ export class RecordDescriber {
   /** Describes a step. `before` is the previous state's text. `context` replaces fields of the recorded context. */
   step(index: number, book: Phrasebook, phrase: StepPhrase, before: string, context?: object): Narration {
     const { sentence, transition } = phrase;
-    if (sentence && !context && !this.#hasEffect(index, phrase, before))
+    if (sentence && !context && !this.hasEffect(index, phrase, before))
       return { who: this.#who(index), text: withFullStop(this.#effects(index, before)) };
     const { event, from } = this.#trigger(index);
     const description = typeof transition?.description === 'string' ? transition.description : undefined;

@@ -8,6 +8,7 @@ import type { Player } from './player.ts';
 /** The cluster of `synod run --play`. Its nodes run in the launcher's process. */
 export const playedKind = (player: Player): ClusterKind => ({
   name: 'protocol',
+  title: player.state.title,
   isDurable: false,
   keepsHistory: true,
   play: player,

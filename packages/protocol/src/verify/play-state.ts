@@ -47,7 +47,7 @@ export interface PlayState {
   readonly title: string;
   readonly about: string;
   readonly exercises: readonly ExerciseText[];
-  /** The exercise that is being played, the number of its steps that are done, and whether its outcome has come true. */
+  /** The exercise that is being played, how many of its steps are done, and whether its outcome has come true. */
   readonly exercise?: { readonly index: number; readonly done: number; readonly isSeen: boolean };
   /** The time of the run. The trace's records have the same clock. */
   readonly nowMs: number;

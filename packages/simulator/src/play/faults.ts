@@ -36,6 +36,7 @@ export class VisitorFaults implements Omit<VisitorActions, 'request'> {
 
   kill(name: string): void {
     const node = this.#upNode(name);
+    this.#cluster.note(name, 'CONTROL', 'kill by a person');
     node.hold('killed');
     if (node.paused) this.#resume(node);
     const delay = this.#detection;

@@ -20,7 +20,7 @@ function firstOutcome({ kind }: Property): Outcome {
   return { verdict: 'open', isNotJudged: true, message: 'Not judged: it needs a run that ends.' };
 }
 
-/** Judges the properties of a played cluster. The run goes on after a violation, so that the visitor sees its effect. */
+/** Judges the properties of a played cluster. The run goes on after a violation, to show its effect. */
 export class PlayVerdicts {
   readonly monitor: PropertyMonitor;
   readonly #properties: readonly Property[];
