@@ -168,6 +168,7 @@ export const chord = defineProtocol({
       bits: 'bits',
       successors: 'successors',
       fingers: 'fingers',
+      keys: 'entries',
       state: 'member',
       answers: ['found', 'failed'],
     },
@@ -176,6 +177,7 @@ export const chord = defineProtocol({
       steps: {
         '> member': 'becomes part of the ring[, and knows {successors} of its {listLength} successors]',
         '> leaving': 'leaves the ring and hands its keys to its successor',
+        takeKeys: 'takes keys over[ from {from}], and now stores {entries}',
         dropSuccessor: 'gets no answer from its successor[ {before.asked}] and drops it',
         replacePredecessor:
           'gets no answer from its predecessor[ {before.predecessor.address}][ and takes {before.notifier.address}]',

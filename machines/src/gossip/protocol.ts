@@ -13,7 +13,7 @@ export const rumorProtocol = defineProtocol({
     RumorFeedback: messages.rumorFeedback,
     RumorRequest: messages.rumorRequest,
   },
-  view: { story: rumorStory },
+  view: { facts: { rumour: 'update', 'told in vain': 'count' }, badge: '', story: rumorStory },
 });
 
 /** Anti-entropy between replicas: Demers et al. (1987) §1.3. */

@@ -10,5 +10,13 @@ export const detectorProtocol = defineProtocol({
   machine: detectorMachine,
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,
-  view: { story: detectorStory },
+  view: {
+    facts: { watches: 'watched', 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
+    curve: {
+      label: 'silence in ms',
+      value: ({ lastAt }, nowMs) => (lastAt === null ? undefined : nowMs - lastAt),
+      thresholds: ({ timeoutMs }) => ({ timeout: timeoutMs }),
+    },
+    story: detectorStory,
+  },
 });

@@ -1,6 +1,7 @@
 import { defineProtocol } from '@synod/protocol';
 import { phiMachine } from './machine.ts';
 import { heartbeat } from './messages.ts';
+import { phiNow } from './rules.ts';
 import { story } from './story.ts';
 import { phiProperties } from './verify/properties.ts';
 
@@ -10,5 +11,13 @@ export const phiProtocol = defineProtocol({
   machine: phiMachine,
   messages: { Heartbeat: heartbeat },
   properties: phiProperties,
-  view: { story },
+  view: {
+    facts: { watches: 'watched', 'mean ms': 'estimate.meanMs', 'deviation ms': 'estimate.deviationMs' },
+    curve: {
+      label: 'φ',
+      value: phiNow,
+      thresholds: ({ settings }) => ({ suspected: settings.threshold, failed: settings.failThreshold }),
+    },
+    story,
+  },
 });

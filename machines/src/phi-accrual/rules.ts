@@ -29,7 +29,7 @@ function stoodStill(context: PhiContext, at: number): boolean {
 }
 
 /** φ, clamped between the last threshold passed and the next, so that it agrees with the chart's state. */
-function phiNow(context: PhiContext, at: number): number {
+export function phiNow(context: PhiContext, at: number): number {
   const next = nextOf(context);
   const now = stoodStill(context, at) ? { ...context, lastAt: null } : context;
   return Math.min(phi(now, at), next ? context.settings[next] : Number.POSITIVE_INFINITY);

@@ -21,5 +21,5 @@ export const swimProtocol = defineProtocol({
   durable: ['incarnation'],
   properties: swimProperties,
   memberMachine: statusMachine,
-  view: { story },
+  view: { facts: { incarnation: 'incarnation', pings: 'probe.target' }, story },
 });

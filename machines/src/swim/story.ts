@@ -10,6 +10,7 @@ export const story: StoryView = {
     '> member': 'is a member of the group',
     '> leaving': 'leaves the group and says so',
     '> indirect': 'gets no answer [from {probe.target} ]to its ping[ and asks {*probe.asked} to try] (§3.1)',
+    'indirect > answered': 'learns[ from {from}] that {probe.target} is alive after all (§3.1)',
     suspectTarget: 'has heard nothing of {before.probe.target} for a whole period and suspects it (§4.2)',
     declareDead: 'declares {event.node} dead, as nobody has refuted the suspicion (§4.2)',
   },

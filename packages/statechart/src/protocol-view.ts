@@ -129,6 +129,11 @@ export interface RingView<TField extends string = string> {
   readonly successors: TField;
   /** The field with the finger table, also a list of `{ address }`. */
   readonly fingers?: TField;
+  /**
+   * The field with the keys that the actor stores: a list of `{ key, id }`. A key belongs to the next actor clockwise.
+   * The viewer marks those that changed their owner when an actor last entered or left the ring.
+   */
+  readonly keys?: TField;
   /** The top-level state in which the actor is part of the ring. */
   readonly state: string;
   /**

@@ -1,6 +1,7 @@
 import { defineSpecification } from '@synod/protocol';
 import { chord } from '../machine.ts';
 import { nodeCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 import { models } from './model.ts';
 import { mutants } from './mutants.ts';
 import { churn } from './simulation.ts';
@@ -12,6 +13,7 @@ export const specification = defineSpecification({
   roles: { node: chord },
   models,
   simulations: [churn],
+  lesson,
   mutants,
   cases: { node: nodeCases },
 });

@@ -1,6 +1,7 @@
 import { defineSpecification } from '@synod/protocol';
 import { replicaProtocol, rumorProtocol } from '../protocol.ts';
 import { replicaCases, rumorCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 import { gossipModels } from './model.ts';
 import { gossipMutants } from './mutants.ts';
 import { secondSource } from './second-source.ts';
@@ -13,6 +14,7 @@ export const specification = defineSpecification({
   roles: { rumor: rumorProtocol, replica: replicaProtocol },
   models: [...gossipModels, secondSource],
   simulations: gossipSimulations,
+  lesson,
   mutants: gossipMutants,
   cases: { rumor: rumorCases, replica: replicaCases },
 });

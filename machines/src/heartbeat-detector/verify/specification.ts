@@ -1,6 +1,7 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
 import { heartProtocol } from '../heart.ts';
 import { detectorProtocol } from '../protocol.ts';
+import { lesson } from './lesson.ts';
 import { detectorModels } from './model.ts';
 import { detectorMutants } from './mutants.ts';
 import { detectorSimulations } from './simulation.ts';
@@ -12,5 +13,6 @@ export const specification = defineSpecification({
   roles: { detector: detectorProtocol as unknown as Protocol, heart: heartProtocol as unknown as Protocol },
   models: detectorModels,
   simulations: detectorSimulations,
+  lesson,
   mutants: detectorMutants,
 });

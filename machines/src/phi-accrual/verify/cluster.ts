@@ -8,11 +8,15 @@ export const MONITORED_ADDRESS: Address = 'heart@p';
 export const phiDetectorViews = (nodes: readonly NodeView[]) => inRole<PhiContext>(nodes, 'detector');
 
 /** A cluster of one monitored process and its detectors. */
-export function phiCluster(count: number, input: Partial<PhiInput> = {}): readonly Member[] {
+export function phiCluster(count: number, input: Partial<PhiInput> = {}, intervalMs?: number): readonly Member[] {
   const all = Array.from({ length: count }, (_, index): Address => `phi@q${index + 1}`);
   return [
     ...all.map((address) => ({ address, role: 'detector', input: { watched: MONITORED_ADDRESS, ...input } })),
-    { address: MONITORED_ADDRESS, role: 'heart', input: { watchers: all } },
+    {
+      address: MONITORED_ADDRESS,
+      role: 'heart',
+      input: { watchers: all, ...(intervalMs !== undefined && { intervalMs }) },
+    },
   ];
 }
 

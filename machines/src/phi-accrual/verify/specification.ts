@@ -1,6 +1,7 @@
 import { defineSpecification, type Protocol } from '@synod/protocol';
 import { heartProtocol } from '../../heartbeat-detector/index.ts';
 import { phiProtocol } from '../protocol.ts';
+import { lesson } from './lesson.ts';
 import { phiModels } from './model.ts';
 import { phiMutants } from './mutants.ts';
 import { phiSimulations } from './simulation.ts';
@@ -12,5 +13,6 @@ export const specification = defineSpecification({
   roles: { detector: phiProtocol as unknown as Protocol, heart: heartProtocol as unknown as Protocol },
   models: phiModels,
   simulations: phiSimulations,
+  lesson,
   mutants: phiMutants,
 });

@@ -2,6 +2,7 @@ import { defineSpecification, type Protocol } from '@synod/protocol';
 import { swimProtocol } from '../protocol.ts';
 import { statusMachine } from '../status.ts';
 import { memberCases } from './cases.ts';
+import { lesson } from './lesson.ts';
 import { swimModels } from './model.ts';
 import { swimMutants } from './mutants.ts';
 import { swimSimulations } from './simulation.ts';
@@ -14,6 +15,7 @@ export const specification = defineSpecification({
   roles: { member: swimProtocol as unknown as Protocol },
   models: swimModels,
   simulations: swimSimulations,
+  lesson,
   mutants: swimMutants,
   cases: { member: memberCases },
 });
