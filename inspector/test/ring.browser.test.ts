@@ -1,9 +1,10 @@
 /** @module-tag slow */
 
 import { showView, untilRecordingLoaded, useBrowser } from '@synod/test-support/browser';
+import { keyAt } from '@synod/test-support/chord';
 import { expect, it, onTestFinished } from 'vitest';
 import { startInspector } from '../src/index.ts';
-import { figure4 } from './support/rings.ts';
+import { figure4, movingKeys } from './support/rings.ts';
 
 const open = useBrowser();
 
@@ -29,5 +30,22 @@ it('the ring shows successors, fingers and the hops of each lookup', { tags: 'ex
   await page.locator('.ring-node text', { hasText: 'n14' }).click();
   await texts('.ring-known title').toEqual(['n14 → n21', 'n14 → n32', 'n14 → n48']);
   await texts('.ring-view li').toEqual(['No completed lookups.']);
+  expect(complaints).toEqual([]);
+});
+
+it('the ring marks the keys that have moved, and no others', { tags: 'exhaustive' }, async (context) => {
+  const records = movingKeys().filter(({ at }) => at < 4_000);
+  const inspector = await startInspector({ recording: { records, about: { file: 'run.json' } } });
+  onTestFinished(() => inspector.stop());
+  const { page, complaints } = await open(context, inspector.newUrl());
+  const texts = (selector: string) => expect.poll(() => page.locator(selector).allTextContents());
+  await untilRecordingLoaded(page);
+  await showView(page, 'Ring', 'middle');
+  await page.keyboard.press('End');
+
+  await texts('.ring-moves').toEqual([expect.stringContaining('n42 went down. n48 takes over 1 of 4 keys from n42')]);
+  await texts('.ring-stored text').toEqual([24, 30, 40, 60].map(keyAt));
+  await texts('.ring-stored.moved.missing title').toEqual([`${keyAt(40)} (28) belongs to n48, before to n42`]);
+  await texts('.ring-stored:not(.moved, .missing)').toHaveLength(3);
   expect(complaints).toEqual([]);
 });

@@ -4,6 +4,8 @@ import { selectedNode, selectNode } from '../../state/store.ts';
 import { ActorBadge } from '../../ui/badge.tsx';
 import type { ElementSize } from '../../ui/element-size.ts';
 import { arcPath, chordPath, pointOnRing, type RingRadii, spreadOnRing } from './geometry.ts';
+import { KeyMarks } from './key-marks.tsx';
+import type { RingKey } from './keys.ts';
 import { nodesWithWrongSuccessor, type RingLookup, type RingModel, type RingNode } from './ring.ts';
 
 /** The kinds of arrows, and what they mean. */
@@ -28,10 +30,12 @@ function radiiIn({ width, height }: ElementSize, turns: readonly number[]): Ring
 export function RingDiagram({
   ring,
   lookup,
+  keys,
   bounds,
 }: {
   ring: RingModel;
   lookup: RingLookup | undefined;
+  keys: readonly RingKey[];
   bounds: ElementSize;
 }) {
   const nodes = [...ring.nodes.values()];
@@ -83,6 +87,7 @@ export function RingDiagram({
           isLevel={nodes.length <= MAX_LEVEL_NAMES}
         />
       ))}
+      <KeyMarks {...{ keys, radii, turnOf }} />
       {lookup && (
         <path
           class="ring-key"

@@ -5,7 +5,9 @@ import { formatExactTime } from '../../../src/model/time-text.ts';
 import { runInSlices } from '../../state/slices.ts';
 import { cursor, goToRecord, recording, selectedActor, selectedNode, system, trace } from '../../state/store.ts';
 import { useElementSize } from '../../ui/element-size.ts';
+import { RingChanges } from './changes.ts';
 import { RING_ARROWS, RingDiagram } from './circle.tsx';
+import { movedKeysText, type RingKey, ringKeysOf } from './keys.ts';
 import {
   lookupText,
   nodesWithWrongSuccessor,
@@ -28,6 +30,8 @@ const emitted = computed(() =>
   isOffered.value ? new FilteredRecords(trace.value, ({ kind }, index) => kind(index) === 'emit') : undefined,
 );
 const filterProgress = runInSlices(emitted);
+const changes = computed(() => (isOffered.value ? new RingChanges(trace.value) : undefined));
+const changesProgress = runInSlices(changes);
 
 /** The next lookups before or after the cursor, the nearest first; only those of the selected node, if there is one. */
 function lookupsNear(ring: RingModel, direction: -1 | 1): (RingLookup & { readonly index: number })[] {
@@ -47,7 +51,7 @@ function lookupsNear(ring: RingModel, direction: -1 | 1): (RingLookup & { readon
   return found;
 }
 
-/** The nodes on the circle of identifiers, their successors, and the hops of the latest lookup. */
+/** The nodes on the circle of identifiers, their successors and keys, and the hops of the latest lookup. */
 export function RingPanel() {
   const ring = shown.value;
   if (!ring) return null;
@@ -56,19 +60,32 @@ export function RingPanel() {
   const [latest] = before;
   const listed = [...before.toReversed(), ...after.slice(0, Math.max(2, MOST - before.length))].slice(-MOST);
   const wrong = nodesWithWrongSuccessor(ring).map(({ node }) => node);
+  void changesProgress.value;
+  const changed = ring.nodes.get(changes.value?.lastBefore(cursor.value, ring) ?? '');
+  const keys = ringKeysOf(ring, changed);
   return (
     <div class="ring-view">
-      <p class="ring-summary">
-        {wrong.length === 0 ? 'All successor pointers are correct.' : `Wrong successor: ${wrong.join(', ')}`}
-      </p>
-      <Fitted ring={ring} lookup={latest} />
+      <div>
+        {changed && keys.length > 0 && <p class="ring-moves">{movedKeysText(keys, changed)}</p>}
+        <p class="ring-summary">
+          {wrong.length === 0 ? 'All successor pointers are correct.' : `Wrong successor: ${wrong.join(', ')}`}
+        </p>
+      </div>
+      <Fitted ring={ring} lookup={latest} keys={keys} />
       <p class="ring-legend">
         {Object.entries(RING_ARROWS).map(([kind, meaning]) => (
           <span key={kind} class={`ring-${kind}`}>
             {meaning}
           </span>
         ))}
-        <b>◆ key</b>
+        <b>◆ key looked up</b>
+        {keys.length > 0 && (
+          <>
+            <i>● key</i>
+            <i class="moved">● has a new owner</i>
+            <i>○ not stored at its owner</i>
+          </>
+        )}
       </p>
       <h2>Lookups{selectedNode.value && ` of ${selectedNode.value}`}</h2>
       <ol>
@@ -86,12 +103,12 @@ export function RingPanel() {
   );
 }
 
-function Fitted({ ring, lookup }: { ring: RingModel; lookup: RingLookup | undefined }) {
+function Fitted(props: { ring: RingModel; lookup: RingLookup | undefined; keys: readonly RingKey[] }) {
   const host = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(host);
   return (
     <div class="ring-area" ref={host}>
-      {bounds && <RingDiagram {...{ ring, lookup, bounds }} />}
+      {bounds && <RingDiagram {...props} bounds={bounds} />}
     </div>
   );
 }

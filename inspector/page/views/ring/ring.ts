@@ -6,6 +6,12 @@ import { nodeName } from '../../state/facts.ts';
 
 // The model of the Ring view. A `place` is a fraction of the identifier circle, clockwise from the top.
 
+export interface StoredKey {
+  readonly key: string;
+  readonly id: string;
+  readonly place: number;
+}
+
 export interface RingNode {
   readonly node: string;
   readonly up: boolean;
@@ -17,6 +23,8 @@ export interface RingNode {
   readonly successor: string | undefined;
   /** The node's successors and fingers. */
   readonly known: readonly string[];
+  /** The keys that the node stores. Undefined if the trace truncated their list. */
+  readonly keys: readonly StoredKey[] | undefined;
 }
 
 export interface RingModel {
@@ -45,6 +53,15 @@ function placeOf(holder: unknown, bits: number): number | undefined {
 const addressesOf = (peers: unknown): readonly string[] =>
   stringsOf(readTraceList(peers)?.items.map((peer) => isRecordObject(peer) && peer.address));
 
+function keysOf(entries: unknown, bits: number): readonly StoredKey[] | undefined {
+  const { hidden = 0, items = [] } = readTraceList(entries) ?? {};
+  const keys = items.filter(isRecordObject).flatMap((entry) => {
+    const place = placeOf(entry, bits);
+    return place === undefined ? [] : { key: String(entry.key), id: String(entry.id), place };
+  });
+  return keys.length === hidden + items.length ? keys : undefined;
+}
+
 const nameOf = ({ address }: TracedActor) => address.split(/@(?!.*@)/)[0];
 
 /** The ring of the `selected` actor, or else the first ring. Actors with the same name form one ring. */
@@ -63,7 +80,8 @@ export function ringModelOf(system: SystemState, selected?: string): RingModel |
     const { [view.successors]: list, [view.fingers ?? '']: fingers } = isMember ? actor.context : {};
     const successors = addressesOf(list);
     const successor = isMember && !readTraceList(list)?.hidden ? (successors[0] ?? actor.address) : undefined;
-    return [{ node, up, actor, place, isMember, successor, known: [...successors, ...addressesOf(fingers)] }];
+    const known = [...successors, ...addressesOf(fingers)];
+    return [{ node, up, actor, place, isMember, successor, known, keys: keysOf(actor.context[view.keys ?? ''], bits) }];
   });
   nodes.sort((a, b) => a.place - b.place);
   return {

@@ -1,0 +1,40 @@
+import { truncateText } from '@synod/protocol/internal/trace';
+import { pointOnRing, type RingRadii } from './geometry.ts';
+import type { RingKey } from './keys.ts';
+
+/** With more keys than this, only their tooltips name them. */
+const MAX_NAMED_KEYS = 24;
+const MAX_NAME_LENGTH = 10;
+
+/** The stored keys on the ring, with their names pointing to the centre. */
+export function KeyMarks({
+  keys,
+  radii,
+  turnOf,
+}: {
+  keys: readonly RingKey[];
+  radii: RingRadii;
+  turnOf: (place: number) => number;
+}) {
+  return keys.map(({ key, id, place, owner, formerOwner, isAtOwner }, at) => {
+    const turn = turnOf(place);
+    const dot = pointOnRing(turn, radii.ring);
+    const { x, y } = pointOnRing(turn, radii.ring - 10);
+    const isRight = turn < 0.5;
+    const isNamed = keys.length <= MAX_NAMED_KEYS && keys[at - 1]?.place !== place;
+    return (
+      <g key={key} class={`ring-stored${formerOwner ? ' moved' : ''}${isAtOwner ? '' : ' missing'}`}>
+        <title>{`${key} (${id}) belongs to ${owner ?? 'nobody'}${formerOwner ? `, before to ${formerOwner}` : ''}`}</title>
+        <circle cx={dot.x} cy={dot.y} r={formerOwner ? 6 : 4} />
+        {isNamed && (
+          <text
+            text-anchor={isRight ? 'end' : 'start'}
+            transform={`translate(${x} ${y}) rotate(${360 * turn + (isRight ? -90 : 90)})`}
+          >
+            {truncateText(key, MAX_NAME_LENGTH)}
+          </text>
+        )}
+      </g>
+    );
+  });
+}
