@@ -1,6 +1,7 @@
 import { isRecordObject, readTraceList } from '../../src/model/lists.ts';
-import { fillStoryTemplate } from '../../src/model/narrator/phrases.ts';
+import { fillStoryTemplate, pluralize } from '../../src/model/narrator/phrases.ts';
 import type { TracedActor } from '../../src/model/system/state.ts';
+import { abbreviateNodes } from './matrix.ts';
 
 /** Maximum number of context values ("facts") on a node's card in the node list. */
 const MAX_FACTS = 4;
@@ -22,23 +23,35 @@ function textOf(value: unknown): string {
   const list = readTraceList(value);
   if (list) return String(list.hidden + list.items.length);
   if (value === undefined || typeof value === 'object') return '–';
+  if (typeof value === 'number' && Math.abs(value) >= 1) return String(Number(value.toFixed(1)));
   if (typeof value !== 'string') return String(value);
   const text = nodeName(value);
   return isShort(text) ? text : `${text.slice(0, MAX_CHARACTERS / 2)}…`;
 }
 
+/** Whom an actor of a membership protocol takes for suspect or dead. Names that do not fit are counted. */
+function doubtsOf(members: TracedActor['members']): string[][] {
+  return ['suspect', 'dead'].map((status) => {
+    const nodes = Object.keys(members).filter((node) => members[node]?.status === status);
+    const names = abbreviateNodes(nodes) || '–';
+    return [status, isShort(names) ? names : pluralize(nodes.length, 'node')];
+  });
+}
+
 /**
  * The context values shown on a node's card. Uses `chart.view.facts` if declared, otherwise the first numbers and
- * short strings in the context.
+ * short strings in the context. A protocol with a `memberMachine` adds the members that it doubts to its own facts.
  */
 export function nodeCardFacts({
   chart,
   context,
-}: Pick<TracedActor, 'chart' | 'context'>): [name: string, text: string][] {
+  members,
+}: Pick<TracedActor, 'chart' | 'context'> & Partial<Pick<TracedActor, 'members'>>): [name: string, text: string][] {
   const declared = chart.view?.facts;
   const facts = isRecordObject(declared)
     ? Object.entries(declared).map(([name, path]) => [name, textOf(String(path).split('.').reduce(within, context))])
     : Object.entries(context).filter(([, value]) => isShort(value));
+  if (declared && chart.member && members) facts.push(...doubtsOf(members));
   return facts.slice(0, MAX_FACTS).map(([name, value]) => [String(name), String(value)]);
 }
 
