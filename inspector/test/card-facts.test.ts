@@ -39,5 +39,6 @@ it("a card follows a rumour through the rumour's states", () => {
 });
 
 it('a card rounds a measured value', () => {
-  expect(seenAt(phi, 'q1', (actor) => factsOf(actor)['mean ms'])).toEqual(['300', expect.stringMatching(/^\d+\.\d$/)]);
+  const mean = (actor: TracedActor) => factsOf({ ...actor, context: { estimate: { meanMs: 1_000 / 3 } } })['mean ms'];
+  expect(seenAt(phi, 'q1', mean)).toEqual(['333.3']);
 });
