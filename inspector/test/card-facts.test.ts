@@ -33,8 +33,8 @@ it('a card says whom a member takes for suspect or dead', () => {
 it("a card follows a rumour through the rumour's states", () => {
   expect(seenAt(gossip, 'n2', (actor) => `${topLevelStateText(actor.state)}: ${factsOf(actor).rumour}`)).toEqual([
     'susceptible: –',
-    'infected: free pizza',
-    'removed: free pizza',
+    'infected: pizza',
+    'removed: pizza',
   ]);
 });
 

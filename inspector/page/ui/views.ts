@@ -142,8 +142,9 @@ export function viewInPane(pane: PaneName): PaneView | undefined {
   const views = availableViews(pane);
   const find = (id: string | undefined) => views.find((view) => view.id === id);
   const opening = showsApp.value ? undefined : OPENING[runKind.value][pane];
-  // The chart accompanies the messages of a played cluster, unless the protocol has a ring.
-  if (isPlayed.value && pane === 'middle') return find(chosenViews.middle.value) ?? find('ring') ?? find('charts');
+  // The chart accompanies the messages of a played cluster, unless the protocol has a ring or members.
+  if (isPlayed.value && pane === 'middle')
+    return find(chosenViews.middle.value) ?? find('ring') ?? find('members') ?? find('charts');
   // A tour leads through the story itself.
   const isToured = opening === 'why' && tourId.value !== undefined;
   return find(chosenViews[pane].value) ?? find(isToured ? 'story' : opening) ?? views[0];

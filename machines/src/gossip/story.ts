@@ -4,8 +4,8 @@ import type { StoryView } from '@synod/protocol';
 
 export const rumorStory: StoryView = {
   steps: {
-    '> infected': 'hears the rumor[ from {from}] and spreads it',
-    '> removed': 'loses interest and stops spreading the rumor',
+    '> infected': 'hears the rumour[ from {from}] and spreads it',
+    '> removed': 'loses interest and stops spreading the rumour',
   },
 };
 

@@ -11,7 +11,8 @@ export const detectorProtocol = defineProtocol({
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,
   view: {
-    facts: { watches: 'watched', 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
+    facts: { 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
+    badge: '',
     curve: {
       label: 'silence in ms',
       value: ({ lastAt }, nowMs) => (lastAt === null ? undefined : nowMs - lastAt),

@@ -12,7 +12,8 @@ export const phiProtocol = defineProtocol({
   messages: { Heartbeat: heartbeat },
   properties: phiProperties,
   view: {
-    facts: { watches: 'watched', 'mean ms': 'estimate.meanMs', 'deviation ms': 'estimate.deviationMs' },
+    facts: { 'mean ms': 'estimate.meanMs', 'deviation ms': 'estimate.deviationMs' },
+    badge: '',
     curve: {
       label: 'φ',
       value: phiNow,

@@ -7,7 +7,7 @@ const ids = { n1: 2, n2: 13, n3: 23, n4: 34, n5: 43, n6: 52 };
 /** Each node starts with the keys that it owns. */
 const KEYS = {
   n1: ['nut', 'fig'],
-  n2: ['mango', 'rice'],
+  n2: ['mango', 'egg'],
   n3: ['mint', 'rye'],
   n4: ['milk', 'lemon', 'peach'],
   n5: ['yam', 'pea'],

@@ -3,10 +3,10 @@ import type { ExerciseStep, PlayedCluster } from '@synod/protocol/internal/verif
 import { areIn, inState } from '../../_shared/lesson.ts';
 import { rumorStageOrder } from './properties.ts';
 
-const NODES = upTo(7).map((index) => `n${index}`);
+const NODES = upTo(6).map((index) => `n${index}`);
 /** A cycle is long enough for a rumour and its feedback. */
 const input = { peers: NODES, k: 3, cycleMs: 250 };
-const rumor = { type: 'rumor.start', update: 'free pizza' };
+const rumor = { type: 'rumor.start', update: 'pizza' };
 
 const start = {
   text: 'Press Start a rumour at n1.',
@@ -53,20 +53,20 @@ export const lesson: Lesson = {
       ],
       outcome: {
         text: 'The rumour still reaches most nodes. No node is special: whoever has heard it passes it on.',
-        when: ({ emitted }) => emitted.filter(({ event }) => event.type === 'rumorHeard').length > 4,
+        when: ({ emitted }) => emitted.filter(({ event }) => event.type === 'rumorHeard').length > NODES.length / 2,
       },
     },
     {
       title: 'Let a node miss the rumour',
       steps: [
-        { text: 'Select n7 and isolate it.', act: ({ partition }) => partition([['n7']]) },
+        { text: 'Select n6 and isolate it.', act: ({ partition }) => partition([['n6']]) },
         { ...start, afterMs: 100 },
         { text: 'Press Heal when no node is infected any more.', when: hasDiedOut, act: ({ heal }) => heal() },
       ],
       outcome: {
-        text: 'n7 stays susceptible, because nobody spreads the rumour any more. This is why real systems also compare their data from time to time (anti-entropy).',
+        text: 'n6 stays susceptible, because nobody spreads the rumour any more. This is why real systems also compare their data from time to time (anti-entropy).',
         afterMs: 500,
-        when: (cluster) => hasDiedOut(cluster) && areIn(cluster, 'susceptible', ['n7']),
+        when: (cluster) => hasDiedOut(cluster) && areIn(cluster, 'susceptible', ['n6']),
       },
     },
   ],
