@@ -30,7 +30,7 @@ function textOf(value: unknown): string {
 }
 
 /** Whom an actor of a membership protocol takes for suspect or dead. Names that do not fit are counted. */
-function doubtsOf(members: TracedActor['members']): string[][] {
+function doubtsOf(members: TracedActor['members']): [name: string, text: string][] {
   return ['suspect', 'dead'].map((status) => {
     const nodes = Object.keys(members).filter((node) => members[node]?.status === status);
     const names = abbreviateNodes(nodes) || '–';

@@ -10,11 +10,11 @@ it.each([
   const run = new PlayedRun(specification, lessonOf(specification), { seed: 1, exercise: 0 });
   const seen = new Set<string>();
   while (run.nowMs < 2_000) {
-    run.advance(10);
+    run.advance(1);
     const [curve] = run.state.curves;
     const [atMs = 0, value = 0] = curve?.points.at(-1) ?? [];
     // A sample may be older than the detector's state.
-    if (run.nowMs - atMs > 1) continue;
+    if (run.nowMs - atMs >= 1) continue;
     const isAbove = value >= (curve?.thresholds[threshold] ?? 0);
     run.act(({ nodes: [detector] }) =>
       seen.add(`${isAbove ? 'above' : 'below'}, ${detector?.value === 'alive' ? 'trusts' : 'suspects'}`),
