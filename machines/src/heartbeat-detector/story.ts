@@ -6,7 +6,6 @@ export const detectorStory: StoryView = {
   steps: {
     '> failed': 'takes {watched} for failed',
     '> suspected': 'suspects {watched}[ after {timeout} without a heartbeat]',
-    learnFromMistake: 'gets a heartbeat from {watched} and stops suspecting it. Its timeout is now {timeoutMs} ms',
     '> alive': 'gets a heartbeat from {watched} and stops suspecting it',
   },
 };
