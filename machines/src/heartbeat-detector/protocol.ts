@@ -10,5 +10,14 @@ export const detectorProtocol = defineProtocol({
   machine: detectorMachine,
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,
-  view: { story: detectorStory },
+  view: {
+    facts: { 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
+    badge: '',
+    curve: {
+      label: 'silence in ms',
+      value: ({ lastAt }, nowMs) => (lastAt === null ? undefined : nowMs - lastAt),
+      thresholds: ({ timeoutMs }) => ({ timeout: timeoutMs }),
+    },
+    story: detectorStory,
+  },
 });

@@ -4,6 +4,8 @@ import { selectedNode, selectNode } from '../../state/store.ts';
 import { ActorBadge } from '../../ui/badge.tsx';
 import type { ElementSize } from '../../ui/element-size.ts';
 import { arcPath, chordPath, pointOnRing, type RingRadii, spreadOnRing } from './geometry.ts';
+import { KeyMarks } from './key-marks.tsx';
+import type { RingKey } from './keys.ts';
 import { nodesWithWrongSuccessor, type RingLookup, type RingModel, type RingNode } from './ring.ts';
 
 /** The kinds of arrows, and what they mean. */
@@ -20,7 +22,7 @@ const MAX_LEVEL_NAMES = 16;
 
 /** Sizes the ring to fill its container, with the largest nodes that do not overlap. Text is not scaled. */
 function radiiIn({ width, height }: ElementSize, turns: readonly number[]): RingRadii {
-  const ring = Math.max(40, Math.min(width / 2 - 56, height / 2 - (turns.length > MAX_LEVEL_NAMES ? 48 : 34)));
+  const ring = Math.max(40, Math.min(width / 2 - 56, height / 2 - 48));
   const closest = Math.min(1, ...turns.map((turn, at) => (turn - (turns.at(at - 1) as number) + 1) % 1 || 1));
   return { ring, node: Math.max(4, Math.min(18, Math.PI * ring * closest - 6)) };
 }
@@ -28,10 +30,12 @@ function radiiIn({ width, height }: ElementSize, turns: readonly number[]): Ring
 export function RingDiagram({
   ring,
   lookup,
+  keys,
   bounds,
 }: {
   ring: RingModel;
   lookup: RingLookup | undefined;
+  keys: readonly RingKey[];
   bounds: ElementSize;
 }) {
   const nodes = [...ring.nodes.values()];
@@ -83,6 +87,7 @@ export function RingDiagram({
           isLevel={nodes.length <= MAX_LEVEL_NAMES}
         />
       ))}
+      <KeyMarks {...{ keys, radii, turnOf }} />
       {lookup && (
         <path
           class="ring-key"
