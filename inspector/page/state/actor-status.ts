@@ -1,4 +1,5 @@
-import { formatStateValue, stateHue, topLevelStateText } from '../../src/model/chart/active.ts';
+import { activeStates, formatStateValue, topLevelStateText } from '../../src/model/chart/active.ts';
+import { stateHue } from '../../src/model/chart/state-hues.ts';
 import { endStatusOf } from '../../src/model/system/end-status.ts';
 import type { TracedActor } from '../../src/model/system/state.ts';
 import { nodesByEntityType } from './entities.ts';
@@ -18,7 +19,7 @@ export function actorStatusText(actor: TracedActor | undefined, up: boolean, for
 /** The CSS colour class for an actor's state, leadership warning or termination. */
 export function actorHue(actor: TracedActor | undefined, up: boolean): string {
   if (up && actor?.phase === 'running')
-    return leaderWarningOf(actor) ? 'hue-doubted' : `hue-${stateHue(actor.chart, actor.state)}`;
+    return leaderWarningOf(actor) ? 'hue-doubted' : stateHue(actor.chart, activeStates(actor.chart, actor.state));
   return up && actor?.phase === 'stopped' ? 'hue-ended' : 'hue-down';
 }
 

@@ -1,7 +1,8 @@
 import { computed, effect } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import { useEffect, useRef } from 'preact/hooks';
-import { stateHue } from '../../src/model/chart/active.ts';
+import { activeStates } from '../../src/model/chart/active.ts';
+import { stateHue } from '../../src/model/chart/state-hues.ts';
 import { FONT_FAMILY } from '../../src/model/spacetime/pen.ts';
 import { STATE_DOWN, STATE_STOPPED, type StateChanges } from '../../src/model/spacetime/state-history.ts';
 import { byName } from '../../src/model/system/by-name.ts';
@@ -140,7 +141,7 @@ function appBars(address: string, all: StateChanges) {
   return {
     changes,
     label: (state: number) => [region, keys.get(state)].filter(Boolean).join(' · '),
-    ink: (state: number) => chart && root && `hue-${stateHue({ ...chart, root }, keys.get(state))}`,
+    ink: (state: number) => chart && root && stateHue(chart, activeStates({ ...chart, root }, keys.get(state))),
   };
 }
 

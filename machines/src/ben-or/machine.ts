@@ -114,5 +114,9 @@ export const benOr = defineProtocol({
     facts: { round: 'round', x: 'x', proposal: 'proposal', decision: 'decision' },
     badge: 'round {round}',
     story,
+    meanings: { undecided: 'waiting', decided: 'good' },
+    arrows: {
+      'undecided > decided': 'more than t propose one value',
+    },
   },
 });

@@ -38,5 +38,12 @@ export const causal = defineProtocol({
   machine,
   messages: { Broadcast: messages.broadcast, Probe: messages.probe, Known: messages.known },
   durable: ['delivered', 'log'],
-  view: { story },
+  view: {
+    story,
+    meanings: { stable: 'idle', pending: 'waiting' },
+    arrows: {
+      'stable > pending': 'a member may lack a message',
+      'pending > stable': 'all have all messages',
+    },
+  },
 });

@@ -51,5 +51,13 @@ export const causalStore = defineProtocol({
   machine,
   messages: { Read: read, Write: write, Broadcast: broadcast, Probe: probe, Known: known },
   durable: ['delivered', 'log', 'journal'],
-  view: { facts: { spreading: 'log', waiting: 'waiting' }, story },
+  view: {
+    facts: { spreading: 'log', waiting: 'waiting' },
+    story,
+    meanings: { stable: 'good', spreading: 'active' },
+    arrows: {
+      'stable > spreading': 'a replica may lack a write',
+      'spreading > stable': 'all have all writes',
+    },
+  },
 });

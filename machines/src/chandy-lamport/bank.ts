@@ -2,6 +2,7 @@ import { type VectorClock, vectorMerge, vectorTick } from '@synod/clocks';
 import { defineProtocol, type HostInput, rulesFor } from '@synod/protocol';
 import type { SnapshotEvent } from '@synod/protocol/internal/host';
 import { setup } from 'xstate';
+import { figure } from './figure.ts';
 import { type Marker, marker, type ProcessEvent, type Transfer, transfer } from './messages.ts';
 import { actions, guards, type RecorderContext, recorderStates, recorderTransitions } from './rules.ts';
 import { story } from './story.ts';
@@ -62,5 +63,5 @@ export const bank = defineProtocol({
   name: 'chandy-lamport-bank',
   machine,
   messages: { Marker: marker, Transfer: transfer },
-  view: { cut: { event: 'recording', field: 'snapshot' }, story },
+  view: { cut: { event: 'recording', field: 'snapshot' }, story, ...figure },
 });

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
+import { figure } from './figure.ts';
 import { marker } from './messages.ts';
 import { actions, guards, recorderStates, recorderTransitions, types } from './rules.ts';
 
@@ -19,5 +20,5 @@ export const recorder = defineProtocol({
   name: 'chandy-lamport',
   machine,
   messages: { Marker: marker },
-  view: { cut: { event: 'recording', field: 'snapshot' } },
+  view: { cut: { event: 'recording', field: 'snapshot' }, ...figure },
 });

@@ -2,6 +2,7 @@ import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { delay, types } from './context.ts';
+import { figure } from './figure.ts';
 import * as keys from './keys.ts';
 import * as lookups from './lookups.ts';
 import * as messages from './messages.ts';
@@ -183,5 +184,6 @@ export const chord = defineProtocol({
       payloads: { FindSuccessor: 'for {lookup}', State: '', Notify: '' },
       emits: { failed: 'gives up its lookup[ of {event.key}][. No answer from {*event.silent}]' },
     },
+    ...figure,
   },
 });

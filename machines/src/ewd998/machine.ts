@@ -121,5 +121,13 @@ export const safra = defineProtocol({
   name: 'ewd998',
   machine,
   messages: { Work: messages.work, Token: messages.token },
-  view: { story },
+  view: {
+    story,
+    meanings: { active: 'active', passive: 'idle', terminated: 'good' },
+    arrows: {
+      'active > passive': 'finishes its work',
+      'passive > active': 'gets work',
+      'passive > terminated': 'the token returns white',
+    },
+  },
 });

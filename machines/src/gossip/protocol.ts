@@ -13,7 +13,14 @@ export const rumorProtocol = defineProtocol({
     RumorFeedback: messages.rumorFeedback,
     RumorRequest: messages.rumorRequest,
   },
-  view: { story: rumorStory },
+  view: {
+    story: rumorStory,
+    meanings: { susceptible: 'idle', infected: 'active', removed: 'good' },
+    arrows: {
+      'susceptible > infected': 'hears the rumour',
+      'infected > judging > removed': 'loses interest',
+    },
+  },
 });
 
 /** Anti-entropy between replicas: Demers et al. (1987) §1.3. */
@@ -28,5 +35,12 @@ export const replicaProtocol = defineProtocol({
     Update: messages.update,
   },
   durable: ['epoch'],
-  view: { story: replicaStory },
+  view: {
+    story: replicaStory,
+    meanings: { alone: 'idle', gossiping: 'active' },
+    arrows: {
+      'alone > gossiping': 'learns of peers',
+      'gossiping > alone': 'has no peers',
+    },
+  },
 });

@@ -61,5 +61,5 @@ export const heartProtocol = defineProtocol({
   machine: heartMachine,
   messages: {},
   durable: ['life'],
-  view: { story: heartStory },
+  view: { story: heartStory, meanings: { beating: 'good' } },
 });

@@ -1,4 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
+import { figure } from './figure.ts';
 import { detectorMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { detectorStory } from './story.ts';
@@ -10,5 +11,5 @@ export const detectorProtocol = defineProtocol({
   machine: detectorMachine,
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,
-  view: { story: detectorStory },
+  view: { story: detectorStory, ...figure },
 });

@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { type Key, unseal } from './crypto.ts';
+import { authenticationFigure } from './figure.ts';
 import { issueTicket } from './issue.ts';
 import {
   type AsRep,
@@ -130,5 +131,5 @@ export const authenticationServer = defineProtocol({
   machine,
   messages: { KRB_AS_REQ: asReq },
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: authenticationStory },
+  view: { story: authenticationStory, ...authenticationFigure },
 });

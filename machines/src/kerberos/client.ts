@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './client-context.ts';
 import { actions, delays, guards } from './client-rules.ts';
+import { clientFigure } from './figure.ts';
 import { replies } from './messages.ts';
 import { SHARED_PROTOCOL_OPTIONS } from './settings.ts';
 import { clientStory } from './story.ts';
@@ -92,5 +93,5 @@ export const client = defineProtocol({
   messages: replies,
   durable: ['sessions'],
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: clientStory },
+  view: { story: clientStory, ...clientFigure },
 });

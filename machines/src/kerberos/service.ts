@@ -4,6 +4,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { checksum, drawKey, type Key, seal } from './crypto.ts';
+import { serviceFigure } from './figure.ts';
 import {
   type ApRep,
   type ApReq,
@@ -157,5 +158,5 @@ export const service = defineProtocol({
   messages: { KRB_AP_REQ: apReq },
   durable: ['replayCache', 'accepted'],
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: serviceStory },
+  view: { story: serviceStory, ...serviceFigure },
 });

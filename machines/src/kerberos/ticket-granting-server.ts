@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { adjustedTimeOf } from './clock.ts';
 import { checksum, type Key } from './crypto.ts';
+import { grantingFigure } from './figure.ts';
 import { issueTicket, type TicketGrant } from './issue.ts';
 import {
   type ClockOffset,
@@ -165,5 +166,5 @@ export const ticketGrantingServer = defineProtocol({
   machine,
   messages: { KRB_TGS_REQ: tgsReq },
   ...SHARED_PROTOCOL_OPTIONS,
-  view: { story: grantingStory },
+  view: { story: grantingStory, ...grantingFigure },
 });

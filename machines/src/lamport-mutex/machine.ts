@@ -1,6 +1,7 @@
 import { compareLamport, type LamportTimestamp, lamportReceive, lamportTick } from '@synod/clocks';
 import { type Address, defineProtocol, type HostInput, peerAddresses, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 
@@ -136,5 +137,5 @@ export const mutex = defineProtocol({
   name: 'lamport-mutex',
   machine,
   messages: { Request: messages.request, Acknowledge: messages.acknowledge, Release: messages.release },
-  view: { holds: { name: 'resource', states: ['critical'] }, story },
+  view: { holds: { name: 'resource', states: ['critical'] }, story, ...figure },
 });

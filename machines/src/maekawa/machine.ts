@@ -2,6 +2,7 @@ import { defineProtocol } from '@synod/protocol';
 import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './context.ts';
+import { figure } from './figure.ts';
 import { memberActions, memberGuards } from './member.ts';
 import * as messages from './messages.ts';
 import { requesterActions, requesterGuards } from './requester.ts';
@@ -87,5 +88,6 @@ export const mutex = defineProtocol({
     quorums: [{ name: 'locks', field: 'locked', members: 'requestSet', needs: 'all' }],
     holds: { name: 'resource', states: ['process.critical'] },
     story,
+    ...figure,
   },
 });

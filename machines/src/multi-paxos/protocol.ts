@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
+import { figure } from './figure.ts';
 import { replicaMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
@@ -36,5 +37,6 @@ export const multiPaxos = <State, Command, Response>(stateMachine: StateMachine<
       badge: 'ballot {promised.round}',
       health: { missing: 'No leader', states: ['leading'], title: 'the leader', majority: true },
       story,
+      ...figure,
     },
   });

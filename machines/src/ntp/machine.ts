@@ -4,6 +4,7 @@ import { usual } from '../_shared/usual.ts';
 import { associationActions, associationGuards } from './association.ts';
 import { initialContext, types } from './context.ts';
 import { disciplineActions, disciplineGuards } from './discipline.ts';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 
@@ -85,5 +86,5 @@ export const ntp = defineProtocol({
   name: 'ntp',
   machine,
   messages: { Request: messages.request, Response: messages.response },
-  view: { story },
+  view: { story, ...figure },
 });

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { acceptorMachine } from './acceptor.ts';
+import { learnerFigure, proposerFigure } from './figure.ts';
 import { learnerMachine } from './learner.ts';
 import * as messages from './messages.ts';
 import { proposerMachine } from './proposer.ts';
@@ -16,7 +17,7 @@ export const proposer = defineProtocol({
     Inquire: messages.inquire,
   },
   durable: ['round', 'value'],
-  view: { badge: 'ballot {round}', story: proposerStory },
+  view: { badge: 'ballot {round}', story: proposerStory, ...proposerFigure },
 });
 
 /** The acceptor of single-decree Paxos. */
@@ -34,5 +35,5 @@ export const learner = defineProtocol({
   machine: learnerMachine,
   messages: { Accepted: messages.accepted, Chosen: messages.chosen, Inquire: messages.inquire },
   durable: ['chosen'],
-  view: { story: learnerStory },
+  view: { story: learnerStory, ...learnerFigure },
 });

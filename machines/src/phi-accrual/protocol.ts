@@ -1,4 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
+import { figure } from './figure.ts';
 import { phiMachine } from './machine.ts';
 import { heartbeat } from './messages.ts';
 import { story } from './story.ts';
@@ -10,5 +11,5 @@ export const phiProtocol = defineProtocol({
   machine: phiMachine,
   messages: { Heartbeat: heartbeat },
   properties: phiProperties,
-  view: { story },
+  view: { story, ...figure },
 });

@@ -4,6 +4,7 @@ import { read, write } from '../_shared/store/messages.ts';
 import { isInvalid, reject, rejectInvalidTransition } from '../_shared/store/validation.ts';
 import { backupActions, backupGuards } from './backup.ts';
 import { serverContext, types } from './context.ts';
+import { serverFigure } from './figure.ts';
 import { ack, forward, state, update, view } from './messages.ts';
 import { primaryActions, primaryGuards } from './primary.ts';
 import { actions, guards } from './rules.ts';
@@ -109,5 +110,6 @@ export const server = defineProtocol({
     badge: 'view {view.number}',
     health: { missing: 'No primary', states: ['primary.serving'], title: 'the primary' },
     story: serverStory,
+    ...serverFigure,
   },
 });

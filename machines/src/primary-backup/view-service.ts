@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, type HostInput, type Received, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { checkAddresses, checkCountSettings } from '../_shared/store/settings.ts';
+import { viewServiceFigure } from './figure.ts';
 import { firstView, membersOf, type Ping, ping, type View, type ViewMessage } from './messages.ts';
 import { viewServiceStory } from './story.ts';
 
@@ -108,5 +109,9 @@ export const viewService = defineProtocol({
   machine,
   messages: { Ping: ping },
   durable: ['view', 'eligible'],
-  view: { facts: { view: 'view.number', primary: 'view.primary', alive: 'alive' }, story: viewServiceStory },
+  view: {
+    facts: { view: 'view.number', primary: 'view.primary', alive: 'alive' },
+    story: viewServiceStory,
+    ...viewServiceFigure,
+  },
 });

@@ -76,5 +76,12 @@ export const coordinator = defineProtocol({
   machine,
   messages: { Read: read, Write: write, QueryReply: queryReply, PropagateReply: propagateReply },
   durable: ['life', 'timestamp'],
-  view: { story: coordinatorStory },
+  view: {
+    story: coordinatorStory,
+    meanings: { idle: 'idle', operating: 'active' },
+    arrows: {
+      'idle > operating': 'gets a read or a write',
+      'operating > idle': 'a quorum has answered',
+    },
+  },
 });

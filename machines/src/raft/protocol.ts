@@ -3,6 +3,7 @@ import { withWildcardFallback } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { requestSchemas } from './extensions/checks.ts';
+import { figure4 } from './figure.ts';
 import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
@@ -69,6 +70,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
       badge: 'term {currentTerm} · {log} entries',
       health: { missing: 'No leader', states: ['leader'], title: 'the leader', majority: true },
       story,
+      ...figure4,
     },
   });
 
@@ -77,6 +79,10 @@ export const figure2 = <State, Command, Response>(stateMachine: StateMachine<Sta
   defineProtocol({
     name: 'raft-figure-2',
     machine: withWildcardFallback(figure2Machine(stateMachine as unknown as StateMachine)),
+    view: {
+      ...figure4,
+      meanings: { follower: 'idle', candidate: 'waiting', leader: 'good' },
+    },
     messages: {
       RequestVote: messages.requestVote,
       RequestVoteReply: messages.requestVoteReply,

@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
+import { coordinatorFigure } from './figure.ts';
 import { type Branch, type CoordinatorEvent, type ToParticipant, toCoordinator, type Vote } from './messages.ts';
 import { coordinatorStory } from './story.ts';
 import { KEEP_MS, MAX_VOTE_RETRIES, RETRY_MS } from './timing.ts';
@@ -210,5 +211,5 @@ export const coordinator = defineProtocol({
   name: 'replicated-commit-coordinator',
   machine: coordinatorMachine,
   messages: toCoordinator,
-  view: { story: coordinatorStory },
+  view: { story: coordinatorStory, ...coordinatorFigure },
 });

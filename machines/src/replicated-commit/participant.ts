@@ -1,6 +1,7 @@
 import { type Address, defineProtocol, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
+import { participantFigure } from './figure.ts';
 import { type Branch, type ParticipantEvent, type ToCoordinator, toParticipant, type Vote } from './messages.ts';
 import { participantStory } from './story.ts';
 import { RETRY_MS } from './timing.ts';
@@ -129,5 +130,5 @@ export const participant = defineProtocol({
   name: 'replicated-commit-participant',
   machine: participantMachine,
   messages: toParticipant,
-  view: { story: participantStory },
+  view: { story: participantStory, ...participantFigure },
 });

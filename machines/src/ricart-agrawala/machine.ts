@@ -2,6 +2,7 @@ import { compareLamport } from '@synod/clocks';
 import { type Address, defineProtocol, peerAddresses, rulesFor } from '@synod/protocol';
 import { setup } from 'xstate';
 import type { Granted, MutexInput } from '../_shared/mutual-exclusion/embedder.ts';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 
@@ -110,5 +111,6 @@ export const mutex = defineProtocol({
     quorums: [{ name: 'replies', field: 'replied', members: 'peers', needs: 'all', state: 'requesting' }],
     holds: { name: 'resource', states: ['critical'] },
     story,
+    ...figure,
   },
 });

@@ -85,5 +85,13 @@ export const callee = defineProtocol({
   machine,
   messages: toCallee,
   durable: ['generation', 'runs'],
-  view: { facts: { call: 'seq', items: 'yielded' }, story: calleeStory },
+  view: {
+    facts: { call: 'seq', items: 'yielded' },
+    story: calleeStory,
+    meanings: { unbound: 'idle', bound: 'active' },
+    arrows: {
+      'unbound > bound': 'hears from a caller',
+      'bound > unbound': 'the caller is silent',
+    },
+  },
 });

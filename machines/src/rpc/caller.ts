@@ -97,5 +97,10 @@ export const caller = defineProtocol({
       procedure: { begins: 'rpc.execute', ends: ['rpc.executed', 'rpc.abort'] },
       marshalled: { event: 'rpc.marshalled', ms: 'ms' },
     },
+    meanings: { free: 'idle', outstanding: 'waiting' },
+    arrows: {
+      'free > outstanding': 'makes a call',
+      'outstanding > free': 'gets the result',
+    },
   },
 });

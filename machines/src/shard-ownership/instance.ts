@@ -116,5 +116,12 @@ export const instance = defineProtocol({
   machine,
   messages: { Table: table, Drained: drained },
   durable: ['incarnation'],
-  view: { facts: { id: 'member.id', version: 'member.version' }, story: instanceStory },
+  view: {
+    facts: { id: 'member.id', version: 'member.version' },
+    story: instanceStory,
+    meanings: { open: 'active', closed: 'idle' },
+    arrows: {
+      'open > closed': 'is closed',
+    },
+  },
 });

@@ -1,4 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
+import { figure } from './figure.ts';
 import { swimMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { statusMachine } from './status.ts';
@@ -21,5 +22,5 @@ export const swimProtocol = defineProtocol({
   durable: ['incarnation'],
   properties: swimProperties,
   memberMachine: statusMachine,
-  view: { story },
+  view: { story, ...figure },
 });

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { coordinatorMachine } from './coordinator.ts';
+import { coordinatorFigure, participantFigure, quorumCoordinatorFigure, quorumParticipantFigure } from './figure.ts';
 import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { quorumCoordinatorMachine } from './quorum-coordinator.ts';
@@ -32,6 +33,7 @@ export const coordinator = defineProtocol({
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
     ],
     story: coordinatorStory,
+    ...coordinatorFigure,
   },
 });
 
@@ -53,7 +55,7 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { story: participantStory },
+  view: { story: participantStory, ...participantFigure },
 });
 
 /** The first coordinator of three-phase commit by quorums. */
@@ -69,7 +71,7 @@ export const quorumCoordinator = defineProtocol({
     ...forgetMessages,
   },
   durable: ['started', 'prepared', 'decision'],
-  view: { story: coordinatorStory },
+  view: { story: coordinatorStory, ...quorumCoordinatorFigure },
 });
 
 /** A participant of three-phase commit by quorums. */
@@ -88,5 +90,5 @@ export const quorumParticipant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { story: participantStory },
+  view: { story: participantStory, ...quorumParticipantFigure },
 });

@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './context.ts';
 import { electionActions, electionGuards } from './election.ts';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { ringActions, ringGuards } from './ring.ts';
 import { story } from './story.ts';
@@ -96,5 +97,5 @@ export const mutex = defineProtocol({
   name: 'token-ring',
   machine,
   messages: { Request: messages.request, Token: messages.token, Election: messages.election },
-  view: { holds: { name: 'token', states: ['critical', 'resting'], message: 'Token' }, story },
+  view: { holds: { name: 'token', states: ['critical', 'resting'], message: 'Token' }, story, ...figure },
 });

@@ -96,5 +96,12 @@ export const general = defineProtocol({
   name: 'two-generals',
   machine,
   messages: { Messenger: messages.messenger },
-  view: { story },
+  view: {
+    story,
+    meanings: { waiting: 'waiting', attacking: 'active', staying: 'idle' },
+    arrows: {
+      'waiting > attacking': 'is convinced at dawn',
+      'waiting > staying': 'is in doubt at dawn',
+    },
+  },
 });

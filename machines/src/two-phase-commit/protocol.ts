@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { coordinatorMachine } from './coordinator.ts';
+import { coordinatorFigure, participantFigure } from './figure.ts';
 import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { coordinatorStory, participantStory } from './story.ts';
@@ -22,6 +23,7 @@ export const coordinator = defineProtocol({
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
     ],
     story: coordinatorStory,
+    ...coordinatorFigure,
   },
 });
 
@@ -41,5 +43,5 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['record'],
-  view: { story: participantStory },
+  view: { story: participantStory, ...participantFigure },
 });

@@ -22,12 +22,13 @@ export interface ProtocolView<TField extends string = string, TContext = unknown
   readonly story?: StoryView;
   /**
    * The meaning of states, by their paths: `{ commit: 'good', abort: 'bad' }`. It selects their colours.
-   * A state's children have its meaning, unless they have their own.
+   * A state's children have its meaning, unless they have their own. The states of `health` are `good` by default.
    */
   readonly meanings?: Readonly<Record<string, StateMeaning>>;
   /**
    * The arrows of the textbook's figure, with their labels: `{ 'init > wait': 'votes yes' }`.
-   * The chart of a cluster shows the others on request.
+   * The chart of a cluster shows the others on request. An arrow joins top-level states, or those of one region of a
+   * parallel machine: `member.free > member.locked`. `a > b > c` is one arrow that passes through a transient state.
    */
   readonly arrows?: Readonly<Record<string, string>>;
   readonly curve?: CurveView<TContext>;

@@ -17,7 +17,7 @@ export function MemberChart() {
   if (!chart) return null;
   const seen = knownMember(observer, member);
   return (
-    <section class="member-chart" aria-label={`Status of ${member}`}>
+    <section class="member-chart" data-status={seen?.status} aria-label={`Status of ${member}`}>
       <header>
         <label>
           <strong>{member}</strong> as seen by{' '}

@@ -1,6 +1,7 @@
 import { rectsOverlap } from '../../../src/model/chart/defects.ts';
 import type { EdgeLabel, Point, Rect } from '../../../src/model/chart/drawing.ts';
-import { lineBreaks, type OutlineEdge } from '../../../src/model/chart/outline.ts';
+import type { FigureEdge } from '../../../src/model/chart/figure.ts';
+import { lineBreaks } from '../../../src/model/chart/outline.ts';
 import { labelOf, textRow } from '../../../src/model/chart/overview-parts.ts';
 import type { MeasureText } from '../../../src/model/chart/text.ts';
 import type { ElementSize } from '../../ui/element-size.ts';
@@ -9,7 +10,7 @@ import type { ElementSize } from '../../ui/element-size.ts';
 // candidate position with the lowest penalty. Overlaps have the highest penalty.
 
 export interface TileArrow {
-  readonly edge: OutlineEdge;
+  readonly edge: FigureEdge;
   /** A cubic Bézier curve: its start, two control points, and its end. */
   readonly curve: readonly [Point, Point, Point, Point];
   /** Sample points along the curve. */
@@ -90,18 +91,25 @@ function pointsOn([a, b, c, d]: TileArrow['curve']): Point[] {
   });
 }
 
-/** Routes an arrow for each edge, shortest first. */
+/** Routes an arrow for each edge, shortest first. Returns them after those that were `routed` before. */
 export function routeArrows(
-  edges: readonly OutlineEdge[],
+  edges: readonly FigureEdge[],
   tiles: ReadonlyMap<string, Rect>,
   bounds: ElementSize,
+  routed: readonly TileArrow[] = [],
 ): readonly TileArrow[] {
   if (edges.length > MAX_ARROWS) return [];
   const tile = (id: string) => tiles.get(id) as Rect;
-  const span = ({ from, to }: OutlineEdge): number => apart(tile(from), tile(to));
+  const span = ({ from, to }: FigureEdge): number => apart(tile(from), tile(to));
   const all = [...tiles.values()];
   const arrows = [] as TileArrow[];
   const used = new Set<number>();
+  const add = (arrow: TileArrow): void => {
+    arrows.push(arrow);
+    for (const { x, y } of arrow.points)
+      for (const dx of [-SQUARE, 0, SQUARE]) for (const dy of [-SQUARE, 0, SQUARE]) used.add(squareOf(x + dx, y + dy));
+  };
+  for (const arrow of routed) add(arrow);
   for (const edge of edges.toSorted((a, b) => span(a) - span(b))) {
     const source = tile(edge.from);
     const target = tile(edge.to);
@@ -130,10 +138,7 @@ export function routeArrows(
       const cost = least + trouble(points);
       if (!best || cost < best.cost) best = { edge, curve, points, cost };
     }
-    if (!best) continue;
-    arrows.push(best);
-    for (const { x, y } of best.points)
-      for (const dx of [-SQUARE, 0, SQUARE]) for (const dy of [-SQUARE, 0, SQUARE]) used.add(squareOf(x + dx, y + dy));
+    if (best) add(best);
   }
   return arrows;
 }
@@ -143,6 +148,12 @@ export const courseOf = ({ points, curve: [, , , tip] }: TileArrow): readonly Po
   ...points.filter((point, at) => at === 0 || apart(point, tip) > 12),
   tip,
 ];
+
+/** The ways to write a label: on one line, on two, and on more lines of about 12 characters, for a narrow gap. */
+function waysToWrite(text: string): readonly (readonly string[])[] {
+  const narrow = text.match(/\S.{0,11}(?=\s|$)|\S+/g) ?? [];
+  return narrow.length > 2 ? [...lineBreaks(text), narrow] : lineBreaks(text);
+}
 
 /** Label offsets: above, below, right, left and centred. */
 const SIDES = [
@@ -170,7 +181,7 @@ export function placeArrowLabels(
     !taken.some((other) => rectsOverlap(label, other));
   return arrows.map(({ edge, points }, index) => {
     const foreign = arrows.flatMap((other, at) => (at === index ? [] : other.points));
-    const choices = lineBreaks(texts[index] ?? '').flatMap((rows) => {
+    const choices = waysToWrite(texts[index] ?? '').flatMap((rows) => {
       const label = labelOf(textRow(rows, edge.transitions, measure));
       const { width, height } = label;
       return [0, -3, 3, -6, 6, -8, 8].flatMap((off) =>

@@ -1,84 +1,86 @@
 import type { ChartState } from '@synod/statechart/internal';
 import { type ComponentChild, h } from 'preact';
 import { memo } from 'preact/compat';
-import { useMemo, useRef } from 'preact/hooks';
-import { isHealthy, leafStateText, stateHue } from '../../../src/model/chart/active.ts';
+import { useMemo } from 'preact/hooks';
+import { leafStateText } from '../../../src/model/chart/active.ts';
 import type { DrawnEdge, Rect, StateBox } from '../../../src/model/chart/drawing.ts';
-import { arrowLabel, type ChartOutline } from '../../../src/model/chart/outline.ts';
+import { edgeBetween, type Figure, figureLabel } from '../../../src/model/chart/figure.ts';
+import type { ChartOutline } from '../../../src/model/chart/outline.ts';
 import { overviewEdge, triggerList } from '../../../src/model/chart/overview-parts.ts';
 import { boxPart, dotPart, edgePart, labelPart, type SvgNode } from '../../../src/model/chart/picture.ts';
 import { LINE_HEIGHT } from '../../../src/model/chart/rows.ts';
+import { isHealthy, meaningHue, stateHue } from '../../../src/model/chart/state-hues.ts';
 import { CHART_FONTS, truncateToFit } from '../../../src/model/chart/text.ts';
 import { isRecordObject } from '../../../src/model/lists.ts';
 import { hasVisibleState } from '../../state/actor-status.ts';
 import { actorBadgeOf } from '../../state/facts.ts';
 import { faults } from '../../state/faults.ts';
 import { leaderWarningOf } from '../../state/leader-warnings.ts';
-import { type ElementSize, useElementSize } from '../../ui/element-size.ts';
+import type { ElementSize } from '../../ui/element-size.ts';
 import { courseOf, placeArrowLabels, routeArrows, type TileArrow } from './arrows.ts';
 import { ActorChip, type PlacedChip, svgButtonProps } from './chip.tsx';
 import { layoutChips } from './chip-layout.ts';
+import type { Board } from './figures.ts';
 import { latestStateChange } from './moves.ts';
 import { type MachineRole, openedState, type RoleMember } from './roles.ts';
 import { measureLabel, measureText, truncateToWidth, wrapText } from './text.ts';
-import { layoutTiles, minGridHeight } from './tiles.ts';
+import { layoutTiles } from './tiles.ts';
 
 /** Font sizes in pixels, before scaling. */
 const TEXT = { title: 16, about: CHART_FONTS.plain.size, caption: 11 } as const;
 const SIDE = 12;
 const TITLE = 32;
+/** In a tile lower than this, the chips stand closer to the title. */
+const LOW_TILE = { height: 66, title: 24 };
 /** The height in pixels reserved below a state's description for one row of actor chips and their captions. */
 const CHIP_ROW = 54;
 /** Maximum number of animated chips. More would move constantly, which is unreadable and slow. */
 const MAX_MOVING = 24;
 
 interface RoleChartProps {
-  readonly role: MachineRole;
-  readonly outline: ChartOutline;
+  readonly board: Board;
+  /** The size of the drawing, before scaling. */
+  readonly size: ElementSize;
   readonly scale: number;
   readonly isNamed: boolean;
 }
 
 /** The chart of one role, with its actors as chips in their states. */
-export function RoleChart({ role, outline, scale, isNamed }: RoleChartProps) {
-  const host = useRef<HTMLDivElement>(null);
-  const bounds = useElementSize(host);
-  const count = outline.states.length;
+export function RoleChart({ board, size, scale, isNamed }: RoleChartProps) {
+  const { role, outline } = board;
   const name = outline.scope === role.chart.root ? role.chart.id : `${role.chart.id} · ${outline.scope.key}`;
-  const least = bounds && minGridHeight(count, bounds.width / scale) * scale;
   return (
-    <section
-      class="board"
-      style={{ flex: `${count} 1 ${Math.min(count, 4) * 200 * scale}px` }}
-      data-role={role.chart.id}
-    >
+    <section class="board" style={{ width: `${Math.floor(size.width * scale)}px` }} data-role={role.chart.id}>
       {isNamed && <h2>{name}</h2>}
-      <div class="board-area" ref={host} style={{ minHeight: `${least ?? minGridHeight(1, 0)}px` }}>
-        {bounds && least !== undefined && (
-          <Picture
-            {...{ role, outline, name }}
-            width={bounds.width / scale}
-            height={Math.max(least, bounds.height) / scale}
-          />
-        )}
+      <div class="board-area" style={{ height: `${Math.floor(size.height * scale)}px` }}>
+        <Picture {...{ board, name }} {...size} />
       </div>
     </section>
   );
 }
 
-function Picture({
-  role,
-  outline,
-  name,
-  width,
-  height,
-}: Pick<RoleChartProps, 'role' | 'outline'> & ElementSize & { name: string }) {
-  const layout = useMemo(() => layoutOf(outline, { width, height }), [outline, width, height]);
+/** The CSS classes of a state's tile. An empty one has a colour only if it has a meaning. */
+function lookOf({ chart }: MachineRole, { scope }: ChartOutline, { id, key }: ChartState): string {
+  const ids = [scope.id, id];
+  return [stateHue(chart, ids), meaningHue(chart, ids) && 'meant', isHealthy(chart, key) && 'healthy']
+    .filter(Boolean)
+    .join(' ');
+}
+
+function Picture({ board, name, width, height }: ElementSize & { board: Board; name: string }) {
+  const { role, outline, figure } = board;
+  const layout = useMemo(() => layoutOf(figure, { width, height }), [figure, width, height]);
   const present = role.members.filter(({ actor, up }) => hasVisibleState(actor, up));
   const placed = layout.tiles.flatMap((tile) => placeChips(tile, present, outline, role));
-  const move = latestStateChange(present);
-  const idOf = (key: string | undefined) => outline.states.find((state) => state.key === key)?.id;
-  const highlighted = layout.arrows.find(({ edge }) => edge.from === idOf(move?.from) && edge.to === idOf(move?.to));
+  const move = latestStateChange(present, figure);
+  const drawn = edgeBetween(figure.edges, move?.from, move?.to);
+  // An arrow that is not in front appears while it is the one just taken.
+  const extra = drawn ? undefined : edgeBetween(outline.edges, move?.from, move?.to);
+  const arrows = useMemo(
+    () => (extra ? routeArrows([extra], layout.rects, layout.bounds, layout.arrows) : layout.arrows),
+    [layout, extra],
+  );
+  const highlighted = arrows.find(({ edge }) => edge === (drawn ?? extra));
   const order = new Map(present.map((member, at) => [member, at]));
   // Keep the DOM order stable, because reordering an element cancels its animation.
   placed.sort((a, b) => (order.get(a.member) ?? 0) - (order.get(b.member) ?? 0));
@@ -96,15 +98,14 @@ function Picture({
             key={tile.state.id}
             tile={tile}
             role={role.key}
-            look={`hue-${stateHue(role.chart, outline.scope === role.chart.root ? tile.state.key : { [outline.scope.key]: tile.state.key })}${isHealthy(role.chart, tile.state.key) ? ' healthy' : ''}`}
+            look={lookOf(role, outline, tile.state)}
             count={placed.filter(({ state }) => state === tile.state.id).length}
             isLeft={highlighted?.edge.from === tile.state.id}
           />
         ))}
         <Arrows
-          layout={layout}
-          highlighted={highlighted}
-          words={highlighted && arrowLabel(highlighted.edge.transitions, move?.taken)}
+          {...{ layout, arrows, highlighted }}
+          words={highlighted && figureLabel(highlighted.edge, move?.taken)}
         />
       </g>
       {placed.map((each) => (
@@ -124,7 +125,7 @@ interface Placed {
   readonly area: Rect;
 }
 
-function layoutOf(outline: ChartOutline, bounds: ElementSize) {
+function layoutOf(outline: Figure, bounds: ElementSize) {
   const rects = layoutTiles(outline, bounds);
   const keys = outline.states.map(({ key }) => key);
   const tiles = outline.states.map((state): Placed => {
@@ -135,7 +136,7 @@ function layoutOf(outline: ChartOutline, bounds: ElementSize) {
       TEXT.about,
       Math.min(2, Math.floor((rect.height - TITLE - CHIP_ROW) / LINE_HEIGHT)),
     );
-    const top = TITLE + about.length * LINE_HEIGHT;
+    const top = rect.height < LOW_TILE.height ? LOW_TILE.title : TITLE + about.length * LINE_HEIGHT;
     return {
       state,
       keys,
@@ -144,7 +145,7 @@ function layoutOf(outline: ChartOutline, bounds: ElementSize) {
       area: { x: rect.x + 4, y: rect.y + top, width: rect.width - 8, height: rect.height - top - 2 },
     };
   });
-  return { bounds, tiles, arrows: routeArrows(outline.edges, rects, bounds) };
+  return { bounds, rects, tiles, arrows: routeArrows(outline.edges, rects, bounds) };
 }
 
 /** Positions the chips of the actors that are in a state. */
@@ -206,7 +207,7 @@ const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count
   const isOpen = openedState.value?.role === role && openedState.value.state === id;
   const badges = count > 9 ? [{ text: String(count), width: measureLabel(String(count), 'plain') + 10 }] : [];
   const bounds = width - 2 * SIDE - (badges[0]?.width ?? 0);
-  const isLong = measureText(key, TEXT.title, 'title') > bounds;
+  const isLong = height < LOW_TILE.height || measureText(key, TEXT.title, 'title') > bounds;
   const box: StateBox = {
     ...{ id, kind, badges, ...rect, header: TITLE, depth: 1, folds: false, region: false, rows: [], hidden: [] },
     key: isLong ? truncateToFit(key, (part) => measureLabel(part, 'title') <= bounds, keys) : key,
@@ -227,7 +228,7 @@ const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count
       {states.length > 1 && <rect class="inner-frame" x={4} y={4} width={width} height={height} rx={7} />}
       {children.map(render)}
       {isLeft && count === 0 && (
-        <circle class="ghost" cx={width / 2} cy={height - 2 - area.height / 2} r={Math.min(20, area.height / 2 - 5)} />
+        <circle class="ghost" cx={width / 2} cy={height - 2 - area.height / 2} r={Math.min(20, area.height * 0.38)} />
       )}
     </g>
   );
@@ -235,24 +236,27 @@ const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count
 
 interface ArrowsProps {
   readonly layout: ReturnType<typeof layoutOf>;
+  readonly arrows: readonly TileArrow[];
   /** The arrow of the latest state change. `words` names its trigger. */
   readonly highlighted: TileArrow | undefined;
   readonly words: string | undefined;
 }
 
-const Arrows = memo(({ layout: { arrows, tiles, bounds }, highlighted, words }: ArrowsProps) => {
-  const texts = arrows.map((arrow) => (arrow === highlighted && words ? words : arrowLabel(arrow.edge.transitions)));
+const Arrows = memo(({ layout: { tiles, bounds }, arrows, highlighted, words }: ArrowsProps) => {
+  const texts = arrows.map((arrow) => (arrow === highlighted && words ? words : figureLabel(arrow.edge)));
   const { x = 0, y = 0 } = tiles[0]?.rect ?? {};
-  const dot = { x: x + 30, y: y - 17 };
-  const rects = [{ x: dot.x - 5, y: dot.y - 5, width: 10, height: 22 }, ...tiles.map(({ rect }) => rect)];
+  const dot = { x: x + 30, y: Math.max(5, y - 17) };
+  const rects = [{ x: dot.x - 5, y: dot.y - 5, width: 10, height: y - dot.y + 5 }, ...tiles.map(({ rect }) => rect)];
   const labels = useMemo(
     () => placeArrowLabels(arrows, texts, rects, bounds, measureLabel),
     [arrows, texts.join('\n')],
   );
   const all = arrows.map(({ edge }) => edge);
+  const hasFront = all.some(({ label }) => label !== undefined);
   const drawn = arrows.map((arrow, at) => {
     const edge: DrawnEdge = {
       ...overviewEdge(arrow.edge, all),
+      ...(hasFront && { isUsual: arrow.edge.label !== undefined }),
       points: courseOf(arrow),
       description: triggerList(arrow.edge.transitions),
       ...(labels[at] && { label: labels[at] }),

@@ -1,5 +1,6 @@
+import { activeStatesInText } from '../../../src/model/chart/active.ts';
+import type { ChartOutline } from '../../../src/model/chart/outline.ts';
 import { partitionPoint } from '../../../src/model/partition-point.ts';
-import { topStateKey } from '../../../src/model/spacetime/hues.ts';
 import { stateHistory } from '../../state/state-history.ts';
 import { cursor, cursorTime, recording, trace } from '../../state/store.ts';
 import type { RoleMember } from './roles.ts';
@@ -8,7 +9,7 @@ import type { RoleMember } from './roles.ts';
 interface Change {
   readonly index: number;
   readonly at: number;
-  /** `from` and `to` are state keys; undefined while the actor is down. */
+  /** `from` and `to` are state texts; undefined while the actor is down. */
   readonly from: string | undefined;
   readonly to: string | undefined;
 }
@@ -25,16 +26,22 @@ export function latestChangeOf({ actor }: RoleMember): Change | undefined {
   const last = partitionPoint(0, own.index.length, (place) => (own.index[place] as number) < before) - 1;
   const index = own.index[last];
   if (index === undefined || index < first) return undefined;
-  const key = (state = -1) => (state < 0 ? undefined : topStateKey(states.text(state)));
-  return { index, at: own.at[last] as number, from: key(own.state[last - 1]), to: key(own.state[last]) };
+  const text = (state = -1) => (state < 0 ? undefined : states.text(state));
+  return { index, at: own.at[last] as number, from: text(own.state[last - 1]), to: text(own.state[last]) };
 }
 
-/** The latest state change among the members, if it is recent. */
+/** The members' latest move between two states of an outline, if it is recent. `from` and `to` are their ids. */
 export function latestStateChange(
   members: readonly RoleMember[],
+  { states }: ChartOutline,
 ): (Change & { readonly taken: readonly string[] }) | undefined {
   const moves = members
-    .flatMap((member) => latestChangeOf(member) ?? [])
+    .flatMap((member) => {
+      const idIn = (words = '') =>
+        activeStatesInText(member.actor.chart, words).find((id) => states.some((state) => state.id === id));
+      const change = latestChangeOf(member);
+      return change ? { ...change, from: idIn(change.from), to: idIn(change.to) } : [];
+    })
     .filter(({ from, to }) => from && to && from !== to);
   const [move] = moves.sort((a, b) => b.index - a.index);
   const isOld = move && recording.value?.unit !== 'step' && (cursorTime.value ?? 0) - move.at > HIGHLIGHT_MS;

@@ -8,6 +8,8 @@ import { controls, recording, selectActor } from '../../state/store.ts';
 import { useElementSize } from '../../ui/element-size.ts';
 import { canControlNodes, NodeControls } from '../../ui/node-list.tsx';
 import { RoleChart } from './board.tsx';
+import { BOARD_GAP, layoutBoards } from './board-layout.ts';
+import { boardOf, showsAllArrows } from './figures.ts';
 import { latestChangeOf } from './moves.ts';
 import { type RoleMember, roles, selectedChip } from './roles.ts';
 import { StateDetails } from './state-details.tsx';
@@ -16,36 +18,45 @@ import { StateDetails } from './state-details.tsx';
 const ENOUGH = { width: 760, height: 440 };
 const MAX_SCALE = { desk: 1.3, hall: 2.2 };
 const MAX_DOWN = 8;
+/** The height of a board's name, in pixels. */
+const HEADING = 17;
 
 /** One chart per role, with the nodes as chips that move between its states. */
 export function Overview() {
   const host = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(host);
-  const boards = roles.value.flatMap((role) => role.outlines.map((outline) => ({ role, outline })));
+  const boards = roles.value.flatMap((role) => role.outlines.map((outline) => boardOf(role, outline)));
   const spare = bounds
     ? Math.min(bounds.width / ENOUGH.width, bounds.height / ENOUGH.height / Math.sqrt(boards.length))
     : 1;
   const scale = Math.max(1, Math.min(spare, isPresenting.value ? MAX_SCALE.hall : MAX_SCALE.desk));
+  const isNamed = boards.length > 1;
+  const counts = boards.map(({ figure }) => figure.states.length);
+  const sizes =
+    bounds &&
+    layoutBoards(counts, { width: bounds.width / scale, height: bounds.height / scale }, isNamed ? HEADING / scale : 0);
   return (
     <section class="overview" aria-label="Charts of all nodes" tabIndex={-1}>
-      <div class="boards" ref={host}>
-        {bounds &&
-          boards.map(({ role, outline }) => (
-            <RoleChart
-              key={`${role.key} ${outline.scope.id}`}
-              {...{ role, outline, scale }}
-              isNamed={boards.length > 1}
-            />
-          ))}
+      <div class="boards" ref={host} style={{ columnGap: `${BOARD_GAP * scale}px`, '--heading': `${HEADING}px` }}>
+        {boards.map(
+          (board, at) =>
+            sizes?.[at] && (
+              <RoleChart
+                key={`${board.role.key} ${board.outline.scope.id}`}
+                size={sizes[at]}
+                {...{ board, scale, isNamed }}
+              />
+            ),
+        )}
       </div>
       <StateDetails />
-      <Foot />
+      <Foot hasOthers={boards.some(({ hasOthers }) => hasOthers)} />
     </section>
   );
 }
 
-/** The footer: the nodes that are down, and actions for the selected chip. */
-function Foot() {
+/** The footer: the nodes that are down, actions for the selected chip, and the switch for the other arrows. */
+function Foot({ hasOthers }: { hasOthers: boolean }) {
   const members = roles.value.flatMap((role) => role.members);
   const gone = members.filter(({ actor, up }) => !hasVisibleState(actor, up));
   const down = [...new Map(gone.map((member) => [member.up ? member.name : member.node, member]))];
@@ -65,6 +76,18 @@ function Foot() {
             ? 'Select a node to kill, pause or isolate it.'
             : 'Select a node or a state for details.'}
         </span>
+      )}
+      {hasOthers && (
+        <label class="all-arrows" data-unpictured>
+          <input
+            type="checkbox"
+            checked={showsAllArrows.value}
+            onChange={({ currentTarget }) => {
+              showsAllArrows.value = currentTarget.checked;
+            }}
+          />
+          Show all arrows
+        </label>
       )}
     </div>
   );

@@ -5,53 +5,88 @@ import type { ElementSize } from '../../ui/element-size.ts';
 // Places the top-level states on a grid that fills the pane.
 // An ELK layout has a fixed size, so its text would shrink in a small pane.
 
-/** Minimum and maximum tile size, minimum gap and outer margin, in pixels. */
-const MIN_TILE = { width: 128, height: 76 };
-const MAX_TILE = { width: 290, height: 210 };
-const GAP = { x: 84, y: 50 };
-const EDGE = { x: 26, y: 22 };
-/** The preferred fraction of its grid cell that a tile fills. */
-const SHARE = { x: 0.66, y: 0.7 };
+/** The lengths along one axis, in pixels: of a tile, of the gap between two, and of the outer margin. */
+interface Spacing {
+  readonly tile: number;
+  readonly gap: number;
+  readonly edge: number;
+}
+
+interface Axis {
+  /** The spacing in the smallest pane. */
+  readonly tight: Spacing;
+  /** The least spacing that is comfortable. */
+  readonly roomy: Spacing;
+  /** The length of the largest tile. */
+  readonly most: number;
+  /** The preferred fraction of its grid cell that a tile fills. */
+  readonly share: number;
+}
+
+const ACROSS: Axis = {
+  tight: { tile: 104, gap: 76, edge: 6 },
+  roomy: { tile: 128, gap: 96, edge: 26 },
+  most: 290,
+  share: 0.62,
+};
+const DOWN: Axis = {
+  tight: { tile: 46, gap: 28, edge: 16 },
+  roomy: { tile: 76, gap: 50, edge: 22 },
+  most: 210,
+  share: 0.7,
+};
 /** Charts with more states than this keep document order. */
 const MAX_ARRANGED = 16;
 
-const columnsIn = (width: number): number =>
-  Math.max(1, Math.floor((width - 2 * EDGE.x + GAP.x) / (MIN_TILE.width + GAP.x)));
+const lengthOf = (count: number, { tile, gap, edge }: Spacing): number => count * (tile + gap) - gap + 2 * edge;
+
+const countIn = (length: number, { tile, gap, edge }: Spacing): number =>
+  Math.max(1, Math.floor((length - 2 * edge + gap) / (tile + gap) + 1e-6));
 
 /** The minimum height for `count` states at this width. */
 export const minGridHeight = (count: number, width: number): number =>
-  Math.ceil(count / columnsIn(width)) * (MIN_TILE.height + GAP.y) - GAP.y + 2 * EDGE.y;
+  lengthOf(Math.ceil(count / countIn(width, ACROSS.tight)), DOWN.tight);
 
-/** Computes the size and offsets of the tiles along one axis. */
-function divide(
-  bounds: number,
-  count: number,
-  [least, most, gap, edge, share]: readonly [number, number, number, number, number],
-) {
-  const free = bounds - 2 * edge;
+/** The minimum width for `count` states at this height. */
+export const minGridWidth = (count: number, height: number): number =>
+  lengthOf(Math.ceil(count / countIn(height, DOWN.tight)), ACROSS.tight);
+
+/** Computes the size and offsets of the tiles along one axis. All lengths shrink together in a small pane. */
+function divide(bounds: number, count: number, { tight, roomy, most, share }: Axis) {
+  const least = lengthOf(count, tight);
+  const room = Math.max(0, Math.min(1, (bounds - least) / (lengthOf(count, roomy) - least)));
+  const mix = (part: keyof Spacing): number => tight[part] + room * (roomy[part] - tight[part]);
+  const gap = mix('gap');
+  const free = bounds - 2 * mix('edge');
   const fitting = (free - (count - 1) * gap) / count;
-  const size = Math.min(most, fitting, Math.max(least, (free / (share * count + (1 - share) * (count - 1))) * share));
+  const preferred = (free / (share * count + (1 - share) * (count - 1))) * share;
+  const size = Math.min(most, fitting, Math.max(roomy.tile, preferred));
   const step = count > 1 ? Math.min((free - size) / (count - 1), size + 2 * gap) : 0;
   return { size, at: (place: number) => (bounds - size - step * (count - 1)) / 2 + place * step };
 }
 
 function gridOf(count: number, { width, height }: ElementSize, columns: number) {
   const rows = Math.ceil(count / columns);
-  const across = divide(width, columns, [MIN_TILE.width, MAX_TILE.width, GAP.x, EDGE.x, SHARE.x]);
+  const across = divide(width, columns, ACROSS);
   // With a single row of tiles, leave room above and below for arrows that must go around a tile.
-  const tallest =
-    rows === 1 && count > 2 ? Math.max(MIN_TILE.height, Math.min(MAX_TILE.height, height * 0.55)) : MAX_TILE.height;
-  const down = divide(height, rows, [MIN_TILE.height, tallest, GAP.y, EDGE.y, SHARE.y]);
-  const worth = Math.min(across.size / MIN_TILE.width, down.size / MIN_TILE.height) - 0.1 * (rows * columns - count);
-  return { columns, rows, across, down, worth: down.size < MIN_TILE.height - 1 ? worth - 10 : worth };
+  const most = rows === 1 && count > 2 ? Math.max(DOWN.roomy.tile, Math.min(DOWN.most, height * 0.55)) : DOWN.most;
+  const down = divide(height, rows, { ...DOWN, most });
+  const worth = Math.min(across.size / ACROSS.roomy.tile, down.size / DOWN.roomy.tile) - 0.1 * (rows * columns - count);
+  return { columns, rows, across, down, worth: down.size < DOWN.tight.tile - 1 ? worth - 10 : worth };
 }
 
-/** The tile of each state, by id. Uses the column count with the largest tiles, and puts the initial state on top. */
-export function layoutTiles(outline: ChartOutline, bounds: ElementSize): ReadonlyMap<string, Rect> {
-  const count = outline.states.length;
-  const { columns, rows, across, down } = Array.from({ length: Math.min(count, columnsIn(bounds.width)) }, (_, at) =>
+/** The grid with the largest tiles. */
+const bestGrid = (count: number, bounds: ElementSize) =>
+  Array.from({ length: Math.min(count, countIn(bounds.width, ACROSS.tight)) }, (_, at) =>
     gridOf(count, bounds, at + 1),
   ).reduce((best, grid) => (grid.worth >= best.worth ? grid : best));
+
+/** How large the tiles of `count` states are in these bounds. From 1, they are comfortable. */
+export const tileWorth = (count: number, bounds: ElementSize): number => bestGrid(count, bounds).worth;
+
+/** The tile of each state, by id. The initial state is on top. */
+export function layoutTiles(outline: ChartOutline, bounds: ElementSize): ReadonlyMap<string, Rect> {
+  const { columns, rows, across, down } = bestGrid(outline.states.length, bounds);
   const cells = arranged(outline, columns, rows);
   return new Map(
     outline.states.map(({ id }, at) => {

@@ -20,6 +20,24 @@ function within(state: ChartState, value: unknown): string[] {
   });
 }
 
+/** Like `activeStates`, for a state value that `formatStateValue` has written. */
+export function activeStatesInText({ root }: Chart, words: string): string[] {
+  const ids = [root.id];
+  const path = [root];
+  for (const [at, region] of words.split(', ').entries()) {
+    const keys = region.split(' · ');
+    const isParent = ({ kind, states }: ChartState) => kind === 'parallel' && states.some(({ key }) => key === keys[0]);
+    if (at > 0) path.length = Math.max(1, path.findLastIndex(isParent) + 1);
+    for (const key of keys) {
+      const child = path.at(-1)?.states.find((each) => each.key === key);
+      if (!child) break;
+      path.push(child);
+      ids.push(child.id);
+    }
+  }
+  return ids;
+}
+
 const isComplete = ({ kind, states }: ChartState, active: readonly string[]): boolean =>
   kind === 'parallel'
     ? states.every((region) => region.kind === 'history' || isComplete(region, active))
@@ -89,30 +107,3 @@ export const shortStateLabel = (value: unknown): string =>
 
 /** The innermost states of a state value: `idle`. */
 export const leafStateText = (value: unknown): string => leavesWithRegions(formatStateValue(value));
-
-/** The top-level states listed in `chart.view.health`, which comes from an untrusted trace. */
-function healthyStates({ view }: Chart): readonly unknown[] {
-  const states: unknown = view?.health?.states;
-  return Array.isArray(states) ? states.map((path) => String(path).split('.')[0]) : [];
-}
-
-export const isHealthy = (chart: Chart, key: string): boolean => healthyStates(chart).includes(key);
-
-/** The theme hues assigned to top-level states, in document order. `GREEN` is the position of green in this list. */
-const HUES = [0, 3, 2, 7, 4, 5, 6, 1];
-const GREEN = 2;
-
-/**
- * The hue of a state value, from the position of its top-level state, so that it is the same in all views. The first
- * healthy state, such as `leader`, gets green. A parallel machine uses its first region.
- */
-export function stateHue(chart: Chart, value: unknown): number {
-  const region = chart.root.kind === 'parallel' ? chart.root.states[0] : undefined;
-  const { states } = region ?? chart.root;
-  const key = topLevelStateText(region ? Object(value)[region.key] : value);
-  const place = states.findIndex((state) => state.key === key);
-  const healthy = states.findIndex((state) => isHealthy(chart, state.key));
-  if (place < 0) return 0;
-  const changed = healthy < 0 ? place : place === healthy ? GREEN : place === GREEN ? healthy : place;
-  return HUES[changed % HUES.length] as number;
-}

@@ -102,3 +102,7 @@ export function eventTypesOf(chart: Chart): readonly string[] {
   );
   return [...new Set(all)].filter((event) => !event.startsWith('xstate.') && !event.endsWith('*')).sort();
 }
+
+/** The state with this path of keys from the root, such as `leader.idle`. */
+export const stateAtPath = ({ root }: Chart, path: string): ChartState | undefined =>
+  path.split('.').reduce<ChartState | undefined>((state, key) => state?.states.find((each) => each.key === key), root);

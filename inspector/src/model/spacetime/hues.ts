@@ -1,5 +1,6 @@
 import type { Chart } from '@synod/protocol';
-import { stateHue } from '../chart/active.ts';
+import { activeStatesInText } from '../chart/active.ts';
+import { stateHue } from '../chart/state-hues.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import type { ColourName } from './pen.ts';
 import type { StateHistory } from './state-history.ts';
@@ -70,10 +71,16 @@ export class HueCache {
     const ink = known.get(state);
     if (ink) return ink;
     const chart = this.#chart(actor);
-    const found: ColourName = chart ? `hue-${stateHue(chart, topStateValue(this.#trace.states.text(state)))}` : 'hue-0';
+    const found = chart ? stateHue(chart, activeStatesInText(chart, this.#trace.states.text(state))) : 'hue-0';
     if (chart) known.set(state, found);
     return found;
   };
+
+  /** Whether an actor's protocol gives meanings to states, so that a substate may have a colour of its own. */
+  hasMeanings(actor: number): boolean {
+    const { view } = this.#chart(actor) ?? {};
+    return Boolean(view?.meanings ?? view?.health);
+  }
 
   /** The colour of a message type, given as a string id. */
   type = (type: number): ColourName => messageHue(this.#trace, this.#trace.names.text(type));

@@ -16,7 +16,7 @@ export type ColourName =
   | 'good'
   | 'edge'
   | 'span'
-  | `hue-${number}`
+  | `hue-${string}`
   | `#${string}`;
 
 /** A colour as a value in a style sheet. */

@@ -29,10 +29,10 @@ export class StateHistory {
   /** The actors of each node, oldest first, as string ids. */
   readonly #actorsByNode = new Map<number, number[]>();
   #since: number | undefined;
-  readonly #mapState: (state: number) => number;
+  readonly #mapState: (state: number, actor: number) => number;
 
   /** `mapState` merges states by mapping their ids to one representative id. */
-  constructor(mapState = (state: number): number => state) {
+  constructor(mapState: (state: number, actor: number) => number = (state) => state) {
     this.#mapState = mapState;
   }
 
@@ -42,7 +42,7 @@ export class StateHistory {
     for (const [name, { up, actors }] of Object.entries(trace.systemAt(trace.first)))
       for (const [address, { phase, state }] of Object.entries(actors)) {
         const ended = !up || phase === 'crashed' ? STATE_DOWN : phase === 'stopped' ? STATE_STOPPED : undefined;
-        const now = ended ?? this.#mapState(states.number(formatStateValue(state)));
+        const now = ended ?? this.#mapState(states.number(formatStateValue(state)), names.number(address));
         this.add(names.number(name), names.number(address), -1, Number.NEGATIVE_INFINITY, now);
       }
   }
@@ -62,7 +62,7 @@ export class StateHistory {
     const at = trace.at(index);
     if (isState) {
       if (kind === RECORD_KIND_CODES.spawn || trace.weight(index) === 'rare' || !this.of(actor))
-        this.add(node, actor, index, at, this.#mapState(trace.number('state', index)));
+        this.add(node, actor, index, at, this.#mapState(trace.number('state', index), actor));
     } else if (kind !== RECORD_KIND_CODES.note) {
       const phase = kind === RECORD_KIND_CODES.crash ? STATE_DOWN : STATE_STOPPED;
       if (actor === 0) this.addAll(node, index, at, phase);

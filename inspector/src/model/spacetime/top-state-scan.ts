@@ -5,12 +5,12 @@ import { StateHistory } from './state-history.ts';
 
 /**
  * Scans a trace for each actor's top-level state. Each top-level state is represented by the id of its first substate
- * seen.
+ * seen. Substates of different colours stay apart.
  */
 export class TopStateScan extends TraceScan {
-  readonly history = new StateHistory((state) => this.#outer(state));
+  readonly history = new StateHistory((state, actor) => this.#outer(state, actor));
   readonly hues: HueCache;
-  readonly #byState = new Map<number, number>();
+  readonly #keys = new Map<number, string>();
   readonly #byKey = new Map<string, number>();
   readonly #keepsRegions: boolean;
   #first: number;
@@ -33,14 +33,20 @@ export class TopStateScan extends TraceScan {
     this.#first = this.trace.first;
   }
 
-  #outer(state: number): number {
-    const known = this.#byState.get(state);
+  #outer(state: number, actor: number): number {
+    const hue = !this.#keepsRegions && this.hues.hasMeanings(actor) ? this.hues.state(actor, state) : '';
+    const key = this.#keyOf(state) + hue;
+    const outer = this.#byKey.get(key) ?? state;
+    this.#byKey.set(key, outer);
+    return outer;
+  }
+
+  #keyOf(state: number): string {
+    const known = this.#keys.get(state);
     if (known !== undefined) return known;
     const text = this.trace.states.text(state);
     const key = this.#keepsRegions && text.includes(', ') ? text : JSON.stringify(topStateValue(text));
-    const outer = this.#byKey.get(key) ?? state;
-    this.#byKey.set(key, outer);
-    this.#byState.set(state, outer);
-    return outer;
+    this.#keys.set(state, key);
+    return key;
   }
 }

@@ -216,7 +216,17 @@ export const client = defineProtocol({
   name: 'replicated-client',
   machine: clientMachine,
   messages: { RegisterClientReply: registerClientReply, ClientReply: clientReply, ClientReplies: clientReplies },
-  view: { story },
+  view: {
+    story,
+    meanings: { thinking: 'idle', registering: 'active', asking: 'active', waiting: 'waiting', refused: 'waiting' },
+    arrows: {
+      'registering > thinking': 'gets a session',
+      'thinking > asking': 'sends a command',
+      'asking > thinking': 'gets the answer',
+      'asking > waiting': 'is refused',
+      'waiting > asking': 'tries again',
+    },
+  },
 });
 
 /** The clients of a simulation, each on its own node, which never fails. */

@@ -135,5 +135,12 @@ export const client = defineProtocol({
   machine,
   messages: { Reply: reply },
   durable: ['operation'],
-  view: { story },
+  view: {
+    story,
+    meanings: { pausing: 'idle', finished: 'idle', asking: 'active' },
+    arrows: {
+      'pausing > asking': 'sends a request',
+      'asking > pausing': 'gets the reply',
+    },
+  },
 });

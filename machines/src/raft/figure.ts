@@ -1,0 +1,12 @@
+import type { Figure } from '../_shared/figure.ts';
+
+/** The server states of Ongaro and Ousterhout (2014), figure 4. */
+export const figure4: Figure = {
+  meanings: { follower: 'idle', candidate: 'waiting', preCandidate: 'waiting', leader: 'good' },
+  arrows: {
+    'follower > candidate': 'times out, starts election',
+    'candidate > leader': 'gets votes from a majority',
+    'candidate > follower': 'finds a leader or a new term',
+    'leader > follower': 'finds a higher term',
+  },
+};
