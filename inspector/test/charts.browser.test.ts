@@ -246,9 +246,32 @@ describe('the overview chart with a chip per node', () => {
           .allTextContents()
           .then((lines) => lines.join('')),
       )
-      .toBe('TimeoutNow +1');
+      .toBe('TimeoutNow');
     expect(await page.locator('.board .edge.taken').count()).toBe(1);
     expect(await page.getByRole('button', { name: 'n2: candidate' }).count()).toBe(1);
+    expect(complaints).toEqual([]);
+  });
+
+  it('shows the arrows of the figure, the one just taken, and the others on request', async (context) => {
+    const chart = chartOf(raftLike, {
+      meanings: { follower: 'good', candidate: 'bad' },
+      arrows: { 'candidate > follower': 'gives up' },
+    });
+    const { inspector, say } = await watching(new Map(['n1', 'n2'].map((node) => [node, chart])), 'follower');
+    const { page, complaints } = await open(context, inspector.newUrl());
+    const labels = () => page.locator('.board .label text').allTextContents();
+    await expect.poll(labels).toEqual(['gives up']);
+    expect(await page.locator('.tile').count()).toBe(2);
+    say('n2', stepped('n2', 'roles.follower#TimeoutNow[0]'));
+    await expect.poll(labels).toEqual(['gives up', 'TimeoutNow']);
+    const colours = await page.locator('.chip[data-node=n2] .pill').evaluate((pill) => {
+      const style = getComputedStyle(pill);
+      return ['--hue', '--bad'].map((name) => style.getPropertyValue(name));
+    });
+    expect(colours[0]).toBe(colours[1]);
+    await page.getByLabel('Show all arrows').press('Space');
+    await expect.poll(() => page.locator('.tile').count()).toBe(3);
+    expect(await page.locator('.board .edge.transition').count()).toBe(4);
     expect(complaints).toEqual([]);
   });
 

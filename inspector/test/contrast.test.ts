@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { MEANING_HUES, NEUTRAL_HUES } from '../src/model/chart/state-hues.ts';
 import { MESSAGE_HUES, MORE_MESSAGE_HUES, messageHue } from '../src/model/spacetime/hues.ts';
 import { TraceStore } from '../src/model/store/trace-store.ts';
 
@@ -75,6 +76,7 @@ function apart(a: string, b: string, eye: readonly Triple[]): number {
 /** Text colours and their backgrounds. */
 const WORDS = ['text', 'quiet', 'accent', 'guard', 'timer', 'taken', 'warn', 'bad', 'good', 'span'];
 const HUES = Array.from({ length: 8 }, (_, at) => `hue-${at}`);
+const MEANT = [...MEANING_HUES.values()].flat();
 const GROUPS = Array.from({ length: 4 }, (_, at) => `group-${at}`);
 const GROUNDS = ['ground', 'panel', 'raised'];
 
@@ -89,7 +91,7 @@ describe.for(['dark', 'light'])('the %s theme', (theme) => {
 
   it('has a text contrast of at least 4.5:1 on every background', () => {
     const pairs = [
-      ...[...WORDS, ...HUES, ...MORE_MESSAGE_HUES, ...GROUPS].flatMap((word) =>
+      ...[...WORDS, ...HUES, ...MEANT, ...MORE_MESSAGE_HUES, ...GROUPS].flatMap((word) =>
         GROUNDS.map((ground) => [word, ground] as const),
       ),
       ['text', 'active-fill'] as const,
@@ -116,14 +118,37 @@ describe.for(['dark', 'light'])('the %s theme', (theme) => {
     expect(close).toEqual([]);
   });
 
-  it('reserves amber and red for problems', () => {
+  it('reserves amber and red for problems and for waiting', () => {
     const isWarm = (hex: string): boolean => {
       const [red, green, blue] = lightOf(hex);
       return red >= green && green >= 0.8 * blue && red > 1.5 * blue;
     };
     const warm = [...colours].filter(([, hex]) => isWarm(hex)).map(([name]) => name);
     // Fault periods and partition groups count as problems.
-    expect(warm.filter((name) => name !== 'warn-fill').sort()).toEqual(['bad', 'group-1', 'group-3', 'span', 'warn']);
+    expect(warm.filter((name) => !/^(warn-fill$|hue-bad-|hue-waiting-)/.test(name)).sort()).toEqual([
+      'bad',
+      'group-1',
+      'group-3',
+      'span',
+      'warn',
+    ]);
+  });
+
+  it('has a class and a distinguishable colour for each shade of a meaning', () => {
+    const eye = EYES.all as readonly Triple[];
+    const isClose = (a: string, b: string) => apart(colours.get(a) as string, colours.get(b) as string, eye) < 4;
+    expect(MEANT.flatMap((a, at) => MEANT.slice(at + 1).flatMap((b) => (isClose(a, b) ? `${a}, ${b}` : [])))).toEqual(
+      [],
+    );
+    expect([...MEANT, ...NEUTRAL_HUES].filter((hue) => !css.includes(`.${hue} {`))).toEqual([]);
+  });
+
+  it('gives no green, red or amber to a state without a meaning', () => {
+    const saysSomething = (hue: string): boolean => {
+      const [red, green, blue] = lightOf(colours.get(hue) as string);
+      return blue <= green || red > 1.5 * blue;
+    };
+    expect(NEUTRAL_HUES.filter(saysSomething)).toEqual([]);
   });
 
   it('has a line contrast of at least 3:1 on diagram backgrounds', () => {

@@ -6,12 +6,11 @@ import { describe, expect, it } from 'vitest';
 import { placeArrowLabels, routeArrows } from '../page/views/overview/arrows.ts';
 import { layoutChips } from '../page/views/overview/chip-layout.ts';
 import { layoutTiles, minGridHeight } from '../page/views/overview/tiles.ts';
-import { stateHue } from '../src/model/chart/active.ts';
 import { rectsOverlap } from '../src/model/chart/defects.ts';
 import type { Point, Rect } from '../src/model/chart/drawing.ts';
+import { figureLabel } from '../src/model/chart/figure.ts';
 import { arrowLabel, type ChartOutline, outlinesOf } from '../src/model/chart/outline.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
-import { topStateValue } from '../src/model/spacetime/hues.ts';
 import { allCharts } from './support/all-charts.ts';
 
 const charts = await allCharts();
@@ -24,7 +23,7 @@ function planOf(outline: ChartOutline, width: number, height: number) {
   const bounds = { width, height: Math.max(height, minGridHeight(outline.states.length, width)) };
   const tiles = layoutTiles(outline, bounds);
   const arrows = routeArrows(outline.edges, tiles, bounds);
-  const texts = arrows.map(({ edge }) => arrowLabel(edge.transitions));
+  const texts = arrows.map(({ edge }) => figureLabel(edge));
   const labels = placeArrowLabels(arrows, texts, [...tiles.values()], bounds, estimateTextWidth);
   return { bounds: { x: 0, y: 0, ...bounds }, tiles, arrows, texts, labels };
 }
@@ -66,10 +65,10 @@ describe.each(
     expect(labels).not.toContain(undefined);
     expect(arrows.map(({ edge }, at) => `${edge.from} ${texts[at]} ${edge.to}`.replaceAll('raft.', ''))).toEqual(
       expect.arrayContaining([
-        'follower election timeout +2 candidate',
+        'follower election timeout candidate',
         'candidate has majority leader',
-        'candidate AppendEntries +6 follower',
-        'leader sees higher term +6 follower',
+        'candidate AppendEntries or sees higher term follower',
+        'leader sees higher term follower',
       ]),
     );
   });
@@ -95,19 +94,6 @@ it('the overview draws a separate chart for each region of a parallel machine', 
     'process',
     'member',
   ]);
-});
-
-it('a parallel machine has the colours of its first region', () => {
-  const hue = (words: string) => stateHue(charts.get('maekawa process') as Chart, topStateValue(words));
-  expect(hue('process · idle, member · locked')).toBe(hue('process · idle, member · free'));
-  expect(hue('process · critical, member · free')).not.toBe(hue('process · idle, member · free'));
-});
-
-it('only the healthy state is green', () => {
-  const chart = { ...raft, view: { health: { missing: 'No leader', states: ['leader'] } } };
-  const hues = chart.root.states.map(({ key }) => stateHue(chart, key));
-  expect(stateHue(chart, { leader: 'idle' })).toBe(2);
-  expect(new Set(hues).size).toBe(hues.length);
 });
 
 it.each([1, 5, 12, 50, 400])('%d chips fit in a state, with names of at least 11 pixels or no names', (count) => {

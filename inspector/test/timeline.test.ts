@@ -1,8 +1,10 @@
 /** @module-tag slow */
 
 import type { TraceRecord } from '@synod/protocol';
+import { chartOf } from '@synod/protocol';
 import { fakeNote, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
 import { describe, expect, it } from 'vitest';
+import { createMachine } from 'xstate';
 import { jumpPredicate, nextJumpTarget } from '../page/timeline/jump.ts';
 import { laneSegments, namedStates } from '../page/timeline/segments.ts';
 import { rangeAround, withoutOverlaps } from '../page/timeline/time-range.ts';
@@ -41,6 +43,20 @@ describe('a timeline lane', () => {
     }
     expect(trace.first).toBeGreaterThan(0);
     expect(own()?.index.length).toBeLessThanOrEqual(trace.length - trace.first + 1);
+  });
+
+  it('keeps a substate apart that has a meaning of its own', () => {
+    const red = { initial: 'walk', states: { walk: {}, wait: {}, stuck: {} } };
+    const machine = createMachine({ initial: 'red', states: { red } });
+    const chart = chartOf(machine, { meanings: { red: 'waiting', 'red.stuck': 'bad' } });
+    const trace = new TraceStore();
+    const scan = new TopStateScan(trace);
+    const inner = (state: string) => ({ ...fakeStep('n1', 'red', 0), state: { red: state } });
+    trace.append(lines([{ ...fakeSpawn('n1'), chart }, inner('walk'), inner('wait'), inner('stuck')]));
+    scan.go();
+    const actor = trace.names.number('light@n1');
+    const hues = scan.history.of(actor)?.state.map((state) => scan.hues.state(actor, state));
+    expect(hues).toEqual(['hue-waiting-0', 'hue-bad-0']);
   });
 
   it('widens a 5 ms state in a one-hour run to the minimum segment width', () => {

@@ -205,8 +205,10 @@ const Tile = memo(({ tile: { state, keys, rect, about, area }, role, look, count
   const { id, key, kind, description, states } = state;
   const { width, height } = rect;
   const isOpen = openedState.value?.role === role && openedState.value.state === id;
-  const badges = count > 9 ? [{ text: String(count), width: measureLabel(String(count), 'plain') + 10 }] : [];
-  const bounds = width - 2 * SIDE - (badges[0]?.width ?? 0);
+  const badge = { text: String(count), width: measureLabel(String(count), 'plain') + 10 };
+  // The name matters more than the count.
+  const badges = count > 9 && measureLabel(key, 'title') + badge.width <= width - 2 * SIDE ? [badge] : [];
+  const bounds = width - SIDE - (badges.length > 0 ? SIDE + badge.width : 2);
   const isLong = height < LOW_TILE.height || measureText(key, TEXT.title, 'title') > bounds;
   const box: StateBox = {
     ...{ id, kind, badges, ...rect, header: TITLE, depth: 1, folds: false, region: false, rows: [], hidden: [] },

@@ -35,6 +35,8 @@ const DOWN: Axis = {
   most: 210,
   share: 0.7,
 };
+/** The comfortable height of a single row, for each state after the first. */
+const ROOM_AROUND = 80;
 /** Charts with more states than this keep document order. */
 const MAX_ARRANGED = 16;
 
@@ -71,7 +73,10 @@ function gridOf(count: number, { width, height }: ElementSize, columns: number) 
   // With a single row of tiles, leave room above and below for arrows that must go around a tile.
   const most = rows === 1 && count > 2 ? Math.max(DOWN.roomy.tile, Math.min(DOWN.most, height * 0.55)) : DOWN.most;
   const down = divide(height, rows, { ...DOWN, most });
-  const worth = Math.min(across.size / ACROSS.roomy.tile, down.size / DOWN.roomy.tile) - 0.1 * (rows * columns - count);
+  // A flat row has no room for them, and they get more with each state.
+  const around = rows === 1 && count > 2 ? height / (ROOM_AROUND * (count - 1)) : Number.POSITIVE_INFINITY;
+  const worth =
+    Math.min(across.size / ACROSS.roomy.tile, down.size / DOWN.roomy.tile, around) - 0.1 * (rows * columns - count);
   return { columns, rows, across, down, worth: down.size < DOWN.tight.tile - 1 ? worth - 10 : worth };
 }
 
@@ -98,9 +103,9 @@ export function layoutTiles(outline: ChartOutline, bounds: ElementSize): Readonl
   );
 }
 
-/** Assigns states to cells: starts in reading order, then swaps cells while that shortens the arrows. */
+/** Assigns states to cells: starts by rows and by columns, then swaps cells while that shortens the arrows. */
 function arranged({ states, edges }: ChartOutline, columns: number, rows: number): readonly number[] {
-  let cells = Array.from({ length: columns * rows }, (_, at) => at);
+  const cells = Array.from({ length: columns * rows }, (_, at) => at);
   // A single row keeps document order, which reads as a sequence.
   if (rows === 1 || states.length > MAX_ARRANGED) return cells;
   const place = (id: string): number => states.findIndex((state) => state.id === id);
@@ -115,11 +120,13 @@ function arranged({ states, edges }: ChartOutline, columns: number, rows: number
       ? Number.POSITIVE_INFINITY
       : ends.reduce((sum, [from, to]) => sum + length(order[from], order[to]), 0) +
         states.reduce((sum, _, at) => sum + (at === 0 ? 4 : 0.2) * Math.abs((order[at] as number) - at), 0);
-  for (;;) {
-    const swaps = cells.flatMap((a, i) => cells.slice(0, i).map((b, j) => cells.with(i, b).with(j, a)));
+  const improved = (order: readonly number[]): readonly number[] => {
+    const swaps = order.flatMap((a, i) => order.slice(0, i).map((b, j) => order.with(i, b).with(j, a)));
     const costs = swaps.map(cost);
     const least = Math.min(...costs);
-    if (least > cost(cells) - 1e-6) return cells;
-    cells = swaps[costs.indexOf(least)] as number[];
-  }
+    return least > cost(order) - 1e-6 ? order : improved(swaps[costs.indexOf(least)] as number[]);
+  };
+  const byRows = improved(cells);
+  const byColumns = improved(cells.map((at) => (at % rows) * columns + Math.floor(at / rows)));
+  return cost(byColumns) < cost(byRows) ? byColumns : byRows;
 }

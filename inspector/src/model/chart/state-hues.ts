@@ -2,7 +2,6 @@ import type { Chart } from '@synod/protocol';
 import type { ChartState } from '@synod/statechart/internal';
 import { isRecordObject } from '../lists.ts';
 import { stateAtPath } from './lookup.ts';
-import { statesIn } from './states.ts';
 
 // The colours of states, which are the same in all views. A view comes from a trace, so it may have any shape.
 
@@ -12,7 +11,7 @@ export type Hue = `hue-${string}`;
 /** The hues of states without a meaning, in document order. None is green, red or amber. */
 export const NEUTRAL_HUES: readonly Hue[] = [0, 3, 6, 11, 7, 9, 14, 15].map((at): Hue => `hue-${at}`);
 
-/** The states that share a meaning take its shades in turn. */
+/** The states that share a meaning take its shades in turn, in the order of `view.meanings`. */
 export const MEANING_HUES: ReadonlyMap<unknown, readonly Hue[]> = new Map([
   ['good', ['hue-good-0', 'hue-good-1', 'hue-good-2']],
   ['bad', ['hue-bad-0', 'hue-bad-1', 'hue-bad-2']],
@@ -42,7 +41,7 @@ function declaredHues(chart: Chart): ReadonlyMap<string, Hue> {
     ...Object.entries(isRecordObject(given) ? given : {}),
   ];
   const meanings = new Map(entries.map(([path, meaning]) => [stateAtPath(chart, path), MEANING_HUES.get(meaning)]));
-  const states = entries.length > 0 ? statesIn(chart.root) : [];
+  const states = [...meanings.keys()].filter((state) => state !== undefined);
   const hues = new Map<string, Hue>();
   for (const shades of MEANING_HUES.values())
     for (const [at, { id }] of states.filter((state) => meanings.get(state) === shades).entries())
