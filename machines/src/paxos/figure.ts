@@ -9,7 +9,7 @@ export const proposerFigure: Figure = {
     'proposing > decided': 'a value is chosen',
     'preparing > backingOff': 'is outbid',
     'proposing > backingOff': 'is outbid',
-    'backingOff > preparing': 'tries a higher ballot',
+    'backingOff > preparing': 'tries again',
   },
 };
 

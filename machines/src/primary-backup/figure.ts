@@ -2,7 +2,13 @@ import type { Figure } from '../_shared/figure.ts';
 
 /** The roles that the views give to a server. */
 export const serverFigure: Figure = {
-  meanings: { idle: 'idle', backup: 'active', primary: 'waiting', 'primary.serving': 'good' },
+  meanings: {
+    idle: 'idle',
+    backup: 'active',
+    primary: 'good',
+    'primary.transferring': 'waiting',
+    'primary.complete': 'waiting',
+  },
   arrows: {
     'idle > entering > backup': 'a view makes it a backup',
     'backup > entering > primary': 'a view makes it the primary',

@@ -4,9 +4,9 @@ import type { Figure } from '../_shared/figure.ts';
 export const figure4: Figure = {
   meanings: { follower: 'idle', candidate: 'waiting', preCandidate: 'waiting', leader: 'good' },
   arrows: {
-    'follower > candidate': 'times out, starts election',
+    'follower > candidate': 'times out',
     'candidate > leader': 'gets votes from a majority',
-    'candidate > follower': 'finds a leader or a new term',
+    'candidate > follower': 'new leader or term',
     'leader > follower': 'finds a higher term',
   },
 };

@@ -15,7 +15,8 @@ function share(total: number, least: readonly number[], weights: readonly number
 /** The widths of the boards in a row: what each needs at this height, or else one column, and a share of the rest. */
 function widthsIn(counts: readonly number[], { width, height }: ElementSize): number[] {
   const free = width - (counts.length - 1) * BOARD_GAP;
-  const needed = counts.map((count) => minGridWidth(count, height));
+  // More than two states do not stand in one column if there is room for two.
+  const needed = counts.map((count) => Math.max(minGridWidth(count, height), count > 2 ? minGridWidth(2, 0) : 0));
   const least = sum(needed) <= free ? needed : counts.map(() => minGridWidth(1, height));
   return share(free, least, counts);
 }

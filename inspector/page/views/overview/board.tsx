@@ -249,10 +249,14 @@ const Arrows = memo(({ layout: { tiles, bounds }, arrows, highlighted, words }: 
   const { x = 0, y = 0 } = tiles[0]?.rect ?? {};
   const dot = { x: x + 30, y: Math.max(5, y - 17) };
   const rects = [{ x: dot.x - 5, y: dot.y - 5, width: 10, height: y - dot.y + 5 }, ...tiles.map(({ rect }) => rect)];
-  const labels = useMemo(
-    () => placeArrowLabels(arrows, texts, rects, bounds, measureLabel),
-    [arrows, texts.join('\n')],
-  );
+  const labels = useMemo(() => {
+    const usual = placeArrowLabels(arrows, texts, rects, bounds, measureLabel);
+    const at = highlighted ? arrows.indexOf(highlighted) : -1;
+    if (at < 0 || usual[at]) return usual;
+    // The arrow just taken has found no room, so it goes first.
+    const rotated = <T,>(list: readonly T[], by: number) => [...list.slice(by), ...list.slice(0, by)];
+    return rotated(placeArrowLabels(rotated(arrows, at), rotated(texts, at), rects, bounds, measureLabel), -at);
+  }, [arrows, highlighted, texts.join('\n')]);
   const all = arrows.map(({ edge }) => edge);
   const hasFront = all.some(({ label }) => label !== undefined);
   const drawn = arrows.map((arrow, at) => {

@@ -21,6 +21,8 @@ interface Axis {
   readonly most: number;
   /** The preferred fraction of its grid cell that a tile fills. */
   readonly share: number;
+  /** The comfortable length across a single line of tiles, for each tile after the first. */
+  readonly around: number;
 }
 
 const ACROSS: Axis = {
@@ -28,17 +30,19 @@ const ACROSS: Axis = {
   roomy: { tile: 128, gap: 96, edge: 26 },
   most: 290,
   share: 0.62,
+  around: 220,
 };
 const DOWN: Axis = {
   tight: { tile: 46, gap: 28, edge: 16 },
   roomy: { tile: 76, gap: 50, edge: 22 },
   most: 210,
   share: 0.7,
+  around: 80,
 };
-/** The comfortable height of a single row, for each state after the first. */
-const ROOM_AROUND = 80;
 /** Charts with more states than this keep document order. */
 const MAX_ARRANGED = 16;
+/** The number of orders from which the search for short arrows starts. */
+const STARTS = 8;
 
 const lengthOf = (count: number, { tile, gap, edge }: Spacing): number => count * (tile + gap) - gap + 2 * edge;
 
@@ -67,16 +71,24 @@ function divide(bounds: number, count: number, { tight, roomy, most, share }: Ax
   return { size, at: (place: number) => (bounds - size - step * (count - 1)) / 2 + place * step };
 }
 
+/**
+ * Divides one axis among `lines` of `count` tiles. A single line leaves room on both sides, for the arrows that must
+ * go around a tile. These get more with each state, so a long line is worth less.
+ */
+function axisOf(bounds: number, lines: number, count: number, axis: Axis) {
+  const { roomy, most, around } = axis;
+  const isSingle = lines === 1 && count > 2;
+  const longest = isSingle ? Math.max(roomy.tile, Math.min(most, bounds * 0.55)) : most;
+  const { size, at } = divide(bounds, lines, { ...axis, most: longest });
+  const worth = size / roomy.tile;
+  return { size, at, worth: isSingle ? Math.min(worth, bounds / (around * (count - 1))) : worth };
+}
+
 function gridOf(count: number, { width, height }: ElementSize, columns: number) {
   const rows = Math.ceil(count / columns);
-  const across = divide(width, columns, ACROSS);
-  // With a single row of tiles, leave room above and below for arrows that must go around a tile.
-  const most = rows === 1 && count > 2 ? Math.max(DOWN.roomy.tile, Math.min(DOWN.most, height * 0.55)) : DOWN.most;
-  const down = divide(height, rows, { ...DOWN, most });
-  // A flat row has no room for them, and they get more with each state.
-  const around = rows === 1 && count > 2 ? height / (ROOM_AROUND * (count - 1)) : Number.POSITIVE_INFINITY;
-  const worth =
-    Math.min(across.size / ACROSS.roomy.tile, down.size / DOWN.roomy.tile, around) - 0.1 * (rows * columns - count);
+  const across = axisOf(width, columns, count, ACROSS);
+  const down = axisOf(height, rows, count, DOWN);
+  const worth = Math.min(across.worth, down.worth) - 0.1 * (rows * columns - count);
   return { columns, rows, across, down, worth: down.size < DOWN.tight.tile - 1 ? worth - 10 : worth };
 }
 
@@ -103,7 +115,7 @@ export function layoutTiles(outline: ChartOutline, bounds: ElementSize): Readonl
   );
 }
 
-/** Assigns states to cells: starts by rows and by columns, then swaps cells while that shortens the arrows. */
+/** Assigns states to cells. From several orders, swaps cells while that shortens the arrows, and keeps the best. */
 function arranged({ states, edges }: ChartOutline, columns: number, rows: number): readonly number[] {
   const cells = Array.from({ length: columns * rows }, (_, at) => at);
   // A single row keeps document order, which reads as a sequence.
@@ -126,7 +138,8 @@ function arranged({ states, edges }: ChartOutline, columns: number, rows: number
     const least = Math.min(...costs);
     return least > cost(order) - 1e-6 ? order : improved(swaps[costs.indexOf(least)] as number[]);
   };
-  const byRows = improved(cells);
-  const byColumns = improved(cells.map((at) => (at % rows) * columns + Math.floor(at / rows)));
-  return cost(byColumns) < cost(byRows) ? byColumns : byRows;
+  const [first = 0, ...rest] = cells;
+  return Array.from({ length: STARTS }, (_, at) => improved([first, ...rest.slice(at), ...rest.slice(0, at)])).reduce(
+    (best, order) => (cost(order) < cost(best) - 1e-6 ? order : best),
+  );
 }
