@@ -9,6 +9,7 @@ import { activeStates, activeStatesInText, formatStateValue } from '../src/model
 import { type Figure, figureLabel, frontEdges, frontFigure, wholeFigure } from '../src/model/chart/figure.ts';
 import { stateAtPath } from '../src/model/chart/lookup.ts';
 import { type ChartOutline, outlinesOf } from '../src/model/chart/outline.ts';
+import { overviewText } from '../src/model/chart/overview-parts.ts';
 import { NEUTRAL_HUES, stateHue } from '../src/model/chart/state-hues.ts';
 import { estimateTextWidth } from '../src/model/chart/text.ts';
 
@@ -127,6 +128,14 @@ describe('the arrows of a figure', () => {
     expect(figuresOf(chartOf(job)).flatMap(arrowsOf)).toEqual(
       expect.arrayContaining(['job.idle > job.running: START or RETRY', 'job.running > job.idle: STOP or others']),
     );
+  });
+
+  it("name their events in the outline of a protocol's node, and count them in that of an app", () => {
+    const transitions = chart.root.states[0]?.transitions.slice(0, 2) ?? [];
+    expect([chart, chartOf(job)].map((each) => overviewText(each, transitions))).toEqual([
+      'START or RETRY',
+      '2 transitions',
+    ]);
   });
 
   it('name the trigger of a step that is not the usual one', () => {

@@ -74,12 +74,6 @@ describe.each(
   });
 });
 
-it('a highlighted arrow is labelled with the transition just taken', () => {
-  const edge = outlinesOf(raft)[0]?.edges.find(({ from }) => from === 'raft.leader');
-  const taken = edge?.transitions.find(({ guard }) => guard === 'isRemoved');
-  expect(edge && taken && arrowLabel(edge.transitions, [taken.ref])).toMatch(/^is removed \+\d$/);
-});
-
 it('three-phase commit goes to commit by its usual transitions', () => {
   const labels = ['coordinator', 'participant'].map((role) => {
     const [outline] = outlinesOf(charts.get(`three-phase-commit ${role}`) as Chart);

@@ -7,9 +7,14 @@ import { isChart } from '../../src/model/system/read.ts';
 import type { TracedActor } from '../../src/model/system/state.ts';
 import { findSeenMember } from './matrix.ts';
 
-/** The chart that an actor runs for each member, if its trace has a valid one. */
-export const memberChartOf = ({ chart: { member } }: TracedActor): Chart | undefined =>
-  isChart(member) ? member : undefined;
+const shown = new WeakMap<Chart, Chart>();
+
+/** The chart that an actor runs for each member, if its trace has a valid one. Its empty view selects plain labels. */
+export function memberChartOf({ chart: { member } }: TracedActor): Chart | undefined {
+  if (!isChart(member)) return undefined;
+  if (!shown.has(member)) shown.set(member, { view: {}, ...member });
+  return shown.get(member);
+}
 
 /**
  * An observer's record of a member.

@@ -26,8 +26,8 @@ export function TransitionNote({
   if (!found && isOverview)
     return (
       <p class="transition-note hint">
-        Click a state or an arrow for its details. “→ name” is a way out of a state, and “+2” means two more
-        transitions.
+        Click a state or an arrow for its details. “→ name” is a way out of a state
+        {actor.chart.view ? '.' : ', and “+2” means two more transitions.'}
       </p>
     );
   if (!found)

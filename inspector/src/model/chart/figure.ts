@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import type { ChartTransition } from '@synod/statechart/internal';
 import { isRecordObject } from '../lists.ts';
 import { stateAtPath } from './lookup.ts';
-import { type ChartOutline, isUsual, type OutlineEdge, shortTriggerLabel } from './outline.ts';
+import { type ChartOutline, type OutlineEdge, shortTriggerLabel } from './outline.ts';
 
 // The arrows of a cluster's chart and their labels: those of the textbook's figure (`view.arrows`), and the others.
 
@@ -53,9 +53,11 @@ export function frontFigure(outline: ChartOutline, front: readonly FigureEdge[],
  * The label of an arrow: the figure's, or else the triggers of its usual transitions, or of all. If it was just `taken`
  * by a transition that this label may not describe, it is the trigger of that transition.
  */
-export function figureLabel(edge: FigureEdge, taken: readonly string[] = []): string {
-  const { label, transitions } = edge;
-  const usual = isUsual(edge) ? transitions.filter((each) => each.usual) : transitions;
+export function figureLabel(
+  { label, transitions }: Pick<FigureEdge, 'label' | 'transitions'>,
+  taken: readonly string[] = [],
+): string {
+  const usual = transitions.some((each) => each.usual) ? transitions.filter((each) => each.usual) : transitions;
   const step = transitions.find(({ ref }) => taken.includes(ref));
   if (label !== undefined && (!step || usual.includes(step))) return label;
   return triggersOf(step ? [step] : usual);

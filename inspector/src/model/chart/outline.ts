@@ -55,13 +55,13 @@ export function outlineOf(scope: ChartState, inherited: readonly ChartTransition
 export const isUsual = ({ transitions }: OutlineEdge): boolean => transitions.some(({ usual }) => usual);
 
 /**
- * The label for the transitions of one arrow. It is their trigger if they share one. Otherwise it names the one that
- * was just `taken` or the usual one, and counts the others: `Commit +2`. Failing that, it is their number.
+ * The label for the transitions of one arrow. It is their trigger if they share one. Otherwise it names the usual
+ * one, and counts the others: `Commit +2`. Failing that, it is their number.
  */
-export function arrowLabel(transitions: readonly ChartTransition[], taken: readonly string[] = []): string {
+export function arrowLabel(transitions: readonly ChartTransition[]): string {
   const triggers = new Set(transitions.map(shortTriggerLabel));
   if (triggers.size === 1) return [...triggers].join();
-  const named = transitions.find(({ ref }) => taken.includes(ref)) ?? transitions.find(({ usual }) => usual);
+  const named = transitions.find(({ usual }) => usual);
   return named ? `${shortTriggerLabel(named)} +${transitions.length - 1}` : `${transitions.length} transitions`;
 }
 

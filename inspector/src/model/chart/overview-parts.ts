@@ -1,6 +1,7 @@
 import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { DrawnEdge, EdgeLabel, StateBox, TextRow } from './drawing.ts';
+import { figureLabel } from './figure.ts';
 import { pathToState, shortStateName } from './lookup.ts';
 import { arrowLabel, isUsual, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
 import { rowKind } from './rows.ts';
@@ -30,6 +31,10 @@ const MAX_NOTE_LINES = 4;
 /** The tooltip of an arrow or a note. */
 export const triggerList = (transitions: readonly ChartTransition[]): string =>
   [...new Set(transitions.map(shortTriggerLabel))].join('\n');
+
+/** The text of an arrow or a note. That of a protocol with a view names events, as the chart of its cluster does. */
+export const overviewText = ({ view }: Chart, transitions: ChartTransition[]): string =>
+  view ? figureLabel({ transitions }) : arrowLabel(transitions);
 
 export function textRow(
   lines: readonly string[],
@@ -69,7 +74,7 @@ export function labelOf(row: TextRow): EdgeLabel {
 
 export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewContext): EdgeLabel {
   const { transitions } = edge;
-  const text = arrowLabel(transitions);
+  const text = overviewText(chart, transitions);
   const lines = text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text];
   const plain = textRow([...lines, ...innerSourceLines(edge, chart)], transitions, measure);
   const spans = plain.spans.map((span) => ({ ...span, x: ICON }));
@@ -120,10 +125,10 @@ export function overviewBox(
     .map((target) => {
       const leading = transitions.filter((each) => each.targets.includes(target));
       const note = `→ ${truncateName(shortStateName(chart, target), 28)}`;
-      return textRow([isOpen ? `${arrowLabel(leading)} ${note}` : note], leading, measure);
+      return textRow([isOpen ? `${overviewText(chart, leading)} ${note}` : note], leading, measure);
     });
   const again = (path.at(-1)?.transitions ?? []).filter((each) => each.reenter && each.targets.includes(id));
-  if (again.length > 0) notes.push(textRow([`${arrowLabel(again)} (reenter)`], again, measure));
+  if (again.length > 0) notes.push(textRow([`${overviewText(chart, again)} (reenter)`], again, measure));
   const siblings = path.at(-2)?.states.map(({ key }) => key);
   const key = truncateName(state.key, 32, siblings);
   const children = inner.map((child, at) => ({

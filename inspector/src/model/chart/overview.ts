@@ -3,10 +3,10 @@ import { encloseBlocks, type LayoutBlock, moveBlock } from './block.ts';
 import type { Drawing, DrawnEdge } from './drawing.ts';
 import type { Elk, ElkNode } from './elk.ts';
 import { foldStates } from './fold.ts';
-import { arrowLabel, type OutlineEdge, outlineOf } from './outline.ts';
+import { type OutlineEdge, outlineOf } from './outline.ts';
 import { arrowsAmong, flowOrder } from './overview-arrows.ts';
 import { costOf, layoutGraph, meanLength, type Size } from './overview-graph.ts';
-import { type OverviewContext, overviewBox, overviewEdge, overviewLabel } from './overview-parts.ts';
+import { type OverviewContext, overviewBox, overviewEdge, overviewLabel, overviewText } from './overview-parts.ts';
 import { statesIn } from './states.ts';
 
 // Lays out the detail `overview`, which the page calls the outline.
@@ -163,7 +163,9 @@ async function layoutChildren(state: ChartState, ratio: number, work: Attempt): 
   const edges = arrows.map(
     (edge): DrawnEdge => ({
       ...overviewEdge(edge, arrows),
-      ...(work.hasLabels ? { label: overviewLabel(edge, work) } : { description: arrowLabel(edge.transitions) }),
+      ...(work.hasLabels
+        ? { label: overviewLabel(edge, work) }
+        : { description: overviewText(work.chart, edge.transitions) }),
     }),
   );
   if (state.kind !== 'parallel')
