@@ -40,5 +40,5 @@ it("a card follows a rumour through the rumour's states", () => {
 
 it('a card rounds a measured value', () => {
   const mean = (actor: TracedActor) => factsOf({ ...actor, context: { estimate: { meanMs: 1_000 / 3 } } })['mean ms'];
-  expect(seenAt(phi, 'q1', mean)).toEqual(['333.3']);
+  expect(seenAt(phi, 'q1', mean)).toEqual(['333.33']);
 });

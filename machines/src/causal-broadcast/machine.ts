@@ -38,5 +38,14 @@ export const causal = defineProtocol({
   machine,
   messages: { Broadcast: messages.broadcast, Probe: messages.probe, Known: messages.known },
   durable: ['delivered', 'log'],
-  view: { facts: { clock: '*delivered.$self', 'held back': '*waiting.*.value' }, badge: 'waiting {waiting}', story },
+  view: {
+    facts: { clock: '*delivered.$self', 'held back': '*waiting.*.value' },
+    badge: 'waiting {waiting}',
+    story,
+    meanings: { stable: 'idle', pending: 'waiting' },
+    arrows: {
+      'stable > pending': 'a member may lack a message',
+      'pending > stable': 'all have all messages',
+    },
+  },
 });

@@ -55,5 +55,10 @@ export const causalStore = defineProtocol({
     facts: { data: '*rows.*.value', waiting: 'waiting', clock: '*delivered.$self', spreading: 'log' },
     badge: 'waiting {waiting}',
     story,
+    meanings: { stable: 'good', spreading: 'active' },
+    arrows: {
+      'stable > spreading': 'a replica may lack a write',
+      'spreading > stable': 'all have all writes',
+    },
   },
 });

@@ -124,5 +124,11 @@ export const safra = defineProtocol({
   view: {
     facts: { counter: 'counter', colour: 'color', 'token sum': 'token.q', 'token colour': 'token.color' },
     story,
+    meanings: { active: 'active', passive: 'idle', terminated: 'good' },
+    arrows: {
+      'active > passive': 'finishes its work',
+      'passive > active': 'gets work',
+      'passive > terminated': 'the token returns white',
+    },
   },
 });

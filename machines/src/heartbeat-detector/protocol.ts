@@ -1,4 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
+import { figure } from './figure.ts';
 import { detectorMachine } from './machine.ts';
 import * as messages from './messages.ts';
 import { detectorStory } from './story.ts';
@@ -19,5 +20,6 @@ export const detectorProtocol = defineProtocol({
       thresholds: ({ timeoutMs }) => ({ timeout: timeoutMs }),
     },
     story: detectorStory,
+    ...figure,
   },
 });

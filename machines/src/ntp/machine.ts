@@ -4,6 +4,7 @@ import { usual } from '../_shared/usual.ts';
 import { associationActions, associationGuards, latestOffset } from './association.ts';
 import { initialContext, types } from './context.ts';
 import { disciplineActions, disciplineGuards } from './discipline.ts';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { story } from './story.ts';
 
@@ -89,5 +90,6 @@ export const ntp = defineProtocol({
     facts: { stratum: 'system.stratum', 'round trip (ms)': 'system.rootDelay', follows: 'system.refid' },
     curve: { label: 'offset (ms)', value: latestOffset },
     story,
+    ...figure,
   },
 });

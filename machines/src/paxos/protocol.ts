@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { acceptorMachine } from './acceptor.ts';
+import { learnerFigure, proposerFigure } from './figure.ts';
 import { learnerMachine } from './learner.ts';
 import * as messages from './messages.ts';
 import { proposerMachine } from './proposer.ts';
@@ -20,6 +21,7 @@ export const proposer = defineProtocol({
     facts: { ballot: 'round', wants: 'value', proposes: 'proposed', chosen: 'chosen' },
     badge: 'ballot {round}',
     story: proposerStory,
+    ...proposerFigure,
   },
 });
 
@@ -42,5 +44,5 @@ export const learner = defineProtocol({
   machine: learnerMachine,
   messages: { Accepted: messages.accepted, Chosen: messages.chosen, Inquire: messages.inquire },
   durable: ['chosen'],
-  view: { facts: { chosen: 'chosen' }, story: learnerStory },
+  view: { facts: { chosen: 'chosen' }, story: learnerStory, ...learnerFigure },
 });

@@ -1,4 +1,5 @@
 import { defineProtocol } from '@synod/protocol';
+import { figure } from './figure.ts';
 import { phiMachine } from './machine.ts';
 import { heartbeat } from './messages.ts';
 import { phiNow } from './rules.ts';
@@ -20,5 +21,6 @@ export const phiProtocol = defineProtocol({
       thresholds: ({ settings }) => ({ suspected: settings.threshold, failed: settings.failThreshold }),
     },
     story,
+    ...figure,
   },
 });

@@ -76,5 +76,13 @@ export const coordinator = defineProtocol({
   machine,
   messages: { Read: read, Write: write, QueryReply: queryReply, PropagateReply: propagateReply },
   durable: ['life', 'timestamp'],
-  view: { facts: { latest: 'latest.value', answers: 'answered', copies: 'holders' }, story: coordinatorStory },
+  view: {
+    facts: { latest: 'latest.value', answers: 'answered', copies: 'holders' },
+    story: coordinatorStory,
+    meanings: { idle: 'idle', operating: 'active' },
+    arrows: {
+      'idle > operating': 'gets a read or a write',
+      'operating > idle': 'a quorum has answered',
+    },
+  },
 });

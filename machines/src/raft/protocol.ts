@@ -3,6 +3,7 @@ import { withWildcardFallback } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { clientRequest, registerClient, type StateMachine } from '../_shared/replicated/index.ts';
 import { requestSchemas } from './extensions/checks.ts';
+import { figure4 } from './figure.ts';
 import { figure2Machine } from './figure2.ts';
 import { raftMachine } from './machine.ts';
 import * as messages from './messages.ts';
@@ -74,6 +75,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
         transaction: { id: 'id', steps: 'steps' },
       },
       story,
+      ...figure4,
     },
   });
 
@@ -82,6 +84,10 @@ export const figure2 = <State, Command, Response>(stateMachine: StateMachine<Sta
   defineProtocol({
     name: 'raft-figure-2',
     machine: withWildcardFallback(figure2Machine(stateMachine as unknown as StateMachine)),
+    view: {
+      ...figure4,
+      meanings: { follower: 'idle', candidate: 'waiting', leader: 'good' },
+    },
     messages: {
       RequestVote: messages.requestVote,
       RequestVoteReply: messages.requestVoteReply,

@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { coordinatorMachine } from './coordinator.ts';
+import { coordinatorFigure, participantFigure, quorumCoordinatorFigure, quorumParticipantFigure } from './figure.ts';
 import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { quorumCoordinatorMachine } from './quorum-coordinator.ts';
@@ -33,6 +34,7 @@ export const coordinator = defineProtocol({
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
     ],
     story: coordinatorStory,
+    ...coordinatorFigure,
   },
 });
 
@@ -54,7 +56,11 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { facts: { decision: 'decision', willing: 'willing', 'voted yes': 'voted' }, story: plainParticipantStory },
+  view: {
+    facts: { decision: 'decision', willing: 'willing', 'voted yes': 'voted' },
+    story: plainParticipantStory,
+    ...participantFigure,
+  },
 });
 
 /** The first coordinator of three-phase commit by quorums. */
@@ -70,7 +76,7 @@ export const quorumCoordinator = defineProtocol({
     ...forgetMessages,
   },
   durable: ['started', 'prepared', 'decision'],
-  view: { story: coordinatorStory },
+  view: { story: coordinatorStory, ...quorumCoordinatorFigure },
 });
 
 /** A participant of three-phase commit by quorums. */
@@ -89,5 +95,5 @@ export const quorumParticipant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['willing', 'voted', 'prepared', 'decision'],
-  view: { story: participantStory },
+  view: { story: participantStory, ...quorumParticipantFigure },
 });

@@ -3,6 +3,7 @@ import { setup } from 'xstate';
 import { usual } from '../_shared/usual.ts';
 import { initialContext, types } from './context.ts';
 import { electionActions, electionGuards } from './election.ts';
+import { figure } from './figure.ts';
 import * as messages from './messages.ts';
 import { ringActions, ringGuards } from './ring.ts';
 import { story } from './story.ts';
@@ -100,5 +101,6 @@ export const mutex = defineProtocol({
     facts: { 'last token': 'number', ring: '*ring' },
     holds: { name: 'token', states: ['critical', 'resting'], message: 'Token' },
     story,
+    ...figure,
   },
 });

@@ -96,5 +96,13 @@ export const general = defineProtocol({
   name: 'two-generals',
   machine,
   messages: { Messenger: messages.messenger },
-  view: { facts: { received: 'received', needs: 'needs' }, story },
+  view: {
+    facts: { received: 'received', needs: 'needs' },
+    story,
+    meanings: { waiting: 'waiting', attacking: 'active', staying: 'idle' },
+    arrows: {
+      'waiting > attacking': 'is convinced at dawn',
+      'waiting > staying': 'is in doubt at dawn',
+    },
+  },
 });

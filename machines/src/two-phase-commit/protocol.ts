@@ -1,5 +1,6 @@
 import { defineProtocol } from '@synod/protocol';
 import { coordinatorMachine } from './coordinator.ts';
+import { coordinatorFigure, participantFigure } from './figure.ts';
 import * as messages from './messages.ts';
 import { participantMachine } from './participant.ts';
 import { coordinatorStory, participantStory } from './story.ts';
@@ -24,6 +25,7 @@ export const coordinator = defineProtocol({
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },
     ],
     story: coordinatorStory,
+    ...coordinatorFigure,
   },
 });
 
@@ -43,5 +45,5 @@ export const participant = defineProtocol({
     ...forgetMessages,
   },
   durable: ['record'],
-  view: { facts: { 'log record': 'record' }, story: participantStory },
+  view: { facts: { 'log record': 'record' }, story: participantStory, ...participantFigure },
 });

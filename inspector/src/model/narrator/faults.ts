@@ -41,7 +41,8 @@ export class FaultTracker {
     const json = JSON.stringify(fault);
     const last = this.#reported.get(id);
     const isRecent = at - (last?.at ?? Number.NaN) < SAME_MS;
-    const isSame = last?.phase === phase && (isJump(phase, fault) ? isRecent : phase === 'end' || last.json === json || isRecent);
+    const isSame =
+      last?.phase === phase && (isJump(phase, fault) ? isRecent : phase === 'end' || last.json === json || isRecent);
     if (isSame) return false;
     if (fault.kind === 'all') {
       for (const [key, { kind }] of this.#active)
