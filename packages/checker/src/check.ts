@@ -1,5 +1,12 @@
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
-import { NO_WARNINGS, type Roles } from '@synod/protocol/internal/verify';
+import {
+  explainedBy,
+  mergeNotes,
+  NO_WARNINGS,
+  notesOfModel,
+  type Roles,
+  type SettingNote,
+} from '@synod/protocol/internal/verify';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
 import { configurationOfSearch, mergeDraws } from './draws.ts';
@@ -23,6 +30,8 @@ const VIOLATION_MESSAGES = {
 };
 
 const SAMPLED = 'only a sample of the orders of keys, Maps and Sets was tested; check without "symmetry" to test all';
+
+const SWAPPED = 'its symmetry was tested only for swaps of two nodes; check without "symmetry" to test all orders';
 
 const NONE = Number.POSITIVE_INFINITY;
 
@@ -69,6 +78,7 @@ class CheckRun {
   readonly #options: CheckOptions;
   readonly #searchOf: (draw: number) => SoundSearch;
   readonly #findings: AuditFindings = { warnings: [], fixed: [] };
+  readonly #notes: readonly SettingNote[];
   #search: SoundSearch;
   #draw = 0;
   /** The combined result of the draws before the current one. */
@@ -88,7 +98,8 @@ class CheckRun {
       throw new SynodError('CHECK_OPTIONS', 'Random walks never reach a second draw; use another search, or one draw.');
     this.#searchOf = (draw) =>
       new SoundSearch(configurationOfSearch(configuration, { draw, strict }), roles, options, this.#findings);
-    this.#search = this.#searchOf(0);
+    this.#notes = notesOfModel(configuration, roles);
+    this.#search = explainedBy(this.#notes, 'MODEL_INVALID', () => this.#searchOf(0));
   }
 
   get #space(): StateSpace {
@@ -109,7 +120,8 @@ class CheckRun {
 
   /** Runs one slice of the search. Returns false when the search has ended. */
   slice(isEnough?: IsEnough): boolean {
-    if (!withPatchedGlobals(() => this.#search.advance()) && !this.#startNextDraw()) return false;
+    const advance = () => withPatchedGlobals(() => this.#search.advance());
+    if (!explainedBy(this.#notes, 'MODEL_INVALID', advance) && !this.#startNextDraw()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
     const { isTesting, bytes, violations } = this.#search;
@@ -151,10 +163,12 @@ class CheckRun {
   result(): CheckResult {
     const { warnings, fixed } = this.#findings;
     const last = withPatchedGlobals(() => this.#resultOfDraw());
+    const notes = mergeNotes(this.#notes, this.#earlier?.notes, this.#search.notes);
     return {
       ...(this.#earlier ? mergeDraws(this.#earlier, last) : last),
       ...(fixed.length > 0 && { fixed, draws: this.#draw + 1 }),
       ...(warnings.length > 0 && { warnings }),
+      ...(notes.length > 0 && { notes }),
     };
   }
 
@@ -167,7 +181,8 @@ class CheckRun {
     const growing = stopped === undefined || stopped === 'violation' ? [] : growingFields(this.#space);
     const properties = this.#space.properties.map((property) => this.#verdict(property, complete));
     const gap = this.#gap();
-    const sampled = this.#space.scope.isSampled ? { message: SAMPLED } : {};
+    const sample = this.#space.scope.isSampled ? SAMPLED : this.#search.isSymmetrySampled && SWAPPED;
+    const sampled = sample ? { message: sample } : {};
     const caveat: Partial<PropertyResult> = gap ? { verdict: 'unknown', message: gap } : sampled;
     const isBounded = this.#configuration.within !== undefined || this.#configuration.maxInFlight !== undefined;
     return {

@@ -1,4 +1,4 @@
-import type { ProtocolWarning } from '@synod/protocol/internal/verify';
+import type { ProtocolWarning, SettingNote } from '@synod/protocol/internal/verify';
 import type { Counterexample } from './counterexample.ts';
 import type { FixedValue } from './space/dependence.ts';
 import type { GrowingField } from './space/growth.ts';
@@ -54,6 +54,8 @@ export interface CheckResult {
   readonly draws?: number;
   /** Messages that the runtime would lose or change, and steps that are not pure. Absent if there are none. */
   readonly warnings?: readonly ProtocolWarning[];
+  /** Settings of the model that are unknown, misshapen or unused. Absent if there are none. */
+  readonly notes?: readonly SettingNote[];
   readonly properties: readonly PropertyResult[];
 }
 

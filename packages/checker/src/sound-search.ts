@@ -1,13 +1,14 @@
 import { type CheckConfiguration, isSynodError, SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
-import type { Roles } from '@synod/protocol/internal/verify';
+import { type Roles, type SettingNote, settingNote } from '@synod/protocol/internal/verify';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';
 import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
+import { SymmetryTest } from './reduce/symmetry-test.ts';
 import { StateSearch } from './search/search.ts';
 import { RandomWalk } from './search/walk.ts';
 import type { AuditFindings } from './space/audit.ts';
-import { StateSpace } from './space/state-space.ts';
+import { StateSpace, type StateVector } from './space/state-space.ts';
 import type { KeyPrecision } from './space/variants.ts';
 import { MergeTest } from './variants/merge-test.ts';
 
@@ -21,10 +22,13 @@ export class SoundSearch {
   runner!: StateSearch | RandomWalk;
   /** The work of the searches that were given up. `distinct` is the largest number that one has reached. */
   readonly abandoned = { searches: 0, states: 0, machineSteps: 0, faults: 0, distinct: 0 };
+  /** Why the search gave up the model's `symmetry`, if it did. */
+  readonly notes: SettingNote[] = [];
   #options: CheckOptions;
   readonly #spaceOf: (precision: KeyPrecision) => StateSpace;
   #reductions!: StateSpaceReductions;
   #merges!: MergeTest;
+  #symmetry: SymmetryTest | undefined;
   /** The rest of a test of the merges. The search waits for it. */
   #comparisons: Iterator<boolean> | undefined;
   /** The number of violations at the last test; −1 before the first. */
@@ -44,6 +48,11 @@ export class SoundSearch {
     return this.#comparisons !== undefined;
   }
 
+  /** Whether the symmetry of the properties is tested for only some orders of the nodes. */
+  get isSymmetrySampled(): boolean {
+    return this.#symmetry?.isSampled ?? false;
+  }
+
   get bytes(): number {
     return this.runner.bytes + this.#merges.bytes;
   }
@@ -59,10 +68,11 @@ export class SoundSearch {
       try {
         if (!isFirst) this.#start();
         if (!this.isTesting) this.#expand();
+        if (this.#dropsSymmetry()) continue;
         if (!this.#passes(SLICE)) this.#refine();
         else if (this.#isSound()) return this.isTesting || !this.#isExhausted;
       } catch (error) {
-        if (this.#isSound()) this.#recover(error);
+        if (!this.#dropsSymmetry() && this.#isSound()) this.#recover(error);
       }
     }
   }
@@ -82,14 +92,23 @@ export class SoundSearch {
     this.#tested = -1;
     this.normaliser = new Normaliser(space, this.#reductions);
     const reductions = { normalise: this.normaliser.normalise, losesLazily: this.#reductions.lazyLoss };
+    const { symmetry } = space.configuration;
+    this.#symmetry = this.#reductions.symmetry && symmetry ? new SymmetryTest(space, symmetry) : undefined;
+    const watch = this.#symmetry?.ofStep;
+    const tests = { onState: this.#onState, ...(watch && { watch }) };
     const graph = liveness !== undefined;
     const abandoned: StateSearch | RandomWalk | undefined = this.runner;
     this.runner =
       order === 'walk'
         ? new RandomWalk(space, { seed, maxDepth: maxDepth ?? 1_000 })
-        : new StateSearch(space, { order, exact, graph, maxDepth, onState: this.#merges.record, ...reductions });
+        : new StateSearch(space, { order, exact, graph, maxDepth, ...tests, ...reductions });
     if (abandoned) this.#count(abandoned);
   }
+
+  readonly #onState = (row: StateVector, hasNewActors: boolean): void => {
+    this.#merges.record(row, hasNewActors);
+    this.#symmetry?.ofState(row, hasNewActors);
+  };
 
   #count({ states, counts, distinct }: StateSearch | RandomWalk): void {
     const { abandoned } = this;
@@ -103,7 +122,7 @@ export class SoundSearch {
   /** The merges are tested after the first slice, after each violation, and at the end. */
   #expand(): void {
     let count = 0;
-    while (count < SLICE && this.runner.advance()) count++;
+    while (count < SLICE && !this.#symmetry?.asymmetric && this.runner.advance()) count++;
     this.#isExhausted = count < SLICE;
     if (this.#isExhausted || this.violations > this.#tested) this.#comparisons = this.#merges.comparisons();
     this.#tested = this.violations;
@@ -129,6 +148,21 @@ export class SoundSearch {
     return !this.#merges.lacksStates && canonical(this.#reductions) === canonical(sound);
   }
 
+  /** Gives up `symmetry` if a function of the model tells the nodes apart. Returns whether it did. */
+  #dropsSymmetry(): boolean {
+    const asymmetric = this.#symmetry?.asymmetric;
+    if (asymmetric) this.#withoutSymmetry(`${asymmetric} tells its nodes apart`);
+    return asymmetric !== undefined;
+  }
+
+  #withoutSymmetry(why: string): void {
+    const text = `was not used, because ${why}; the verdicts come from a search without it`;
+    this.notes.push(settingNote('SETTING_UNUSED', 'model', 'symmetry', text));
+    this.#symmetry = undefined;
+    this.#options = { ...this.#options, symmetry: false };
+    this.space = this.#spaceOf('value');
+  }
+
   #refine(): void {
     this.space = this.#spaceOf(this.space.scope.precision === 'value' ? 'contents' : 'references');
   }
@@ -140,7 +174,6 @@ export class SoundSearch {
     // Nodes that are interchangeable by value may list each other in different orders.
     const isRefined = this.space.scope.precision !== 'value';
     if (!isRefined || !this.#reductions.symmetry || !isSynodError(error, 'MODEL_INVALID')) throw error;
-    this.#options = { ...this.#options, symmetry: false };
-    this.space = this.#spaceOf('value');
+    this.#withoutSymmetry('the order of keys or the sharing of objects tells its nodes apart');
   }
 }

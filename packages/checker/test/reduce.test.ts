@@ -6,6 +6,7 @@ import {
   defineProtocol,
   inRole,
   type NodeView,
+  type Property,
   type Received,
   type SendEvent,
   Sequence,
@@ -140,6 +141,112 @@ describe('symmetry', () => {
 
   it('is refused for machines that depend on node names', () => {
     expect(() => check(election(4), rolesWith(proud as typeof voter))).toThrow('are not interchangeable');
+  });
+});
+
+describe('symmetry of what a model asks', () => {
+  const roles = rolesWith(voter);
+  const said = (nodes: readonly NodeView[]) =>
+    nodes.flatMap(({ node, value }) => (value === 'said' ? node : [])).join();
+  const asking = (only: Property) => ({ properties: [only] });
+  const notSaid = (names: string) => asking(property('always', 'P', (nodes) => said(nodes) !== names));
+
+  it.each<[string, string, Partial<CheckConfiguration>]>([
+    ...['n1', 'n2', 'n3', 'n1,n2', 'n1,n3', 'n2,n3'].map((names): [string, string, Partial<CheckConfiguration>] => [
+      `a property that names ${names}`,
+      'the property "P"',
+      notSaid(names),
+    ]),
+    [
+      'a property that takes a node by its position',
+      'the property "P"',
+      asking(
+        property('sometimes', 'P', ([a, b, c]) => [a, b, c].map((each) => each?.value).join() === 'silent,said,silent'),
+      ),
+    ],
+    [
+      'a property that names a node in a context',
+      'the property "P"',
+      asking(
+        property('always', 'P', (nodes) =>
+          inRole<VoterContext>(nodes, 'voter').every(({ context }) => context.voters.join() !== 'voter@n2'),
+        ),
+      ),
+    ],
+    [
+      'a property of the network',
+      'the property "P"',
+      asking(property('always', 'P', (_, { inFlight }) => inFlight.map(({ to }) => to).join() !== 'voter@n2')),
+    ],
+    [
+      'a property of a partition',
+      'the property "P"',
+      {
+        faults: { partitions: 1 },
+        ...asking(property('always', 'P', (_, { connected }) => connected('n1', 'n2'))),
+      },
+    ],
+    [
+      'a property of steps',
+      'the property "P"',
+      asking({ name: 'P', source: 'this test', kind: 'step', holds: (_, { node }) => node !== 'n2' }),
+    ],
+    ['a bound', '"within"', { within: (nodes) => said(nodes) !== 'n2' }],
+    ['an assumption', '"requestMayCome"', { requestMayCome: ({ to }) => to !== 'voter@n2' }],
+  ])('searches without symmetry for %s, and says so', (_, label, more) => {
+    const configuration = election(3, more);
+    expect(summary(configuration, roles, {})).toEqual(summary(configuration, roles, { symmetry: false }));
+    expect(check(configuration, roles, { stopAtFirst: true, strict: true }).notes).toEqual([
+      {
+        code: 'SETTING_UNUSED',
+        subject: 'symmetry',
+        message: expect.stringContaining(`${label} tells its nodes apart`),
+      },
+    ]);
+  });
+
+  it('searches without symmetry if only one node may use its timer', () => {
+    const timed = setup({}).createMachine({
+      initial: 'silent',
+      states: { silent: { after: { 5: 'said' } }, said: {} },
+    });
+    const configuration = election(3, {
+      requests: [],
+      timerMayFire: ({ actor }) => actor === 'voter@n2',
+      properties: [],
+    });
+    const { distinct, notes } = check(configuration, rolesWith(timed as never));
+    expect([distinct, notes?.[0]?.message]).toEqual([2, expect.stringContaining('"timerMayFire" tells')]);
+  });
+
+  it('keeps symmetry for functions that treat all nodes alike', () => {
+    const { notes, restarts } = check(
+      election(3, {
+        faults: { partitions: 1 },
+        requestMayCome: ({ to }, _, { inFlight }) => inFlight.every((each) => each.to !== to),
+        properties: [
+          property('always', 'P', (nodes, { connected }) =>
+            nodes.every((a) => a.value === 'said' || nodes.every((b) => connected(a.node, b.node))),
+          ),
+          {
+            name: 'Q',
+            source: 'this test',
+            kind: 'step',
+            holds: (_, { actor, context }) => (context as VoterContext).self === actor,
+          },
+        ],
+      }),
+      roles,
+    );
+    expect([notes, restarts]).toEqual([undefined, undefined]);
+  });
+
+  it('tests only swaps of five nodes, and says so', () => {
+    const within = (nodes: readonly NodeView[]) => said(nodes) === '';
+    const { properties } = check(election(5, { within, ...asking(property('always', 'P', () => true)) }), roles);
+    expect(properties[0]).toMatchObject({ verdict: 'holds', message: expect.stringContaining('swaps of two nodes') });
+    for (const name of ['n1', 'n3', 'n5'])
+      expect(check(election(5, { within, ...notSaid(name) }), roles).properties[0]?.verdict).toBe('violated');
   });
 });
 

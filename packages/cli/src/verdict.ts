@@ -1,4 +1,4 @@
-import type { ProtocolWarning } from '@synod/protocol/internal/verify';
+import type { ProtocolWarning, SettingNote } from '@synod/protocol/internal/verify';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, EXIT, paint } from '@synod/terminal/output';
 
@@ -15,15 +15,27 @@ export const verdictLine = (verdict: Verdict, bounds: readonly (string | false |
 
 interface Warned {
   readonly warnings?: readonly (ProtocolWarning & { readonly seed?: number })[];
+  readonly notes?: readonly SettingNote[];
 }
 
-/** The warnings about a protocol, one on each line. */
-export const describeWarnings = ({ warnings = [] }: Warned): string[] =>
-  warnings.map(
-    ({ code, message, seed }) =>
-      `${paint('yellow', 'warning', process.stdout)} ${forTerminal(`${code}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`)}`,
+/** The notes on the settings of a model or simulation, one on each line. `place` names it, if there are several. */
+export const describeNotes = (notes: readonly SettingNote[] = [], place?: string): string[] =>
+  notes.map(
+    ({ code, message }) =>
+      `${paint('yellow', 'note', process.stdout)} ${forTerminal(`${code}${place ? ` (${place})` : ''}: ${message}`)}`,
   );
 
-/** The number of warnings, for the verdict's line; undefined if there are none. */
-export const countWarnings = ({ warnings }: Warned): string | undefined =>
-  warnings && countWithNoun(warnings.length, 'warning');
+/** The warnings about a protocol and the notes on its settings, one on each line. */
+export const describeWarnings = ({ warnings = [], notes }: Warned): string[] => [
+  ...warnings.map(
+    ({ code, message, seed }) =>
+      `${paint('yellow', 'warning', process.stdout)} ${forTerminal(`${code}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`)}`,
+  ),
+  ...describeNotes(notes),
+];
+
+/** The numbers of warnings and notes, for the verdict's line; empty if there are none. */
+export const countWarnings = ({ warnings, notes }: Warned): string =>
+  [warnings && countWithNoun(warnings.length, 'warning'), notes && countWithNoun(notes.length, 'note')]
+    .filter(Boolean)
+    .join('; ');

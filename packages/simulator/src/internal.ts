@@ -18,7 +18,7 @@ export { parseFaults } from './intensities.ts';
 export { fingerprintOf } from './load/fingerprint.ts';
 export { loadSpecification, resolveModuleFile, type SpecificationReference } from './load/specification.ts';
 export { PropertyMonitor } from './monitor.ts';
-export { configurationOf, simulationOf } from './options.ts';
+export { configurationOf, resolveSimulationPlan, simulationOf } from './options.ts';
 export { optionsOfReplay, type ReplayResult } from './replay.ts';
 export { parseSeeds, runSeeds, type SeedRange, type SeedsResult } from './seeds.ts';
 export type { ShrinkSize } from './shrink.ts';

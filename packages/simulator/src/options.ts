@@ -5,7 +5,15 @@ import {
   SynodError,
   type TraceRecord,
 } from '@synod/protocol';
-import { checkPropertyKinds, type Mutant, type Simulation, withMutant } from '@synod/protocol/internal/verify';
+import {
+  checkPropertyKinds,
+  explainedBy,
+  type Mutant,
+  notesOfSimulation,
+  type SettingNote,
+  type Simulation,
+  withMutant,
+} from '@synod/protocol/internal/verify';
 import type { ActorChange } from '@synod/trace/internal';
 import type { EventObject } from 'xstate';
 import { checkNetworkAndDiskOptions, type SimConditions } from './conditions.ts';
@@ -70,6 +78,7 @@ export interface SimulationPlan {
   readonly specification: Specification;
   readonly simulation: Simulation;
   readonly configuration: SimulationConfiguration;
+  readonly notes: readonly SettingNote[];
   readonly seed: number;
   readonly nodes: number;
   readonly clients: number;
@@ -96,10 +105,8 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
   const nodes = sizeOf('nodes', simulation, seed, options.nodes);
   const clients = sizeOf('clients', simulation, seed, options.clients);
   const whole = simulation.configure({ nodes, clients, seed, seconds });
-  const seen = new Set<string>();
-  const twice = whole.members.find(({ address }) => seen.size === seen.add(address).size);
-  if (twice) throw invalid(`two members with the address ${twice.address}`, 'a different address for each member');
-  checkPropertyKinds(whole);
+  const notes = notesOfSimulation(whole, given.roles, FAULT_NAMES);
+  explainedBy(notes, 'SIMULATION_INVALID', () => checkConfiguration(whole));
   const mutatedRole = given.mutants.find(({ name }) => name === mutant)?.role;
   if (mutatedRole !== undefined && !whole.members.some(({ role }) => role === mutatedRole))
     throw invalid(`mutant "${mutant}"`, `a simulation that has a member of its role "${mutatedRole}"`);
@@ -110,13 +117,14 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
   const faults = options.schedule ? {} : toFaultIntensities(options.faults);
   const schedule = options.schedule
     ? parseSchedule(options.schedule, all)
-    : randomSchedule(simulation, configuration, faults, seed, forMs);
+    : explainedBy(notes, 'SIMULATION_INVALID', () => randomSchedule(simulation, configuration, faults, seed, forMs));
   const drawn = simulation.swarm ? drawNetworkAndDiskOptions(seed) : {};
   const asked = Object.entries(faults).flatMap(([kind, intensity]) => (intensity === 'none' ? [] : [kind]));
   return {
     specification,
     simulation,
     configuration,
+    notes,
     seed,
     nodes,
     clients,
@@ -128,6 +136,13 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
     strict: options.strict === true,
     describeCause: options.describeCause,
   };
+}
+
+function checkConfiguration(configuration: SimulationConfiguration): void {
+  const seen = new Set<string>();
+  const twice = configuration.members.find(({ address }) => seen.size === seen.add(address).size);
+  if (twice) throw invalid(`two members with the address ${twice.address}`, 'a different address for each member');
+  checkPropertyKinds(configuration);
 }
 
 /** The configuration of the run with these options. @throws SynodError as `simulate` does. */

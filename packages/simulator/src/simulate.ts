@@ -1,7 +1,7 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
 import type { Specification, TraceRecord } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
-import { addWarning, LINEARIZABILITY, type ProtocolWarning } from '@synod/protocol/internal/verify';
+import { addWarning, explainedBy, LINEARIZABILITY, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
@@ -52,13 +52,14 @@ export function simulatePlan(
   controller = controllerOf(options),
 ): SimulationResult {
   const started = performance.now();
-  return withPatchedGlobals(() => {
+  const execute = () => {
     const run = new SimulationRun(plan, options, controller);
     run.underFaults();
     run.healed();
     run.judgeHistory();
     return run.result(started);
-  });
+  };
+  return explainedBy(plan.notes, 'SIMULATION_INVALID', () => withPatchedGlobals(execute));
 }
 
 /** Creates the controller that executes a run's deviations, if it has any. */
@@ -188,7 +189,7 @@ class SimulationRun {
   }
 
   result(started: number): SimulationResult {
-    const { seed, nodes, clients, schedule, configuration } = this.#plan;
+    const { seed, nodes, clients, schedule, configuration, notes } = this.#plan;
     const { steps, events, now, network } = this.#cluster;
     return {
       seed,
@@ -203,6 +204,7 @@ class SimulationRun {
       wallSeconds: (performance.now() - started) / 1_000,
       violations: this.#violations,
       ...(this.#warnings.length > 0 && { warnings: this.#warnings }),
+      ...(notes.length > 0 && { notes }),
       historyJudged: this.#historyJudged,
       coverage: this.#coverage(),
       ...(this.#trace ? { trace: this.#trace } : {}),

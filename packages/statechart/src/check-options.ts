@@ -110,7 +110,8 @@ function checkLevel(owner: string, options: unknown, path: string, top: string, 
   }
 }
 
-function adviceFor(key: string, names: readonly string[], places: Places) {
+/** Advises on a `key` that is not among `names`. `meant` is the name that it misspells, here or in one of `places`. */
+export function adviceFor(key: string, names: readonly string[], places: Places) {
   const meant = misspeltName(key, [...names, ...Object.values(places).flatMap(namesIn)]);
   if (meant && !names.includes(meant)) {
     const place = Object.entries(places).find(([, list]) => namesIn(list).includes(meant))?.[0];

@@ -46,6 +46,7 @@ export {
   transitionRefs,
 } from './chart.ts';
 export {
+  adviceFor,
   checkOptions,
   HIDDEN_KEY,
   misspeltName,

@@ -36,8 +36,11 @@ export class StateRenamer {
     this.#renaming = { ...renaming, known: new WeakMap() };
     this.#targets = space.actors.map(({ address }) => space.index(this.#name(address) as Address) ?? -1);
     this.#partitions = space.partitions.map((side) => (side ? this.#partition(side) : 0));
-    const targets = space.requests.map(({ actor, event }) => `${this.#targets[actor]}:${this.#event(actor, event)}`);
-    const known = space.requests.map(({ actor, event }) => `${actor}:${event}`);
+    const targets = space.requests.map(
+      ({ actor, event, down }) =>
+        `${this.#targets[actor]}:${this.#event(actor, event)}:${down === undefined ? down : this.#targets[down]}`,
+    );
+    const known = space.requests.map(({ actor, event, down }) => `${actor}:${event}:${down}`);
     this.#requests = targets.map((target) => known.indexOf(target));
     if (this.#targets.includes(-1) || this.#requests.includes(-1))
       throw new SynodError(

@@ -21,9 +21,11 @@ export function soundReductions(space: StateSpace, options: CheckOptions): State
   const { symmetry = true, reduction = true, maxDepth, order } = options;
   if (order === 'walk') return { symmetry: false, stale: false, lazyLoss: false };
   const { configuration, properties, histories } = space;
-  const { network, faults, maxInFlight } = configuration;
+  const { network, faults, maxInFlight, crashStop } = configuration;
   const hasLiveness = properties.some(isLiveness);
-  const mayHideMessages = reduction && !space.isNetworkJudged && properties.every(({ kind }) => kind !== 'deadlock');
+  // The report of a crash waits for the messages in flight.
+  const mayHideMessages =
+    reduction && !crashStop && !space.isNetworkJudged && properties.every(({ kind }) => kind !== 'deadlock');
   const needsEveryLoss =
     hasLiveness ||
     space.wasInFlightRead ||

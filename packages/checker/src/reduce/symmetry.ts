@@ -133,12 +133,7 @@ export class SymmetryReduction {
   }
 
   #renamerOf(order: readonly number[]): StateRenamer {
-    const node = new Map(order.map((from, to) => [this.#nodes[from] as string, this.#nodes[to] as string]));
-    const addresses = this.#space.actors.flatMap(({ address, node: home }) => {
-      const name = node.get(home);
-      return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
-    });
-    const names = new Map([...node, ...addresses]);
+    const names = namesAfter(this.#space, this.#nodes, order);
     const renamer = new StateRenamer(
       this.#space,
       { names, shift: 0, ordered: new Set(), sets: this.#sets },
@@ -203,12 +198,22 @@ export class SymmetryReduction {
   }
 }
 
+/** The new name of each node and address, if node `order[i]` moves to position `i`. */
+export function namesAfter(space: StateSpace, nodes: readonly string[], order: readonly number[]): Map<string, string> {
+  const node = new Map(order.map((from, to) => [nodes[from] as string, nodes[to] as string]));
+  const addresses = space.actors.flatMap(({ address, node: home }) => {
+    const name = node.get(home);
+    return name === undefined ? [] : [[address, `${address.slice(0, address.lastIndexOf('@'))}@${name}`] as const];
+  });
+  return new Map([...node, ...addresses]);
+}
+
 function isLess(a: StateVector, b: StateVector): boolean {
   for (let slot = 0; slot < a.length; slot++) if (a[slot] !== b[slot]) return (a[slot] as number) < (b[slot] as number);
   return false;
 }
 
-function* permutations(items: readonly number[]): Generator<readonly number[], void> {
+export function* permutations(items: readonly number[]): Generator<readonly number[], void> {
   if (items.length <= 1) return yield items;
   for (const [index, first] of items.entries())
     for (const rest of permutations(items.toSpliced(index, 1))) yield [first, ...rest];

@@ -113,17 +113,26 @@ export class StateExpansion {
   #ofRequests(): void {
     const { requests, firstRequest, actors } = this.#space;
     for (let index = 0; index < requests.length; index++) {
-      const { actor: to, event, once } = requests[index] as (typeof requests)[number];
+      const { actor: to, event, once, down } = requests[index] as (typeof requests)[number];
       const actor = actors[to] as ModelActor;
       if (!actor.state(this.#row[to] as number).up) continue;
       const slot = firstRequest + Math.floor(index / 30);
       const used = (this.#row[slot] as number) | (1 << (index % 30));
       if (once && used === this.#row[slot]) continue;
-      if (!this.#assumptions.allowsRequest(index)) continue;
+      if (!(down === undefined ? this.#assumptions.allowsRequest(index) : this.#isDetectable(down, to))) continue;
       this.#request.slot = slot;
       this.#request.used = once ? used : (this.#row[slot] as number);
       this.#step('request', to, actor, event, once);
     }
+  }
+
+  /** Whether an actor is down, and none of its messages is still on the way to the actor `by`. */
+  #isDetectable(down: number, by: number): boolean {
+    const { actors, inboxes, firstInbox } = this.#space;
+    const crashed = actors[down] as ModelActor;
+    if (crashed.state(this.#row[down] as number).up) return false;
+    const { all } = (inboxes[by] as Inboxes).at(this.#row[firstInbox + by] as number);
+    return all.every((event) => (actors[by] as ModelActor).event(event).from !== crashed.address);
   }
 
   #step(kind: ActionKind, index: number, actor: ModelActor, event: number, fair: boolean): void {
@@ -211,7 +220,7 @@ export class StateExpansion {
 
   #ofNodes(): void {
     const { nodes, actorsOf, actors, crashes, disks, configuration } = this.#space;
-    const restarts = configuration.faults?.restarts ?? true;
+    const restarts = !configuration.crashStop && (configuration.faults?.restarts ?? true);
     for (let node = 0; node < nodes.length; node++) {
       if (this.#space.stable[node]) continue;
       const first = actorsOf[node]?.[0] as number;

@@ -35,11 +35,13 @@ export function copyState(from: StateVector, to: StateVector): void {
 /** A property that a model declares, or that its `object` implies. */
 export type ModelProperty = Property | typeof LINEARIZABILITY;
 
-/** A request of the model, as the numbers of its actor and event. */
+/** A request of the model or the report of a crash, as the numbers of its actor and event. */
 interface ModelRequest {
   readonly actor: number;
   readonly event: number;
   readonly once: boolean;
+  /** With `crashStop`: the actor whose crash the event reports. */
+  readonly down?: number;
 }
 
 interface StateSpaceOptions {
@@ -65,6 +67,7 @@ export class StateSpace {
   readonly actorsOf: readonly (readonly number[])[];
   /** For each node, whether it is exempt from crashes and partitions. */
   readonly stable: readonly boolean[];
+  /** The requests of the model, then the reports of crashes. */
   readonly requests: readonly ModelRequest[];
   /** For each partition, the nodes on one side. Index 0 means no partition. */
   readonly partitions: readonly (ReadonlySet<string> | undefined)[];
@@ -140,7 +143,7 @@ export class StateSpace {
     this.actorsOf = this.nodes.map((node) => indices.filter((index) => this.actors[index]?.node === node));
     this.stable = this.actorsOf.map((those) => those.some((index) => this.actors[index]?.stable));
     this.partitions = [undefined, ...this.#splits()];
-    this.requests = (configuration.requests ?? []).map(({ to, event, from, times }) => {
+    const requests = (configuration.requests ?? []).map(({ to, event, from, times }) => {
       const actor = this.index(to);
       if (actor === undefined)
         throw new SynodError(
@@ -150,6 +153,7 @@ export class StateSpace {
       for (const value of Object.values(event)) this.scope.keys.findConstants(value, value);
       return { actor, event: (this.actors[actor] as ModelActor).local(event, from), once: times !== 'always' };
     });
+    this.requests = [...requests, ...this.#crashReports()];
     this.firstInbox = this.actors.length;
     const end = 2 * this.actors.length;
     [this.crashes, this.drops, this.duplicates, this.cuts, this.partition] = [end, end + 1, end + 2, end + 3, end + 4];
@@ -240,6 +244,25 @@ export class StateSpace {
       }
     }
     return all as NetworkView['inFlight'];
+  }
+
+  /** With `crashStop`: the event for each member, about each member of another node that may crash. */
+  #crashReports(): ModelRequest[] {
+    const { configuration, actors } = this;
+    if (!configuration.crashStop) return [];
+    if (configuration.network?.order === 'duplicating')
+      throw new SynodError(
+        'MODEL_INVALID',
+        '"crashStop" cannot be combined with a "duplicating" network, in which no message is the last; use "faults.duplicates".',
+      );
+    return actors.flatMap(({ address, node }, down) => {
+      const event = this.#isStable(node) ? undefined : configuration.crashStop?.(address);
+      if (!event) return [];
+      for (const value of Object.values(event)) this.scope.keys.findConstants(value, value);
+      return actors.flatMap((each, actor) =>
+        each.node === node ? [] : { actor, event: each.local(event), once: true, down },
+      );
+    });
   }
 
   #isStable(node: string): boolean {

@@ -3,16 +3,18 @@ import { traceFileOf } from '@synod/cluster/launcher/processes';
 import { nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
 import { nodeOf, type SimulationConfiguration } from '@synod/protocol';
 import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
+import { describeNotes } from '../verdict.ts';
 import { label } from './announce.ts';
 
 /** Prints what runs, the address of the inspector, and commands to try. */
 export function announceProtocol(
   output: Output,
-  { specification, configuration, run }: ProtocolPlan,
+  { specification, configuration, notes = [], run }: ProtocolPlan,
   url: string | null,
   { data, trace }: { readonly data: string; readonly trace?: string },
 ): void {
-  const { members, faults, crashStop } = configuration;
+  const { members, crashStop } = configuration;
+  const faults = Array.isArray(configuration.faults) ? configuration.faults : undefined;
   const { simulation, parameters } = run;
   const nodes = nodesOf(configuration);
   const stable = members.filter((member) => member.stable).map(({ address }) => nodeOf(address));
@@ -28,10 +30,19 @@ export function announceProtocol(
     ...(faults ? [`${label('Survives')} ${faults.length > 0 ? `only ${faults.join(', ')}` : 'no fault'}`] : []),
     `${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`,
     ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
+    ...describeNotes(notes),
   ];
   const { name: protocol } = specification;
   output.remark(`${protocol} runs. Press Ctrl-C to stop.\n`);
-  output.result(lines.join('\n'), { protocol, simulation, seed: parameters.seed, nodes, inspector: url, traces });
+  output.result(lines.join('\n'), {
+    protocol,
+    simulation,
+    seed: parameters.seed,
+    nodes,
+    inspector: url,
+    traces,
+    ...(notes.length > 0 && { notes }),
+  });
 }
 
 function describeRequests({ requests = [] }: SimulationConfiguration): string {

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { ProtocolPlan } from '@synod/cluster/launcher/protocol';
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
-import { configurationOf, resolveModuleFile, simulationOf } from '@synod/simulator/internal';
+import { resolveModuleFile, resolveSimulationPlan, simulationOf } from '@synod/simulator/internal';
 import { showModuleOutput } from '@synod/terminal/stdout';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from '@synod/workbench/load/specifications';
 import { RunJudge } from './judge.ts';
@@ -29,13 +29,17 @@ export async function planRun(protocol: string, choice: SimulationChoice): Promi
   const simulation = simulationOf(specification, choice.simulation ?? live?.name);
   const { nodes = simulation.nodes.default, clients = simulation.clients.default, seconds } = choice;
   const parameters = { nodes, clients, seconds, seed: choice.seed ?? randomInt(2 ** 31) };
-  const configuration = configurationOf(specification, { ...parameters, simulation: simulation.name, schedule: [] });
+  const { configuration, notes } = resolveSimulationPlan(specification, {
+    ...parameters,
+    simulation: simulation.name,
+    schedule: [],
+  });
   await showModuleOutput();
   checkMembers(specification, configuration);
   const module = resolveModuleFile(locateSpecification(protocol));
   const named = isSpecificationName(protocol) ? protocol : module;
   const run = { module, protocol: named, simulation: simulation.name, parameters };
-  return { specification, configuration, run, judge: new RunJudge(specification.roles, configuration) };
+  return { specification, configuration, notes, run, judge: new RunJudge(specification.roles, configuration) };
 }
 
 function checkMembers({ roles }: Specification, { members, requests = [] }: SimulationConfiguration): void {

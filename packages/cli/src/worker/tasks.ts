@@ -108,6 +108,7 @@ export const RemoteSeedsResult = v.object({
   events: count,
   simulatedSeconds: seconds,
   warnings,
+  notes: warnings,
   coverage: v.object({
     transitions: v.record(v.string(), v.object({ taken: texts, missing: texts })),
     sometimes: v.record(v.string(), v.boolean()),
@@ -126,6 +127,7 @@ export const RemoteFinding = v.strictObject({
   seed: maybe(count),
   seconds,
   complete: maybe(v.boolean()),
+  notes: warnings,
 });
 
 export const RemoteCheckResult = v.object({
@@ -135,6 +137,7 @@ export const RemoteCheckResult = v.object({
   seconds,
   complete: v.boolean(),
   warnings,
+  notes: warnings,
   properties: v.array(
     v.object({
       name: v.string(),

@@ -11,7 +11,9 @@ export interface FaultOptions {
 /** Returns the configuration with these fault budgets. */
 export function withFaults(configuration: CheckConfiguration, options: FaultOptions): CheckConfiguration {
   const { faults = {} } = configuration;
-  const { partition, ...budgets } = pickFaultOptions(options);
+  const picked = pickFaultOptions(options);
+  if (Object.keys(picked).length === 0) return configuration;
+  const { partition, ...budgets } = picked;
   const partitions = partition && { partitions: Math.max(1, faults.partitions ?? 0) };
   return { ...configuration, faults: { ...faults, ...partitions, ...budgets } };
 }

@@ -8,6 +8,14 @@ export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options
 export { LINEARIZABILITY } from './history.ts';
 export type { Exercise, ExerciseStep, LessonRequest, PlayedCluster, VisitorActions } from './lesson.ts';
 export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlayState } from './play-state.ts';
+export {
+  explainedBy,
+  mergeNotes,
+  notesOfModel,
+  notesOfSimulation,
+  type SettingNote,
+  settingNote,
+} from './setting-notes.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';
 export type { Cases, CheckFaults, Model, Mutant, NetworkOrder, Roles } from './specification.ts';
 export { withMutant } from './specification.ts';

@@ -29,7 +29,7 @@ export interface CheckFaults {
    * early messages. Default false: changes are durable at once.
    */
   readonly slowDisks?: boolean;
-  /** Whether a crashed node may restart. Default: true. */
+  /** Whether a crashed node may restart. Default: true, unless the model has `crashStop`. */
   readonly restarts?: boolean;
   /** Number of lost messages. For an unlimited number, set `lossy` on the network. */
   readonly drops?: number;
@@ -62,6 +62,11 @@ export interface CheckConfiguration extends ClusterConfiguration {
     readonly lazyLoss?: boolean;
   };
   readonly faults?: CheckFaults;
+  /**
+   * Set this if crashed nodes stay down. A perfect failure detector then gives this event to each other member, at any
+   * time after the last message from the member that is down. `faults.crashes` says how many nodes may crash.
+   */
+  crashStop?(down: Address): EventObject;
   /**
    * Bounds the search, for example by term, ballot or log length: states outside are checked,
    * but their successors are not explored.

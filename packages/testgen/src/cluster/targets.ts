@@ -39,7 +39,7 @@ const restartId = (role: string, field?: string): string =>
 export function clusterTargets({ configuration, roles }: ClusterUnderTest): readonly ClusterTarget[] {
   const { faults, members, properties } = configuration;
   const names = [...new Set(members.map(({ role }) => role))];
-  const crashes = (faults?.crashes ?? 0) > 0 && faults?.restarts !== false;
+  const crashes = (faults?.crashes ?? 0) > 0 && faults?.restarts !== false && !configuration.crashStop;
   const crashing = names.filter((role) => crashes && members.some((member) => member.role === role && !member.stable));
   const sometimes = properties.filter(({ kind }) => kind === 'sometimes');
   return [
