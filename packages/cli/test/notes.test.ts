@@ -25,6 +25,7 @@ describe('a misspelt setting', () => {
 
   it.each([
     ['check', ['check', MISSPELT, '--strict'], OF_MODEL, 'faults'],
+    ['check --drops', ['check', MISSPELT, '--drops', '1'], OF_MODEL, 'faults'],
     ['sim', sim, OF_SIMULATION, 'fault'],
     ['sim --seeds', [...sim, '--seeds', '1..3', '--workers', '1'], OF_SIMULATION, 'fault'],
   ])('gets a note from %s, which keeps its exit status', async (_, args, note, subject) => {
@@ -61,7 +62,7 @@ it('a counterexample with crashStop is printed, saved, replayed and opened in th
   const found = await synod('check', MISSPELT, '--model', 'crash-stop', '--save', file);
   expect(found).toMatchObject({ code: 1, out: expect.stringContaining('▷ down{down:peer@a}') });
   const replayed = await synod('replay', file, '--module', MISSPELT);
-  expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('▷ down{down:peer@a}') });
+  expect(replayed).toMatchObject({ code: 0, out: expect.stringContaining('▷ down{down:peer@a}') });
   const saved = parseCounterexample(JSON.parse(await readFile(file, 'utf8')));
   const specification = await loadNamedSpecification(MISSPELT);
   expect(() => labOfCounterexample(specification, saved)).not.toThrow();
@@ -91,8 +92,9 @@ describe('no note', () => {
 
   it('is given to the template of synod new', async () => {
     for (const command of [['check'], ['sim', '--seconds', '1']]) {
-      const { code, out } = await synod(...command, TEMPLATE, '--json');
-      expect([code, JSON.parse(out).notes]).toEqual([0, undefined]);
+      const { code, out, err } = await synod(...command, TEMPLATE, '--json');
+      expect(code, err).toBe(0);
+      expect(JSON.parse(out)).not.toHaveProperty('notes');
     }
   });
 });

@@ -15,7 +15,8 @@ export function withFaults(configuration: CheckConfiguration, options: FaultOpti
   if (Object.keys(picked).length === 0) return configuration;
   const { partition, ...budgets } = picked;
   const partitions = partition && { partitions: Math.max(1, faults.partitions ?? 0) };
-  return { ...configuration, faults: { ...faults, ...partitions, ...budgets } };
+  // A list in place of the budgets stays a list, so that its note can say so.
+  return { ...configuration, faults: Object.assign(Array.isArray(faults) ? [] : {}, faults, partitions, budgets) };
 }
 
 /** Picks the fault budgets out of larger options. */
