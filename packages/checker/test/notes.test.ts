@@ -9,20 +9,20 @@ const say = { to: mouth, event: { type: 'say' } };
 
 describe('the notes on the settings of a model', () => {
   it.each<[subject: string, code: string, advice: string, settings: object]>([
-    ['faults', 'INVALID', 'is a list; use an object, whose settings are crashes,', { faults: ['drop'] }],
+    ['faults', 'MISSHAPEN', 'is a list; use an object, whose settings are crashes,', { faults: ['drop'] }],
     ['faults.drop', 'UNKNOWN', 'the closest name is "drops"', { faults: { drop: 1 } }],
-    ['faults.drops', 'INVALID', 'is a string; use an integer', { faults: { drops: 'one' } }],
-    ['faults.crashes', 'INVALID', 'is Infinity; use an integer', { faults: { crashes: Infinity } }],
+    ['faults.drops', 'MISSHAPEN', 'is a string; use an integer', { faults: { drops: 'one' } }],
+    ['faults.crashes', 'MISSHAPEN', 'is Infinity; use an integer', { faults: { crashes: Infinity } }],
     ['drops', 'UNKNOWN', '"drops" belongs to "faults"', { drops: 1 }],
     ['faults.lossy', 'UNKNOWN', '"lossy" belongs to "network"', { faults: { lossy: true } }],
-    ['network', 'INVALID', 'is a string; use an object', { network: 'fifo' }],
-    ['network.order', 'INVALID', 'the closest name is "fifo"', { network: { order: 'FIFO' } }],
+    ['network', 'MISSHAPEN', 'is a string; use an object', { network: 'fifo' }],
+    ['network.order', 'MISSHAPEN', 'the closest name is "fifo"', { network: { order: 'FIFO' } }],
     ['progress', 'UNKNOWN', '"progress" belongs to a simulation', { progress: {} }],
     ['requests[].atMs', 'UNKNOWN', 'belongs to "requests[]" of a simulation', { requests: [{ ...say, atMs: 1 }] }],
-    ['requests[].times', 'INVALID', 'is 2; use one of once, always', { requests: [{ ...say, times: 2 }] }],
+    ['requests[].times', 'MISSHAPEN', 'is 2; use one of once, always', { requests: [{ ...say, times: 2 }] }],
     [
       'requests[].event',
-      'INVALID',
+      'MISSHAPEN',
       'use an object with a "type"',
       { requests: [say, { ...say, event: { kind: 'say' } }] },
     ],

@@ -17,7 +17,7 @@ import { describe, expect, it } from 'vitest';
 const MISSPELT = fileURLToPath(new URL('fixtures/misspelt.mjs', import.meta.url));
 const TEMPLATE = fileURLToPath(new URL('../template', import.meta.url));
 
-const OF_MODEL = /^note SETTING_INVALID.*: "faults" of the model is a list; use an object, .*drops/m;
+const OF_MODEL = /^note SETTING_MISSHAPEN.*: "faults" of the model is a list; use an object, .*drops/m;
 const OF_SIMULATION = /^note SETTING_UNKNOWN.*: "fault" of the simulation is unknown; the closest name is "faults"/m;
 
 describe('a misspelt setting', () => {
@@ -26,7 +26,7 @@ describe('a misspelt setting', () => {
   it.each([
     ['check', ['check', MISSPELT, '--strict'], OF_MODEL, 'faults'],
     ['check --drops', ['check', MISSPELT, '--drops', '1'], OF_MODEL, 'faults'],
-    ['sim', sim, OF_SIMULATION, 'fault'],
+    ['sim', [...sim, '--seed', '1'], OF_SIMULATION, 'fault'],
     ['sim --seeds', [...sim, '--seeds', '1..3', '--workers', '1'], OF_SIMULATION, 'fault'],
   ])('gets a note from %s, which keeps its exit status', async (_, args, note, subject) => {
     const { code, out } = await synod(...args);
@@ -91,7 +91,7 @@ describe('no note', () => {
   });
 
   it('is given to the template of synod new', async () => {
-    for (const command of [['check'], ['sim', '--seconds', '1']]) {
+    for (const command of [['check'], ['sim', '--seconds', '10', '--seed', '1']]) {
       const { code, out, err } = await synod(...command, TEMPLATE, '--json');
       expect(code, err).toBe(0);
       expect(JSON.parse(out)).not.toHaveProperty('notes');

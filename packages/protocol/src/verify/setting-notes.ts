@@ -10,7 +10,7 @@ import type { CheckConfiguration, Roles } from './specification.ts';
 
 /** A remark on a setting of a model or simulation. It changes no verdict, also with `strict`. */
 export interface SettingNote {
-  /** `SETTING_UNKNOWN`, `SETTING_INVALID` or `SETTING_UNUSED`. */
+  /** `SETTING_UNKNOWN`, `SETTING_MISSHAPEN` or `SETTING_UNUSED`. */
   readonly code: string;
   /** The path of the setting, such as `faults.drop` or `members[].stable`. */
   readonly subject: string;
@@ -83,7 +83,7 @@ export function explainedBy<T>(notes: readonly SettingNote[], code: string, read
   try {
     return read();
   } catch (cause) {
-    if (!(cause instanceof TypeError) || !notes.some((note) => note.code === 'SETTING_INVALID')) throw cause;
+    if (!(cause instanceof TypeError) || !notes.some((note) => note.code === 'SETTING_MISSHAPEN')) throw cause;
     const text = notes.map(({ message }) => message).join(' ');
     throw new SynodError(code, `${text} The run failed with "${cause.message}".`, { cause });
   }
@@ -93,7 +93,7 @@ type Cluster = ClusterConfiguration & { readonly requests?: readonly ExternalReq
 
 function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly SettingNote[] {
   const misshapen = mismatchesOf(cluster, SHAPES[owner], () => placesFor(owner)).map(({ path, isUnknown, text }) =>
-    settingNote(isUnknown ? 'SETTING_UNKNOWN' : 'SETTING_INVALID', owner, path, text),
+    settingNote(isUnknown ? 'SETTING_UNKNOWN' : 'SETTING_MISSHAPEN', owner, path, text),
   );
   const unused = (subject: string, text: string) => settingNote('SETTING_UNUSED', owner, subject, text);
   return [
