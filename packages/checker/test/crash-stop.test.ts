@@ -1,4 +1,12 @@
-import { type Address, type CheckConfiguration, defineProtocol, inRole, type NodeView, send } from '@synod/protocol';
+import {
+  type Address,
+  type CheckConfiguration,
+  defineProtocol,
+  inRole,
+  type NodeView,
+  type SendEvent,
+  send,
+} from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { check } from '../src/index.ts';
@@ -15,6 +23,7 @@ const machine = setup({
     context: {} as Context,
     input: {} as Pick<Context, 'peers'>,
     events: {} as { readonly type: 'greet' | 'Hello' | 'down'; readonly from: Address },
+    emitted: {} as SendEvent<{ readonly type: 'Hello' }>,
   },
   actions: {
     greet: send(({ context }) => ({ to: context.peers, message: { type: 'Hello' } })),

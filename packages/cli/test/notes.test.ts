@@ -21,7 +21,7 @@ const OF_MODEL = /^note SETTING_MISSHAPEN.*: "faults" of the model is a list; us
 const OF_SIMULATION = /^note SETTING_UNKNOWN.*: "fault" of the simulation is unknown; the closest name is "faults"/m;
 
 describe('a misspelt setting', () => {
-  const sim = ['sim', MISSPELT, '--strict', '--seconds', '1'];
+  const sim = ['sim', MISSPELT, '--strict', '--seconds', '1', '--faults', 'none'];
 
   it.each([
     ['check', ['check', MISSPELT, '--strict'], OF_MODEL, 'faults'],
