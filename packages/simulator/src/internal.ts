@@ -18,7 +18,7 @@ export { parseFaults } from './intensities.ts';
 export { fingerprintOf } from './load/fingerprint.ts';
 export { loadSpecification, resolveModuleFile, type SpecificationReference } from './load/specification.ts';
 export { PropertyMonitor } from './monitor.ts';
-export { configurationOf, simulationOf } from './options.ts';
+export { configurationOf, resolveSimulationPlan, simulationOf } from './options.ts';
 export { lessonOf, type PlayedSimulation } from './play/lesson.ts';
 export { PlayedRun } from './play/run.ts';
 export { optionsOfReplay, type ReplayResult } from './replay.ts';

@@ -3,16 +3,18 @@ import { traceFileOf } from '@synod/cluster/launcher/processes';
 import { lastRequestMs, nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
 import type { SimulationConfiguration } from '@synod/protocol';
 import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
+import { describeNotes } from '../verdict.ts';
 import { label } from './announce.ts';
 
 /** Prints what runs, the address of the inspector, and commands to try. */
 export function announceProtocol(
   output: Output,
-  { specification, configuration, run }: ProtocolPlan,
+  { specification, configuration, notes = [], run }: ProtocolPlan,
   url: string | null,
   { data, trace, victim }: { readonly data: string; readonly trace?: string; readonly victim: string },
 ): void {
-  const { faults, crashStop } = configuration;
+  const { crashStop } = configuration;
+  const faults = Array.isArray(configuration.faults) ? configuration.faults : undefined;
   const { simulation, parameters } = run;
   const nodes = nodesOf(configuration);
   const survivesCrashes = faults?.includes('crash') ?? true;
@@ -27,10 +29,19 @@ export function announceProtocol(
     `${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`,
     `${label('Play')} add --play for a small, slow cluster in which you make the requests`,
     ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
+    ...describeNotes(notes),
   ];
   const { name: protocol } = specification;
   output.remark(`${protocol} runs. Press Ctrl-C to stop.\n`);
-  output.result(lines.join('\n'), { protocol, simulation, seed: parameters.seed, nodes, inspector: url, traces });
+  output.result(lines.join('\n'), {
+    protocol,
+    simulation,
+    seed: parameters.seed,
+    nodes,
+    inspector: url,
+    traces,
+    ...(notes.length > 0 && { notes }),
+  });
 }
 
 function describeRequests(configuration: SimulationConfiguration): string {

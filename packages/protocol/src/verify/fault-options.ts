@@ -11,9 +11,12 @@ export interface FaultOptions {
 /** Returns the configuration with these fault budgets. */
 export function withFaults(configuration: CheckConfiguration, options: FaultOptions): CheckConfiguration {
   const { faults = {} } = configuration;
-  const { partition, ...budgets } = pickFaultOptions(options);
+  const picked = pickFaultOptions(options);
+  if (Object.keys(picked).length === 0) return configuration;
+  const { partition, ...budgets } = picked;
   const partitions = partition && { partitions: Math.max(1, faults.partitions ?? 0) };
-  return { ...configuration, faults: { ...faults, ...partitions, ...budgets } };
+  // A list in place of the budgets stays a list, so that its note can say so.
+  return { ...configuration, faults: Object.assign(Array.isArray(faults) ? [] : {}, faults, partitions, budgets) };
 }
 
 /** Picks the fault budgets out of larger options. */
