@@ -145,8 +145,8 @@ class Reporter {
   }
 
   /**
-   * Chooses the steps that matter: the culprits, duplicates, direct causes, the writers of the evidence,
-   * and notable earlier causes.
+   * Chooses the steps that matter: the culprits, duplicates, direct causes, those of the diagnosis, the writers of the
+   * evidence, and notable earlier causes.
    */
   #withCauses(culprits: readonly number[], writers: readonly number[]): readonly number[] {
     const contributing = this.#diagnosis?.contributingSteps?.filter(this.#isKept) ?? [];
@@ -168,6 +168,7 @@ class Reporter {
         .flatMap((index) => [index, ...this.#causesOf(index).slice(1)]),
       ...direct.slice(0, 1),
       ...contributing,
+      ...(this.#diagnosis?.causes?.filter(this.#isKept) ?? []),
       ...affected,
       ...direct,
       ...contributing.flatMap((index) => this.#causesOf(index).slice(0, 1)).filter(hasTemplate),

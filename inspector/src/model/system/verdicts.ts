@@ -142,6 +142,8 @@ export interface Diagnosis {
   readonly facts: readonly DescribedFact[];
   /** The records of each actor's last step that changed the evidence. */
   readonly contributingSteps?: readonly number[] | undefined;
+  /** The records of the wrong steps or answers and of their causes, the nearest cause first. */
+  readonly causes?: readonly number[] | undefined;
   readonly waits: readonly EvidenceWait[];
   readonly deciding?: DecidingStep | undefined;
   readonly mutatedSteps: readonly MutatedStep[];

@@ -26,6 +26,11 @@ export interface OperationFailed extends EventObject {
 /** The events that a client's machine emits. The tools collect them, in order, as the history. */
 export type OperationEvent<I = unknown, O = unknown> = OperationInvoked<I> | OperationReturned<O> | OperationFailed;
 
+const OPERATION_TYPES: ReadonlySet<string> = new Set(['operation.invoked', 'operation.returned', 'operation.failed']);
+
+/** Whether an emitted event belongs to the history. */
+export const isOperationEvent = (event: EventObject): event is OperationEvent => OPERATION_TYPES.has(event.type);
+
 /** The property that a model or simulation with an `object` has in addition to its own. */
 export const LINEARIZABILITY = {
   name: 'Linearizability',

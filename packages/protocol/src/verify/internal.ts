@@ -5,7 +5,7 @@ export { addWarning, auditMessage, auditStep, NO_WARNINGS, type ProtocolWarning 
 export type { ExternalRequest } from './cluster.ts';
 export { checkPropertyKinds, evaluateProperty, evaluateWithoutNetwork } from './evaluate.ts';
 export { type FaultOptions, pickFaultOptions, withFaults } from './fault-options.ts';
-export { LINEARIZABILITY } from './history.ts';
+export { isOperationEvent, LINEARIZABILITY } from './history.ts';
 export type { Exercise, ExerciseStep, LessonRequest, PlayedCluster, VisitorActions } from './lesson.ts';
 export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlayState } from './play-state.ts';
 export type { DiskLoss, MajorityProgress, ObservedStep, Simulation } from './simulation.ts';

@@ -11,8 +11,9 @@ import type { NetworkView, StateProperty } from '@synod/protocol/internal/define
 import type { Roles } from '@synod/protocol/internal/verify';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { ActorChange } from '@synod/trace/internal';
+import { causesOf } from './causes.ts';
 import { type DescribedEvidence, evidenceOfState, evidenceOfStep } from './evidence.ts';
-import { evidenceOfHistory } from './history.ts';
+import { conflictingAnswers, evidenceOfHistory } from './history.ts';
 import { compareWithOriginal, type Mutation } from './mutant.ts';
 import { evidenceWithNetwork } from './network.ts';
 import { RunStates } from './run-states.ts';
@@ -78,14 +79,20 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
     configuration,
     run.roles,
   );
-  const { summary, facts, waits, contributingSteps } =
-    kind === 'linearizable' && verdicts.history
-      ? evidenceOfHistory(verdicts.history, end)
-      : evidenceOf(violated, states, run);
+  const history = kind === 'linearizable' ? verdicts.history : undefined;
+  const { summary, facts, waits, contributingSteps } = history
+    ? evidenceOfHistory(history, end)
+    : evidenceOf(violated, states, run);
   const isStuck = ['eventually', 'leadsTo', 'deadlock'].includes(kind);
   const compared = mutation && compareWithOriginal(mutation, states, configuration, isStuck);
   const property = configuration.properties.find((each) => each.name === name);
   const against = property?.kind === 'always' ? conflictingStep(property, states) : undefined;
+  // The deciding step of a mutant already is the cause of a wrong state.
+  const isWrongState = (kind === 'always' || kind === 'step') && !compared?.deciding;
+  const violator = run.violator?.(name);
+  const last = states.changes.findLast(({ actor }) => actor === (violator ?? actor));
+  const wrongSteps = isWrongState ? [last?.record ?? [], against ?? []].flat() : [];
+  const causes = causesOf(history ? conflictingAnswers(history, end) : wrongSteps, states, run.records);
   return {
     ...verdicts,
     properties: properties.map((each) => (each === violated && against !== undefined ? { ...each, against } : each)),
@@ -95,6 +102,7 @@ export function withDiagnosis(verdicts: Verdicts, run: JudgedRun): Verdicts {
       summary,
       facts,
       contributingSteps,
+      ...(causes.length > 0 && { causes }),
       waits: waits ?? [],
       deciding: compared?.deciding,
       mutatedSteps: compared?.mutatedSteps ?? [],

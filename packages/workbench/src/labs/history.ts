@@ -4,6 +4,7 @@ import type { ClientHistory, ClientOperation } from '@synod/inspector/internal';
 import type { OperationEvent, SequentialObject, TraceRecord } from '@synod/protocol';
 import { redactValue } from '@synod/protocol/internal/secrets';
 import { formatCompact } from '@synod/protocol/internal/trace';
+import { isOperationEvent } from '@synod/protocol/internal/verify';
 
 /** Maximum number of operations to show. Older ones are omitted. */
 const MOST_SHOWN = 2_000;
@@ -80,10 +81,8 @@ function eventsOf(records: readonly TraceRecord[]) {
 
 const nameOf = ({ client, operation }: Pick<Operation, 'client' | 'operation'>): string => `${client} ${operation}`;
 
-const TYPES: ReadonlySet<string> = new Set(['operation.invoked', 'operation.returned', 'operation.failed']);
-
 const isOperation = (event: { readonly type: string; readonly operation?: unknown }): event is OperationEvent =>
-  TYPES.has(event.type) && Number.isSafeInteger(event.operation);
+  isOperationEvent(event) && Number.isSafeInteger(event.operation);
 
 function inWords(operation: Operation): readonly [asked: string, answered: string | undefined] {
   const { output: _, ...open } = operation;
