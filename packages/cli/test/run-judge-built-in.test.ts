@@ -54,6 +54,7 @@ it.for(specificationNames())('the judge finds no violation in %s on the runtime'
   await clock.advance(1_000);
   const judge = new RunJudge(roles, configuration);
   for (const line of readFileSync(path, 'utf8').split('\n').filter(Boolean)) judge.next(JSON.parse(line));
+  judge.judgeHistory();
   const hasSecrets = Object.values(roles).some(({ secrets }) => secrets?.length);
   const expected = hasSecrets ? /^Not judged/ : /^(Holds|Reached|Not reached|Not judged: (it |a real run|an oracle))/;
   const others = judge.properties.filter(({ message = '' }) => !expected.test(message));

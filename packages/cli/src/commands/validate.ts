@@ -9,6 +9,7 @@ interface ValidateOptions {
   readonly infer?: number;
   readonly cases?: string;
   readonly role?: string;
+  readonly requireLinearizable?: boolean;
   readonly json?: boolean;
 }
 
@@ -52,13 +53,18 @@ export function addValidateCommand(program: Command): void {
       parseFilePath,
     )
     .option('--role <role>', 'for a log: role of the protocol', parseFilePath)
+    .option('--require-linearizable', 'fail unless the history in the traces of synod run is judged linearizable')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
-    .addHelpText('after', verdictHelp('the machines do not allow a step'))
+    .addHelpText(
+      'after',
+      verdictHelp('the machines do not allow a step, or the history violates --require-linearizable'),
+    )
     .action(async (files: readonly string[], options: ValidateOptions) => {
       const output = new Output(options.json === true);
-      const { machine = [], map, infer, cases, role } = options;
+      const { machine = [], map, infer, cases, role, requireLinearizable = false } = options;
       if (map !== undefined) {
+        if (requireLinearizable) throw usageError('--require-linearizable applies only to traces; leave out --map.');
         const { judgeLog } = await import('../validate/log.ts');
         process.exitCode = await judgeLog(files, { ...options, machine, map, infer: infer ?? 0 }, output);
         return;
@@ -66,6 +72,6 @@ export function addValidateCommand(program: Command): void {
       if ((infer ?? cases ?? role) !== undefined)
         throw usageError('--infer, --cases and --role apply only to logs; add --map.');
       const { judgeFiles } = await import('../validate/traces.ts');
-      process.exitCode = await judgeFiles(files, machine, output);
+      process.exitCode = await judgeFiles(files, machine, requireLinearizable, output);
     });
 }

@@ -1,3 +1,4 @@
+import { HistoryJudge, type HistoryVerdict } from '@synod/checker/internal/history';
 import { memberInput, type PropertyJudge, type RunVerdict } from '@synod/cluster/launcher/protocol';
 import { type NodeView, nodeOf, type Property, type Protocol, type SimulationConfiguration } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
@@ -6,6 +7,7 @@ import { evaluateWithoutNetwork, LINEARIZABILITY, type Roles } from '@synod/prot
 import { PropertyMonitor } from '@synod/simulator/internal';
 import { describeError } from '@synod/statechart/internal';
 import { MemberReplay } from '@synod/validator/internal';
+import { OperationLog } from './operation-log.ts';
 
 /** A member's new view. `where` names its cause, as in `when a@n1 received Vote, …`. */
 interface Change {
@@ -24,13 +26,14 @@ const WHY_NOT_JUDGED: Partial<Record<Property['kind'], string>> = {
   deadlock: 'a real run cannot tell that nothing more will happen',
 };
 
-const notJudged = (why: string) => ({ verdict: 'open', isNotJudged: true, message: `Not judged: ${why}.` }) as const;
+export const notJudged = (why: string) =>
+  ({ verdict: 'open', isNotJudged: true, message: `Not judged: ${why}.` }) as const;
 const HOLDS = { verdict: 'holds', message: 'Holds so far.' } as const;
 const NOT_REACHED = { verdict: 'open', message: 'Not reached so far.' } as const;
 
 /**
  * Judges the properties of a simulation in a real run. It gets the steps of all nodes in the order in which they
- * happened, and evaluates the properties after each one, as the simulator does.
+ * happened, and evaluates the properties after each one, as the simulator does. The same order gives the history.
  */
 export class RunJudge implements PropertyJudge {
   readonly #replays: readonly MemberReplay[];
@@ -41,6 +44,9 @@ export class RunJudge implements PropertyJudge {
   /** The first view of each member, and the later changes that wait until all members have one. */
   readonly #first = new Map<number, NodeView>();
   readonly #waiting: Change[] = [];
+  #log = new OperationLog();
+  readonly #history: HistoryJudge | undefined;
+  #historyVerdict: HistoryVerdict | undefined;
   #monitor: PropertyMonitor | undefined;
   #where = 'at the start';
   #changed: RunVerdict[] = [];
@@ -48,6 +54,8 @@ export class RunJudge implements PropertyJudge {
   constructor(roles: Roles, configuration: SimulationConfiguration) {
     this.#replays = configuration.members.map((member) => new MemberReplay(member, roles[member.role] as Protocol));
     this.#others = checksOfSimulatorOnly(configuration);
+    this.#history = configuration.object && new HistoryJudge(configuration.object);
+    this.#historyVerdict = this.#history?.judge();
     for (const property of configuration.properties) {
       const why = WHY_NOT_JUDGED[property.kind];
       if (!why) this.#undecided.add(property);
@@ -57,12 +65,13 @@ export class RunJudge implements PropertyJudge {
   }
 
   get properties(): readonly RunVerdict[] {
-    return [...this.#verdicts.values(), ...this.#others];
+    return [...this.#verdicts.values(), ...this.#others, ...this.#linearizability];
   }
 
   next(record: RecordedLine): readonly RunVerdict[] {
-    if (this.#undecided.size === 0) return [];
+    if (this.#undecided.size === 0 && !this.#isHistoryOpen) return [];
     try {
+      if (record.type === 'emit') return this.#emitted(record);
       for (const change of this.#changesOf(record)) this.#take(change);
     } catch (error) {
       return this.giveUp(describeError(error));
@@ -70,9 +79,41 @@ export class RunJudge implements PropertyJudge {
     return this.#changed.splice(0);
   }
 
+  judgeHistory(): readonly RunVerdict[] {
+    for (const { client, event } of this.#log.take()) this.#history?.add(client, event);
+    const before = this.#historyVerdict;
+    this.#historyVerdict = this.#history?.judge();
+    return this.#historyVerdict === before ? [] : this.#linearizability;
+  }
+
   giveUp(why: string): readonly RunVerdict[] {
     for (const property of this.#undecided) this.#decide(property, notJudged(why));
-    return this.#changed.splice(0);
+    return [...this.#changed.splice(0), ...this.#giveUpHistory(why)];
+  }
+
+  get #isHistoryOpen(): boolean {
+    return this.#history?.isOver === false;
+  }
+
+  get #linearizability(): RunVerdict[] {
+    const verdict = this.#historyVerdict;
+    return verdict ? [{ ...LINEARIZABILITY, ...verdict, message: String(plainJson(verdict.message, {})) }] : [];
+  }
+
+  #emitted({ actor, event, hidden }: Extract<RecordedLine, { type: 'emit' }>): readonly RunVerdict[] {
+    if (!hidden) {
+      this.#log.emitted(actor, event);
+      return [];
+    }
+    // A verdict would quote the secret.
+    this.#log = new OperationLog();
+    return this.#giveUpHistory(`the trace of ${actor} hides ${hidden.join(', ')}`);
+  }
+
+  #giveUpHistory(why: string): readonly RunVerdict[] {
+    for (const { client, event } of this.#log.take()) this.#history?.add(client, event);
+    this.#history?.giveUp(why);
+    return this.judgeHistory();
   }
 
   /** A record without an actor concerns all members of its node. */
@@ -84,6 +125,8 @@ export class RunJudge implements PropertyJudge {
       if (actor === undefined ? nodeOf(address) !== record.node : address !== actor) return [];
       const view = replay.next(record, memberInput(replay.member, restarts));
       if (!view) return [];
+      if (record.type !== 'transition') this.#log.lose(address);
+      if (view.up && this.#isHistoryOpen) this.#log.stepped(address, record.at, replay.emits);
       const isStep = record.type === 'transition';
       const what = isStep ? `received ${record.event}` : view.up ? 'started' : 'crashed';
       const when = `${(record.at / 1_000).toFixed(3)} s after the members started`;
@@ -156,13 +199,13 @@ function summaryOf(evidence: () => unknown): string | undefined {
   }
 }
 
-function checksOfSimulatorOnly({ oracles = [], progress, majority, object }: SimulationConfiguration) {
+/** The checks of a simulation that no real run can judge. */
+export function checksOfSimulatorOnly({ oracles = [], progress, majority }: SimulationConfiguration) {
   const named = (name: string, kind: RunVerdict['kind'], why: string) => ({ name, kind, ...notJudged(why) });
   return [
     ...oracles.map(({ name }) => named(name, 'step', 'an oracle needs the step numbers of the simulator')),
     ...[progress, majority].flatMap((each) =>
       each ? [named(each.about, 'progress', 'it needs the simulator to control faults and time')] : [],
     ),
-    ...(object ? [named(LINEARIZABILITY.name, 'linearizable', 'it needs the history of a finished run')] : []),
   ];
 }

@@ -1,3 +1,4 @@
+import type { RunVerdict } from '@synod/cluster/launcher/protocol';
 import { formatCount, paint } from '@synod/terminal/output';
 import type { TraceVerdict } from '@synod/validator';
 import { type AllowedSteps, describeAllowed, type Misfit } from '@synod/validator/internal';
@@ -33,6 +34,16 @@ export function describeVerdict({ misfit, summary }: TraceVerdict, complete: boo
     ...(misfit ? ['', ...describeMisfit(misfit)] : []),
     ...(notJudged.length > 0 ? ['', 'Not checked:', ...notJudged.map((each) => `  ${each}`)] : []),
   ].join('\n');
+}
+
+/** The verdicts on properties, to follow that on the steps. Properties with the same message share a line. */
+export function describeProperties(properties: readonly RunVerdict[]): string {
+  const lines = [...new Set(properties.map(({ message }) => message))].map((message) => {
+    const same = properties.filter((each) => each.message === message);
+    const line = `  ${[...new Set(same.map(({ name }) => name))].join(', ')}: ${message}`;
+    return same[0]?.verdict === 'violated' ? paint('red', line, process.stdout) : line;
+  });
+  return lines.length > 0 ? ['', '', 'Properties', ...lines].join('\n') : '';
 }
 
 function describeMisfit({ code, message, record, node, seq, at, told, machine, allowed }: Misfit): string[] {

@@ -43,6 +43,8 @@ export interface NodeConfig extends NodeSetup {
 /** The configuration of a node that runs members of a simulation. */
 export interface ProtocolNodeConfig extends NodeSetup {
   readonly run: ProtocolRun;
+  /** Tells this run from all others. The times in traces with the same id are of one clock. */
+  readonly runId: string;
   /** The key with which the nodes of this run prove themselves to each other. */
   readonly clusterKey: string;
   /** How often this node has been started before. */

@@ -1,6 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import type { JudgedProperty } from '@synod/inspector/internal';
 import { type Member, nodeOf, type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
@@ -26,6 +27,8 @@ export interface ProtocolPlan {
 export interface RunVerdict extends JudgedProperty {
   /** Set if the run cannot judge the property. The verdict is then `open`, and the message says why. */
   readonly isNotJudged?: true;
+  /** For linearizability: the number of operations that the verdict covers. */
+  readonly operations?: number;
 }
 
 /** Judges the properties of a run. Its methods return the verdicts that have changed. */
@@ -33,8 +36,13 @@ export interface PropertyJudge {
   readonly properties: readonly RunVerdict[];
   /** Takes the next record of the step log. */
   next(record: RecordedLine): readonly RunVerdict[];
+  /** Judges the history so far, which costs too much to follow each record. */
+  judgeHistory(): readonly RunVerdict[];
   giveUp(why: string): readonly RunVerdict[];
 }
+
+/** The pause after the history was judged: at least `ms`, and `factor` times as long as that took. */
+const HISTORY_PAUSE = { ms: 250, factor: 10 } as const;
 
 /** The input of a member whose node has been started `restarts` times before. */
 export const memberInput = ({ input, changesOnRestart = [] }: Member, restarts: number) => ({
@@ -60,7 +68,7 @@ export class ProtocolCluster extends ProcessCluster {
   readonly #plan: ProtocolPlan;
   readonly #disks: string;
   readonly #stopped = new AbortController();
-  #judging: Promise<void> | undefined;
+  #judging: Promise<unknown> | undefined;
 
   constructor(context: ClusterContext, plan: ProtocolPlan) {
     super(context);
@@ -76,7 +84,7 @@ export class ProtocolCluster extends ProcessCluster {
   /** Starts the members only when all nodes listen, so that none of their first messages is lost. */
   async start(): Promise<void> {
     await mkdir(dirname(this.processes.stepLog), { recursive: true });
-    this.#judging = this.#judge();
+    this.#judging = Promise.all([this.#judge(), this.#judgeHistory()]);
     await Promise.all(this.names.map((name) => this.processes.launch(name)));
     this.processes.origin = sharedNow();
     for (const name of this.names) this.#begin(name);
@@ -97,23 +105,36 @@ export class ProtocolCluster extends ProcessCluster {
     this.#stopped.abort();
     await super.stop();
     await this.#judging;
+    this.#show(this.#plan.judge.judgeHistory());
     await rm(this.#disks, { recursive: true, force: true });
   }
 
   async #judge(): Promise<void> {
     const { judge } = this.#plan;
-    const show = (changed: readonly RunVerdict[]) => {
-      if (changed.length > 0) this.context.changed();
-      // Silence must mean that the properties hold, so the terminal also shows one that is no longer judged.
-      for (const { name, verdict, message, isNotJudged } of forTerminal(changed))
-        if (verdict === 'violated' || isNotJudged) this.context.tell(`Property "${name}": ${message}`);
-    };
     this.context.changed();
     try {
-      for await (const record of followSteps(this.processes.stepLog, this.#stopped.signal)) show(judge.next(record));
+      for await (const record of followSteps(this.processes.stepLog, this.#stopped.signal))
+        this.#show(judge.next(record));
     } catch (error) {
-      show(judge.giveUp(describeError(error)));
+      this.#show(judge.giveUp(describeError(error)));
     }
+  }
+
+  async #judgeHistory(): Promise<void> {
+    const { signal } = this.#stopped;
+    while (this.#plan.configuration.object && !signal.aborted) {
+      const begun = performance.now();
+      this.#show(this.#plan.judge.judgeHistory());
+      const pauseMs = Math.max(HISTORY_PAUSE.ms, HISTORY_PAUSE.factor * (performance.now() - begun));
+      await setTimeout(pauseMs, undefined, { signal }).catch(() => {});
+    }
+  }
+
+  #show(changed: readonly RunVerdict[]): void {
+    if (changed.length > 0) this.context.changed();
+    // Silence must mean that the properties hold, so the terminal also shows one that is no longer judged.
+    for (const { name, verdict, message, isNotJudged } of forTerminal(changed))
+      if (verdict === 'violated' || isNotJudged) this.context.tell(`Property "${name}": ${message}`);
   }
 
   #begin(name: string): void {
@@ -128,6 +149,7 @@ class ProtocolProcesses extends NodeProcesses {
   /** The time 0 of the run. */
   origin: number | undefined;
   readonly #run: ProtocolRun;
+  readonly #runId = randomUUID();
   readonly #clusterKey = randomBytes(32).toString('base64url');
   readonly #starts = new Map<string, number>();
 
@@ -142,7 +164,14 @@ class ProtocolProcesses extends NodeProcesses {
     this.#starts.set(setup.node, restarts + 1);
     // A graceful restart is not reported as an exit.
     if (restarts > 0) this.#logDown(setup.node);
-    return { ...setup, run: this.#run, clusterKey: this.#clusterKey, restarts, stepLog: this.stepLog };
+    return {
+      ...setup,
+      run: this.#run,
+      runId: this.#runId,
+      clusterKey: this.#clusterKey,
+      restarts,
+      stepLog: this.stepLog,
+    };
   }
 
   #logDown(node: string): void {

@@ -5,6 +5,7 @@ import { StringDecoder } from 'node:string_decoder';
 import { setTimeout } from 'node:timers/promises';
 import { encodeRecording, type TraceRecord } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
+import { isOperationEvent } from '@synod/protocol/internal/verify';
 
 // All nodes of a run append their steps to one file, each before it has any effect. The file therefore has the steps
 // in the order in which they happened, whichever node is killed, paused or cut off. It has a directory of its own.
@@ -14,8 +15,8 @@ const MAX_BYTES = 4 * 1024 * 1024;
 const POLL_MS = 100;
 
 /**
- * Appends a record if it concerns the state of an actor. If that fails, it deletes the log, which ends the reader.
- * `restarts`: how often the node has been started before.
+ * Appends a record if it concerns the state of an actor, or an operation. If that fails, it deletes the log, which ends
+ * the reader. `restarts`: how often the node has been started before.
  */
 export function logStep(path: string, record: TraceRecord, restarts = 0): void {
   const needed = neededOf(record, restarts);
@@ -34,6 +35,7 @@ function neededOf(record: TraceRecord, restarts: number): object | undefined {
   const short = { ...record, clock: {}, chart: undefined, guards: undefined };
   if (record.type === 'spawn')
     return { ...short, input: { seed: record.input?.seed, recovered: record.input?.recovered, restarts } };
+  if (record.type === 'emit' && isOperationEvent(record.event)) return { ...short, event: { type: record.event.type } };
   return ['receive', 'transition', 'durable', 'crash'].includes(record.type) ? short : undefined;
 }
 

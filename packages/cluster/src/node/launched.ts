@@ -55,13 +55,13 @@ export async function runNodeProcess<Config extends NodeSetup>(
 
 /**
  * Records and publishes the trace, if that is configured. Call it before any actor exists, so that the trace is
- * complete. `machine`: what `synod validate` compares the recording with.
+ * complete. `machine`: what `synod validate` compares the recording with. `more` goes into its header.
  */
-export function observe(setup: NodeSetup, system: System, machine: string): Publisher | undefined {
+export function observe(setup: NodeSetup, system: System, machine: string, more: object = {}): Publisher | undefined {
   const { node, cluster, traceFile, inspector } = setup;
   const about = { pid: process.pid, cluster };
   if (traceFile !== undefined) {
-    const { closed } = recordTrace(system, traceFile, { about: { machine, ...about } });
+    const { closed } = recordTrace(system, traceFile, { about: { machine, ...about, ...more } });
     void closed.then((error) => error && process.stderr.write(`${node}: ${error.message}\n`));
   }
   return inspector && publishTrace({ ...inspector, node, about, trace$: system.trace$ });

@@ -28,7 +28,8 @@ export async function runProtocolNode(launch: Launch<ProtocolNodeConfig>): Promi
   const runClock: Clock = { ...systemClock, now: () => (origin === undefined ? 0 : sharedNow() - origin) };
   const { system, gate } = await openSystem(launch, runClock);
   faults.traceIn(system);
-  const publisher = observe(config, system, config.run.protocol);
+  const { protocol, simulation, parameters } = config.run;
+  const publisher = observe(config, system, protocol, { run: { id: config.runId, simulation, parameters } });
   system.trace$.subscribe((record) => logStep(config.stepLog, record, config.restarts));
   reportLosses(system, configuration);
   const begun = new Promise<void>((resolve) => {

@@ -1,10 +1,16 @@
 import type { Member, NodeView, Protocol } from '@synod/protocol';
 import { viewOf } from '@synod/protocol/internal/define';
-import { applyDurable, type DurableChange, type DurableState, Stepper } from '@synod/protocol/internal/host';
+import {
+  applyDurable,
+  type DurableChange,
+  type DurableState,
+  type HostStep,
+  Stepper,
+} from '@synod/protocol/internal/host';
 import { plainJson, type RecordedLine, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { sameJson } from '../same.ts';
-import { describeOpaque, restoreRecordValues } from '../trace/restore.ts';
+import { describeOpaque, type RestoredRecord, restoreRecordValues } from '../trace/restore.ts';
 import { compareStep } from './compare.ts';
 import type { TraceRecordOf } from './records.ts';
 
@@ -21,6 +27,7 @@ export class MemberReplay {
   #stable: DurableState | undefined;
   /** The writes that the disk has not confirmed yet. */
   #pending: (readonly DurableChange[])[] = [];
+  #outputs: HostStep['outputs'] = [];
 
   constructor(member: Member, protocol: Protocol) {
     this.member = member;
@@ -28,12 +35,21 @@ export class MemberReplay {
     this.#stepper = new Stepper(protocol);
   }
 
+  /** The events that the last start or step emits, once it is durable. */
+  get emits(): readonly EventObject[] {
+    return this.#outputs.flatMap((output) => (output.kind === 'emit' ? output.event : []));
+  }
+
   /**
    * Applies a record, and returns the new view if there is one. `input`: the member's own input at a start.
    * @throws Error if the record lacks data, or differs from what the machine does.
    */
   next(line: RecordedLine, input: object | undefined): NodeView | undefined {
-    const { record, opaque } = restoreRecordValues(line);
+    return this.apply(restoreRecordValues(line), input);
+  }
+
+  /** As `next`, for a record whose values are restored. */
+  apply({ record, opaque }: RestoredRecord, input: object | undefined): NodeView | undefined {
     const lacking = [...(record.hidden ?? []), ...opaque.filter((path) => !path.startsWith('context.'))];
     if (lacking.length > 0)
       throw new Error(`the trace of ${this.member.address} hides or cannot store ${describeOpaque(lacking)}`);
@@ -52,10 +68,11 @@ export class MemberReplay {
   #start({ input, context }: TraceRecordOf<'spawn'>, own: object | undefined): NodeView {
     this.#input = own;
     this.#stable = input?.recovered as DurableState | undefined;
-    const { snapshot, changes } = this.#initial(input?.seed as number);
+    const { snapshot, changes, outputs } = this.#initial(input?.seed as number);
     if (!sameJson(plainJson(context, {}), plainJson(snapshot.context, {}))) throw this.#differs();
     this.#pending = changes ? [changes] : [];
     this.#snapshot = snapshot;
+    this.#outputs = outputs;
     return viewOf(this.member, snapshot, true);
   }
 
@@ -67,6 +84,7 @@ export class MemberReplay {
     if (compareStep(record, own, { limits: VIEWER_LIMITS, isCut: true })) throw this.#differs();
     if (next.changes) this.#pending.push(next.changes);
     this.#snapshot = next.snapshot;
+    this.#outputs = next.outputs;
     return viewOf(this.member, next.snapshot, true);
   }
 
