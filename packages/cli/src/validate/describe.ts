@@ -40,7 +40,7 @@ export function describeVerdict({ misfit, summary }: TraceVerdict, complete: boo
 export function describeProperties(properties: readonly RunVerdict[]): string {
   const lines = [...new Set(properties.map(({ message }) => message))].map((message) => {
     const same = properties.filter((each) => each.message === message);
-    const line = `  ${[...new Set(same.map(({ name }) => name))].join(', ')}: ${message}`;
+    const line = `  ${[...new Set(same.map(({ name }) => name))].join('; ')}: ${message}`;
     return same[0]?.verdict === 'violated' ? paint('red', line, process.stdout) : line;
   });
   return lines.length > 0 ? ['', '', 'Properties', ...lines].join('\n') : '';
