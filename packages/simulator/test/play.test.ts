@@ -20,13 +20,14 @@ const peer = defineProtocol({
     actions: {
       tell: act((_, { word }) => ({ send: { to: 'peer@b', message: { type: 'Word', word } } })),
       hear: act(({ heard }, { word, at }) => ({ change: { heard: [...heard, word], heardAt: at } })),
+      say: act((_, { event }) => ({ emit: event })),
       fail: act(() => {
         throw new Error('out of ink');
       }),
     },
   }).createMachine({
     context: ({ input }) => ({ heard: (input as { recovered?: Context }).recovered?.heard ?? [], heardAt: 0 }),
-    on: { Word: { actions: 'hear' }, down: { actions: 'hear' }, fail: { actions: 'fail' } },
+    on: { Word: { actions: 'hear' }, down: { actions: 'hear' }, fail: { actions: 'fail' }, say: { actions: 'say' } },
     initial: 'ready',
     states: { ready: { on: { tell: { target: 'resting', actions: 'tell' } } }, resting: { after: { 100: 'ready' } } },
   }),
@@ -212,6 +213,21 @@ describe('the verdicts of a played run', () => {
     expect(run.verdicts[0]).toMatchObject({ verdict: 'violated', message: expect.stringContaining('b heard it.') });
     expect(trace.filter((record) => record.type === 'note' && record.code === 'VIOLATION')).toHaveLength(1);
     expect(heard()).toEqual(['x', 'x']);
+  });
+
+  it('judge the history after each answer', () => {
+    const say = (event: object) => ({ to: 'peer@a' as const, event: { type: 'say', event } });
+    const operation = (operation: number, output: number) => [
+      say({ type: 'operation.invoked', operation, input: 'count' }),
+      say({ type: 'operation.returned', operation, output }),
+    ];
+    const object = { initial: 0, apply: (count: unknown) => [Number(count) + 1, count] as const };
+    const { run } = play({ object, requests: [...operation(1, 0), ...operation(2, 0)] });
+    const messages = [1, 2, 3, 4].map(() => {
+      run.act(({ request }) => request('say', 'a'));
+      return run.verdicts[0]?.message.split(' ', 2).join(' ');
+    });
+    expect(messages).toEqual(['Not judged:', 'Holds for', 'Holds for', 'Violated within']);
   });
 
   it('a machine that throws stops the run, and says why', () => {

@@ -95,7 +95,8 @@ export class PlayedRun {
     this.#stage = this.#createStage();
     withPatchedGlobals(() => cluster.start());
     if (this.#problem) throw new SynodError('SIMULATION_INVALID', this.#problem);
-    this.#verdicts = new PlayVerdicts(this.#stage.nodes, properties, this.#stage.network);
+    this.#verdicts = new PlayVerdicts(this.#stage.nodes, lesson, this.#stage.network);
+    for (const { actor, event } of this.#emitted) this.#verdicts.emitted(actor, event);
     this.advance(0);
   }
 
@@ -199,8 +200,9 @@ export class PlayedRun {
     return {
       changed: (actor, view, stepped) => this.#stopOnError(() => this.#verdicts?.monitor.update(actor, view, stepped)),
       emitted: (actor, event) => {
-        // Only an exercise reads the list, which would otherwise grow for ever.
-        if (this.#exercise?.player.progress.isSeen === false) this.#emitted.push({ actor, event });
+        this.#verdicts?.emitted(actor, event);
+        // After the start, only an exercise reads the list, which would otherwise grow for ever.
+        if (!this.#verdicts || this.#exercise?.player.progress.isSeen === false) this.#emitted.push({ actor, event });
       },
       failed: (actor, error) => this.#stop(assertionViolation(actor, error).message),
       warned: () => {},

@@ -1,16 +1,22 @@
-import type { NodeView, Property } from '@synod/protocol';
+import { HistoryJudge } from '@synod/checker/internal/history';
+import type { Address, Lesson, NodeView, OperationEvent, Property } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
 import { plainJson } from '@synod/protocol/internal/trace';
+import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
+import type { EventObject } from 'xstate';
 import { PropertyMonitor } from '../monitor.ts';
 import type { Violation } from '../violation.ts';
 
 /** The verdict on a property so far. */
 export interface PlayVerdict extends Pick<Property, 'name' | 'source' | 'about'> {
-  readonly kind: Property['kind'];
+  readonly kind: Property['kind'] | typeof LINEARIZABILITY.kind;
   readonly verdict: 'holds' | 'violated' | 'open';
   readonly message: string;
   readonly isNotJudged?: true;
 }
+
+/** The history is judged after each answer, so it must be short. */
+const HISTORY_LIMITS = { maxOperations: 500, maxStates: 100_000, maxSeconds: 1, explainSeconds: 0.5 };
 
 type Outcome = Pick<PlayVerdict, 'verdict' | 'message' | 'isNotJudged'>;
 
@@ -25,11 +31,13 @@ export class PlayVerdicts {
   readonly monitor: PropertyMonitor;
   readonly #properties: readonly Property[];
   readonly #network: NetworkView;
+  readonly #history: HistoryJudge | undefined;
   readonly #decided = new Map<string, Outcome>();
   /** Violations whose evidence is read when the step is complete. */
   #fresh: Omit<Violation, 'atMs'>[] = [];
 
-  constructor(views: readonly NodeView[], properties: readonly Property[], network: NetworkView) {
+  constructor(views: readonly NodeView[], { properties = [], object }: Lesson, network: NetworkView) {
+    this.#history = object && new HistoryJudge(object, HISTORY_LIMITS);
     this.#properties = properties;
     this.#network = network;
     this.monitor = new PropertyMonitor(
@@ -42,10 +50,18 @@ export class PlayVerdicts {
   }
 
   get verdicts(): readonly PlayVerdict[] {
-    return this.#properties.map((property) => {
+    const verdicts = this.#properties.map((property): PlayVerdict => {
       const { name, kind, source, about } = property;
       return { name, kind, source, ...(about && { about }), ...(this.#decided.get(name) ?? firstOutcome(property)) };
     });
+    if (!this.#history) return verdicts;
+    const { operations: _, message, ...outcome } = this.#history.judge();
+    return [...verdicts, { ...LINEARIZABILITY, ...outcome, message: String(plainJson(message, {})) }];
+  }
+
+  /** Takes an event that a member has emitted. */
+  emitted(actor: Address, event: EventObject): void {
+    if (event.type.startsWith('operation.')) this.#history?.add(actor, event as OperationEvent);
   }
 
   /** Completes the judgement of a step, once its messages are sent. Returns the texts of new violations. */
