@@ -1,3 +1,5 @@
+import type { ComponentChildren } from 'preact';
+import { IsolateButton } from '../play/isolate-button.tsx';
 import { computed } from '@preact/signals';
 import { memo } from 'preact/compat';
 import { formatStateValue, shortenStateText, shortStateLabel } from '../../src/model/chart/active.ts';
@@ -117,7 +119,7 @@ const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
           <NodeCurves node={node} />
           <div class="play-actions">
             <NodeRequests node={node} />
-            {canControlNodes.value && <NodeControls node={node} up={up} />}
+            {canControlNodes.value && <NodeControls node={node} up={up}><IsolateButton node={node} /></NodeControls>}
           </div>
         </>
       ) : (
@@ -146,7 +148,14 @@ function Mark({ node }: { node: string }) {
 /** Whether the page offers any action on a node. */
 export const canControlNodes = computed(() => !recording.value && controls.value.some((control) => control in LABELS));
 
-export function NodeControls({ node, up: isConnected }: { node: string; up: boolean }) {
+interface NodeControlsProps {
+  readonly node: string;
+  readonly up: boolean;
+  /** More buttons. */
+  readonly children?: ComponentChildren;
+}
+
+export function NodeControls({ node, up: isConnected, children }: NodeControlsProps) {
   const view = system.value[node];
   const up = isConnected && view !== undefined && isNodeUp(view);
   const held = up && liveFaults.value.paused.includes(node);
@@ -156,6 +165,7 @@ export function NodeControls({ node, up: isConnected }: { node: string; up: bool
       <ControlButton what="kill" node={node} possible={up} />
       {canPause && <ControlButton what={held ? 'resume' : 'pause'} node={node} possible={up} />}
       {canRestartNodes.value && <ControlButton what="restart" node={node} possible={true} />}
+      {children}
     </div>
   );
 }
