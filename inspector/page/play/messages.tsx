@@ -8,7 +8,13 @@ import { firstSpeed, playState } from '../state/play.ts';
 import { cursor, cursorTime, trace } from '../state/store.ts';
 import { isMotionReduced } from '../ui/motion.ts';
 import { linkMessages } from '../views/topology/flights.ts';
-import { curveBetween, curvePath, type NodeLayout, pointOnCurve } from '../views/topology/geometry.ts';
+import {
+  curveBetween,
+  curvePath,
+  type DiagramPoint,
+  type NodeLayout,
+  pointOnCurve,
+} from '../views/topology/geometry.ts';
 import { shownMs } from './clock.ts';
 
 /** Of each type, this many messages have a label. The others are dots of the same colour. */
@@ -17,7 +23,7 @@ const MAX_NAME = 24;
 /** How long a lost message stays in the picture at the first speed, in milliseconds of real time. */
 const LOST_MS = 2_000;
 const MAX_LOST = 40;
-/** The height of a label. Messages that travel together on a link are this far apart. */
+/** The height of a label. */
 const ROW = 20;
 
 interface ShownMessage {
@@ -67,56 +73,71 @@ const lost = computed((): readonly ShownMessage[] => {
   return [...found.values()];
 });
 
+interface Spot extends DiagramPoint {
+  readonly message: ShownMessage;
+  readonly path: string;
+  readonly text: string;
+  /** The width of its label. Undefined for a dot. */
+  readonly width: number | undefined;
+}
+
+/** Places the messages. One whose label would cover that of its like is a dot, and any other moves aside. */
+function spotsOf(messages: readonly ShownMessage[], places: NodeLayout): readonly Spot[] {
+  const labelled: Spot[] = [];
+  const dots: Spot[] = [];
+  for (const message of messages) {
+    const a = places.at.get(message.from);
+    const b = places.at.get(message.to);
+    if (!a || !b) continue;
+    const curve = curveBetween(a, b, places.radius);
+    const name = truncateName(message.type, MAX_NAME);
+    const text = message.isLost ? `✕ ${name} lost` : name;
+    const width = estimateTextWidth(text, 'plain') * 1.1 + 14;
+    const spot = { message, path: curvePath(curve), text, width, ...pointOnCurve(curve, message.share) };
+    const coveredAt = (y: number) =>
+      labelled.filter(
+        (other) => Math.abs(other.y - y) < ROW && 2 * Math.abs(other.x - spot.x) < width + (other.width ?? 0),
+      );
+    const isLike = (other: Spot) => other.text === text;
+    const needsLabel = labelled.filter(isLike).length < MAX_NAMED && !coveredAt(spot.y).some(isLike);
+    const rows = needsLabel ? [spot.y, spot.y + ROW, spot.y - ROW] : [];
+    const y = rows.find((row) => coveredAt(row).length === 0);
+    if (y === undefined) dots.push({ ...spot, width: undefined });
+    else labelled.push({ ...spot, y });
+  }
+  return [...dots, ...labelled];
+}
+
 /** Draws each message on its way, with its type. */
 export function StageMessages({ places }: { readonly places: NodeLayout }) {
-  const counts = new Map<string, number>();
-  const countOf = (...key: unknown[]): number => {
-    const text = JSON.stringify(key);
-    const before = counts.get(text) ?? 0;
-    counts.set(text, before + 1);
-    return before;
-  };
-  const spots = [...lost.value, ...travelling.value].flatMap((message) => {
-    const { from, to, type, share, isLost } = message;
-    const a = places.at.get(from);
-    const b = places.at.get(to);
-    if (!a || !b) return [];
-    const curve = curveBetween(a, b, places.radius);
-    const isNamed = countOf(type, isLost) < MAX_NAMED;
-    const row = isNamed && (isLost || isMotionReduced.value) ? countOf(from, to, share) : 0;
-    const { x, y } = pointOnCurve(curve, share);
-    const hue = cssColourOf(isLost ? 'bad' : messageHue(trace.value, type));
-    return { message, curve, isNamed, hue, x, y: y + row * ROW };
+  const spots = spotsOf([...lost.value, ...travelling.value], places);
+  const colourOf = ({ isLost, type }: ShownMessage) => ({
+    '--hue': cssColourOf(isLost ? 'bad' : messageHue(trace.value, type)),
   });
   return (
     <g class="flights">
-      {spots.map(({ message, curve, hue }) => (
-        <path key={message.id} class="stage-way" d={curvePath(curve)} style={{ '--hue': hue }} />
+      {spots.map(({ message, path }) => (
+        <path key={message.id} class="stage-way" d={path} style={colourOf(message)} />
       ))}
-      {spots
-        .toSorted((a, b) => Number(a.isNamed) - Number(b.isNamed))
-        .map(({ message, isNamed, hue, x, y }) => (
-          <g
-            key={`at ${message.id}`}
-            class={message.isLost ? 'stage-message lost' : 'stage-message'}
-            style={{ '--hue': hue }}
-            transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
-          >
-            {isNamed ? <Label {...message} /> : <circle r={5} />}
-          </g>
-        ))}
+      {spots.map(({ message, text, width, x, y }) => (
+        <g
+          key={`at ${message.id}`}
+          class={message.isLost ? 'stage-message lost' : 'stage-message'}
+          style={colourOf(message)}
+          transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`}
+        >
+          {width === undefined ? (
+            <circle r={6}>
+              <title>{text}</title>
+            </circle>
+          ) : (
+            <>
+              <rect x={-width / 2} y={-ROW / 2} width={width} height={ROW} rx={ROW / 2} />
+              <text>{text}</text>
+            </>
+          )}
+        </g>
+      ))}
     </g>
-  );
-}
-
-function Label({ type, isLost }: ShownMessage) {
-  const name = truncateName(type, MAX_NAME);
-  const text = isLost ? `✕ ${name} lost` : name;
-  const width = estimateTextWidth(text, 'plain') * 1.1 + 14;
-  return (
-    <>
-      <rect x={-width / 2} y={-ROW / 2} width={width} height={ROW} rx={ROW / 2} />
-      <text>{text}</text>
-    </>
   );
 }

@@ -2,39 +2,54 @@ import type { DiagramPoint, NodeLayout } from '../views/topology/geometry.ts';
 
 const MAX_RADIUS = 26;
 const MIN_RADIUS = 6;
-/** The room beside the outer nodes for their names and states. */
-const LABEL_WIDTH = 120;
-/** With at most this many nodes, all labels stand to the left and right. */
-const FEW = 4;
+/** With more nodes than this, the labels show only the names. */
+const MAX_WITH_STATES = 8;
+/** The distance from the outer nodes' centres to the edge, which leaves room for the labels. */
+const MARGIN = { few: { x: 136, y: 38 }, many: { x: 64, y: 44 } };
 /** The greatest ratio of width to height. In a flatter picture, messages would pass through other nodes. */
-const MAX_FLATNESS = 3.6;
+const MAX_FLATNESS = 3.8;
 const SAMPLES = 720;
 
-/** Places nodes at equal distances on an ellipse that fills a wide, low picture, clockwise from the left. */
+/** Places nodes clockwise on an ellipse that fills a wide, low picture. */
 export function placeOnStage(nodes: readonly string[], width: number, height: number): NodeLayout {
   const centre = { x: width / 2, y: height / 2 };
-  const isFew = nodes.length <= FEW;
-  const tall = Math.max(20, centre.y - (isFew ? 44 : 60));
-  const wide = Math.max(20, Math.min(centre.x - LABEL_WIDTH - MAX_RADIUS, tall * MAX_FLATNESS));
-  const { points, length } = ellipse(wide, tall, nodes.length);
-  const fill = (axis: 'x' | 'y', half: number) => {
-    const least = Math.min(...points.map((at) => at[axis]));
-    const most = Math.max(...points.map((at) => at[axis]));
-    return (at: DiagramPoint) =>
-      centre[axis] + (most - least < half / 10 ? 0 : half * ((2 * (at[axis] - least)) / (most - least) - 1));
-  };
-  const x = fill('x', wide);
-  const y = fill('y', tall);
+  const isCrowded = nodes.length > MAX_WITH_STATES;
+  const margin = isCrowded ? MARGIN.many : MARGIN.few;
+  const tall = Math.max(20, centre.y - margin.y);
+  const wide = Math.max(20, Math.min(centre.x - margin.x, tall * MAX_FLATNESS));
+  const shape = isCrowded ? evenlyOnEllipse(wide, tall, nodes.length) : polygon(nodes.length);
+  const xs = stretch(
+    shape.map(({ x }) => x),
+    wide,
+  );
+  const ys = stretch(
+    shape.map(({ y }) => y),
+    tall,
+  );
+  const points = xs.map((x, index) => ({ x: centre.x + x, y: centre.y + (ys[index] ?? 0) }));
+  const gaps = points.flatMap((a, index) => points.slice(0, index).map((b) => Math.hypot(a.x - b.x, a.y - b.y)));
   return {
     centre,
-    radius: Math.max(MIN_RADIUS, Math.min(MAX_RADIUS, (0.19 * length) / nodes.length)),
-    at: new Map(points.map((at, index) => [nodes[index] as string, { x: x(at), y: y(at) }])),
-    flatness: isFew ? 1 : wide / tall,
+    isCrowded,
+    radius: Math.max(MIN_RADIUS, Math.min(MAX_RADIUS, 0.3 * Math.min(...gaps), isCrowded ? 16 : MAX_RADIUS)),
+    at: new Map(points.map((at, index) => [nodes[index] as string, at])),
+    // Height is scarce, so a label with a state stands beside its node. A name stands at right angles to the ellipse.
+    outward: ({ x, y }) =>
+      isCrowded ? { x: x - centre.x, y: (y - centre.y) * (wide / tall) ** 2 } : { x: x < centre.x - 1 ? -2 : 2, y: 0 },
   };
 }
 
-/** Divides an ellipse into arcs of equal length. */
-function ellipse(wide: number, tall: number, count: number): { points: DiagramPoint[]; length: number } {
+/** The corners of a regular polygon. As few as possible stand at the top or bottom, between two others. */
+function polygon(count: number): DiagramPoint[] {
+  const turn = count % 4 === 0 ? 0.5 : count % 2 === 1 && count > 3 ? count / 4 : 0;
+  return Array.from({ length: count }, (_, index) => {
+    const angle = (2 * Math.PI * (index + turn)) / count;
+    return { x: -Math.cos(angle), y: -Math.sin(angle) };
+  });
+}
+
+/** Divides an ellipse into arcs of equal length, from the left. */
+function evenlyOnEllipse(wide: number, tall: number, count: number): DiagramPoint[] {
   let length = 0;
   let before = { x: -wide, y: 0 };
   const samples = Array.from({ length: SAMPLES + 1 }, (_, step) => {
@@ -44,11 +59,15 @@ function ellipse(wide: number, tall: number, count: number): { points: DiagramPo
     before = at;
     return { ...at, length };
   });
-  // Four nodes take the corners, which leaves the most room between them.
-  const turn = count === FEW ? 0.5 : 0;
-  const points = Array.from(
+  return Array.from(
     { length: count },
-    (_, index) => samples.find((sample) => sample.length >= ((index + turn) / count) * length) ?? before,
+    (_, index) => samples.find((sample) => sample.length >= (index / count) * length) ?? before,
   );
-  return { points, length };
+}
+
+/** Scales values to the range from `-half` to `half`. Equal values become 0. */
+function stretch(values: readonly number[], half: number): number[] {
+  const least = Math.min(...values);
+  const range = Math.max(...values) - least;
+  return values.map((value) => (range < 1e-6 ? 0 : half * ((2 * (value - least)) / range - 1)));
 }

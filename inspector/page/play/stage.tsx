@@ -39,18 +39,13 @@ function Picture({ width, height }: ElementSize) {
   const nodes = nodeNames.value;
   const places = useMemo(() => placeOnStage(nodes, width, height), [nodes.join('\n'), width, height]);
   return (
-    <NodeDiagram {...{ nodes, places, width, height }} above={<Moving places={places} />}>
+    <NodeDiagram {...{ nodes, places, width, height }}>
       <Wires places={places} />
+      <TimerRings places={places} />
+      <StageMessages places={places} />
     </NodeDiagram>
   );
 }
-
-const Moving = ({ places }: { readonly places: NodeLayout }) => (
-  <>
-    <TimerRings places={places} />
-    <StageMessages places={places} />
-  </>
-);
 
 /** Draws the network of a small cluster, and the links that a partition has cut. */
 function Wires({ places }: { readonly places: NodeLayout }) {

@@ -1,8 +1,10 @@
 import { computed } from '@preact/signals';
+import type { Chart } from '@synod/protocol';
 import { shortEventName } from '../../src/model/store/record-text.ts';
 import { firstSpeed } from '../state/play.ts';
 import { system } from '../state/store.ts';
 import { isMotionReduced } from '../ui/motion.ts';
+import { roles } from '../views/overview/roles.ts';
 import type { NodeLayout } from '../views/topology/geometry.ts';
 import { shownMs } from './clock.ts';
 
@@ -13,19 +15,40 @@ const STILL_STEPS = 4;
 /** The legend counts the nodes of a timer if there are more than this. */
 const MAX_LISTED = 4;
 
-/** The timer of each node that fires next. */
+/** Whether a timer leads to another state of the actor's chart, as an election timeout does. */
+const changesState = (chart: Chart, id: string): boolean =>
+  roles.value.some(
+    ({ outlines, members }) =>
+      members.some(({ actor }) => actor.chart === chart) &&
+      outlines.some(({ edges }) =>
+        edges.some(
+          ({ from, to, transitions }) => from !== to && transitions.some(({ ref }) => ref.includes(`#${id}[`)),
+        ),
+      ),
+  );
+
+/** One timer of each node: the next that leads to another state, or else the next of all. */
 const nextTimers = computed(() =>
   Object.values(system.value).flatMap(({ node, actors }) =>
     Object.values(actors)
-      .flatMap(({ timers }) => Object.entries(timers))
-      .filter(([, { delayMs }]) => delayMs > 0 && delayMs <= MAX_SEEN_MS * firstSpeed.value)
-      .map(([id, { setAt, delayMs }]) => ({ node, name: shortEventName(id), dueMs: setAt + delayMs, delayMs }))
-      .sort((a, b) => a.dueMs - b.dueMs)
-      .slice(0, 1),
+      .flatMap(({ chart, timers }) =>
+        Object.entries(timers)
+          .filter(([, { delayMs }]) => delayMs > 0 && delayMs <= MAX_SEEN_MS * firstSpeed.value)
+          .map(([id, { setAt, delayMs }]) => ({
+            node,
+            id,
+            delayMs,
+            dueMs: setAt + delayMs,
+            rank: changesState(chart, id) ? 0 : 1,
+          })),
+      )
+      .sort((a, b) => a.rank - b.rank || a.dueMs - b.dueMs)
+      .slice(0, 1)
+      .map((timer) => ({ ...timer, name: shortEventName(timer.id) })),
   ),
 );
 
-/** Draws a ring around each node, which runs down until its next timer fires. */
+/** Draws a ring around each node, which runs down until its timer fires. */
 export function TimerRings({ places }: { readonly places: NodeLayout }) {
   return (
     <g>
@@ -68,7 +91,7 @@ export const TimerLegend = () => (
         <svg viewBox="-8 -8 16 16" aria-hidden="true">
           <path class="stage-timer" d="M0 -5A5 5 0 1 1 -5 0" />
         </svg>
-        Next timer: {legend.value}
+        Timers: {legend.value}
       </>
     )}
   </p>

@@ -10,7 +10,7 @@ import { liveFaults } from './faults.ts';
 import { settleKeyRequest } from './key-request.ts';
 import { handleLabFrame } from './lab.ts';
 import { nextTask } from './next-task.ts';
-import { forgetPlayedRun, isPlayed, playState, settleSpeed } from './play.ts';
+import { drawPlayState, forgetPlayedRun, isPlayed, settleSpeed, takePlayState } from './play.ts';
 import { appendLines, beginRecording, beginRun, chartCache } from './run.ts';
 import {
   canPerformActions,
@@ -112,7 +112,10 @@ function onFrame(then: (now: number) => void): void {
 function draw(): void {
   isDirty = false;
   drawnAt = performance.now();
-  notifyTraceChanged();
+  batch(() => {
+    notifyTraceChanged();
+    drawPlayState();
+  });
   // The timer fires after rendering has finished.
   setTimeout(() => (drawingMs = performance.now() - drawnAt));
 }
@@ -206,8 +209,7 @@ function apply(text: string): void {
       liveFaults.value = frame.faults;
       return;
     case 'play':
-      playState.value = { ...frame.state, receivedAt: performance.now() };
-      return;
+      return takePlayState(frame.state);
     case 'result':
       settleSpeed(frame);
       if (settleKeyRequest(frame)) return;

@@ -5,8 +5,23 @@ import { recording } from './store.ts';
 
 // The state of a cluster that is being played. It changes many times a second, so each part has its own signal.
 
-/** The latest state, and when it arrived on the clock of `performance.now`. */
+/** The state that the page shows, and when it arrived on the clock of `performance.now`. */
 export const playState = signal<(PlayState & { readonly receivedAt: number }) | undefined>(undefined);
+
+/** The state that waits for the page to draw the records that lead to it. */
+let undrawn: typeof playState.value;
+
+/** Takes a state from the server. The first one chooses the layout, so it does not wait. */
+export function takePlayState(state: PlayState): void {
+  undrawn = { ...state, receivedAt: performance.now() };
+  playState.value ??= undrawn;
+}
+
+/** Called when the page draws new records, so that the messages and the nodes show the same moment. */
+export function drawPlayState(): void {
+  if (undrawn && playState.value) playState.value = undrawn;
+  undrawn = undefined;
+}
 
 /** Whether the page shows a cluster that is being played. */
 export const isPlayed = computed(() => playState.value !== undefined && !recording.value);
@@ -41,12 +56,14 @@ export function settleSpeed({ id, ok }: { readonly id: number; readonly ok: bool
   if (asked?.id !== id) return;
   batch(() => {
     if (ok && playState.value) playState.value = { ...playState.value, speed: asked.speed };
+    if (ok && undrawn) undrawn = { ...undrawn, speed: asked.speed };
     askedSpeed.value = undefined;
   });
 }
 
 /** Drops what belongs to the old run. The rest keeps the layout in place until the state of the new run arrives. */
 export function forgetPlayedRun(): void {
+  undrawn = undefined;
   if (!playState.value) return;
   const { exercise: _, problem: __, ...kept } = playState.value;
   playState.value = { ...kept, nowMs: 0, flights: [], curves: kept.curves.map((curve) => ({ ...curve, points: [] })) };

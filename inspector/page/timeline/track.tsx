@@ -1,8 +1,8 @@
-import { isPlayed } from '../state/play.ts';
 import { type Signal, useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
 import { formatDuration, formatExactTime, formatTime } from '../../src/model/time-text.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
+import { isPlayed } from '../state/play.ts';
 import { cursor, cursorTime, recording, seek, storedRecordRange } from '../state/store.ts';
 import { useElementSize } from '../ui/element-size.ts';
 import { Name } from '../ui/name.tsx';

@@ -1,11 +1,11 @@
-import type { ComponentChildren } from 'preact';
-import { IsolateButton } from '../play/isolate-button.tsx';
 import { computed } from '@preact/signals';
+import type { ComponentChildren } from 'preact';
 import { memo } from 'preact/compat';
 import { formatStateValue, shortenStateText, shortStateLabel } from '../../src/model/chart/active.ts';
 import type { NodeControl } from '../../src/model/system/controls.ts';
 import type { TracedNode } from '../../src/model/system/state.ts';
 import { NodeCurves } from '../play/curve.tsx';
+import { IsolateButton } from '../play/isolate-button.tsx';
 import { NodeRequests } from '../play/requests.tsx';
 import { actorHue, actorStatusText } from '../state/actor-status.ts';
 import { requestControl } from '../state/connection.ts';
@@ -119,7 +119,11 @@ const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
           <NodeCurves node={node} />
           <div class="play-actions">
             <NodeRequests node={node} />
-            {canControlNodes.value && <NodeControls node={node} up={up}><IsolateButton node={node} /></NodeControls>}
+            {canControlNodes.value && (
+              <NodeControls node={node} up={up}>
+                <IsolateButton node={node} />
+              </NodeControls>
+            )}
           </div>
         </>
       ) : (

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { startInspector } from '@synod/inspector';
-import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit/specification';
+import { specification as threePhaseCommit } from '@synod/machines/three-phase-commit';
 import type { Lesson, Specification } from '@synod/protocol';
 import { lessonOf } from '@synod/simulator/internal';
 import { expectAccessible } from '@synod/test-support/axe';
@@ -164,7 +164,7 @@ describe('a visitor', () => {
 
 describe('a lesson', () => {
   it('has an editable request, a curve that is cut off above its threshold, and a problem', async (context) => {
-    const { page, advance } = await played(context, meters, { ...meterLesson(2), crashStop: { detectionMs: [1, 1] } });
+    const { page, advance } = await played(context, meters, { ...meterLesson(2), crashStop: () => ({ type: 'down' }) });
     expect(await button(page, 'Restart m1').count()).toBe(0);
     const field = page.getByLabel('level of Set at m1');
     await field.fill('many');

@@ -77,7 +77,7 @@ export function DiagramNode({ node, places, isFirst, side }: NodeProps) {
 
 /** Draws a node's name and status outside the circle of nodes. */
 function Name({ node, places }: { readonly node: string; readonly places: NodeLayout }) {
-  const [name, ...words] = linesOf(node);
+  const [name, ...words] = linesOf(node, places);
   const at = places.at.get(node);
   if (at && places.at.size > WITH_WORDS) return <Spoke name={name} at={at} places={places} />;
   const place = nameOf(node, places);
@@ -120,8 +120,8 @@ function Spoke({
 }
 
 /** The lines of a node's label. */
-function linesOf(node: string): readonly string[] {
-  if (drawnNodes.value.length > WITH_WORDS) return [shortAddress(node)];
+function linesOf(node: string, { isCrowded }: NodeLayout): readonly string[] {
+  if (isCrowded || drawnNodes.value.length > WITH_WORDS) return [shortAddress(node)];
   const rate = faults.value.rates[node];
   // A warning such as "no quorum" gets its own line.
   return [shortAddress(node), ...stateOf(node).words.split(', '), ...(rate === undefined ? [] : [`clock ×${rate}`])];
@@ -129,7 +129,7 @@ function linesOf(node: string): readonly string[] {
 
 function nameOf(node: string, places: NodeLayout) {
   const at = places.at.get(node);
-  const lines = linesOf(node);
+  const lines = linesOf(node, places);
   return (
     at && placeNodeLabel(places, at, lines.length, Math.max(...lines.map((line) => estimateTextWidth(line, 'title'))))
   );

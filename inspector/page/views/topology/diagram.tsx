@@ -61,11 +61,10 @@ interface NodeDiagramProps extends Size {
   readonly places: NodeLayout;
   /** Drawn below the nodes. */
   readonly children: ComponentChildren;
-  readonly above?: ComponentChildren;
 }
 
 /** Draws nodes that the user can select, and any partition that the user is drawing. */
-export function NodeDiagram({ nodes, places, width, height, children, above }: NodeDiagramProps) {
+export function NodeDiagram({ nodes, places, width, height, children }: NodeDiagramProps) {
   const sides = sidesNow(places);
   return (
     // biome-ignore lint/a11y/useSemanticElements: an SVG has no field sets
@@ -90,7 +89,6 @@ export function NodeDiagram({ nodes, places, width, height, children, above }: N
           side={sides?.[0].includes(node) ? 0 : sides ? 1 : undefined}
         />
       ))}
-      {above}
       {isDrawingPartition.value && <DrawingOverlay places={places} width={width} height={height} />}
     </svg>
   );

@@ -15,8 +15,10 @@ export interface NodeLayout {
   readonly radius: number;
   readonly at: ReadonlyMap<string, DiagramPoint>;
   readonly centre: DiagramPoint;
-  /** The ellipse's ratio of width to height, if it is so flat that labels must stand at right angles to it. */
-  readonly flatness?: number;
+  /** The direction from a node to its label. Default: away from the centre. */
+  readonly outward?: (at: DiagramPoint) => DiagramPoint;
+  /** Whether the labels have no room for more than the names. */
+  readonly isCrowded?: boolean;
 }
 
 /** The margin around the circle for names, in pixels. */
@@ -51,10 +53,13 @@ export function placeNodes(nodes: readonly string[], width: number, height: numb
 export const NAME_LINE_HEIGHT = 14;
 
 /** Positions a node's label outside the circle. `width` is that of its longest line. */
-export function placeNodeLabel(places: NodeLayout, at: DiagramPoint, lines: number, width: number) {
-  const { radius, centre, flatness = 1 } = places;
-  const dx = at.x - centre.x;
-  const dy = (at.y - centre.y) * flatness ** 2;
+export function placeNodeLabel(
+  { radius, centre, outward }: NodeLayout,
+  at: DiagramPoint,
+  lines: number,
+  width: number,
+) {
+  const { x: dx, y: dy } = outward?.(at) ?? { x: at.x - centre.x, y: at.y - centre.y };
   const length = Math.hypot(dx, dy) || 1;
   // Stay outside the disc's bounding square in every direction.
   const away = (radius + 3) / (Math.max(Math.abs(dx), Math.abs(dy)) / length || 1) + 6;

@@ -9,7 +9,9 @@ const meter = defineProtocol({
     facts: { level: 'level' },
     curve: { label: 'level', value: ({ level }) => level, thresholds: () => ({ full: 8 }) },
   },
-  machine: setup({ types: { context: {} as { level: number }, events: {} as { type: 'set'; level: number } } }).createMachine({
+  machine: setup({
+    types: { context: {} as { level: number }, events: {} as { type: 'set'; level: number } },
+  }).createMachine({
     context: { level: 0 },
     initial: 'measuring',
     states: {
