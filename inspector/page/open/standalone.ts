@@ -7,8 +7,8 @@ import {
 } from '../../src/model/saved-page.ts';
 import { unpackSystem } from '../../src/model/system/packed.ts';
 import { streamLines } from '../../widgets/read-run.ts';
-import { isPlayed } from '../state/play.ts';
 import { caption } from '../state/caption.ts';
+import { isPlayed } from '../state/play.ts';
 import { appendLinesWithGaps, beginRecording, chartCache, createEventLoopYielder, endRecording } from '../state/run.ts';
 import { notice, recording, storedRecordRange, trace } from '../state/store.ts';
 import { verdicts } from '../state/verdicts.ts';

@@ -84,10 +84,6 @@ export const figure2 = <State, Command, Response>(stateMachine: StateMachine<Sta
   defineProtocol({
     name: 'raft-figure-2',
     machine: withWildcardFallback(figure2Machine(stateMachine as unknown as StateMachine)),
-    view: {
-      ...figure4,
-      meanings: { follower: 'idle', candidate: 'waiting', leader: 'good' },
-    },
     messages: {
       RequestVote: messages.requestVote,
       RequestVoteReply: messages.requestVoteReply,
@@ -98,5 +94,10 @@ export const figure2 = <State, Command, Response>(stateMachine: StateMachine<Sta
     },
     durable: ['currentTerm', 'votedFor', 'log'],
     properties: raftProperties,
-    view: { ...serverView, story: figure2Story },
+    view: {
+      ...serverView,
+      story: figure2Story,
+      ...figure4,
+      meanings: { follower: 'idle', candidate: 'waiting', leader: 'good' },
+    },
   });
