@@ -174,6 +174,30 @@ async function screenshotOutline(browser) {
   }
 }
 
+/** Three-phase commit, while a participant that has taken over from the killed coordinator asks the others. */
+async function screenshotPlay(browser) {
+  const data = await mkdtemp(join(tmpdir(), 'synod-play-'));
+  const flags = ['run', 'three-phase-commit', '--play', '--port', '0', '--data', data];
+  const options = { stdio: ['ignore', 'pipe', 'ignore'] };
+  const command = spawn('node', [join(root, 'packages/cli/dist/main.js'), ...flags], options);
+  try {
+    const page = await browser.newPage({ viewport: { width: 1440, height: 850 } });
+    await page.goto(await printedAddress(command, 'http://'));
+    await page
+      .getByRole('button', { name: /^Show me/ })
+      .first()
+      .click();
+    await page.locator('svg').getByText('StateRequest').first().waitFor({ timeout: 90_000 });
+    // Let the messages get away from their sender.
+    await page.waitForTimeout(600);
+    await save(page, 'play');
+  } finally {
+    command.kill('SIGINT');
+    await once(command, 'exit');
+    await rm(data, { recursive: true });
+  }
+}
+
 async function printedAddress(child, mark) {
   for await (const line of createInterface(child.stdout)) if (line.includes(mark)) return line.split(' ').at(-1);
   throw new Error('The program ended before it printed its address.');
@@ -215,6 +239,7 @@ try {
   for (const picture of APP_PICTURES) await screenshotApp(browser, picture);
   await screenshotMachine(browser);
   await screenshotOutline(browser);
+  await screenshotPlay(browser);
   await screenshotWhy(browser);
   await screenshotEntities(browser);
   await screenshotTransactions(browser);
