@@ -43,6 +43,7 @@ import './views/machine/machine-marks.css';
 import './views/machine/machine-steps.css';
 import './views/machine/state-card.css';
 import './play/play.css';
+import './play/cards.css';
 import './play/stage.css';
 import './play/curve.css';
 import './play/lesson.css';

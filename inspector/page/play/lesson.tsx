@@ -50,7 +50,11 @@ function Exercise({ text: { title, steps, outcome }, index, isOpen, toggle }: Ex
   const progress = playedExercise.value?.index === index ? playedExercise.value : undefined;
   const { done = -1, isSeen = false } = progress ?? {};
   useLayoutEffect(() => {
-    host.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
+    const current = host.current?.querySelector('[aria-current]');
+    const panel = host.current?.parentElement;
+    if (!current || !panel || panel.scrollHeight <= panel.clientHeight) return;
+    // Show as much of the exercise as fits, and always its present step.
+    for (const part of [host.current, current]) part?.scrollIntoView({ block: 'nearest' });
   }, [done]);
   return (
     <div class="exercise" ref={host}>

@@ -93,7 +93,11 @@ function spotsOf(messages: readonly ShownMessage[], places: NodeLayout): readonl
     const name = truncateName(message.type, MAX_NAME);
     const text = message.isLost ? `✕ ${name} lost` : name;
     const width = estimateTextWidth(text, 'plain') * 1.1 + 14;
-    const spot = { message, path: curvePath(curve), text, width, ...pointOnCurve(curve, message.share) };
+    const at = pointOnCurve(curve, message.share);
+    // A label leaves with its tail at the sender, and arrives with its head at the receiver.
+    const across = curve.to.x - curve.from.x;
+    const x = at.x + (0.5 - message.share) * Math.sign(across) * Math.min(width, 0.7 * Math.abs(across));
+    const spot = { message, path: curvePath(curve), text, width, x, y: at.y };
     const coveredAt = (y: number) =>
       labelled.filter(
         (other) => Math.abs(other.y - y) < ROW && 2 * Math.abs(other.x - spot.x) < width + (other.width ?? 0),
@@ -102,7 +106,7 @@ function spotsOf(messages: readonly ShownMessage[], places: NodeLayout): readonl
     const needsLabel = labelled.filter(isLike).length < MAX_NAMED && !coveredAt(spot.y).some(isLike);
     const rows = needsLabel ? [spot.y, spot.y + ROW, spot.y - ROW] : [];
     const y = rows.find((row) => coveredAt(row).length === 0);
-    if (y === undefined) dots.push({ ...spot, width: undefined });
+    if (y === undefined) dots.push({ ...spot, ...at, width: undefined });
     else labelled.push({ ...spot, y });
   }
   return [...dots, ...labelled];
