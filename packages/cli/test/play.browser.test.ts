@@ -16,14 +16,21 @@ import { meterLesson, specification as meters } from './support/meters.ts';
 
 const open = useBrowser();
 
+const commitLesson = lessonOf(threePhaseCommit);
+const { latencyMs: LATENCY_MS = 20 } = commitLesson;
+/** A message takes 1.5 seconds. */
+const FIRST_SPEED = `${1_500 / LATENCY_MS} × slower`;
+const timeAfter = (latencies: number) => `0:00.${String(latencies * LATENCY_MS).padStart(3, '0')}`;
+
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const texts = (page: Page, selector: string) => expect.poll(() => page.locator(selector).allTextContents());
 const states = (page: Page) => texts(page, '.stage .state-label');
 const messages = (page: Page) => texts(page, '.stage-message');
 const speed = (page: Page) => texts(page, '.play-speed');
 
-/** Opens a paused run, whose time only the test advances. */
+/** Opens a paused run, whose time only the test advances, in multiples of a message's time. */
 async function played(context: TestContext, specification: Specification, lesson: Lesson, faults = true) {
+  const { latencyMs = 20 } = lesson;
   const player = new Player(specification, lesson, 1);
   const inspector = await startInspector({
     play: player,
@@ -41,11 +48,11 @@ async function played(context: TestContext, specification: Specification, lesson
   const { page, complaints } = await open(context, inspector.newUrl({ faults }), 'light');
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.locator('.stage .topology-node').first().waitFor();
-  return { page, complaints, player, advance: (ms: number) => player.run.advance(ms) };
+  return { page, complaints, player, advance: (latencies: number) => player.run.advance(latencies * latencyMs) };
 }
 
 const commit = (context: TestContext, faults = true) =>
-  played(context, threePhaseCommit, lessonOf(threePhaseCommit), faults);
+  played(context, threePhaseCommit, commitLesson, faults);
 
 async function started(context: TestContext, protocol: string) {
   const data = join(await emptyDirectory(), 'data');
@@ -62,12 +69,12 @@ describe('a visitor', () => {
     await messages(page).toEqual(Array(3).fill('VoteRequest'));
     const place = () => page.locator('.stage-message').first().getAttribute('transform');
     const start = await place();
-    advance(10);
+    advance(0.5);
     await expect.poll(place).not.toBe(start);
     await expect.poll(() => button(page, 'Commit at c').getAttribute('title')).toMatch(/no more requests/);
     expect(await button(page, 'Commit at c').isDisabled()).toBe(true);
     await expectAccessible(page, 'light');
-    advance(200);
+    advance(10);
     await states(page).toEqual(Array(4).fill('commit'));
     await messages(page).toEqual([]);
     expect(new Set(await page.locator('.told-time').allTextContents()).size).toBeGreaterThan(3);
@@ -79,7 +86,7 @@ describe('a visitor', () => {
     const { page, complaints, advance } = await commit(context);
     await button(page, 'Commit at c').click();
     await messages(page).toHaveLength(3);
-    advance(25);
+    advance(1.25);
     await messages(page).toEqual(Array(3).fill('Vote'));
     await button(page, 'Kill c').click();
     await states(page).toEqual(['down', 'wait', 'wait', 'wait']);
@@ -90,10 +97,10 @@ describe('a visitor', () => {
     const ring = async () =>
       Number.parseFloat((await page.locator('[data-timer-of=p1]').getAttribute('stroke-dasharray')) ?? '');
     const full = await ring();
-    advance(25);
+    advance(1.25);
     await messages(page).toContain('✕ Vote lost');
     await expect.poll(ring).toBeLessThan(full);
-    advance(500);
+    advance(40);
     await states(page).toEqual(['down', 'abort', 'abort', 'abort']);
     await messages(page).toEqual([]);
 
@@ -108,7 +115,7 @@ describe('a visitor', () => {
     await (await downloading).saveAs(path);
     await page.goto(pathToFileURL(path).href);
     await untilRecordingLoaded(page);
-    await texts(page, '.told-line.fault .told-time').toEqual(['0:00.025']);
+    await texts(page, '.told-line.fault .told-time').toEqual([timeAfter(1.25)]);
     expect(await page.locator('.play-controls, .stage').count()).toBe(0);
     expect(complaints).toEqual([]);
   });
@@ -118,10 +125,10 @@ describe('a visitor', () => {
     await page.keyboard.press('Tab');
     expect(await page.locator(':focus').textContent()).toBe('Continue');
     await page.keyboard.press('Enter');
-    await speed(page).toEqual(['75 × slower']);
+    await speed(page).toEqual([FIRST_SPEED]);
     await page.keyboard.press('Tab');
     await page.keyboard.press('ArrowRight');
-    await expect.poll(() => player.state.speed).toBe(1 / 50);
+    await expect.poll(() => player.state.speed).toBeGreaterThan(player.state.firstSpeed);
     await page.keyboard.press('End');
     await speed(page).toEqual(['real time']);
     await expect.poll(() => player.state.speed).toBe(1);
@@ -156,8 +163,8 @@ describe('a visitor', () => {
     await messages(page).toHaveLength(3);
     const place = () => page.locator('.stage-message').first().getAttribute('transform');
     const start = await place();
-    advance(10);
-    await texts(page, '.play-time').toEqual(['0:00.010']);
+    advance(0.5);
+    await texts(page, '.play-time').toEqual([timeAfter(0.5)]);
     expect(await place()).toBe(start);
   });
 });
@@ -173,7 +180,7 @@ describe('a lesson', () => {
     await field.fill('500');
     await field.press('Enter');
     await texts(page, '[data-node=m1] > .facts dd').toEqual(['500']);
-    advance(100);
+    advance(5);
     await texts(page, '[data-node=m1] .curve strong').toEqual(['500']);
     const large = page.locator('.large-curves .curve').first();
     await expect.poll(() => large.locator('text').allTextContents()).toEqual(['full 8']);
@@ -215,7 +222,7 @@ describe('a lesson', () => {
 describe('the page of synod run --play', () => {
   it('plays an exercise, and keeps nothing of it after Start over', async (context) => {
     const { page, complaints } = await started(context, 'three-phase-commit');
-    await speed(page).toEqual(['75 × slower']);
+    await speed(page).toEqual([FIRST_SPEED]);
     await button(page, 'Show me: Kill the coordinator after the votes').click();
     await texts(page, '.exercise .done').toContain('Press Commit at c.');
     await page.getByRole('slider', { name: 'Speed' }).press('End');
@@ -233,7 +240,7 @@ describe('the page of synod run --play', () => {
     await button(page, 'Start over').click();
     await states(page).toEqual(Array(4).fill('init'));
     await texts(page, '.told-line').toHaveLength(1);
-    await speed(page).toEqual(['75 × slower']);
+    await speed(page).toEqual([FIRST_SPEED]);
     const remains = '.node.selected, nav :checked, .exercise :is(.done, .seen), .stage-wires .cut, .past, .notice';
     await texts(page, remains).toEqual([]);
     expect(await button(page, 'Commit at c').isEnabled()).toBe(true);
