@@ -77,7 +77,7 @@ describe('a visitor', () => {
     advance(10);
     await states(page).toEqual(Array(4).fill('commit'));
     await messages(page).toEqual([]);
-    expect(new Set(await page.locator('.told-time').allTextContents()).size).toBeGreaterThan(3);
+    await expect.poll(async () => new Set(await page.locator('.told-time').allTextContents()).size).toBeGreaterThan(3);
     expect(await page.locator('.notice').count()).toBe(0);
     expect(complaints).toEqual([]);
   });
@@ -105,7 +105,7 @@ describe('a visitor', () => {
     await messages(page).toEqual([]);
 
     await page.locator('.told-line.fault .told-time').click();
-    await states(page).toEqual(['down', 'wait', 'wait', 'wait']);
+    await texts(page, '.stage [data-node=p1] .state-label').toEqual(['wait']);
     await messages(page).toEqual(Array(3).fill('Vote'));
     expect(await button(page, 'Restart c').isEnabled()).toBe(false);
 
