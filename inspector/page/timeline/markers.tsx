@@ -3,6 +3,7 @@ import { axisTicks } from '../../src/model/spacetime/ticks.ts';
 import { formatDuration, formatTime } from '../../src/model/time-text.ts';
 import { timeOrigin } from '../state/app-runs.ts';
 import { outages, timelineFlags } from '../state/narration.ts';
+import { isPlayed, playState } from '../state/play.ts';
 import { goToRecord, recording, storedRecordRange, trace } from '../state/store.ts';
 import { bookmarks, playing } from './playback.ts';
 import { fractionOfRange, withoutOverlaps } from './time-range.ts';
@@ -36,7 +37,10 @@ export function TimelineAxis({ width }: { width: number }) {
   const { from, to } = visibleRange.value;
   const unit = recording.value?.unit ?? 'ms';
   const { first, length } = storedRecordRange.value;
-  const end = length > first ? trace.value.at(length - 1) : to;
+  const last = length > first ? trace.value.at(length - 1) : to;
+  // The clock of a played cluster runs on after its last record.
+  const end =
+    isPlayed.value && outages.value.some((outage) => outage.to === undefined) ? (playState.value?.nowMs ?? last) : last;
   const seen = outages.value.filter((outage) => outage.from <= to && (outage.to ?? end) >= from);
   const bands = thinned(
     seen

@@ -51,8 +51,7 @@ async function played(context: TestContext, specification: Specification, lesson
   return { page, complaints, player, advance: (latencies: number) => player.run.advance(latencies * latencyMs) };
 }
 
-const commit = (context: TestContext, faults = true) =>
-  played(context, threePhaseCommit, commitLesson, faults);
+const commit = (context: TestContext, faults = true) => played(context, threePhaseCommit, commitLesson, faults);
 
 async function started(context: TestContext, protocol: string) {
   const data = join(await emptyDirectory(), 'data');
@@ -113,11 +112,11 @@ describe('a visitor', () => {
     await button(page, 'Save page').click();
     const path = join(await emptyDirectory(), 'run.html');
     await (await downloading).saveAs(path);
-    await page.goto(pathToFileURL(path).href);
-    await untilRecordingLoaded(page);
-    await texts(page, '.told-line.fault .told-time').toEqual([timeAfter(1.25)]);
-    expect(await page.locator('.play-controls, .stage').count()).toBe(0);
-    expect(complaints).toEqual([]);
+    const saved = await open(context, pathToFileURL(path).href);
+    await untilRecordingLoaded(saved.page);
+    await texts(saved.page, '.told-line.fault .told-time').toEqual([timeAfter(1.25)]);
+    expect(await saved.page.locator('.play-controls, .stage').count()).toBe(0);
+    expect([...complaints, ...saved.complaints]).toEqual([]);
   });
 
   it('sets the speed and makes a request by keyboard', async (context) => {
