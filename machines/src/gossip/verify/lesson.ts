@@ -59,7 +59,7 @@ export const lesson: Lesson = {
     {
       title: 'Let a node miss the rumour',
       steps: [
-        { text: 'Select n6 and isolate it.', act: ({ partition }) => partition([['n6']]) },
+        { text: 'Press Isolate at n6.', act: ({ partition }) => partition([['n6']]) },
         { ...start, afterMs: 100 },
         { text: 'Press Heal when no node is infected any more.', when: hasDiedOut, act: ({ heal }) => heal() },
       ],

@@ -27,7 +27,7 @@ export const lesson: Lesson = {
     {
       title: 'Cut one detector off',
       steps: [
-        { text: 'Select q1 and isolate it.', afterMs: 2.5 * INTERVAL_MS, act: ({ partition }) => partition([['q1']]) },
+        { text: 'Press Isolate at q1.', afterMs: 2.5 * INTERVAL_MS, act: ({ partition }) => partition([['q1']]) },
       ],
       outcome: {
         text: 'q1 suspects p, since a broken network looks just like a crash. Nobody confirms it, so q1 does not take p for failed.',

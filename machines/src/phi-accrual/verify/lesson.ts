@@ -25,7 +25,7 @@ export const lesson: Lesson = {
     {
       title: 'Teach one detector patience',
       steps: [
-        { text: 'Select q2 and isolate it.', afterMs: 2.5 * INTERVAL_MS, act: ({ partition }) => partition([['q2']]) },
+        { text: 'Press Isolate at q2.', afterMs: 2.5 * INTERVAL_MS, act: ({ partition }) => partition([['q2']]) },
         {
           text: 'Press Heal when q2 suspects p.',
           when: (cluster) => areIn(cluster, 'suspected', ['q2']),
