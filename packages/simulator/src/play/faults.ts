@@ -37,8 +37,7 @@ export class VisitorFaults implements Omit<VisitorActions, 'request'> {
   kill(name: string): void {
     const node = this.#upNode(name);
     this.#cluster.note(name, 'CONTROL', 'kill by a person');
-    node.hold('killed');
-    if (node.paused) this.#resume(node);
+    this.#crash(node);
     const delay = this.#detection;
     if (delay !== undefined) scheduleDetection(this.#cluster, 0, node, () => delay);
   }
@@ -49,7 +48,7 @@ export class VisitorFaults implements Omit<VisitorActions, 'request'> {
       const text = `In this protocol, a node that has crashed stays down ("crashStop"); to get ${name} back, start over.`;
       throw new SynodError('CLUSTER_KIND', text);
     }
-    if (node.up) this.kill(name);
+    if (node.up) this.#crash(node);
     node.release();
   }
 
@@ -100,6 +99,11 @@ export class VisitorFaults implements Omit<VisitorActions, 'request'> {
     this.#links = [];
     for (const name of this.#rates.keys()) this.#unskew(name);
     this.#changeNetwork(faultEnds({ kind: 'all' }, PERSON));
+  }
+
+  #crash(node: SimNode): void {
+    node.hold('killed');
+    if (node.paused) this.#resume(node);
   }
 
   #resume(node: SimNode): void {
