@@ -1,4 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { defineSpecification } from '@synod/protocol';
+import { describe, expect, it, vi } from 'vitest';
+import { judgeLinearizable } from '../src/history/linearizable.ts';
 import { check } from '../src/index.ts';
 import { mouth, property, roles, talk } from './support.ts';
 
@@ -30,7 +32,8 @@ describe('the notes on the settings of a model', () => {
     ['members[].stabel', 'UNKNOWN', 'the closest name is "stable"', { members: members({ stabel: true }) }],
     ['members[].changesOnRestart', 'UNUSED', 'only a simulation', { members: members({ changesOnRestart: [{}] }) }],
     ['properties[].when', 'UNUSED', 'only the kind "leadsTo"', { properties: [{ ...fine, when: () => true }] }],
-    ['crashStop', 'UNUSED', 'set "faults.crashes"', { crashStop: () => ({ type: 'down' }) }],
+    ['crashStop', 'UNUSED', 'set "faults.crashes"', { crashStop: () => ({ type: 'say' }) }],
+    ['crashStop', 'UNUSED', 'closest name is "say"', { crashStop: () => ({ type: 'sya' }), faults: { crashes: 1 } }],
   ])('name %s: %s, %s', (subject, code, advice, settings) => {
     const { notes, properties } = checked(settings);
     expect(notes).toEqual([{ code: `SETTING_${code}`, subject, message: expect.stringContaining(advice) }]);
@@ -39,6 +42,23 @@ describe('the notes on the settings of a model', () => {
 
   it('are absent for correct settings, and for those without a value', () => {
     expect(checked({ faults: { drops: 1, drop: undefined }, network: undefined })).not.toHaveProperty('notes');
+  });
+
+  it('name a setting that stands beside configure', () => {
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    const model = { name: 'talk', faults: { drops: 1 }, configure: () => talk(1, [fine]) };
+    const { models } = defineSpecification({ name: 'talk', roles, models: [model] });
+    expect(models.flatMap((each) => check(each.configure(1), roles).notes)).toEqual([
+      { code: 'SETTING_UNKNOWN', subject: 'faults', message: expect.stringContaining('return it from "configure"') },
+    ]);
+  });
+
+  it('explain a sequential object that returns no list', () => {
+    const object = { initial: 0, apply: () => ({ state: 1, output: 1 }) } as never;
+    const operations = [
+      { client: 'c', operation: 1, input: 1, invokedAt: 1, returnedAt: 2, outcome: 'returned' } as const,
+    ];
+    expect(() => judgeLinearizable(object, operations)).toThrow(/return \[nextState, output\]/);
   });
 
   it('explain a setting with which the search cannot start', () => {

@@ -110,7 +110,11 @@ describe('the requests of a played run', () => {
     [{ requests: [{ ...tell(1), to: 'peer@z' }] }, /peer@z, which is not a member/],
     [{ requests: [tell([], { editable: 'word' })] }, /"word" .* is editable/],
     [{ latencyMs: 0 }, /latencyMs is 0/],
-  ] as const)('need a consistent lesson: %#', ([lesson, message]) => {
+    [{ members: undefined }, /"members" of the lesson is missing/],
+    [{ requests: [{ to: 'peer@a', event: { type: 'tel' } }] }, /the type "tel".* "tell"/],
+    [{ exercises: [{ title: 'T', steps: [], outcome: 'All agree.' }] }, /outcome" of the lesson is a string/],
+    [{ exercises: [{ title: 'T', steps: [{ text: 'Wait.', after: 5 }] }] }, /after" .* "afterMs".*outcome" .* missing/],
+  ] as unknown as [Partial<Lesson>, RegExp][])('need a consistent lesson: %#', ([lesson, message]) => {
     expect(() => play(lesson)).toThrow(codeOf('SIMULATION_INVALID', message));
   });
 });
@@ -228,6 +232,12 @@ describe('the verdicts of a played run', () => {
       return run.verdicts[0]?.message.split(' ', 2).join(' ');
     });
     expect(messages).toEqual(['Not judged:', 'Holds for', 'Holds for', 'Violated within']);
+  });
+
+  it('an exercise that throws stops the run, and names its step', () => {
+    const steps = [{ text: 'Kill z.', act: ({ kill }) => kill('z') } satisfies Step];
+    const { run } = play({ exercises: [{ title: 'T', steps, outcome: { text: 'Done.', when: () => true } }] }, 0);
+    expect(run.state.problem).toMatch(/The step "Kill z." has failed.*Unknown node "z"/);
   });
 
   it('a machine that throws stops the run, and says why', () => {

@@ -44,7 +44,13 @@ export class ObjectStates {
     const key = state * MAX_INPUTS + number;
     const known = this.#applied.get(key);
     if (known) return known;
-    const [next, output] = this.#ask(this.#values[state], input);
+    const result = this.#ask(this.#values[state], input);
+    if (typeof result?.[Symbol.iterator] !== 'function')
+      throw new SynodError(
+        'OBJECT_FAILED',
+        `The sequential object's "apply" returned no list for the input ${formatCompact(input)}; return [nextState, output].`,
+      );
+    const [next, output] = result;
     const applied = [this.#number(next), canonical(output)] as const;
     this.#applied.set(key, applied);
     this.bytes += ENTRY_BYTES + applied[1].length;

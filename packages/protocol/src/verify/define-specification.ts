@@ -1,6 +1,7 @@
 import { assert, checkOptions, checkSupported } from '@synod/statechart/internal';
 import { type Property, restrictToRole } from '../define/property.ts';
 import type { ClusterConfiguration } from './cluster.ts';
+import { markMisplaced } from './setting-notes.ts';
 import type { Simulation, SimulationConfiguration, SimulationParameters } from './simulation.ts';
 import type { CheckConfiguration, Model, Mutant, Roles, Specification } from './specification.ts';
 
@@ -48,7 +49,8 @@ const NODES = { default: 3, min: 1, max: 9 } as const;
 const NO_CLIENTS = { default: 0, min: 0, max: 0 } as const;
 
 const OPTIONS = 'name title roles properties models simulations mutants cases charts lesson';
-const LESSON_OPTIONS = 'about members roles properties requests latencyMs exercises object crashStop';
+const MODEL_OPTIONS = 'name about nodes expected configure';
+const SIMULATION_OPTIONS = 'name about nodes clients swarm live configure';
 
 /** Defines a specification. Throws an `AssertionError` when it is inconsistent. */
 export function defineSpecification(definition: SpecificationDefinition): Specification {
@@ -61,13 +63,12 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
     lesson,
     ...rest
   } = definition;
-  for (const model of models) checkOptions('A model', model, 'name about nodes expected configure');
-  for (const each of simulations) checkOptions('A simulation', each, 'name about nodes clients swarm live configure');
+  for (const model of models) checkOptions('A model', model, MODEL_OPTIONS);
+  for (const each of simulations) checkOptions('A simulation', each, SIMULATION_OPTIONS);
   for (const mutant of mutants)
     checkOptions('A mutant', mutant, 'name mistake source role mutate violates check simulate');
-  if (lesson) checkOptions('A lesson', lesson, LESSON_OPTIONS);
-  const withProperties = <T extends ClusterConfiguration>(given: Configured<T>) =>
-    ({ ...given, properties: given.properties ?? properties }) as unknown as T;
+  const withProperties = <T extends ClusterConfiguration>(given: Configured<T>, misplaced: object) =>
+    ({ ...given, ...misplaced, properties: given.properties ?? properties }) as unknown as T;
   const [first] = models;
   const names = properties.map(({ name }) => name);
   const specification: Specification = {
@@ -79,14 +80,19 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
       nodes: NODES,
       expected: [],
       ...model,
-      configure: (nodes) => withProperties<CheckConfiguration>(model.configure(nodes)),
+      configure: (nodes) =>
+        withProperties<CheckConfiguration>(model.configure(nodes), markMisplaced('model', model, MODEL_OPTIONS)),
     })),
     simulations: simulations.map((simulation) => ({
       about: '',
       nodes: NODES,
       clients: NO_CLIENTS,
       ...simulation,
-      configure: (size) => withProperties<SimulationConfiguration>(simulation.configure(size)),
+      configure: (size) =>
+        withProperties<SimulationConfiguration>(
+          simulation.configure(size),
+          markMisplaced('simulation', simulation, SIMULATION_OPTIONS),
+        ),
     })),
     mutants: mutants.map((mutant) => ({
       source: '',

@@ -11,6 +11,7 @@ export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlaySt
 export {
   explainedBy,
   mergeNotes,
+  notesOfLesson,
   notesOfModel,
   notesOfSimulation,
   type SettingNote,

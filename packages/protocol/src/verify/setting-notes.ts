@@ -3,7 +3,8 @@
 import { adviceFor, type Places, SynodError } from '@synod/statechart/internal';
 import type { StateProperty } from '../define/property.ts';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
-import { MODEL, SIMULATION } from './setting-shapes.ts';
+import type { Lesson } from './lesson.ts';
+import { LESSON, MODEL, SIMULATION } from './setting-shapes.ts';
 import { mismatchesOf, namesByPath } from './shape.ts';
 import type { SimulationConfiguration } from './simulation.ts';
 import type { CheckConfiguration, Roles } from './specification.ts';
@@ -17,7 +18,7 @@ export interface SettingNote {
   readonly message: string;
 }
 
-const SHAPES = { model: MODEL, simulation: SIMULATION };
+const SHAPES = { model: MODEL, simulation: SIMULATION, lesson: LESSON };
 
 type Owner = keyof typeof SHAPES;
 
@@ -33,6 +34,23 @@ export const mergeNotes = (...lists: (readonly SettingNote[] | undefined)[]): re
   [...new Map(lists.flatMap((list = []) => list).map((note) => [note.message, note])).values()].sort((a, b) =>
     a.message < b.message ? -1 : 1,
   );
+
+/** The key of the notes on settings that stand beside a configuration's `configure`. A symbol survives a spread. */
+const BESIDE = Symbol.for('synod.settingsBesideConfigure');
+
+/** The fields to add to a configuration, so that it gets a note for each setting that its `definition` has. */
+export function markMisplaced(owner: 'model' | 'simulation', definition: object, known: string): object {
+  const names = Object.keys(definition).filter((name) => !known.split(' ').includes(name));
+  const notes = names.map((name) => {
+    const isSetting = Object.hasOwn(SHAPES[owner].fields, name);
+    const text = isSetting ? 'has no effect beside "configure"; return it from "configure"' : undefined;
+    return settingNote('SETTING_UNKNOWN', owner, name, text ?? `is unknown${advice(name, known.split(' '))}`);
+  });
+  return notes.length > 0 ? { [BESIDE]: notes } : {};
+}
+
+export const notesOfLesson = (lesson: Lesson, roles: Roles): readonly SettingNote[] =>
+  notesOfCluster('lesson', lesson, { ...roles, ...lesson.roles });
 
 export function notesOfModel(model: CheckConfiguration, roles: Roles): readonly SettingNote[] {
   const unused = (subject: string, text: string) => [settingNote('SETTING_UNUSED', 'model', subject, text)];
@@ -89,7 +107,11 @@ export function explainedBy<T>(notes: readonly SettingNote[], code: string, read
   }
 }
 
-type Cluster = ClusterConfiguration & { readonly requests?: readonly ExternalRequest[] };
+type Cluster = Pick<ClusterConfiguration, 'members'> &
+  Pick<Lesson, 'properties' | 'crashStop'> & {
+    readonly requests?: readonly ExternalRequest[];
+    readonly [BESIDE]?: readonly SettingNote[];
+  };
 
 function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly SettingNote[] {
   const misshapen = mismatchesOf(cluster, SHAPES[owner], () => placesFor(owner)).map(({ path, isUnknown, text }) =>
@@ -97,11 +119,14 @@ function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly 
   );
   const unused = (subject: string, text: string) => settingNote('SETTING_UNUSED', owner, subject, text);
   return [
+    ...(cluster[BESIDE] ?? []),
     ...misshapen,
     ...itemsOf(cluster.properties)
       .filter((property) => property.kind !== 'leadsTo' && (property as StateProperty).when)
       .map(({ name }) => unused('properties[].when', `has no effect in "${name}"; only the kind "leadsTo" has one`)),
     ...unhandledRequests(cluster, roles).map((text) => unused('requests[].event', text)),
+    // A lesson may have `crashStop` only to offer no restart.
+    ...(owner === 'lesson' ? [] : unhandledDetection(cluster, roles)).map((text) => unused('crashStop', text)),
   ];
 }
 
@@ -121,6 +146,25 @@ function unhandledRequests({ members, requests }: Cluster, roles: Roles): string
   });
 }
 
+/** Describes the event of `crashStop` if no member's machine has a transition for it. */
+function unhandledDetection({ members, crashStop }: Cluster, roles: Roles): string[] {
+  const all = itemsOf(members);
+  if (typeof crashStop !== 'function') return [];
+  const known = all.flatMap(({ role }): readonly string[] => roles[role]?.machine?.events ?? []);
+  const types = new Set<unknown>();
+  for (const { address } of all) {
+    try {
+      types.add(crashStop(address)?.type);
+    } catch {
+      // The function need not accept a member that never crashes.
+    }
+  }
+  const own = [...new Set(known)].filter((each) => !each.startsWith('xstate.'));
+  const named = [...types].filter((type) => typeof type === 'string');
+  if (named.some((type) => known.some((descriptor) => matches(descriptor, type)))) return [];
+  return named.map((type) => `returns the type "${type}", for which no member has a transition${advice(type, own)}`);
+}
+
 const matches = (descriptor: string, type: string): boolean =>
   descriptor === type ||
   descriptor === '*' ||
@@ -134,7 +178,7 @@ const itemsOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isAr
 
 /** The names of all settings by their place: first the owner's, then those of the other kind. */
 function placesFor(owner: Owner): Places {
-  const other = owner === 'model' ? 'simulation' : 'model';
+  const other = owner === 'simulation' ? 'model' : 'simulation';
   return Object.fromEntries([
     ...namesByPath(SHAPES[owner]).map(([path, names]) => [path ? `"${path}"` : 'the top level', names]),
     ...namesByPath(SHAPES[other]).map(([path, names]) => [path ? `"${path}" of a ${other}` : `a ${other}`, names]),

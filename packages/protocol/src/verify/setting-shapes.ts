@@ -3,6 +3,7 @@
 import type { StateProperty } from '../define/property.ts';
 import type { ExternalRequest, Member } from './cluster.ts';
 import type { SequentialObject } from './history.ts';
+import type { ExerciseStep, Lesson, LessonRequest } from './lesson.ts';
 import type { ObjectShape } from './shape.ts';
 import type { MajorityProgress, SimulationConfiguration } from './simulation.ts';
 import type { CheckConfiguration } from './specification.ts';
@@ -132,4 +133,30 @@ export const SIMULATION: ObjectShape<SimulationConfiguration> = {
     },
   },
   needs: ['members', 'properties'],
+};
+
+const OUTCOME = { text: 'string', afterMs: 'number', when: 'function' } as const;
+const STEP: ObjectShape<ExerciseStep> = { fields: { ...OUTCOME, act: 'function' }, needs: ['text'] };
+
+/** A lesson whose roles and events have the types that a shape can describe. */
+type PlainLesson = Omit<Lesson, 'roles' | 'requests'> & {
+  readonly roles?: unknown;
+  readonly requests?: readonly (Omit<LessonRequest, 'event'> & ExternalRequest)[];
+};
+
+export const LESSON: ObjectShape<PlainLesson> = {
+  fields: {
+    ...SHARED,
+    about: 'string',
+    roles: 'any',
+    requests: { each: { fields: { ...REQUEST.fields, label: 'string', editable: 'string' }, needs: ['to', 'event'] } },
+    latencyMs: 'number',
+    exercises: {
+      each: {
+        fields: { title: 'string', steps: { each: STEP }, outcome: { fields: OUTCOME, needs: ['text', 'when'] } },
+        needs: ['title', 'steps', 'outcome'],
+      },
+    },
+  },
+  needs: ['members'],
 };

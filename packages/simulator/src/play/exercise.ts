@@ -1,4 +1,6 @@
+import { SynodError } from '@synod/protocol';
 import type { Exercise, ExerciseStep, PlayedCluster, VisitorActions } from '@synod/protocol/internal/verify';
+import { describeError } from '@synod/statechart/internal';
 import { type Micros, micros } from '../time.ts';
 
 /** Plays the steps of an exercise, and watches for its outcome. */
@@ -25,8 +27,13 @@ export class ExercisePlayer {
   /** Takes the next step if it is due. Returns whether it was. */
   step(now: Micros, cluster: PlayedCluster & VisitorActions): boolean {
     const step = this.#steps[this.#done];
-    if (!step || now < this.due || (step.when && !step.when(cluster))) return false;
-    step.act?.(cluster);
+    if (!step || now < this.due) return false;
+    try {
+      if (step.when && !step.when(cluster)) return false;
+      step.act?.(cluster);
+    } catch (cause) {
+      throw new SynodError('EXERCISE_FAILED', `The step "${step.text}" has failed. ${describeError(cause)}`, { cause });
+    }
     this.#done++;
     this.#since = now;
     return true;

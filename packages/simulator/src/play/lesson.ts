@@ -1,4 +1,5 @@
 import { type Lesson, type Specification, SynodError } from '@synod/protocol';
+import { notesOfLesson } from '@synod/protocol/internal/verify';
 import { configurationOf, type SimulateOptions, simulationOf } from '../options.ts';
 
 /** Selects a simulation to play instead of the specification's lesson. */
@@ -30,6 +31,8 @@ export function lessonOf(specification: Specification, choice: PlayedSimulation 
 function chooseLesson(specification: Specification, choice: PlayedSimulation): Lesson {
   const { name, lesson, simulations, models } = specification;
   if (lesson && choice.simulation === undefined) {
+    const notes = notesOfLesson(lesson, specification.roles);
+    if (notes.length > 0) throw invalid(notes.map(({ message }) => message).join(' '));
     if (choice.nodes === undefined && choice.clients === undefined) return lesson;
     throw invalid(`The lesson of ${name} has a fixed cluster; for another size, play a simulation with --simulation.`);
   }
@@ -47,7 +50,7 @@ function chooseLesson(specification: Specification, choice: PlayedSimulation): L
     about: simulation.about,
     members,
     properties,
-    requests: requests.toSorted((a, b) => a.atMs - b.atMs),
+    requests: requests.toSorted((a, b) => a.atMs - b.atMs).map(({ atMs: _, ...request }) => request),
     ...(object && { object }),
     ...(crashStop && { crashStop }),
   };
