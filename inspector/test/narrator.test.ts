@@ -252,3 +252,42 @@ describe('a sentence follows from what happened', () => {
     expect(JSON.stringify(narrated())).toMatch(/a receives PROMOTE and goes to captain.*b ends voyage 1/);
   });
 });
+
+describe('the story of a played run', () => {
+  function linesOf(records: readonly TraceRecord[]) {
+    const narrator = new Narrator(storeOf(records));
+    narrator.isPlayed = true;
+    narrator.go();
+    return narrator.lines;
+  }
+
+  it('tells each named step in its order, and merges only those of one instant, at the last of them', () => {
+    const { records, step } = fakeRun({ story: { steps: { '> captain': 'steers', '> hand': 'rests' } } });
+    const expected = ['a starts in state hand. So do b and c.'];
+    for (let at = 10; at < 200; at += 40) {
+      step(at, 'a', 'PROMOTE');
+      step(at + 10, 'b', 'PROMOTE');
+      for (const node of 'ab') step(at + 20, node, 'RETIRE');
+      expected.push('a steers.', 'b steers.', 'a rests. So does b.');
+    }
+    const lines = linesOf(records);
+    expect(lines.map(narratedSentenceOf)).toEqual(expected);
+    expect(lines.at(-1)?.index).toBe(records.length - 1);
+  });
+
+  it('tells a restart as one, and an outage that has ended in the past', () => {
+    const { records, add, step } = fakeRun(VIEW);
+    step(0, 'a', 'PROMOTE');
+    add(100, 'a', { type: 'note', code: 'CONTROL', text: 'restart by a person' });
+    add(100, 'a', { type: 'crash', actor: 'crew@a', reason: 'killed' });
+    add(100, 'a', { ...records[0], seq: records.length, at: 100 });
+    step(1_000, 'b', 'PROMOTE');
+    const lines = linesOf(records).slice(2);
+    expect(lines.map(narratedSentenceOf)).toEqual([
+      'You restarted a.',
+      'a started again in state hand.',
+      'b steers voyage 1.',
+    ]);
+    expect(lines.at(-1)).toMatchObject({ alarm: '“No captain” lasted 0.9 s.', cause: { text: 'You restarted a.' } });
+  });
+});

@@ -19,6 +19,13 @@ const lines = (records: readonly object[]): string[] => records.map((record) => 
 describe('a timeline lane', () => {
   const phases = (at: readonly number[]) => ({ at, index: at, state: at.map((_, place) => place) });
 
+  it('shows a state that begins at its very end', () => {
+    expect(laneSegments(phases([0, 10]), { from: 0, to: 10 }, 100, 3)).toEqual([
+      { left: 0, right: 97, state: 0 },
+      { left: 97, right: 100, state: 1 },
+    ]);
+  });
+
   it('of an app names the first region that changes, or else the top-level states', () => {
     const texts = ['door · shut, pay · idle', 'door · shut, pay · busy · a', 'door · shut, pay · busy · b'];
     const named = (...regions: string[]) => namedStates(phases([0, 5, 9]), (state) => texts[state] ?? '', regions);

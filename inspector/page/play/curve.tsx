@@ -15,11 +15,13 @@ const PADDING = 4;
 
 const numberText = (value: number): string => String(Number(value.toPrecision(3)));
 
+const drawnCurves = () => playedCurves.value.filter(({ points }) => points.length > 0);
+
 /** The small curves on a node's card. */
 export function NodeCurves({ node }: { readonly node: string }) {
   return (
     <>
-      {playedCurves.value
+      {drawnCurves()
         .filter(({ actor }) => nodeName(actor) === node)
         .map((curve) => (
           <Curve key={curve.actor} curve={curve} isLarge={false} />
@@ -30,7 +32,7 @@ export function NodeCurves({ node }: { readonly node: string }) {
 
 /** The curves of the selected node, or else the first ones. */
 export function LargeCurves() {
-  const all = playedCurves.value;
+  const all = drawnCurves();
   const selected = all.filter(({ actor }) => nodeName(actor) === selectedNode.value);
   if (all.length === 0) return null;
   return (

@@ -23,13 +23,14 @@ export function NodeRequests({ node }: { readonly node: string }) {
 }
 
 function Request({ request }: { readonly request: OfferedRequest }) {
-  const { node, label, detail, editable } = request;
+  const { node, label, detail, editable, isUsedUp } = request;
   // Without a typed text, the field shows the default of the next request.
   const typed = useSignal<string | undefined>(undefined);
   const refusal =
     playRefusal.value ??
     (playProblem.value && 'The run has stopped; start over.') ??
     (isShowingLive.value ? request.refusal : ACTIONS_DISABLED_TEXT);
+  const needsFreshRun = playRefusal.value === undefined && (isUsedUp || playProblem.value !== undefined);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     if (refusal !== undefined) {
@@ -51,7 +52,17 @@ function Request({ request }: { readonly request: OfferedRequest }) {
       >
         {label}
       </button>
-      {editable && (
+      {needsFreshRun && (
+        <button
+          type="button"
+          class="play-again"
+          aria-label={`Start over to use ${label} at ${node}`}
+          onClick={() => requestPlay({ play: 'startOver' })}
+        >
+          Start over
+        </button>
+      )}
+      {editable && !needsFreshRun && (
         <input
           aria-label={`${editable.field} of ${label} at ${node}`}
           title={editable.field}
@@ -61,7 +72,7 @@ function Request({ request }: { readonly request: OfferedRequest }) {
           onInput={({ currentTarget }) => (typed.value = currentTarget.value)}
         />
       )}
-      {detail && (
+      {detail && !needsFreshRun && (
         <span class="play-detail" title={detail}>
           {detail}
         </span>

@@ -19,13 +19,13 @@ function within(value: unknown, key: string): unknown {
 /** The node part of an address. Other text is returned unchanged. */
 export const nodeName = (address: string): string => address.slice(address.lastIndexOf('@') + 1);
 
-function textOf(value: unknown): string {
+function textOf(value: unknown, isWhole = false): string {
   const list = readTraceList(value);
   if (list) return String(list.hidden + list.items.length);
   if (value === undefined || typeof value === 'object') return '–';
   if (typeof value !== 'string') return valueText(value, nodeName);
   const text = nodeName(value);
-  return isShort(text) ? text : `${text.slice(0, MAX_CHARACTERS / 2)}…`;
+  return isWhole || isShort(text) ? text : `${text.slice(0, MAX_CHARACTERS / 2)}…`;
 }
 
 /** The items of a list, as `1 n1, 2 n3`, or the entries of a record, as `n1:2 n3:1`. */
@@ -49,10 +49,10 @@ function valueAt(value: unknown, [key, ...rest]: readonly string[]): unknown {
 }
 
 /** The text of one of `view.facts`. `ProtocolView` documents the syntax. */
-function factText(fact: string, context: TracedActor['context']): string {
+function factText(fact: string, context: TracedActor['context'], isWhole: boolean): string {
   const keyOf = (key: string) => String(key.startsWith('$') ? (context[key.slice(1)] ?? key) : key);
   const value = valueAt(context, fact.replace(/^\*/, '').split('.').map(keyOf));
-  return fact.startsWith('*') ? itemsOf(value) || '–' : textOf(value);
+  return fact.startsWith('*') ? itemsOf(value) || '–' : textOf(value, isWhole);
 }
 
 /** Whom an actor of a membership protocol takes for suspect or dead. Names that do not fit are counted. */
@@ -67,15 +67,15 @@ function doubtsOf(members: TracedActor['members']): [name: string, text: string]
 /**
  * The context values shown on a node's card. Uses `chart.view.facts` if declared, otherwise the first numbers and
  * short strings in the context. A protocol with a `memberMachine` adds the members that it doubts to its own facts.
+ * `isWhole` leaves long texts for the card to cut.
  */
-export function nodeCardFacts({
-  chart,
-  context,
-  members,
-}: Pick<TracedActor, 'chart' | 'context'> & Partial<Pick<TracedActor, 'members'>>): [name: string, text: string][] {
+export function nodeCardFacts(
+  { chart, context, members }: Pick<TracedActor, 'chart' | 'context'> & Partial<Pick<TracedActor, 'members'>>,
+  isWhole = false,
+): [name: string, text: string][] {
   const declared = chart.view?.facts;
   const facts = isRecordObject(declared)
-    ? Object.entries(declared).map(([name, fact]) => [name, factText(String(fact), context)])
+    ? Object.entries(declared).map(([name, fact]) => [name, factText(String(fact), context, isWhole)])
     : Object.entries(context).filter(([, value]) => isShort(value));
   if (declared && chart.member && members) facts.push(...doubtsOf(members));
   return facts.slice(0, MAX_FACTS).map(([name, value]) => [String(name), String(value)]);

@@ -8,6 +8,7 @@ import { reportViolation } from '../../src/model/narrator/report.ts';
 import { partitionPoint } from '../../src/model/partition-point.ts';
 import { adjacentEntryPosition, appStoryLines, currentEntryPosition, selectAppEntry } from './app-events.ts';
 import { showsApp } from './app-runs.ts';
+import { isPlayedRun } from './play.ts';
 import { runInSlices } from './slices.ts';
 import {
   cursor,
@@ -31,6 +32,7 @@ export const timeUnit = computed(() => recording.value?.unit ?? 'ms');
 export const narrator = computed(() => {
   const created = new Narrator(trace.value, timeUnit.value);
   created.isLive = !recording.value;
+  created.isPlayed = isPlayedRun.value;
   return created;
 });
 // Narration starts after a recording has loaded, so that it does not slow loading.

@@ -69,8 +69,11 @@ export function forgetPlayedRun(): void {
   playState.value = { ...kept, nowMs: 0, flights: [], curves: kept.curves.map((curve) => ({ ...curve, points: [] })) };
 }
 
+/** Whether the run is being played, or was saved while it was. */
+export const isPlayedRun = computed(() => isPlayed.value || recording.value?.about.played === true);
+
 /** The decimals of a second in the story. A whole exercise may take less than a second. */
-export const timeDigits = computed(() => (isPlayed.value || recording.value?.about.played === true ? 3 : 1));
+export const timeDigits = computed(() => (isPlayedRun.value ? 3 : 1));
 
 /** Whether a node is up. A played node has no connection that could end: it is down once its actors have crashed. */
 export function isNodeUp({ up, actors }: TracedNode): boolean {

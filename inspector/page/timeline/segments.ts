@@ -26,7 +26,9 @@ export function laneSegments(
   let right = 0;
   for (let place = Math.max(0, lastUntil(stretch.from)); (at[place] ?? Number.NaN) <= stretch.to && right < width; ) {
     const left = Math.max(right, Math.min(width - least, stretch.to > stretch.from ? x(at[place] as number) : 0));
-    right = Math.max(left + least, x(at[place + 1] ?? stretch.to));
+    const next = at[place + 1] ?? Number.POSITIVE_INFINITY;
+    // A change at the very end needs room too.
+    right = Math.max(left + least, next <= stretch.to ? Math.min(width - least, x(next)) : x(stretch.to));
     segments.push({ left, right, state: state[place] as number });
     place = Math.max(place + 1, lastUntil(stretch.from + (left / width) * (stretch.to - stretch.from)));
   }

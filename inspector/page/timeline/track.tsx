@@ -2,7 +2,8 @@ import { type Signal, useSignal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
 import { formatDuration, formatExactTime, formatTime } from '../../src/model/time-text.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
-import { isPlayed } from '../state/play.ts';
+import { isShowingLive } from '../state/faults.ts';
+import { isPlayed, playState } from '../state/play.ts';
 import { cursor, cursorTime, recording, seek, storedRecordRange } from '../state/store.ts';
 import { useElementSize } from '../ui/element-size.ts';
 import { Name } from '../ui/name.tsx';
@@ -108,7 +109,8 @@ function gestures(pointer: Signal<Pointer | undefined>) {
 /** The cursor line, with a slider for keyboard and screen reader users. */
 function Cursor() {
   const { first, length } = storedRecordRange.value;
-  const share = cursorTime.value === undefined ? 0 : fractionOfRange(cursorTime.value, visibleRange.value);
+  const at = isPlayed.value && isShowingLive.value ? playState.value?.nowMs : cursorTime.value;
+  const share = at === undefined ? 0 : fractionOfRange(at, visibleRange.value);
   return (
     <>
       <span class="playhead" style={{ left: `${(100 * Math.max(0, Math.min(1, share))).toFixed(2)}%` }} />

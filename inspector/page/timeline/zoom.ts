@@ -1,15 +1,19 @@
 import { batch, computed, effect, signal } from '@preact/signals';
 import { appLogStart } from '../state/app-events.ts';
 import { shownRunEnd, timeOrigin } from '../state/app-runs.ts';
+import { isPlayed, playState } from '../state/play.ts';
 import { stateHistory } from '../state/state-history.ts';
 import { cursorTime, recording, seek, storedRecordRange, trace } from '../state/store.ts';
 import { rangeAround, type TimeRange } from './time-range.ts';
+
+/** The greatest quiet time shown after the last record of a played run, as a fraction of the time before it. */
+const MAX_QUIET = 0.15;
 
 /**
  * The time range of the stored records. For a live run it starts at the first known actor state, because earlier
  * records only report that nodes connected. For an app, it covers the shown log.
  */
-const whole = computed((): TimeRange => {
+const recorded = computed((): TimeRange => {
   const { first, length } = storedRecordRange.value;
   const isKept = length > first && first >= trace.value.first;
   if (!isKept) return { from: 0, to: 0 };
@@ -19,6 +23,14 @@ const whole = computed((): TimeRange => {
   const from = Math.max(start, timeOrigin.value || start);
   return { from: recording.value ? from : Math.min(to, Math.max(from, stateHistory.value.history.since ?? from)), to };
 });
+
+/** The clock of a played run goes on after its last record, which leaves room for the present states. */
+const end = computed(() => {
+  const { from, to } = recorded.value;
+  const nowMs = isPlayed.value ? (playState.value?.nowMs ?? to) : to;
+  return Math.max(to, Math.min(nowMs, to + MAX_QUIET * (to - from)));
+});
+const whole = computed((): TimeRange => ({ from: recorded.value.from, to: end.value }));
 
 /** The range that the user has zoomed in on. */
 export const zoomedRange = signal<TimeRange | undefined>(undefined);

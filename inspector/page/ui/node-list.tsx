@@ -115,7 +115,7 @@ const Node = memo(({ view, selected, paused, group, short }: NodeProps) => {
       </div>
       {isPlayed.value ? (
         <>
-          <Facts facts={actor ? nodeCardFacts(actor) : []} />
+          <Facts facts={actor ? nodeCardFacts(actor, true) : []} />
           <NodeCurves node={node} />
           <div class="play-actions">
             <NodeRequests node={node} />

@@ -65,7 +65,7 @@ function words(observer: string | undefined, member: string | undefined): string
   if (observer !== undefined && member !== undefined) return cellText(observer, member);
   if (observer !== undefined) return ofObserver(observer);
   if (member !== undefined) return ofMember(member);
-  return 'A row shows how one node sees the members. A column shows how the nodes see one member. Point at a cell, or use the arrow keys.';
+  return 'Each row shows how one node sees the members. Point at a cell, or use the arrow keys.';
 }
 
 const seenBy = (node: string) => membershipMatrix.value.rows.find((row) => row.node === node);

@@ -31,6 +31,8 @@ export interface DiagramInput
   readonly isRecording: boolean;
   /** Whether all records have arrived. */
   readonly isOver: boolean;
+  /** Whether the run is played in slow motion. The diagram then opens fitted to it. */
+  readonly isSlow?: boolean;
   /** Whether the diagram scrolls to keep the cursor in view. */
   readonly isPlaced: boolean;
   /** A range of records to zoom to. Each new array is applied once. */
@@ -159,6 +161,7 @@ export class CanvasDiagram {
     const { settings, isOver, cursor, selected, selectedLane, highlighted, deciding, values, isPresented } = input;
     if (spaceTime.settings !== settings) spaceTime.set(settings);
     spaceTime.isOver = isOver;
+    spaceTime.isSlow = input.isSlow ?? false;
     spaceTime.shown = {
       cursor,
       selected,

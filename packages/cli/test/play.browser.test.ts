@@ -77,6 +77,8 @@ describe('a visitor', () => {
     await states(page).toEqual(Array(4).fill('commit'));
     await messages(page).toEqual([]);
     await expect.poll(async () => new Set(await page.locator('.told-time').allTextContents()).size).toBeGreaterThan(3);
+    await texts(page, '.told-detail').toContainEqual(expect.stringMatching(/This follows Vote from p\d\./));
+    await button(page, 'Start over to use Commit at c').waitFor();
     expect(await page.locator('.notice').count()).toBe(0);
     expect(complaints).toEqual([]);
   });
@@ -243,6 +245,23 @@ describe('the page of synod run --play', () => {
     const remains = '.node.selected, nav :checked, .exercise :is(.done, .seen), .stage-wires .cut, .past, .notice';
     await texts(page, remains).toEqual([]);
     expect(await button(page, 'Commit at c').isEnabled()).toBe(true);
+    expect(complaints).toEqual([]);
+  });
+
+  it('delays a link after a click on it, and tells a restart', async (context) => {
+    const { page, complaints } = await started(context, 'causal-broadcast');
+    await button(page, 'Delay or drop messages between n1 and n3').click();
+    await button(page, 'Delay n1 → n3').click();
+    await texts(page, '.stage-wires text').toEqual([expect.stringMatching(/^n1 → n3 \+\d+ ms$/)]);
+    await expectAccessible(page, 'dark');
+    await button(page, 'Delay n1 → n3').click();
+    await button(page, 'Drop n3 → n1').click();
+    await texts(page, '.stage-wires text').toEqual(['n3 → n1 drop 100 %']);
+    await button(page, 'Close').click();
+    await button(page, 'Restart n2').click();
+    await expect
+      .poll(async () => (await page.locator('.told-line p').allTextContents()).slice(-2))
+      .toEqual(['You restarted n2.', expect.stringMatching(/^n2 started again/)]);
     expect(complaints).toEqual([]);
   });
 

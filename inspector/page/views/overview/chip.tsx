@@ -77,7 +77,11 @@ export function ActorChip({ placed, edges }: { placed: PlacedChip; edges: readon
       {group !== undefined && fit.font > 0 && (
         <g
           class={`side group-${(group.charCodeAt(0) - 65) % 4}`}
-          transform={`translate(${fit.width / 2 - 2} ${3 - fit.height / 2})`}
+          transform={
+            fit.height < 24
+              ? `translate(${fit.width / 2 + 1} ${-fit.height / 2}) scale(0.75)`
+              : `translate(${fit.width / 2 - 2} ${3 - fit.height / 2})`
+          }
         >
           <circle r={8} />
           <text>{group}</text>

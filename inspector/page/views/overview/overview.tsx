@@ -4,6 +4,7 @@ import { actorStatusText, hasVisibleState } from '../../state/actor-status.ts';
 import { requestControl } from '../../state/connection.ts';
 import { isShowingLive } from '../../state/faults.ts';
 import { isPresenting } from '../../state/panes.ts';
+import { isPlayed } from '../../state/play.ts';
 import { controls, recording, selectActor } from '../../state/store.ts';
 import { useElementSize } from '../../ui/element-size.ts';
 import { canControlNodes, NodeControls } from '../../ui/node-list.tsx';
@@ -25,7 +26,10 @@ const HEADING = 17;
 export function Overview() {
   const host = useRef<HTMLDivElement>(null);
   const bounds = useElementSize(host);
-  const boards = roles.value.flatMap((role) => role.outlines.map((outline) => boardOf(role, outline)));
+  const all = roles.value.flatMap((role) => role.outlines.map((outline) => boardOf(role, outline)));
+  // A played cluster has little room, and nothing moves in a chart with one state.
+  const moving = all.filter(({ outline }) => outline.states.length > 1);
+  const boards = isPlayed.value && moving.length > 0 ? moving : all;
   const spare = bounds
     ? Math.min(bounds.width / ENOUGH.width, bounds.height / ENOUGH.height / Math.sqrt(boards.length))
     : 1;

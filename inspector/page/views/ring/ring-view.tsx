@@ -68,7 +68,9 @@ export function RingPanel() {
       <div>
         {changed && keys.length > 0 && <p class="ring-moves">{movedKeysText(keys, changed)}</p>}
         <p class="ring-summary">
-          {wrong.length === 0 ? 'All successor pointers are correct.' : `Wrong successor: ${wrong.join(', ')}`}
+          {wrong.length === 0
+            ? 'All successor pointers are correct.'
+            : `The successor pointer is wrong at ${wrong.join(', ')}.`}
         </p>
       </div>
       <Fitted ring={ring} lookup={latest} keys={keys} />

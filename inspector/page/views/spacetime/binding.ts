@@ -10,6 +10,7 @@ import {
 import { timeOrigin } from '../../state/app-runs.ts';
 import { decidingRecords, highlightedRecords, outageRecoveryRecords, shownExplanation } from '../../state/narration.ts';
 import { isPresenting } from '../../state/panes.ts';
+import { isPlayed } from '../../state/play.ts';
 import {
   cursor,
   following,
@@ -96,6 +97,7 @@ export class DiagramBinding implements DiagramHost {
       closeUp: outageRecoveryRecords.peek() ?? decidingRecords.peek(),
       isRecording,
       isOver: isRecording && !loading.peek(),
+      isSlow: isPlayed.peek(),
       isPlaced: !loading.peek() && (isRecording || !following.peek()),
     };
   }

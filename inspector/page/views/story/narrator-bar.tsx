@@ -18,7 +18,7 @@ import {
   timeUnit,
 } from '../../state/narration.ts';
 import { isPresenting } from '../../state/panes.ts';
-import { timeDigits } from '../../state/play.ts';
+import { isPlayedRun, timeDigits } from '../../state/play.ts';
 import { runKind } from '../../state/run-kind.ts';
 import { controls, cursor, loading, trace } from '../../state/store.ts';
 import { currentTourStep, tourId } from '../../state/tours.ts';
@@ -138,6 +138,8 @@ function waitingText(): string {
 
 function Subline({ line }: { line: NarratedLine }) {
   const cause = line.cause ?? (line.alarm === undefined ? outage.value?.cause : undefined);
+  // After the cause, the detail would seem to speak of the cause's subject. The story has both.
+  const detail = cause && isPlayedRun.value ? undefined : line.detail;
   const isStart = runKind.value === 'model' && line.at === 0;
   return (
     <p class="subline">
@@ -146,7 +148,7 @@ function Subline({ line }: { line: NarratedLine }) {
           {causeText(cause, timeUnit.value, timeDigits.value)}
         </button>
       )}{' '}
-      {isStart ? 'Nothing happens by itself in a model: choose each step in the lab.' : line.detail}
+      {isStart ? 'Nothing happens by itself in a model: choose each step in the lab.' : detail}
       <Citations line={line} />
       {routineSinceHeadline.value && ` Since then: ${routineSinceHeadline.value}`}
     </p>

@@ -15,6 +15,7 @@ import {
 } from '../../state/narration.ts';
 import { timeDigits } from '../../state/play.ts';
 import { following, loading, recording, trace } from '../../state/store.ts';
+import { useElementSize } from '../../ui/element-size.ts';
 import { SearchField } from '../../ui/search-field.tsx';
 import { KeyForm } from './key-form.tsx';
 import { Citations, StorySentence } from './sentence.tsx';
@@ -71,6 +72,8 @@ function Outages() {
 function Rows({ all, isSearch }: { all: readonly NarratedLine[]; isSearch: boolean }) {
   const host = useRef<HTMLDivElement>(null);
   const isAtEnd = useRef(true);
+  const lastTop = useRef(0);
+  const size = useElementSize(host);
   const earlier = useSignal(PAGE);
   const later = useSignal(PAGE);
   const current = storyLines.value[currentStoryLineIndex.value];
@@ -81,7 +84,7 @@ function Rows({ all, isSearch }: { all: readonly NarratedLine[]; isSearch: boole
   useLayoutEffect(() => {
     const list = host.current;
     if (list && isLive && isAtEnd.current) list.scrollTop = list.scrollHeight;
-  }, [isLive, all]);
+  }, [isLive, all, size]);
   useLayoutEffect(() => {
     const list = host.current;
     const row = host.current?.querySelector<HTMLElement>('[aria-current]');
@@ -99,7 +102,10 @@ function Rows({ all, isSearch }: { all: readonly NarratedLine[]; isSearch: boole
       class="story-lines"
       ref={host}
       onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) => {
-        isAtEnd.current = scrollHeight - scrollTop - clientHeight < NEAR_END;
+        // A resize also moves the end away, so only scrolling up stops the following.
+        if (scrollHeight - scrollTop - clientHeight < NEAR_END) isAtEnd.current = true;
+        else if (scrollTop < lastTop.current) isAtEnd.current = false;
+        lastTop.current = scrollTop;
       }}
     >
       {from === 0 && narrator.value.isThinned && (
@@ -139,11 +145,10 @@ function Row({ line, isCurrent }: { line: NarratedLine; isCurrent: boolean }) {
       <p>
         <StorySentence line={line} />
         <Citations line={line} />
+        {cause && detail && <span class="told-detail">{detail}</span>}
         {alarm && <span class="alarm">{alarm}</span>}
         {(cause ?? detail) && (
-          <span class="told-detail">
-            {cause && causeText(cause, timeUnit.value, timeDigits.value)} {detail}
-          </span>
+          <span class="told-detail">{cause ? causeText(cause, timeUnit.value, timeDigits.value) : detail}</span>
         )}
       </p>
     </li>

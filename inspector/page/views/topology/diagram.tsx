@@ -61,10 +61,12 @@ interface NodeDiagramProps extends Size {
   readonly places: NodeLayout;
   /** Drawn below the nodes. */
   readonly children: ComponentChildren;
+  /** Drawn above the nodes. */
+  readonly above?: ComponentChildren;
 }
 
 /** Draws nodes that the user can select, and any partition that the user is drawing. */
-export function NodeDiagram({ nodes, places, width, height, children }: NodeDiagramProps) {
+export function NodeDiagram({ nodes, places, width, height, children, above }: NodeDiagramProps) {
   const sides = sidesNow(places);
   return (
     // biome-ignore lint/a11y/useSemanticElements: an SVG has no field sets
@@ -89,6 +91,7 @@ export function NodeDiagram({ nodes, places, width, height, children }: NodeDiag
           side={sides?.[0].includes(node) ? 0 : sides ? 1 : undefined}
         />
       ))}
+      {above}
       {isDrawingPartition.value && <DrawingOverlay places={places} width={width} height={height} />}
     </svg>
   );

@@ -79,8 +79,7 @@ function Ends({ label, value, choose }: { label: string; value: string; choose: 
 
 function Fields({ from, to }: LinkEnds) {
   const offered = FIELDS.filter(({ kind }) => controls.value.includes(kind));
-  const currentAmount = (kind: LinkControl): number =>
-    amountOf(liveFaults.value.links.find((fault) => isExactly(fault, kind, from, to)));
+  const currentAmount = (kind: LinkControl): number => liveAmountOf(kind, { from, to });
   const [values, setValues] = useState<Readonly<Record<string, string>>>({});
   const [isBoth, setBoth] = useState(false);
   const shown = (kind: LinkControl): string => values[kind] ?? String(currentAmount(kind));
@@ -121,6 +120,10 @@ function Fields({ from, to }: LinkEnds) {
   );
 }
 
+/** The magnitude of the fault that is set for exactly this link, or 0. */
+export const liveAmountOf = (kind: LinkControl, { from, to }: LinkEnds): number =>
+  amountOf(liveFaults.value.links.find((fault) => isExactly(fault, kind, from, to)));
+
 /** Whether a fault has this kind and exactly these endpoints. */
 const isExactly = ({ kind, from, to }: LinkFault, wanted: LinkControl, source: string, target: string): boolean =>
   kind === wanted && isJust(from, source) && isJust(to, target);
@@ -134,7 +137,7 @@ function amountOf(fault: LinkFault | undefined): number {
   return fault.kind === 'delay' ? fault.addMs[1] : Number((fault.chance * 100).toFixed(3));
 }
 
-function faultOf(kind: LinkControl, { from, to }: LinkEnds, amount: number): LinkFault {
+export function faultOf(kind: LinkControl, { from, to }: LinkEnds, amount: number): LinkFault {
   const links = { ...(from !== ALL && { from: [from] }), ...(to !== ALL && { to: [to] }) };
   return kind === 'delay'
     ? { kind, ...links, addMs: [amount, amount] }

@@ -128,9 +128,15 @@ export class HealthTracker {
 const nameOf = (address: string): string => address.split(/@(?!.*@)/)[0] ?? '';
 
 /** Returns the alarm and the cause of a story line, from the outages that start or end at it. */
-export function alarmOf(outages: readonly HealthOutage[], unit: TimeUnit): Pick<NarratedLine, 'alarm' | 'cause'> {
+export function alarmOf(
+  outages: readonly HealthOutage[],
+  unit: TimeUnit,
+  isPlayed: boolean,
+): Pick<NarratedLine, 'alarm' | 'cause'> {
+  // The line of a played run stays in view for long, so it must not read as a present alarm.
+  const ended = (name: string) => (isPlayed ? `“${name}” lasted` : `${name} for`);
   const texts = outages.map(({ name, from, to }) =>
-    to === undefined ? `${name} from here on.` : `${name} for ${formatDuration(to - from, unit)}.`,
+    to === undefined ? `${name} from here on.` : `${ended(name)} ${formatDuration(to - from, unit)}.`,
   );
   const cause = outages.find(({ to }) => to !== undefined)?.cause;
   return { ...(texts.length > 0 && { alarm: texts.join(' ') }), ...(cause && { cause }) };

@@ -105,6 +105,20 @@ export class StoryBuffer {
     return false;
   }
 
+  /**
+   * Removes the last line if it says the same of other actors at the same instant, and returns a line for them all.
+   * That line belongs to the latest record, where all that it says has happened.
+   */
+  absorb(line: NarratedLine): NarratedLine {
+    const last = this.all.at(-1);
+    if (last?.tone !== 'plain' || last.at !== line.at || last.text !== line.text || last.detail !== line.detail)
+      return line;
+    const { who, others = [] } = last;
+    if ([who, ...others].includes(line.who)) return line;
+    this.all.pop();
+    return { ...line, who, others: [...others, line.who] };
+  }
+
   /** Drops the lines of evicted records. */
   forget(first: number): void {
     if ((this.all[0]?.index ?? first) < first) this.all = this.all.filter(({ index }) => index >= first);

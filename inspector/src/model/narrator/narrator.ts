@@ -51,6 +51,8 @@ export class Narrator extends TraceScan {
   flags: readonly TimelineFlag[] = [];
   /** Whether the run is being watched as it happens. Set it before the first record is read. */
   isLive = false;
+  /** Whether a person plays the run, and reads each named step in its order. Set it before the first record is read. */
+  isPlayed = false;
   /** The index of the last note that a person has sent an event to an actor; -1 if there is none. */
   lastRequest = -1;
   readonly #lines: StoryBuffer;
@@ -151,12 +153,16 @@ export class Narrator extends TraceScan {
     const key = `${step} ${before} ${after}`;
     const phrase = phrases.get(key) ?? book.step(trace.states.text(before), trace.state(index), trace.taken(index));
     phrases.set(key, phrase);
-    const narrate = () => this.wording.step(index, book, phrase, trace.states.text(before));
+    const narrate = () => {
+      const narration = this.wording.step(index, book, phrase, trace.states.text(before));
+      return this.isPlayed ? this.wording.withMessage(index, phrase, narration) : narration;
+    };
     if (book.view.health && before !== after) {
       this.health.runs(trace.actor(index), trace.node(index), book.view.health, trace.state(index));
       const cause = { index, at: trace.at(index), ...narrate() };
       const outages = this.health.judge(index, cause.at, cause);
-      if (outages.length > 0) return this.#addLine({ ...cause, tone: 'major', ...alarmOf(outages, this.unit) });
+      if (outages.length > 0)
+        return this.#addLine({ ...cause, tone: 'major', ...alarmOf(outages, this.unit, this.isPlayed) });
     }
     if (this.unit === 'ms' && (phrase.isRoutine || !this.wording.hasEffect(index, phrase, trace.states.text(before))))
       this.#routine.step(index);
@@ -211,7 +217,9 @@ export class Narrator extends TraceScan {
     else if (record.text.startsWith('restart ')) {
       const text = `You restarted ${node}.`;
       this.#addFault(index, { kind: 'repair', label: `restart ${node}`, nodes: [node], text });
-      this.#down.delete(node);
+      // A played node that is running crashes first, which is part of the restart.
+      if (this.isPlayed) this.#down.add(node);
+      else this.#down.delete(node);
     }
   }
 
@@ -293,7 +301,7 @@ export class Narrator extends TraceScan {
     this.#repeats.faults++;
     this.#lastFault = line;
     this.flags = [...this.flags.slice(1 - MAX_FLAGS), { ...flag, at, index }];
-    const alarm = alarmOf(this.health.judge(index, at, line), this.unit);
+    const alarm = alarmOf(this.health.judge(index, at, line), this.unit, this.isPlayed);
     const detail = this.health.missingMajority;
     this.#addLine({ ...line, ...alarm, ...(detail && { detail }) });
   }
@@ -301,6 +309,7 @@ export class Narrator extends TraceScan {
   /** Narrates a record, or only counts it if it has repeated too often. Model runs narrate every record. */
   #offer(index: number, key: string, isNamed: boolean, narrate: () => Narration, changesState = false): void {
     const at = this.trace.at(index);
+    if (this.isPlayed && isNamed) return this.#addLine(this.#lines.absorb({ ...narrate(), index, at, tone: 'plain' }));
     const isNotable = isNamed || this.#isApp;
     const repeat = this.#repeats.of(key, at, isNotable);
     const most = this.unit === 'ms' ? (isNotable ? NOTABLE_TIMES : OTHER_TIMES) : Number.POSITIVE_INFINITY;
@@ -308,7 +317,8 @@ export class Narrator extends TraceScan {
     const isDue = this.isLive && (isNotable || changesState) && at - (this.#lines.all.at(-1)?.at ?? at) >= QUIET_MS;
     const narration = repeat.count <= most || isDue ? narrate() : undefined;
     const since = Math.max(actor?.suppressed ?? -1, this.lastRequest);
-    if (narration && (this.unit === 'ms' || at === 0) && this.#lines.join(narration, at, since)) return;
+    const mayJoin = !this.isPlayed && (this.unit === 'ms' || at === 0);
+    if (narration && mayJoin && this.#lines.join(narration, at, since)) return;
     if ((repeat.count++ >= most && !isDue) || !narration) {
       if (actor && isNamed) actor.suppressed = index;
       return this.#routine.step(index, isNotable ? repeat : undefined);

@@ -180,6 +180,15 @@ export class RecordDescriber {
     return index + 1 < trace.length && trace.kind(index + 1) === 'send';
   }
 
+  /** Adds the message from another node that caused a step, such as the last vote, unless the template names it. */
+  withMessage(index: number, { sentence }: StepPhrase, narration: Narration): Narration {
+    if (!sentence || sentence.includes('{from}')) return narration;
+    const { event, from } = this.#trigger(index);
+    if (!this.actorOf(from) || from.endsWith(`@${this.#trace.node(index)}`)) return narration;
+    const cause = `This follows ${event.type} from ${this.named(from)}.`;
+    return { ...narration, detail: narration.detail ? `${narration.detail} ${cause}` : cause };
+  }
+
   /** Describes a step. `before` is the previous state's text. `context` replaces fields of the recorded context. */
   step(index: number, book: Phrasebook, phrase: StepPhrase, before: string, context?: object): Narration {
     const { sentence, transition } = phrase;

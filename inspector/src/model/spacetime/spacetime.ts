@@ -50,6 +50,8 @@ export class SpaceTime {
   isFollowing = false;
   /** Whether the trace is complete. */
   isOver = false;
+  /** Whether the run grows so slowly that the initial viewport can keep fitting it. */
+  isSlow = false;
   #settings: DiagramSettings;
   #view: Viewport = { from: 0, perPx: 1 };
   /** The viewport that shows the whole run. If it is still in use when the diagram is resized, it is recomputed. */
@@ -257,14 +259,15 @@ export class SpaceTime {
     if (list.length === 0) return;
     const place = Math.min(list.length - 1, list.placeOf(this.shown.cursor ?? this.trace.length));
     if (this.marks.isDone && (this.isOver || place >= READABLE)) this.#isUntouched = false;
-    if (this.isOver && list.length <= READABLE) {
+    const canFit = this.isOver || this.isSlow;
+    if (canFit && list.length <= READABLE) {
       this.#showAll();
       return;
     }
     const first = this.#scale.place(list.at(Math.max(0, place - READABLE)));
     const last = Math.max(first, this.#scale.place(list.at(place)));
     const available = Math.max(1, this.#high - 2 * VIEWPORT_MARGIN - 24);
-    const least = !this.#isTime ? 1 / 40 : this.isOver ? 0.001 : LEAST_MS / available;
+    const least = !this.#isTime ? 1 / 40 : canFit ? 0.001 : LEAST_MS / available;
     const perPx = Math.max((last - first) / available, least);
     this.#view = { from: last - (available + VIEWPORT_MARGIN) * perPx, perPx };
   }

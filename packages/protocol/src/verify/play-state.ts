@@ -13,6 +13,8 @@ export interface OfferedRequest {
   readonly editable?: { readonly field: string; readonly value: string };
   /** Why the request cannot be made now. */
   readonly refusal?: string;
+  /** Whether only a fresh run offers the request again. */
+  readonly isUsedUp?: boolean;
 }
 
 /** A message between two nodes that is on its way. */

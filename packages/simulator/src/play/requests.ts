@@ -47,6 +47,7 @@ export class VisitorRequests {
         detail: others.map(([name, value]) => `${name}: ${formatCompact(value)}`).join(', '),
         ...(field !== undefined && { editable: { field, value: String(shown[field]) } }),
         ...(refusal !== undefined && { refusal }),
+        ...(button.left.length === 0 && { isUsedUp: true }),
       };
     });
   }

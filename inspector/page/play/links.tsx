@@ -1,0 +1,116 @@
+import { useSignal } from '@preact/signals';
+import { useEffect, useRef } from 'preact/hooks';
+import { requestControl } from '../state/connection.ts';
+import { faults } from '../state/faults.ts';
+import { firstSpeed } from '../state/play.ts';
+import { svgButtonProps } from '../views/overview/chip.tsx';
+import type { DiagramPoint, NodeLayout } from '../views/topology/geometry.ts';
+import { faultOf, liveAmountOf } from '../views/topology/link-form.tsx';
+import { faultsLabel, faultsOnLink, isLinkCut } from '../views/topology/link-text.ts';
+import { NumberField } from '../views/topology/number-field.tsx';
+import {
+  canAddLinkFaults,
+  type LinkEnds,
+  SMALL_CLUSTER_MAX_NODES,
+  selectedLink,
+  toggleLinkSelection,
+} from '../views/topology/state.ts';
+
+/** How long the default delay lasts at the first speed, in milliseconds of real time. */
+const DELAY_MS = 15_000;
+
+const bothWays = ({ from, to }: LinkEnds): readonly LinkEnds[] => [
+  { from, to },
+  { from: to, to: from },
+];
+
+/** Draws the network of a small cluster, and the links that a partition has cut. */
+export function Wires({ places }: { readonly places: NodeLayout }) {
+  const all = [...places.at];
+  const isSmall = all.length <= SMALL_CLUSTER_MAX_NODES;
+  return (
+    <g class={isSmall ? 'stage-wires' : 'stage-wires dense'}>
+      {all.flatMap(([from, a], index) =>
+        all
+          .slice(index + 1)
+          .filter(([to]) => isSmall || isLinkCut(faults.value, from, to))
+          .map(([to, b]) => <Wire key={`${from}>${to}`} {...{ from, to, a, b }} />),
+      )}
+    </g>
+  );
+}
+
+function Wire({ from, to, a, b }: LinkEnds & { readonly a: DiagramPoint; readonly b: DiagramPoint }) {
+  const ends = { x1: a.x, y1: a.y, x2: b.x, y2: b.y };
+  const ways = bothWays({ from, to });
+  const isOpen = ways.some((way) => way.from === selectedLink.value?.from && way.to === selectedLink.value.to);
+  const troubles = ways.flatMap((way) => {
+    const label = faultsLabel(faultsOnLink(faults.value, way.from, way.to));
+    return label ? `${way.from} → ${way.to} ${label}` : [];
+  });
+  return (
+    <>
+      <line class={isLinkCut(faults.value, from, to) ? 'cut' : troubles.length > 0 ? 'faulty' : undefined} {...ends} />
+      {troubles.map((text, row) => (
+        <text key={text} x={0.6 * a.x + 0.4 * b.x} y={0.6 * a.y + 0.4 * b.y - 5 + 16 * row}>
+          {text}
+        </text>
+      ))}
+      {canAddLinkFaults.value && (
+        <g class="stage-link" {...svgButtonProps({ 'aria-expanded': isOpen }, () => toggleLinkSelection({ from, to }))}>
+          <title>{`Delay or drop messages between ${from} and ${to}`}</title>
+          <line {...ends} />
+        </g>
+      )}
+    </>
+  );
+}
+
+/** The faults of the link that the visitor has clicked. Each button turns one on or off, for one direction. */
+export function LinkFaults() {
+  const ends = selectedLink.value;
+  return ends && canAddLinkFaults.value ? <Form key={`${ends.from}>${ends.to}`} ends={ends} /> : null;
+}
+
+function Form({ ends }: { readonly ends: LinkEnds }) {
+  const host = useRef<HTMLFormElement>(null);
+  const delay = useSignal(String(Math.ceil(Number((DELAY_MS * firstSpeed.value).toPrecision(2)))));
+  useEffect(() => host.current?.querySelector('button')?.focus(), []);
+  const close = () => (selectedLink.value = undefined);
+  const toggle = (kind: 'delay' | 'drop', label: string, way: LinkEnds) => {
+    const isOn = liveAmountOf(kind, way) > 0;
+    const act = () => {
+      if (kind === 'delay' && !isOn && !host.current?.reportValidity()) return;
+      const amount = isOn ? 0 : kind === 'drop' ? 100 : Number(delay.value);
+      requestControl({ control: 'disturb', fault: faultOf(kind, way, amount) });
+    };
+    return (
+      <button type="button" aria-pressed={isOn} onClick={act}>
+        {label} {way.from} → {way.to}
+      </button>
+    );
+  };
+  return (
+    <form
+      class="link-faults"
+      aria-label={`Link between ${ends.from} and ${ends.to}`}
+      ref={host}
+      onSubmit={(event) => event.preventDefault()}
+      onKeyDown={({ key }) => key === 'Escape' && close()}
+    >
+      {bothWays(ends).flatMap((way) => [toggle('delay', 'Delay', way), toggle('drop', 'Drop', way)])}
+      <NumberField
+        name="delay"
+        label="Delay by"
+        unit="ms"
+        min={1}
+        max={60_000}
+        value={delay.value}
+        set={(value) => (delay.value = value)}
+      />
+      <button type="button" onClick={close}>
+        Close
+      </button>
+    </form>
+  );
+}
