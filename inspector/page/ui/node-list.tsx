@@ -18,7 +18,7 @@ import {
   partitionLetter,
   toggleNodeMark,
 } from '../state/membership.ts';
-import { canRestartNodes, isNodeUp, isPlayed } from '../state/play.ts';
+import { canRestartNodes, isNodeUp, isPlayed, offeredRequests } from '../state/play.ts';
 import { singleNode } from '../state/single-node.ts';
 import { controls, mainActorOf, nodeNames, recording, selectedNode, selectNode, system } from '../state/store.ts';
 import { ActorList } from './actor-list.tsx';
@@ -37,6 +37,12 @@ function fittingState(value: unknown): string {
   return isCut && Object.keys(Object(value)).length === 1 ? shortStateLabel(value) : words;
 }
 
+/** The nodes that offer requests come first, so that their buttons are in view. */
+const listedNodes = computed(() => {
+  const offering = new Set(offeredRequests.value.map(({ node }) => node));
+  return nodeNames.value.toSorted((a, b) => Number(offering.has(b)) - Number(offering.has(a)));
+});
+
 /** The list of nodes, with their states and action buttons. */
 export function NodeList() {
   const lone = singleNode.value === undefined ? undefined : system.value[singleNode.value];
@@ -47,7 +53,7 @@ export function NodeList() {
         <p class="empty">{recording.value ? 'No nodes yet.' : 'No process publishes its trace yet.'}</p>
       )}
       <ul>
-        {nodeNames.value.map((node) => {
+        {listedNodes.value.map((node) => {
           const view = system.value[node];
           return (
             view && (
