@@ -164,8 +164,8 @@ export class Narrator extends TraceScan {
       if (outages.length > 0)
         return this.#addLine({ ...cause, tone: 'major', ...alarmOf(outages, this.unit, this.isPlayed) });
     }
-    if (this.unit === 'ms' && (phrase.isRoutine || !this.wording.hasEffect(index, phrase, trace.states.text(before))))
-      this.#routine.step(index);
+    const isIdle = this.isPlayed && !this.wording.hasEffect(index, phrase, trace.states.text(before));
+    if (this.unit === 'ms' && (phrase.isRoutine || isIdle)) this.#routine.step(index);
     else this.#offer(index, phrase.key, phrase.sentence !== undefined, narrate, before !== after);
   }
 
