@@ -1,3 +1,6 @@
+# The volume of the database belongs to this name, so keep it when you rename the app.
+name: "shop"
+
 x-instance: &instance
   build: .
   restart: unless-stopped
@@ -6,17 +9,16 @@ x-instance: &instance
 
 x-shared: &shared
   DATABASE_URL: postgres://postgres:${POSTGRES_PASSWORD:?}@db/postgres
-  CLUSTER_KEY: ${CLUSTER_KEY:?}
 
 # Replace the demo sign-in in users.ts before you publish a port beyond 127.0.0.1.
 services:
   a:
     <<: *instance
-    environment: { <<: *shared, INSTANCE_NAME: a, INSTANCE_ADDRESS: a }
+    environment: { <<: *shared, INSTANCE_NAME: a }
     ports: ["127.0.0.1:3001:3000"]
   b:
     <<: *instance
-    environment: { <<: *shared, INSTANCE_NAME: b, INSTANCE_ADDRESS: b }
+    environment: { <<: *shared, INSTANCE_NAME: b }
     ports: ["127.0.0.1:3002:3000"]
   db:
     image: postgres:17

@@ -1,26 +1,36 @@
-import { serve } from '@hono/node-server';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
 import pg from 'pg';
 import type { Entities } from 'synod/entities';
-import { postgresStore } from 'synod/entities/postgres';
+import { createPostgresTransport, postgresStore } from 'synod/entities/postgres';
 import { createLmdbStorage, createSystem, createWebSocketTransport } from 'synod/runtime';
+import { stopOnSignal } from './shutdown.ts';
 
+// The folder `data` belongs to this name, so keep it when you rename the app.
 const cluster = 'shop';
-const { DATABASE_URL, CLUSTER_KEY = '', PORT = '0' } = process.env;
-const { INSTANCE_ADDRESS, INSTANCE_PORT = '7000', INSTANCE_NAME } = process.env;
-
-// Only a deployed instance can be reached from other computers.
-export const isDeployed = Boolean(INSTANCE_ADDRESS);
-if (isDeployed && !(DATABASE_URL && CLUSTER_KEY))
+const { DATABASE_URL, LISTEN_ADDRESS, PORT = '0', NODE_ENV } = process.env;
+const { INSTANCE_NAME, INSTANCE_ADDRESS, INSTANCE_PORT = '7000', CLUSTER_KEY = '' } = process.env;
+if (INSTANCE_ADDRESS && !(DATABASE_URL && CLUSTER_KEY))
   throw new Error('With INSTANCE_ADDRESS, set DATABASE_URL and CLUSTER_KEY too.');
-const hostname = isDeployed ? '0.0.0.0' : '127.0.0.1';
-const network = isDeployed
-  ? { listen: { host: hostname, port: Number(INSTANCE_PORT) }, trust: { clusterKey: CLUSTER_KEY } }
-  : {};
 
+export const isDeployed = Boolean(DATABASE_URL) || NODE_ENV === 'production';
 export const pool = DATABASE_URL ? new pg.Pool({ connectionString: DATABASE_URL }) : undefined;
+
+// An empty host means all addresses. Unlike `::`, it also works on a computer without IPv6.
+const ALL = '';
+const bare = (host: string) => host.replace(/^\[(.*)\]$/, '$1');
+const inUrl = (host: string) => (host.includes(':') ? `[${bare(host)}]` : host);
+
+function connect(pool: pg.Pool) {
+  if (!INSTANCE_ADDRESS) return createPostgresTransport({ cluster, pool });
+  const listen = { host: ALL, port: Number(INSTANCE_PORT) };
+  return createWebSocketTransport({ cluster, listen, trust: { clusterKey: CLUSTER_KEY } });
+}
+
 const options = pool
-  ? { node: INSTANCE_NAME || crypto.randomUUID(), transport: createWebSocketTransport({ cluster, ...network }) }
+  ? { node: INSTANCE_NAME || crypto.randomUUID(), transport: connect(pool) }
   : { node: cluster, storage: createLmdbStorage({ cluster, directory: 'data' }) };
 
 /** The options that each call of `entities` needs. */
@@ -28,7 +38,7 @@ export const instance = {
   // With `reuse`, a hot reload gives the running entities the new code.
   system: await createSystem({ ...options, reuse: cluster }),
   store: pool && postgresStore(pool),
-  url: isDeployed ? `wss://${INSTANCE_ADDRESS}:${INSTANCE_PORT}` : undefined,
+  url: INSTANCE_ADDRESS ? `wss://${inUrl(INSTANCE_ADDRESS)}:${INSTANCE_PORT}` : undefined,
 };
 
 /** Serves the app and its health check, until a signal ends the process. */
@@ -37,13 +47,11 @@ export function listen(app: Hono, entities: Pick<Entities, 'get'>) {
     const read = entities.get('health').getSnapshot({ timeoutMs: 10_000 });
     return read.then(() => c.text('ok')).catch(({ code }) => c.text(code, 503));
   });
-  const server = serve({ fetch: app.fetch, hostname, port: Number(PORT) }, ({ port }) =>
-    console.log(`Process ${process.pid} serves http://${hostname}:${port}`),
-  );
-  for (const signal of ['SIGINT', 'SIGTERM'])
-    process.on(signal, async () => {
-      server.close();
-      await instance.system.shutdown();
-      process.exit();
-    });
+  const host = bare(LISTEN_ADDRESS || '127.0.0.1');
+  const server = createServer(getRequestListener(app.fetch));
+  server.listen({ host: host === '::' ? ALL : host, port: Number(PORT) }, () => {
+    const { address, port } = server.address() as AddressInfo;
+    console.log(`Process ${process.pid} serves http://${inUrl(address)}:${port}`);
+  });
+  stopOnSignal(server, () => instance.system.shutdown());
 }
