@@ -34,8 +34,8 @@ const FOR_CONTRIBUTORS = [
   ),
 ];
 
-/** The app that `synod new --app` copies. The package has its whole folder. */
-const APP = 'packages/examples/apps/shop';
+/** The apps that `synod new --app` copies. The package has their whole folders. */
+const APPS = ['packages/examples/apps/shop', 'packages/examples/minimal-app'];
 
 function filesMatching(pattern) {
   const within = (folders, part) => {
@@ -56,8 +56,10 @@ function linkedBy(page) {
   return links.map(([, link]) => posix.join(posix.dirname(page), link)).filter((file) => !file.endsWith('.md'));
 }
 
+const isInApp = (file) => APPS.some((app) => file.startsWith(`${app}/`));
+
 const otherFiles = (pages) =>
-  [...new Set([APP, ...pages.flatMap(linkedBy).filter((file) => !file.startsWith(`${APP}/`))])].sort();
+  [...new Set([...APPS, ...pages.flatMap(linkedBy).filter((file) => !isInApp(file))])].sort();
 
 function shippedPages() {
   const omitted = new Set(FOR_CONTRIBUTORS.flatMap(filesMatching));

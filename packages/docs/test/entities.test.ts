@@ -18,10 +18,18 @@ const AS_MANAGER = { authorization: 'Bearer max' };
 afterAll(uninstall);
 
 describe('the shop example', { tags: 'exhaustive' }, () => {
-  it('opens the orders of its earlier machine', async () => {
+  it('opens the orders of its earlier machine with the migrations that released copies have', async () => {
     const folder = await shopFolder();
     await writeFile(join(folder, 'earlier.ts'), read('packages/docs/test/support/earlier-shop.ts.txt'));
     await outputOf(folder, 'jiti earlier.ts');
+    const migrations = `version: 3,
+      migrate: {
+        1: { context: (old) => ({ ...emptyOrder, customer: 'ann', ...old }), children: { '0.order.paying': null } },
+        2: { context: (old) => ({ ...emptyOrder, ...old }) },
+      },`;
+    const api = read(`${SHOP}/api.ts`).replace('{ orderMachine }', '{ emptyOrder, orderMachine }');
+    await writeFile(join(folder, 'api.ts'), api.replace("name: 'order',", `$& ${migrations}`));
+    await writeFile(join(folder, 'order.ts'), `${read(`${SHOP}/order.ts`)}export { emptyOrder };`);
     const { json } = await startShop(folder);
     expect(await json('GET', 'expired')).toMatchObject({ view: { state: 'expired' } });
     expect(await json('GET', 'paid')).toMatchObject({ view: { state: 'paid', receipt: 'receipt for paid' } });

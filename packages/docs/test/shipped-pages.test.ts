@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { mapLinks } from '../src/markdown.ts';
 import { read } from '../src/pages.ts';
 import { pageFiles, ROOT } from '../src/paths.ts';
-import { SHOP } from './support/shop.ts';
+import { MINIMAL_APP, SHOP } from './support/shop.ts';
 
 const FOR_CONTRIBUTORS = [
   /(^|\/)(ARCHITECTURE|CONTRIBUTING|DESIGN|PACKAGE|ADD-A-PROTOCOL)\.md$/,
@@ -35,6 +35,8 @@ it('the tarball has the pages for users, all that they link and the shop, and no
   expect(linked.length).toBeGreaterThan(500);
   expect.soft(linked.filter(({ target }) => !shipped.includes(target))).toEqual([]);
   const sources = linked.map(({ target }) => target).filter((file) => !file.endsWith('.md'));
-  const app = (await runInCleanShell(ROOT, 'git', 'ls-files', SHOP, `:!${SHOP}/.gitignore`)).trim().split('\n');
+  const app = (await runInCleanShell(ROOT, 'git', 'ls-files', SHOP, MINIMAL_APP, `:!${SHOP}/.gitignore`))
+    .trim()
+    .split('\n');
   expect(shipped.toSorted()).toEqual([...new Set(['LICENSE', 'package.json', ...pages, ...sources, ...app])].sort());
 });

@@ -1,8 +1,9 @@
 /** @module-tag exhaustive */
 
 // Follows the pages "Start from an app" and "Deploy". It needs no Docker: see support/compose.ts.
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { networkLacks } from '@synod/test-support/command/network';
 import { packTarball, runInCleanShell } from '@synod/test-support/command/packed';
@@ -27,7 +28,7 @@ async function serving(folder: string, script: string) {
   const app = shell(folder, `unset PORT DATABASE_URL\n${script}`);
   const sign = /serves (http:\/\/127\.0\.0\.1:\d+)\n/;
   expect(await app.shows(sign), app.output).toBe(true);
-  return { url: sign.exec(app.output)?.[1] ?? '', stop: app.stop };
+  return { url: sign.exec(app.output)?.[1] ?? '', stop: app.stop, output: app.output };
 }
 
 async function newApp(): Promise<string> {
@@ -36,14 +37,18 @@ async function newApp(): Promise<string> {
   return folder;
 }
 
+async function folderWithSynod(): Promise<string> {
+  const home = join(await emptyDirectory(), 'my projects');
+  await mkdir(home);
+  await outputOf(home, `echo {} > package.json\nnpm install --no-audit '${await packTarball()}'`);
+  return home;
+}
+
 describe('synod new --app', () => {
-  it('makes an app that runs, passes its tests, moves to PostgreSQL, and becomes another app', async ({ skip }) => {
+  it('makes an app that runs, passes its tests, and moves to PostgreSQL', async ({ skip }) => {
     skip(lacksPostgres);
-    const home = join(await emptyDirectory(), 'my projects');
-    await mkdir(home);
-    await outputOf(home, `echo {} > package.json\nnpm install --no-audit '${await packTarball()}'`);
-    const [create = '', test = '', strip = '', ...others] = scriptsOf('starter-app');
-    expect(others).toEqual([]);
+    const home = await folderWithSynod();
+    const [create = '', test = ''] = scriptsOf('starter-app');
     const folder = join(home, 'shop');
     const order = async (url: string, method: string) =>
       (await fetch(`${url}/api/orders/1`, { method, headers: { authorization: 'Bearer ann' } })).status;
@@ -52,22 +57,54 @@ describe('synod new --app', () => {
     expect(await (await fetch(local.url)).text()).toMatch(/<script .*src="\/assets\//);
     expect(await order(local.url, 'PUT')).toBe(201);
     await local.stop();
+    const withoutTitle = (text: string) => text.replace(/^# .*|<title>.*/, '');
     for (const file of (await runInCleanShell(join(ROOT, SHOP), 'git', 'ls-files')).trim().split('\n'))
-      expect(await readFile(join(folder, file), 'utf8'), file).toBe(read(`${SHOP}/${file}`));
-    expect(await outputOf(folder, test)).toMatch(/✓ No card is charged twice.*Verdict: passed .* 3 clients/s);
+      expect(withoutTitle(await readFile(join(folder, file), 'utf8')), file).toBe(
+        withoutTitle(read(`${SHOP}/${file}`)),
+      );
+    expect(await outputOf(folder, test)).toMatch(/pass 2\n.*✓ No card is charged twice.*Verdict: passed .* 3 clients/s);
+    await outputOf(folder, 'npx tsc --checkers 1');
 
     const postgres = await startPostgres();
     const shared = await serving(folder, `DATABASE_URL=${postgres.url} npm start`);
     expect([await order(shared.url, 'GET'), await order(shared.url, 'PUT')]).toEqual([404, 201]);
     expect(await postgres.sql('SELECT id FROM synod.entities_view')).toBe('1');
     await shared.stop();
+  }, 900_000);
 
-    await outputOf(folder, strip);
-    for (const { info, text } of blocksOf('starter-app')) if (info) await writeFile(join(folder, info), text);
-    await outputOf(folder, `npm test\nnpm run build --if-present\nnpx tsc --checkers 1`);
-    const own = await serving(folder, 'npm start');
-    expect(await (await fetch(`${own.url}/tickets/1/close`, { method: 'POST' })).json()).toBe('closed');
-    expect(await (await fetch(`${own.url}/health`)).text()).toBe('ok');
+  it('makes a minimal app that passes its tests, keeps its data in a renamed folder, and takes a new Synod', async () => {
+    const home = await folderWithSynod();
+    const [, , create = '', upgrade = '', ...others] = scriptsOf('starter-app');
+    expect(others).toEqual([]);
+    const ticket = (url: string, method: string, body: string | null = null) =>
+      fetch(new URL('/api/tickets/1', url), { method, body, headers: { authorization: 'Bearer ann' } });
+    const first = await serving(home, create);
+    expect(first.output).toMatch(/pass 2\n.*✓ Only an open ticket changes its text/s);
+    expect(await (await fetch(first.url)).text()).toMatch(/<title>helpdesk<.*<script .*src="\/assets\//s);
+    expect((await ticket(first.url, 'PUT')).status).toBe(201);
+    expect((await ticket(first.url, 'POST', '{"type":"CLOSE"}')).status).toBe(200);
+    await first.stop();
+
+    const folder = join(home, 'renamed');
+    await rename(join(home, 'helpdesk'), folder);
+    await outputOf(folder, 'npx tsc --checkers 1');
+    const dev = shell(folder, 'DATABASE_URL= npm run dev -- --port 0');
+    const sign = /Local: +(\S+)\n/;
+    expect(await dev.shows(sign), dev.output).toBe(true);
+    expect(await (await ticket(sign.exec(dev.output)?.[1] ?? '', 'GET')).json()).toMatchObject({
+      view: { state: 'closed' },
+    });
+    await dev.stop();
+
+    // A later commit can have the same version. The Dockerfile's installation needs the lock's checksum.
+    await outputOf(folder, 'tar -xzf synod.tgz\necho new > package/NEW\ntar -czf synod.tgz package\nrm -r package');
+    expect(await outputOf(folder, `${upgrade}\ncat node_modules/synod/NEW`)).toMatch(/^new$/m);
+    const json = async (file: string) => JSON.parse(await readFile(join(folder, file), 'utf8'));
+    expect((await json('package.json')).dependencies.synod).toBe('file:synod.tgz');
+    const checksum = createHash('sha512')
+      .update(await readFile(join(folder, 'synod.tgz')))
+      .digest('base64');
+    expect((await json('package-lock.json')).packages['node_modules/synod'].integrity).toBe(`sha512-${checksum}`);
   }, 900_000);
 
   it('packs a clone as npm does', async () => {

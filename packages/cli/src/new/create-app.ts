@@ -1,34 +1,29 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join, relative, resolve } from 'node:path';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { isSystemError, unwritable } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
 import { type Output, shellQuote } from '@synod/terminal/output';
 import { manualFileOf, manualOfCommand } from '../manual.ts';
-import { readTree, tarballOf } from './tarball.ts';
-
-const APP = 'packages/examples/apps/shop';
-
-/** The names of files that are not part of the app. Running it in a clone, or installing Synod, creates them. */
-const LEFTOVER = /^(node_modules|dist|data|test-results|package-lock\.json|synod.*|\.(?!dockerignore$).*)$/;
+import { appFiles } from './app-files.ts';
+import { tarballOf } from './tarball.ts';
 
 /**
- * Creates a folder with the shop, and with the tarball from which it installs this Synod.
+ * Creates a folder with the shop or the minimal app, and with the tarball from which it installs this Synod.
  * @throws SynodError `FILE_EXISTS`, `FILE_UNWRITABLE`.
  */
-export async function createApp(path: string, output: Output): Promise<void> {
+export async function createApp(path: string, isMinimal: boolean, output: Output): Promise<void> {
   const folder = resolve(path);
   await inEmptyFolder(folder);
-  const files = await readTree(manualFileOf(APP), (name) => !LEFTOVER.test(name));
-  // npm drops or renames a package's `.gitignore`. The app's has the same lines as this file.
-  files.set('.gitignore', await readFile(manualFileOf(`${APP}/.dockerignore`)));
+  const files = await appFiles(basename(folder), isMinimal);
   files.set('synod.tgz', await tarballOf(manualFileOf('.')));
   await inEmptyFolder(folder, () => writeAllOrNone(folder, files));
 
   const place = relative(process.cwd(), folder).replace(/^-/, './-');
   const next = [...(place ? [`cd ${shellQuote(place)}`] : []), 'npm install', 'npm start'];
+  const what = isMinimal ? 'it stores one machine for each ticket' : 'a shop that stores one machine for each order';
   const text = [
-    `Created an app in ${place || 'this folder'}: a shop that stores one machine for each order.`,
+    `Created an app in ${place || 'this folder'}: ${what}.`,
     ['Next:', ...next].join('\n  '),
     `"npm test" runs its checks. Manual: ${manualOfCommand('new')}`,
   ];

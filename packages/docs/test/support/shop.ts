@@ -7,6 +7,7 @@ import { installedApp } from './project.ts';
 import { shell } from './shell.ts';
 
 export const SHOP = 'packages/examples/apps/shop';
+export const MINIMAL_APP = 'packages/examples/minimal-app';
 
 export async function shopFolder(): Promise<string> {
   const folder = await installedApp();

@@ -2,8 +2,8 @@ import { type EntitiesOptions, entities } from 'synod/entities';
 import { serveEntities } from 'synod/entities/http';
 import * as v from 'valibot';
 import { cards, products, totalOf } from './catalog.ts';
-import { emptyOrder, orderMachine } from './order.ts';
-import { ann, userOf } from './users.ts';
+import { orderMachine } from './order.ts';
+import { userOf } from './users.ts';
 
 type Instance = Pick<EntitiesOptions, 'system' | 'store' | 'url'>;
 type Actors = Parameters<typeof orderMachine.provide>[0]['actors'];
@@ -22,12 +22,6 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     finishedChildren: 'drop',
     // An order outlives its requests, so its code must not see their AsyncLocalStorage, such as a transaction.
     inheritAsyncContext: false,
-    // These convert orders that an earlier version of the machine has stored. A new machine needs neither option.
-    version: 3,
-    migrate: {
-      1: { context: (old) => ({ ...emptyOrder, customer: ann.id, ...old }), children: { '0.order.paying': null } },
-      2: { context: (old) => ({ ...emptyOrder, ...old }) },
-    },
     // Lists filter by these fields. The operator's dashboard shows them and a week of steps, but no card.
     fields: ({ context }) => ({ customer: context.customer, cents: totalOf(context.items) }),
     historyMs: 7 * 86_400_000,

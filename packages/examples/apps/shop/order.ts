@@ -31,7 +31,7 @@ export type OrderEvent =
   | { type: 'REFUND' }
   | { type: 'NOTE'; text: string };
 
-export const emptyOrder = {
+const emptyOrder = {
   items: [],
   reserved: [],
   obstacle: null,

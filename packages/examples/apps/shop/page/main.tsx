@@ -29,7 +29,9 @@ function Navigation({ order }: { order: string }) {
 createRoot(document.getElementById('root') as HTMLElement).render(
   <StrictMode>
     <header>
-      <h1>Tea shop {id && <small>Order {id}</small>}</h1>
+      <h1>
+        {document.title} {id && <small>Order {id}</small>}
+      </h1>
       {id && <Navigation order={id} />}
     </header>
     <main>

@@ -1,0 +1,5 @@
+import { createApi, openTickets } from './api.ts';
+import { instance } from './setup.ts';
+
+export const tickets = await openTickets(instance);
+export const api = createApi(tickets);
