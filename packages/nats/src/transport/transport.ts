@@ -1,16 +1,7 @@
-import type { Envelope, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import type { Transport, TransportEvents } from '@synod/runtime';
+import type { Transport } from '@synod/runtime';
 import type { TransportStats } from '@synod/runtime/internal';
-import {
-  ANYBODY,
-  type ConnectOptions,
-  readSettings,
-  SOCKET_OPTIONS,
-  SocketTransport,
-  StorageStanding,
-  WITHIN_SOCKET,
-} from '@synod/runtime/internal/wire';
+import { type ConnectOptions, RelayTransport, SOCKET_OPTIONS, WITHIN_SOCKET } from '@synod/runtime/internal/wire';
 import { type NatsOptions, serverUrlsOf } from '../options.ts';
 import { NatsSocketProvider } from './line.ts';
 
@@ -36,45 +27,8 @@ const OPTIONS = `${SOCKET_OPTIONS} idleMs maxPeers servers token user password n
  */
 export const createNatsTransport = (options: NatsTransportOptions): NatsTransport => {
   checkNodeOptions('createNatsTransport', options, OPTIONS, { within: WITHIN_SOCKET });
-  return new OverNats(options);
+  serverUrlsOf(options);
+  // Keep the NATS server's token out of the transport settings, or it would be sent to other nodes.
+  const { token: _, ...limits } = options;
+  return new RelayTransport(limits, (settings, events) => new NatsSocketProvider(options, settings, events));
 };
-
-class OverNats extends SocketTransport implements NatsTransport {
-  #taken: SynodError | undefined;
-  #standing: StorageStanding | undefined;
-
-  constructor(options: NatsTransportOptions) {
-    serverUrlsOf(options);
-    // Keep the NATS server's token out of the transport settings, or it would be sent to other nodes.
-    const { token: _, ...limits } = options;
-    const settings = { ...readSettings(limits), directory: ANYBODY };
-    super(
-      settings,
-      new NatsSocketProvider(options, settings, {
-        standing: () => this.#standing,
-        reachable: () => this.retry(),
-        note: (text, code) => this.note(text, code),
-        unreadable: ({ code, message }, from) =>
-          this.drop('invalid-frame', undefined, `${code}: ${message} It came from ${from ?? 'a stranger'}.`),
-        taken: (error) => {
-          if (this.#taken) return;
-          this.#taken = error;
-          this.note(error.message, error.code);
-          void this.stop();
-        },
-      }),
-    );
-  }
-
-  override async start(node: string, events: TransportEvents): Promise<void> {
-    this.#standing ??= StorageStanding.of(events, node, this.settings.cluster);
-    if (this.#standing) await this.#standing.check();
-    return super.start(node, events);
-  }
-
-  override send(envelope: Envelope): void {
-    // The reason is not `stopped`, because the log omits such drops as intended.
-    if (this.#taken) this.drop('unreachable', envelope, `${this.#taken.code}: ${this.#taken.message}`);
-    else super.send(envelope);
-  }
-}

@@ -1,24 +1,26 @@
 import { SynodError } from '@synod/protocol';
-import { PIECE_BYTES, type Socket, type SocketEvents } from '@synod/runtime/internal/wire';
-import type { NatsPayload, OutgoingPayload } from './payloads.ts';
+import { PIECE_BYTES } from '../pieces.ts';
+import type { Socket, SocketEvents } from '../socket.ts';
+import type { OutgoingPayload, RelayPayload } from './payloads.ts';
 
 /** The close code of WebSockets for a connection that broke. */
 const BROKEN = 1006;
 
 interface SocketHost {
+  readonly relay: string;
   readonly maxFrameBytes: number;
-  /** How much of a frame fits in one NATS message. */
+  /** How much of a frame fits in one payload. */
   partBytes(): number;
   post(post: OutgoingPayload): void;
   gone(): void;
 }
 
-/** One end of a NATS connection between two nodes. It splits frames into parts that fit the server's `max_payload`. */
-export class NatsSocket implements Socket {
-  /** The NATS client does not report this. The transport's limit for unconfirmed messages bounds it. */
+/** One end of a connection through a relay. It splits frames into parts that fit the relay's payloads. */
+export class RelaySocket implements Socket {
+  /** A relay does not report this. The transport's limit for unconfirmed messages bounds it. */
   readonly bufferedAmount = 0;
   readonly link: string;
-  /** The peer's name, taken from the subject. */
+  /** The peer's name, as the relay reports it. */
   readonly node: string;
   /** The peer's incarnation id. Undefined until the peer has dialled or answered. */
   life: string | undefined;
@@ -42,7 +44,7 @@ export class NatsSocket implements Socket {
     this.#events = events;
   }
 
-  receive(post: Extract<NatsPayload, { readonly kind: 'open' | 'part' | 'close' }>): void {
+  receive(post: Extract<RelayPayload, { readonly kind: 'open' | 'part' | 'close' }>): void {
     if (this.#isClosed) return;
     if (post.kind === 'open' && this.life === undefined) {
       this.life = post.life;
@@ -81,9 +83,9 @@ export class NatsSocket implements Socket {
     this.#gone(BROKEN, why);
   }
 
-  #take({ sequence, bytes, isLast }: Extract<NatsPayload, { readonly kind: 'part' }>): void {
-    // NATS delivers at most once. After a gap, the next pong would confirm messages that never arrived.
-    if (sequence !== this.#received++) return this.#events?.failed('NATS lost a message');
+  #take({ sequence, bytes, isLast }: Extract<RelayPayload, { readonly kind: 'part' }>): void {
+    // A relay delivers at most once. After a gap, the next pong would confirm messages that never arrived.
+    if (sequence !== this.#received++) return this.#events?.failed(`${this.#host.relay} lost a message`);
     this.bytesRead += bytes.length;
     this.#partsBytes += bytes.length;
     const { maxFrameBytes } = this.#host;
