@@ -1,5 +1,5 @@
 import type { EventEmitter } from 'node:events';
-import type { PostgresConnections } from './pool.ts';
+import type { PostgresConnections, Purpose } from './pool.ts';
 import { queryWithin } from './query.ts';
 import type { PostgresClient } from './types.ts';
 
@@ -14,6 +14,7 @@ export class PostgresListener {
   readonly #channel: string;
   readonly #timeoutMs: number;
   readonly #onNotified: (payload?: string) => void;
+  readonly #purpose: Purpose;
   #client: PostgresClient | undefined;
   /** Counts the calls of `close`. */
   #closings = 0;
@@ -25,7 +26,9 @@ export class PostgresListener {
     channel: string,
     timeoutMs: number,
     onNotified: (payload?: string) => void,
+    purpose: Purpose = 'listener',
   ) {
+    this.#purpose = purpose;
     this.#connections = connections;
     this.#channel = channel;
     this.#timeoutMs = timeoutMs;
@@ -52,7 +55,7 @@ export class PostgresListener {
   }
 
   async #listen(isCurrent: () => boolean, fail: () => void): Promise<void> {
-    const client = this.#client ?? (await this.#connections.fromSpare('listener', this.#timeoutMs));
+    const client = this.#client ?? (await this.#connections.fromSpare(this.#purpose, this.#timeoutMs));
     if (!client) return;
     if (client !== this.#client) {
       if (!isCurrent()) return client.release(true);

@@ -21,7 +21,7 @@ interface DriverPool extends EventEmitter, Pick<PostgresPool, 'connect' | 'total
 
 type PoolClass = new (options: PoolOptions) => DriverPool;
 
-type Purpose = 'lease' | 'rows' | 'scan' | 'decision' | 'sessions' | 'listener';
+export type Purpose = 'lease' | 'rows' | 'scan' | 'decision' | 'sessions' | 'listener' | `node ${string}`;
 
 /** Each purpose has a spare pool with these settings. It has two connections, because one may hang. */
 const SPARE = { max: 2, min: 0, idleTimeoutMillis: 5_000, allowExitOnIdle: true };

@@ -1,7 +1,6 @@
-import { SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { internalsOf } from '@synod/runtime/internal/hosting';
-import { BEGIN_BRIEFLY, connectionsOf, isPool, type PostgresPool } from '@synod/runtime/internal/postgres';
+import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
 import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
 import { postgresMigration, schema1Limitation, schema2Migration } from '../../releases/postgres.ts';
@@ -12,13 +11,14 @@ import { dumpPostgres } from './dump.ts';
 import { indexOfField, postgresIndexBuilder } from './field-indexes.ts';
 import { postgresInbox } from './inbox.ts';
 import { InboxFeed } from './inbox-feed.ts';
+import { checkPoolOptions } from './options.ts';
 import { postgresOrdered } from './ordered.ts';
 import { joinHeartbeats, postgresOwnership } from './ownership.ts';
 import { publicSendersCheck } from './public-senders.ts';
 import { postgresReport } from './reports.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
-import { postgresSchema } from './schema.ts';
+import { postgresSchema, storeSchema } from './schema.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
 import { watchPools } from './sql-outside.ts';
@@ -26,6 +26,7 @@ import { postgresSqlRuns } from './sql-runs.ts';
 import { schemaNumberOf } from './version.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
+export { createPostgresTransport, type PostgresTransportOptions } from './transport/index.ts';
 export { postgresSchema };
 
 /** The options of `postgresStore`. */
@@ -41,8 +42,6 @@ export interface PostgresStoreOptions {
   readonly otherPools?: readonly PostgresPool[];
 }
 
-const invalid = (message: string) => new SynodError('POSTGRES_INVALID', message);
-
 const VIRTUAL_CLOCK =
   'A virtual clock does not wait for PostgreSQL, so advancing it is slow and makes calls time out. Use the real clock, and shorten the delays with machine.provide({ delays }); or omit the store, and replace each fromSql with machine.provide({ actors }).';
 
@@ -57,10 +56,7 @@ const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresE
 export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): EntityStore {
   checkNodeOptions('postgresStore', options, 'schema timeoutMs otherPools');
   const { schema = 'synod', timeoutMs = 5_000 } = options;
-  if (!isPool(pool))
-    throw invalid('postgresStore needs a pool, not a client or a URL; pass new pg.Pool({ connectionString }).');
-  if (!(timeoutMs >= 1 && timeoutMs < 2 ** 31))
-    throw invalid(`timeoutMs is ${timeoutMs}; use 1 to 2,147,483,647 milliseconds.`);
+  checkPoolOptions('postgresStore', pool, timeoutMs);
   watchPools(options.otherPools ?? []);
   const stores = storesOfPool(pool);
   const key = `${schema} ${timeoutMs}`;
@@ -76,7 +72,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
   const feed = new InboxFeed(database, connections, timeoutMs);
   const sendHeartbeat = joinHeartbeats(database);
   // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
-  const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
+  const schemaSql = BEGIN_BRIEFLY + storeSchema(schema);
   const advanceMigration = postgresMigration(schema, () => query(schemaSql));
   const advanceSchema2 = schema2Migration(schema, () => query(schemaSql));
   return {

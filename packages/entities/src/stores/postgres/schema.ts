@@ -9,7 +9,6 @@ import {
   listRoutine,
   ORDERED_PLANS,
 } from '../../releases/postgres-schema-1.ts';
-import { checkSchemaName } from '../../values/ids.ts';
 import {
   DETAIL_COLUMNS,
   encodedRecordsSql,
@@ -23,6 +22,8 @@ import { copyGrants } from './grants.ts';
 import { createInbox } from './inbox-schema.ts';
 import { BEGIN_WRITE, epochOf, UPDATED_COLUMNS } from './routine-parts.ts';
 import { migrationToSchema3 } from './schema-3.ts';
+import { changeSchema, lacksTable } from './schema-change.ts';
+import { transportForWriters } from './transport/schema.ts';
 
 /**
  * No statement reads or rewrites `entities`. Tables are locked in the order in which commits use them. `entity_schema`
@@ -210,35 +211,32 @@ const grants = (schema: string) =>
     ['entity_is', 'entity_write_if', 'entity_load_some', 'entity_record', 'entity_records', 'entity_hashes'],
   );
 
-/**
- * The SQL that creates the store's tables and routines or migrates them, for a migration tool. Several clients may run
- * it at once, also beside running instances. It fails without any effect if a table stays locked for half a second.
- * @throws SynodError `POSTGRES_INVALID`
- */
-export function postgresSchema(schema = 'synod'): string {
-  checkSchemaName(schema);
+function storeStatements(schema: string): string {
   const quoted = `"${schema}"`;
-  // Releases up to 0.4.0 take the lock 0 exclusively. The schema's own lock is negative, unlike those of sets.
-  return `DO $schema$ DECLARE
-  usual_timeout text := current_setting('lock_timeout');
-  granting text;
-BEGIN
-PERFORM pg_advisory_xact_lock_shared(${LOCK_CLASS}, 0);
-PERFORM pg_advisory_xact_lock(${LOCK_CLASS}, -1 - (hashtext('${schema}') & 2147483647));
-IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_schema') THEN
-IF NOT EXISTS (SELECT FROM pg_namespace WHERE nspname = '${schema}') THEN CREATE SCHEMA ${quoted}; END IF;
+  return `IF ${lacksTable(schema, 'entity_schema')} THEN
 ${createSchema1(quoted)}
 END IF;
 
-IF EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_reports') THEN RETURN; END IF;
+IF ${lacksTable(schema, 'entity_reports')} THEN
 SET LOCAL lock_timeout = '500ms';
 ${[commit, load, lists].map((part) => part(quoted)).join('\n')}
-IF NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = '${schema}' AND tablename = 'entity_history') THEN
+IF ${lacksTable(schema, 'entity_history')} THEN
 ${[tables, history, write, grants].map((part) => part(quoted)).join('\n')}
 END IF;
 ${migrationToSchema3(quoted)}
 ${createInbox(quoted)}
-PERFORM set_config('lock_timeout', usual_timeout, true);
-END $schema$;
-`;
+END IF;`;
+}
+
+/** Creates or migrates only what the store needs. @throws SynodError `POSTGRES_INVALID` */
+export const storeSchema = (schema: string): string => changeSchema(schema, storeStatements);
+
+/**
+ * The SQL that creates or migrates the tables and routines of the store and the transport, for a migration tool.
+ * Several clients may run it at once, also beside running instances. It fails without any effect if a table stays
+ * locked for half a second.
+ * @throws SynodError `POSTGRES_INVALID`
+ */
+export function postgresSchema(schema = 'synod'): string {
+  return changeSchema(schema, storeStatements, transportForWriters);
 }

@@ -1,0 +1,137 @@
+import { createHash } from 'node:crypto';
+import { SynodError } from '@synod/protocol';
+import {
+  BEGIN_BRIEFLY,
+  type PostgresConnections,
+  PostgresListener,
+  postgresFailedError,
+  queryWithin,
+  sqlStateOf,
+  sqlText,
+} from '@synod/runtime/internal/postgres';
+import { describeError } from '@synod/statechart/internal';
+import { lacksTable } from '../schema-change.ts';
+import { grantsSql, transportSchema } from './schema.ts';
+
+export interface MailboxSettings {
+  readonly connections: PostgresConnections;
+  readonly schema: string;
+  readonly cluster: string;
+  /** The time limit of a query, and the duration of a claim. */
+  readonly timeoutMs: number;
+}
+
+/** Who has a name. */
+interface Claim {
+  readonly life: string;
+  readonly expiresAt: number;
+  /** Whether the caller has had the name without a break. */
+  readonly isRenewal: boolean;
+  /** The nodes of the cluster that have their names. */
+  readonly nodes: readonly string[];
+}
+
+/** The bytes to or from one node. */
+type Letter = readonly [node: string, bytes: Uint8Array];
+
+/** A snapshot that has seen no transaction. */
+const NOTHING_SEEN = '1:1:';
+
+/** The SQLSTATEs of a missing right, schema, table and routine. */
+const NO_ACCESS = ['42501', '3F000', '42P01', '42883'];
+
+/** The queries of one node. It has connections of its own, so that a busy pool delays no heartbeat. */
+export class Mailbox {
+  readonly listener: PostgresListener;
+  readonly #settings: MailboxSettings;
+  readonly #name: string;
+  readonly #life: string;
+  readonly #release: () => void;
+  #seen = NOTHING_SEEN;
+
+  constructor(settings: MailboxSettings, node: string, life: string, onNotified: () => void) {
+    const { connections, cluster, timeoutMs } = settings;
+    this.#settings = settings;
+    this.#name = `${cluster}/${node}`;
+    this.#life = life;
+    this.#release = connections.retain();
+    const channel = this.#channelOf(this.#name);
+    this.listener = new PostgresListener(connections, channel, timeoutMs, onNotified, `node ${life}`);
+  }
+
+  /** Creates the tables if they are missing. @throws SynodError `POSTGRES_FAILED` or `POSTGRES_INVALID`. */
+  async prepare(): Promise<void> {
+    const { schema } = this.#settings;
+    const [role, isMissing] = await this.#query<[string, boolean]>(
+      `SELECT json_build_array(quote_ident(current_user), ${lacksTable(schema, 'node_messages')})`,
+    );
+    try {
+      if (isMissing) await this.#query(BEGIN_BRIEFLY + transportSchema(schema));
+      // Without a claim, these take no messages.
+      await this.exchange([]);
+      await this.#query(`SELECT FROM "${schema}".node_messages LIMIT 0`);
+    } catch (error) {
+      if (!NO_ACCESS.includes(sqlStateOf(error))) throw error;
+      const { cause } = error as Error;
+      const text = `The role ${role} cannot use the tables of the transport (${describeError(cause)}). As an administrator, run the SQL that postgresSchema('${schema}') returns, and then: GRANT USAGE ON SCHEMA "${schema}" TO ${role}; ${grantsSql(`"${schema}"`, role)}`;
+      throw new SynodError('POSTGRES_INVALID', text, { cause });
+    }
+  }
+
+  /** Claims the name for `leaseMs`, unless another process has it. 0 gives it up. */
+  async claim(leaseMs = this.#settings.timeoutMs): Promise<Claim> {
+    const { schema, cluster } = this.#settings;
+    const call = `"${schema}".node_claim(${sqlText(this.#name)}, ${sqlText(this.#life)}, ${Math.ceil(leaseMs)})`;
+    const { names, ...claim } = await this.#query<Claim & { names: string[] }>(`${BEGIN_BRIEFLY} SELECT ${call}`);
+    // After a crash or a failover, the server may use the ids of transactions again.
+    if (!claim.isRenewal) this.#seen = NOTHING_SEEN;
+    return { ...claim, nodes: names.filter((name) => name.startsWith(`${cluster}/`)).map(nodeOfName) };
+  }
+
+  /** Sends and receives in one statement. Returns undefined if this process does not have the name. */
+  async exchange(letters: readonly Letter[]): Promise<Letter[] | undefined> {
+    const { schema, cluster } = this.#settings;
+    let end = 0;
+    const parts = letters.map(([node, { length: size }]) => {
+      const receiver = `${cluster}/${node}`;
+      end += size;
+      return { receiver, channel: this.#channelOf(receiver), start: end - size, size };
+    });
+    const sent = end > 0 ? [JSON.stringify(parts), Buffer.concat(letters.map(([, bytes]) => bytes))] : [null, null];
+    const result = await this.#query<[string, [string, string][] | null] | null>(
+      `CALL "${schema}".node_exchange($1, $2, $3, $4, $5, NULL)`,
+      [this.#name, this.#life, this.#seen, ...sent],
+    );
+    if (!result) return undefined;
+    this.#seen = result[0];
+    return (result[1] ?? []).map(([sender, data]) => [nodeOfName(sender), Buffer.from(data, 'base64')]);
+  }
+
+  close(): void {
+    this.listener.close(Infinity);
+    this.#release();
+  }
+
+  /** The name of a channel has at most 63 bytes. */
+  #channelOf(name: string): string {
+    return `synod_${createHash('sha256').update(`${this.#settings.schema}/${name}`).digest('hex').slice(0, 32)}`;
+  }
+
+  /** Returns the JSON in the first row. */
+  async #query<Result>(text: string, values: unknown[] = []): Promise<Result> {
+    const { connections, timeoutMs } = this.#settings;
+    const purpose = `node ${this.#life}` as const;
+    const connecting = connections.fromSpare(purpose, timeoutMs) ?? connections.connect(purpose, timeoutMs);
+    const client = await connecting.catch((error: unknown) => Promise.reject(postgresFailedError(error, true)));
+    try {
+      const [row] = (await queryWithin(client, timeoutMs, text, values)) as [string | null][];
+      client.release();
+      return JSON.parse(row?.[0] ?? 'null');
+    } catch (error) {
+      client.release(true);
+      throw error;
+    }
+  }
+}
+
+const nodeOfName = (name: string): string => name.slice(name.indexOf('/') + 1);

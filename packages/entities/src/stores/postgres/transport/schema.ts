@@ -1,0 +1,146 @@
+// The tables and routines of the transport. They are not part of the store's numbered schemas.
+
+import { GRANTEE } from '../grants.ts';
+import { changeSchema, lacksTable } from '../schema-change.ts';
+
+/** A table is rewritten when it exceeds this size. Vacuum comes too seldom, and a long transaction holds it back. */
+const MAX_MESSAGES_BYTES = 4 * 1024 * 1024;
+const MAX_NODES_BYTES = 128 * 1024;
+
+/**
+ * A name is `CLUSTER/NODE`. A row of `node_messages` has all payloads of one transaction for one receiver.
+ * Unlogged tables cost no WAL and no sync. A crash of the server empties them, which only breaks the sockets.
+ */
+const tables = (schema: string) => `
+CREATE UNLOGGED TABLE ${schema}.node_names (
+  name text COLLATE "C" PRIMARY KEY,
+  life text NOT NULL,
+  expires_at timestamptz NOT NULL
+) WITH (vacuum_truncate = false);
+CREATE UNLOGGED TABLE ${schema}.node_messages (
+  receiver text COLLATE "C",
+  xid xid8,
+  sender text NOT NULL,
+  data bytea NOT NULL,
+  PRIMARY KEY (receiver, xid)
+) WITH (vacuum_truncate = false, toast_tuple_target = 8160);
+ALTER TABLE ${schema}.node_messages ALTER data SET STORAGE EXTERNAL;`;
+
+/**
+ * Frees the names that have expired, and claims or renews one. It runs as the owner, because it truncates.
+ * It gives up a rewrite if another session, such as that of `pg_dump`, has locked a table.
+ */
+const claim = (schema: string) => `
+CREATE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer) RETURNS json
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '4s' AS $$
+DECLARE
+  names ${schema}.node_names[];
+  messages ${schema}.node_messages[];
+  is_renewal boolean;
+BEGIN
+  SET LOCAL synchronous_commit = off;
+  IF pg_total_relation_size('${schema}.node_messages') > ${MAX_MESSAGES_BYTES}
+    OR pg_relation_size('${schema}.node_names') > ${MAX_NODES_BYTES} THEN
+    BEGIN
+      SET LOCAL lock_timeout = '20ms';
+      LOCK ${schema}.node_names, ${schema}.node_messages;
+      names := ARRAY(SELECT n FROM ${schema}.node_names n);
+      messages := ARRAY(SELECT m FROM ${schema}.node_messages m JOIN ${schema}.node_names ON name = receiver);
+      TRUNCATE ${schema}.node_names, ${schema}.node_messages;
+      INSERT INTO ${schema}.node_names SELECT * FROM unnest(names);
+      INSERT INTO ${schema}.node_messages SELECT * FROM unnest(messages);
+    EXCEPTION WHEN lock_not_available THEN NULL;
+    END;
+  END IF;
+  WITH expired AS (
+    DELETE FROM ${schema}.node_names WHERE name IN (
+      SELECT name FROM ${schema}.node_names WHERE expires_at <= now() FOR UPDATE SKIP LOCKED) RETURNING name)
+  DELETE FROM ${schema}.node_messages WHERE receiver IN (SELECT name FROM expired);
+  is_renewal := EXISTS (SELECT FROM ${schema}.node_names WHERE name = the_name AND life = the_life);
+  INSERT INTO ${schema}.node_names AS n VALUES (the_name, the_life, clock_timestamp() + lease_ms * interval '1 ms')
+    ON CONFLICT (name) DO UPDATE SET expires_at = excluded.expires_at WHERE n.life = the_life;
+  RETURN (SELECT json_build_object('life', life, 'expiresAt', extract(epoch FROM expires_at), 'isRenewal', is_renewal,
+      'names', ARRAY(SELECT name FROM ${schema}.node_names))
+    FROM ${schema}.node_names WHERE name = the_name);
+END
+$$;`;
+
+/**
+ * Takes the rows that were committed since the snapshot `seen`, so it visits no row that waits for vacuum.
+ * It writes only to nodes that have their name, and returns null if the caller has lost its own.
+ * It commits before it answers, so a paused caller holds no lock.
+ */
+const exchange = (schema: string) => `
+CREATE PROCEDURE ${schema}.node_exchange(
+  the_name text, the_life text, seen pg_snapshot, parts json, bytes bytea, INOUT result text)
+LANGUAGE plpgsql AS $$
+DECLARE
+  snapshot pg_snapshot;
+BEGIN
+  IF current_setting('transaction_isolation') <> 'read committed' THEN
+    COMMIT;
+    SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
+  END IF;
+  PERFORM set_config('synchronous_commit', 'off', true), set_config('lock_timeout', '4s', true),
+    set_config('enable_seqscan', 'off', true), set_config('plan_cache_mode', 'force_generic_plan', true),
+    set_config('jit', 'off', true);
+  SELECT pg_current_snapshot() INTO snapshot FROM ${schema}.node_names WHERE name = the_name AND life = the_life;
+  IF NOT FOUND THEN RETURN; END IF;
+  WITH later AS (
+    DELETE FROM ${schema}.node_messages WHERE receiver = the_name AND xid >= pg_snapshot_xmax(seen) RETURNING *
+  ), delayed AS (
+    DELETE FROM ${schema}.node_messages
+    WHERE receiver = the_name AND xid = ANY (ARRAY(SELECT pg_snapshot_xip(seen))) RETURNING *
+  )
+  SELECT json_build_array(snapshot, json_agg(json_build_array(sender, encode(data, 'base64')) ORDER BY xid))
+    INTO result FROM (TABLE later UNION ALL TABLE delayed) taken;
+  IF parts IS NOT NULL THEN
+    INSERT INTO ${schema}.node_messages
+      SELECT receiver, pg_current_xact_id(), the_name, substr(bytes, start + 1, size)
+      FROM json_to_recordset(parts) AS p (receiver text, start integer, size integer),
+        LATERAL (SELECT FROM ${schema}.node_names WHERE name = receiver AND expires_at > now() LIMIT 1) n;
+    PERFORM pg_notify(part->>'channel', '') FROM json_array_elements(parts) part;
+  END IF;
+  COMMIT;
+END
+$$;`;
+
+const tablesOf = (schema: string) => `${schema}.node_names, ${schema}.node_messages`;
+const routinesOf = (schema: string) => `${schema}.node_claim, ${schema}.node_exchange`;
+
+/** The statements that let `role` use the transport. */
+export const grantsSql = (schema: string, role: string): string =>
+  `GRANT SELECT, INSERT, DELETE ON ${tablesOf(schema)} TO ${role}; GRANT EXECUTE ON ROUTINE ${routinesOf(schema)} TO ${role};`;
+
+/** Whoever can write these tables is a trusted node. So default privileges do not apply. */
+const revokeAll = (schema: string) => `
+FOR granting IN
+  SELECT DISTINCT format('REVOKE ALL ON %s FROM %s', objects, ${GRANTEE}) FROM (
+    SELECT relacl, relowner, '${tablesOf(schema)}' FROM pg_class WHERE oid = '${schema}.node_messages'::regclass
+    UNION ALL
+    SELECT coalesce(proacl, acldefault('f', proowner)), proowner, 'ROUTINE ${routinesOf(schema)}'
+    FROM pg_proc WHERE oid = '${schema}.node_claim'::regproc
+  ) rights (acl, owner, objects), aclexplode(acl) WHERE grantee <> owner
+LOOP
+  EXECUTE granting;
+END LOOP;`;
+
+const grantToWriters = (schema: string) => `
+FOR granting IN
+  SELECT format('${grantsSql(schema, '%1$s')}', ${GRANTEE}) FROM pg_class, aclexplode(relacl)
+  WHERE oid = '${schema}.entities'::regclass AND grantee <> 0 AND privilege_type IN ('INSERT', 'UPDATE', 'DELETE')
+  GROUP BY grantee HAVING count(DISTINCT privilege_type) = 3
+LOOP
+  EXECUTE granting;
+END LOOP;`;
+
+const create = (schema: string, ...further: ((quoted: string) => string)[]) => `
+IF ${lacksTable(schema, 'node_messages')} AND has_schema_privilege('${schema}', 'CREATE') THEN
+${[tables, claim, exchange, revokeAll, ...further].map((part) => part(`"${schema}"`)).join('\n')}
+END IF;`;
+
+/** For the app's own role, which then is the only one with access. */
+export const transportSchema = (schema: string): string => changeSchema(schema, create);
+
+/** For an administrator, who cannot name the app's role. The roles that may write entities get access. */
+export const transportForWriters = (schema: string): string => create(schema, grantToWriters);
