@@ -90,6 +90,7 @@ describe('npm run bench', { tags: 'exhaustive' }, () => {
       dbos: ['order, 64 clients', 'order, one client', 'timer, 20 at once'].flatMap((work) => [
         { work, app: 'DBOS', ratio: 1, trips: positive, walKb: positive },
         { work, app: 'entities', ratio: positive, trips: positive, walRatio: positive, writes: positive },
+        ...(work === 'order, 64 clients' ? [{ work, app: 'entities, two instances', ratio: positive }] : []),
       ]),
       sql: ['by hand', 'by hand, prepared', 'fromSql', 'outbox', 'sqlSender'].map((app) => ({
         app,

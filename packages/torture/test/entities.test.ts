@@ -185,6 +185,13 @@ describe('synod torture entities', () => {
     });
   });
 
+  it('refuses the transport through PostgreSQL without its store', async () => {
+    expect(await refused('torture', 'entities', '--transport', 'postgres')).toEqual({
+      status: 2,
+      says: expect.stringMatching(/^USAGE: --transport postgres needs/),
+    });
+  });
+
   it('reports a missing pg with a coded error', async () => {
     const asUrl = (source: string) => `data:text/javascript,${encodeURIComponent(source)}`;
     const hook = asUrl(
@@ -199,14 +206,15 @@ describe('synod torture entities', () => {
   });
 
   it.for([
-    { store: 'replicated', fault: 'kill-all', seed: 459 },
-    { store: 'postgres', fault: 'db-crash', seed: 138 },
+    { store: 'replicated', transport: 'websocket', fault: 'kill-all', seed: 459 },
+    { store: 'postgres', transport: 'websocket', fault: 'db-crash', seed: 138 },
+    { store: 'postgres', transport: 'postgres', fault: 'db-crash', seed: 138 },
   ])(
-    'finds no violation on the store $store, under a deployment and $fault',
+    'finds no violation on the store $store and the transport $transport, under a deployment and $fault',
     { tags: 'exhaustive' },
-    async ({ store, fault, seed }) => {
+    async ({ store, transport, fault, seed }) => {
       const directory = await emptyDirectory();
-      const run = `torture entities --store ${store} --seconds 7 --faults deploy,${fault} --seed ${seed} --json`;
+      const run = `torture entities --store ${store} --transport ${transport} --seconds 7 --faults deploy,${fault} --seed ${seed} --json`;
       const { code, out, err } = await startCommand(run.split(' '), undefined, directory).ended;
       expect({ code, err }, out).toEqual({ code: 0, err: '' });
       expect(JSON.parse(out)).toMatchObject({

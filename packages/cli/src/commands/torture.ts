@@ -131,6 +131,11 @@ function addEntitiesTorture(torture: Command): void {
         .choices(['replicated', 'postgres'])
         .default('replicated'),
     )
+    .addOption(
+      new Option('--transport <transport>', 'how the instances talk; postgres needs --store postgres')
+        .choices(['websocket', 'postgres'])
+        .default('websocket'),
+    )
     .option('--async-standby', 'with --store postgres: fail over to a standby that lags, and so lose commits')
     .optionsGroup('Options:')
     .option('--minutes <minutes>', 'duration of the phase with faults', parsePositive)

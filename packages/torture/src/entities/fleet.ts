@@ -10,6 +10,8 @@ interface FleetOptions {
   readonly directory: string;
   /** Undefined for the replicated store. */
   readonly database: FaultyDatabase | undefined;
+  /** Whether the instances talk through the database. */
+  readonly isTransport: boolean;
   problem(text: string): void;
 }
 
@@ -103,10 +105,10 @@ export class InstanceFleet implements BasicFaultTarget {
   async #start(slot: string): Promise<void> {
     if (this.#isClosed || this.#killed.has(slot)) return;
     if (this.#instances.get(slot)?.hasExited !== false) {
-      const { slots, directory, database, problem } = this.#options;
+      const { slots, directory, database, isTransport, problem } = this.#options;
       this.starts++;
       const config = database
-        ? { node: `${slot}-${this.starts}`, store: { databaseUrl: database.urlFor(slot) } }
+        ? { node: `${slot}-${this.starts}`, store: { databaseUrl: database.urlFor(slot), isTransport } }
         : { node: slot, store: { directory: join(directory, slot), peers: slots.filter((each) => each !== slot) } };
       const options = { log: this.#log, problem, listening: () => this.#sendNetwork() };
       this.#instances.set(slot, new InstanceProcess({ ...config, version: this.version }, options));

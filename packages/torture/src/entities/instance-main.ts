@@ -3,11 +3,19 @@ import { randomInt } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { PeerAddresses } from '@synod/cluster/node/addresses';
 import { type Entities, type EntityListQuery, entities } from '@synod/entities';
-import { postgresStore } from '@synod/entities/postgres';
+import { createPostgresTransport, postgresStore } from '@synod/entities/postgres';
 import { replicatedStore } from '@synod/entities/replicated';
 import { isSynodError } from '@synod/protocol';
-import { createFaultyTransport, createLmdbStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
+import {
+  createFaultyTransport,
+  createLmdbStorage,
+  createSystem,
+  createWebSocketTransport,
+  type FaultyTransport,
+  type System,
+} from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
+import type { Pool } from 'pg';
 import { readWallets, WALLET, walletMachine } from '../wallets/wallet.ts';
 import { accountMachine, accountMigrations } from './account.ts';
 import { loadPg } from './database.ts';
@@ -24,9 +32,7 @@ import { type AccountRecord, accountRecordOf } from './stored-history.ts';
 
 const cluster = 'torture';
 const addresses = new PeerAddresses();
-const transport = createFaultyTransport(
-  createWebSocketTransport({ cluster, peers: addresses.of, backoff: { maxMs: 500 } }),
-);
+let transport: FaultyTransport | undefined;
 const send = (message: FromInstance) => process.send?.(message, () => {});
 let accounts: Entities | undefined;
 let wallets: Entities;
@@ -35,10 +41,10 @@ let stop = (): unknown => process.exit(0);
 const createPool = async (connectionString: string) =>
   new (await loadPg()).Pool({ connectionString, max: 6, statement_timeout: STATEMENT_TIMEOUT_MS });
 
-async function openKind(open: () => Promise<unknown>, log: (text: string) => void): Promise<Entities> {
+async function untilOpen<T>(open: () => Promise<unknown>, log: (text: string) => void): Promise<T> {
   for (; ; await setTimeout(500)) {
     try {
-      return (await open()) as Entities;
+      return (await open()) as T;
     } catch (error) {
       if (!isSynodError(error, 'POSTGRES_FAILED') && !isSynodError(error, 'ENTITY_STORE_UNAVAILABLE')) throw error;
       log(describeError(error));
@@ -48,31 +54,39 @@ async function openKind(open: () => Promise<unknown>, log: (text: string) => voi
 
 async function start({ node, version, store }: InstanceConfig): Promise<void> {
   const log = (text: string) => process.stderr.write(`${new Date().toISOString()} ${node} ${text}\n`);
-  const system = await createSystem({
-    node,
-    transport,
-    ...('directory' in store && { storage: createLmdbStorage({ directory: store.directory, cluster }) }),
-    log: ({ code, text }) => log(`${code}: ${text}`),
-  });
+  const pool = 'databaseUrl' in store ? await createPool(store.databaseUrl) : undefined;
+  const system = await untilOpen<System>(() => {
+    transport = createFaultyTransport(
+      'databaseUrl' in store && store.isTransport
+        ? createPostgresTransport({ cluster, pool: pool as Pool })
+        : createWebSocketTransport({ cluster, peers: addresses.of, backoff: { maxMs: 500 } }),
+    );
+    return createSystem({
+      node,
+      transport,
+      ...('directory' in store && { storage: createLmdbStorage({ directory: store.directory, cluster }) }),
+      log: ({ code, text }) => log(`${code}: ${text}`),
+    });
+  }, log);
   void system.closed.then((error) => {
     log(error ? `failed: ${describeError(error)}` : 'stopped');
     process.exit(error ? 1 : 0);
   });
-  addresses.attach(transport);
-  send({ type: 'listening', url: transport.url as string });
+  addresses.attach(transport as FaultyTransport);
+  send({ type: 'listening', url: transport?.url });
   const options = {
     ...{ ...ACCOUNT_OPTIONS, system, version, migrate: accountMigrations(version) },
     machine: accountMachine(version, Date.now),
     ...('peers' in store
       ? // Small snapshots make restarted nodes copy the leader's rows.
         { store: replicatedStore({ peers: store.peers, raft: { snapshotBytes: 131_072 } }) }
-      : { store: postgresStore(await createPool(store.databaseUrl)) }),
+      : { store: postgresStore(pool as Pool) }),
   };
-  accounts = await openKind(() => entities(options), log);
+  accounts = await untilOpen<Entities>(() => entities(options), log);
   if ('databaseUrl' in store) {
     const machine = walletMachine({ sleep: setTimeout, drawId: () => randomInt(2 ** 31) });
     const own = { ...ACCOUNT_OPTIONS, name: WALLET, system, machine, store: options.store };
-    wallets = await openKind(() => entities(own), log);
+    wallets = await untilOpen<Entities>(() => entities(own), log);
   }
   stop = () => system.shutdown();
   log(`runs version ${version}`);
@@ -113,7 +127,8 @@ process.on('message', async (message: ToInstance) => {
   if (message.type === 'start') await start(message.config);
   else if (message.type === 'stop') await stop();
   else if (message.type === 'network') {
-    transport.setFaults(message.faults);
+    // The parent repeats this after `listening`.
+    transport?.setFaults(message.faults);
     addresses.put(message.urls);
   } else {
     const response = await handle(accounts as Entities, message.request).catch(errorResponse);

@@ -25,7 +25,9 @@ export const STATEMENT_TIMEOUT_MS = 750;
 export interface InstanceConfig {
   readonly node: string;
   readonly version: number;
-  readonly store: { readonly databaseUrl: string } | { readonly directory: string; readonly peers: readonly string[] };
+  readonly store:
+    | { readonly databaseUrl: string; readonly isTransport: boolean }
+    | { readonly directory: string; readonly peers: readonly string[] };
 }
 
 export type InstanceRequest =
@@ -53,6 +55,6 @@ export type ToInstance =
   | { readonly type: 'stop' };
 
 export type FromInstance =
-  | { readonly type: 'listening'; readonly url: string }
+  | { readonly type: 'listening'; readonly url: string | undefined }
   | { readonly type: 'ready' }
   | { readonly type: 'response'; readonly id: number; readonly response: InstanceResponse };

@@ -23,6 +23,7 @@ import { PaymentWorkload } from './workload.ts';
 export interface EntityTortureOptions
   extends Pick<TortureOptions, 'minutes' | 'seconds' | 'faults' | 'nodes' | 'seed' | 'data' | 'json'> {
   readonly store: 'replicated' | 'postgres';
+  readonly transport?: 'websocket' | 'postgres';
   /** Payments a second. */
   readonly rate: number;
   readonly asyncStandby?: boolean;
@@ -48,14 +49,27 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
   const kinds = parseFaultKinds(options.faults, Object.keys(table));
   if (asyncStandby && !kinds.includes('db-failover'))
     throw usageError('--async-standby needs --store postgres and the fault db-failover.');
+  const isTransport = options.transport === 'postgres';
+  if (isTransport && store !== 'postgres') throw usageError('--transport postgres needs --store postgres.');
   const weighted = asyncStandby ? [...kinds, 'db-failover', 'db-failover'] : kinds;
   const slots = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
   const first = store === 'postgres' ? WALLET_FAULTS.filter((kind) => kinds.includes(kind)) : [];
   const plan = planFaultsFrom(table, { seed, nodes: slots, kinds: weighted, first, lengthMs, gapMs: GAP_MS });
   const directory = await prepareRunDirectory(options.data);
-  const repeat = `synod torture entities --store ${store}${asyncStandby ? ' --async-standby' : ''} --seconds ${seconds} --faults ${kinds.join(',') || 'none'} --nodes ${nodes} --rate ${rate} --seed ${seed}`;
+  const repeat = `synod torture entities --store ${store}${isTransport ? ' --transport postgres' : ''}${asyncStandby ? ' --async-standby' : ''} --seconds ${seconds} --faults ${kinds.join(',') || 'none'} --nodes ${nodes} --rate ${rate} --seed ${seed}`;
   output.remark(`${repeat}\nData in ${directory}. Ctrl-C ends the faults and checks what was done so far.`);
-  const run = new EntityTortureRun({ store, asyncStandby, slots, plan, directory, seed, rate, lengthMs, output });
+  const run = new EntityTortureRun({
+    store,
+    isTransport,
+    asyncStandby,
+    slots,
+    plan,
+    directory,
+    seed,
+    rate,
+    lengthMs,
+    output,
+  });
   const { history, walletHistory, records, ...result } = await run.run().catch(async (error: unknown) => {
     // This removes only an empty directory.
     if (options.data === undefined) await rmdir(directory).catch(() => {});
@@ -92,6 +106,7 @@ export async function runEntityTorture(options: EntityTortureOptions, output: Ou
 }
 
 interface EntityRunOptions extends Pick<EntityTortureOptions, 'store' | 'rate'> {
+  readonly isTransport: boolean;
   readonly asyncStandby: boolean;
   readonly slots: readonly string[];
   readonly plan: readonly PlannedFault<InstanceFleet>[];
@@ -126,7 +141,7 @@ class EntityTortureRun {
   }
 
   async #withInstances(signal: AbortSignal) {
-    const { store, asyncStandby, slots, plan, directory, seed } = this.#options;
+    const { store, isTransport, asyncStandby, slots, plan, directory, seed } = this.#options;
     const problem = (text: string) => {
       if (!this.problems.has(text)) this.#print(`problem: ${text}`);
       this.problems.add(text);
@@ -134,7 +149,7 @@ class EntityTortureRun {
     const needsStandby = plan.some(({ kind }) => kind === 'db-failover');
     const mode = asyncStandby ? 'async' : needsStandby ? 'sync' : undefined;
     const database = store === 'postgres' ? await FaultyDatabase.start([...slots, APP_SLOT], mode) : undefined;
-    const fleet = new InstanceFleet({ slots, directory, database, problem });
+    const fleet = new InstanceFleet({ slots, directory, database, isTransport, problem });
     this.#fleet = fleet;
     // Ctrl-C also stops the database, which the final reads need.
     const restartDatabase = () => void database?.restart().catch(() => {});

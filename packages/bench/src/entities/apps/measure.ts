@@ -1,3 +1,4 @@
+import { deepStrictEqual, ok } from 'node:assert';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout } from 'node:timers/promises';
@@ -17,41 +18,68 @@ const SQL_APPS = {
   'event with SQL': ['outbox', 'sqlSender'],
 } as const;
 
-/** Each app has its own process and database, on the same server. */
-async function startApp(name: AppName, database: pg.Pool, { databaseUrl, orders, progress }: EntitiesBenchPlan) {
-  const own = name.replace(/\W/g, '').toLowerCase();
-  await database.query(`CREATE DATABASE ${own}`);
+function startProcess(name: AppName, url: string, node: string) {
   // These variables could connect DBOS to its cloud.
   const env = Object.fromEntries(Object.entries(process.env).filter(([variable]) => !variable.startsWith('DBOS')));
-  const args = [name, new URL(`/${own}`, databaseUrl).href];
-  const child = fork(new URL('worker.js', import.meta.url), args, { env, stdio: ['ignore', 2, 2, 'ipc'] });
+  const child = fork(new URL('worker.js', import.meta.url), [name, url, node], { env, stdio: ['ignore', 2, 2, 'ipc'] });
   child.once('exit', (code) => {
     if (code !== 0) throw new Error(`${name}: the app has failed`);
   });
-  progress(`${name}: warming up the process ${child.pid}`);
-  const commands = wrap<AppCommands>(endpointOf(child));
-  await commands.order(MANY_CLIENTS, 4 * orders);
+  return { child, pid: child.pid as number, commands: wrap<AppCommands>(endpointOf(child)) };
+}
 
+const sumOf = <Key extends string>(all: Record<Key, number>[], key: Key): number =>
+  all.reduce((sum, each) => sum + each[key], 0);
+
+/** Each app has its own processes and database, on the same server. Its processes share the clients. */
+async function startApp(name: AppName, database: pg.Pool, plan: EntitiesBenchPlan, nodes = ['a']) {
+  const own = name.replace(/\W/g, '').toLowerCase();
+  await database.query(`CREATE DATABASE ${own}`);
+  const processes: ReturnType<typeof startProcess>[] = [];
+  for (const node of nodes) {
+    processes.push(startProcess(name, new URL(`/${own}`, plan.databaseUrl).href, node));
+    await processes.at(-1)?.commands.work();
+  }
+  const { commands } = processes[0] as (typeof processes)[number];
+  const inAll = <T>(call: (each: typeof commands) => Promise<T>) =>
+    Promise.all(processes.map((each) => call(each.commands)));
+  const order = async (clients: number, count: number) =>
+    (await inAll((each) => each.order(clients / nodes.length, Math.ceil(count / nodes.length)))).flat();
+  plan.progress(`${name}: warming up the process ${processes.map(({ pid }) => pid).join(' and ')}`);
+  await order(MANY_CLIENTS, 4 * nodes.length * plan.orders);
+
+  async function counts() {
+    const all = await inAll((each) => each.counts());
+    return { ...(all[0] as (typeof all)[number]), trips: sumOf(all, 'trips') };
+  }
   async function measure(count: number, load: () => Promise<number[]>) {
-    const before = await commands.counts();
-    const round = await measureLoad([{ pid: child.pid as number }], [database], load);
-    const after = await commands.counts();
+    const before = await counts();
+    const round = await measureLoad(processes, [database], load);
+    const after = await counts();
     const each = (key: keyof typeof after) => (after[key] - before[key]) / count;
     return { ...round, trips: each('trips'), walKb: each('walKb'), writes: each('writes') };
   }
+  /** Throws if work was lost or repeated, or if a process has had none. */
   async function stop(): Promise<void> {
-    await commands.audit();
-    child.disconnect();
-    await once(child, 'exit');
+    const work = await inAll((each) => each.work());
+    const orders = sumOf(work, 'orders');
+    const calls = sumOf(work, 'expectedCalls');
+    deepStrictEqual(
+      { name, ...(await commands.stored()), calls: sumOf(work, 'calls'), called: sumOf(work, 'called') },
+      { name, rows: orders, shipped: orders, finished: orders + sumOf(work, 'timers'), calls, called: calls },
+    );
+    ok(calls === 0 || work.every((each) => each.calls > 0), `${name}: an instance has owned no order`);
+    for (const { child } of processes) child.disconnect();
+    await Promise.all(processes.map(({ child }) => once(child, 'exit')));
   }
-  return { name, commands, measure, stop, msPerTimer: 0 };
+  return { name, commands, order, measure, stop, msPerTimer: 0 };
 }
 type RunningApp = Awaited<ReturnType<typeof startApp>>;
 
-async function measureOrders({ commands, measure }: RunningApp, clients: number, count: number) {
+async function measureOrders({ order, measure }: RunningApp, clients: number, count: number) {
   // A pool closes its connections during the turns of the others.
-  await commands.order(clients, Math.ceil(count / 5));
-  return measure(count, () => commands.order(clients, count));
+  await order(clients, Math.ceil(count / 5));
+  return measure(count, () => order(clients, count));
 }
 
 /** The rate counts from the due time until the last step is stored. A burst that was set too late is repeated. */
@@ -96,10 +124,12 @@ export async function measureBesideDbos(plan: EntitiesBenchPlan) {
   const { database, orders, timers } = plan;
   if (!database) return [];
   const apps = [await startApp('DBOS', database, plan), await startApp('entities', database, plan)];
-  const rows = [
-    ...(await compare('order, 64 clients', apps, plan, (app) => measureOrders(app, MANY_CLIENTS, orders))),
-    ...(await compare('order, one client', apps, plan, (app) => measureOrders(app, 1, Math.ceil(orders / 4)))),
-  ];
+  const pair = await startApp('entities, two instances', database, plan, ['a', 'b']);
+  const rows = await compare('order, 64 clients', [...apps, pair], plan, (app) =>
+    measureOrders(app, MANY_CLIENTS, orders),
+  );
+  await pair.stop();
+  rows.push(...(await compare('order, one client', apps, plan, (app) => measureOrders(app, 1, Math.ceil(orders / 4)))));
   for (const app of apps) await measureTimers(app, Math.ceil(timers / 4), true);
   rows.push(...(await compare(`timer, ${timers} at once`, apps, plan, (app) => measureTimers(app, timers))));
   for (const app of apps) await app.stop();

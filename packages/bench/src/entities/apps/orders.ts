@@ -1,5 +1,5 @@
 import { entities, fromSql } from '@synod/entities';
-import { postgresStore } from '@synod/entities/postgres';
+import { createPostgresTransport, postgresStore } from '@synod/entities/postgres';
 import { deadline } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
 import pg from 'pg';
@@ -45,10 +45,16 @@ const reminderMachine = base.createMachine({
   },
 });
 
-/** It has as many connections as DBOS. History is on, because DBOS records each step. */
-export async function startOrders(connectionString: string): Promise<App> {
-  const pool = new pg.Pool({ connectionString, max: 20 });
-  const options = { system: await createSystem({ node: 'a' }), store: postgresStore(pool), historyMs: 30 * DAY_MS };
+/**
+ * It has as many connections as DBOS. History is on, because DBOS records each step.
+ * With `node`, it is one of two instances, which share these connections and talk through PostgreSQL.
+ */
+export async function startOrders(connectionString: string, node?: string): Promise<App> {
+  const pool = new pg.Pool({ connectionString, max: node ? 10 : 20 });
+  const system = await createSystem(
+    node ? { node, transport: createPostgresTransport({ cluster: 'bench', pool }) } : { node: 'a' },
+  );
+  const options = { system, store: postgresStore(pool), historyMs: 30 * DAY_MS };
   const orders = await entities({ ...options, name: 'order', machine: orderMachine });
   // A timer has to load its entity, as after a long wait. DBOS keeps a sleeping workflow in memory.
   const reminders = await entities({ ...options, name: 'reminder', machine: reminderMachine, idleMs: 1_000 });

@@ -1,6 +1,5 @@
 // The process of one app. The bench calls its commands through Comlink.
 
-import { deepStrictEqual } from 'node:assert';
 import { setTimeout } from 'node:timers/promises';
 import { expose } from 'comlink';
 import pg from 'pg';
@@ -10,6 +9,7 @@ import { endpointOf, numberOf, service } from './app.ts';
 const APPS = {
   DBOS: async (url: string) => (await import('./dbos.ts')).startDbos(url),
   entities: async (url: string) => (await import('./orders.ts')).startOrders(url),
+  'entities, two instances': async (url: string, node: string) => (await import('./orders.ts')).startOrders(url, node),
   'by hand': async (url: string) => (await import('./counters.ts')).startByHand(url, false),
   'by hand, prepared': async (url: string) => (await import('./counters.ts')).startByHand(url, true),
   fromSql: async (url: string) => (await import('./counters.ts')).startFromSql(url),
@@ -39,17 +39,17 @@ service.on('call', (id: string) => {
   calledAt.set(id, Date.now());
 });
 
-const [name, url] = process.argv.slice(2) as [AppName, string];
+const [name, url, node] = process.argv.slice(2) as [AppName, string, string];
 const pool = new pg.Pool({ connectionString: url });
-await pool.query('CREATE TABLE shipments (id text)');
-const app = await APPS[name](url);
+await pool.query('CREATE TABLE IF NOT EXISTS shipments (id text)');
+const app = await APPS[name](url, node);
 
 const commands = {
   /** Returns the latencies in milliseconds. */
   order: (clients: number, count: number) =>
     inParallel(clients, count, async () => {
       const start = performance.now();
-      await app.order(`order-${orders++}`);
+      await app.order(`order-${node}${orders++}`);
       return performance.now() - start;
     }).finally(app.drain),
 
@@ -78,15 +78,14 @@ const commands = {
     return { trips, walKb, writes: (await app.writes?.()) ?? 0 };
   },
 
-  /** Throws if work was lost or repeated. */
-  async audit() {
-    const rows = await numberOf(pool, 'count(*) FROM shipments');
-    const shipped = await numberOf(pool, 'count(DISTINCT id) FROM shipments');
-    const expected = app.setTimer ? orders + timers : 0;
-    deepStrictEqual(
-      { name, rows, shipped, finished: await app.finished(), calls, called: calledAt.size },
-      { name, rows: orders, shipped: orders, finished: orders + timers, calls: expected, called: expected },
-    );
-  },
+  /** What this process has done. */
+  work: () => ({ orders, timers, calls, called: calledAt.size, expectedCalls: app.setTimer ? orders + timers : 0 }),
+
+  /** What all processes of the app have stored. */
+  stored: async () => ({
+    rows: await numberOf(pool, 'count(*) FROM shipments'),
+    shipped: await numberOf(pool, 'count(DISTINCT id) FROM shipments'),
+    finished: await app.finished(),
+  }),
 };
 expose(commands, endpointOf(process));
