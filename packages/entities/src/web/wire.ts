@@ -8,6 +8,9 @@ export const NO_ID = '-';
 /** Marks the answer to a read. React Native does not tell its client that a redirect has turned a write into one. */
 export const READ_HEADER = 'synod-read';
 
+/** A proxy sets it if it repeats failed writes, and passes on only the answer to its last try. */
+export const MAY_REPEAT_HEADER = 'synod-may-repeat';
+
 /** The most ids of one stream. */
 export const MAX_STREAM_IDS = 1_000;
 

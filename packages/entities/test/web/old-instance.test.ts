@@ -1,7 +1,7 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, createMachine } from 'xstate';
 import type { Entities, EntitiesOptions } from '../../src/index.ts';
-import { createEntityClient } from '../../src/web/client/index.ts';
+import { createEntityClient, createEntityList } from '../../src/web/client/index.ts';
 import { serveEntities } from '../../src/web/server/index.ts';
 import { TestInstances } from '../instances.ts';
 import { messagesOf, requestOf } from './served-claims.ts';
@@ -111,6 +111,71 @@ it('a write that was applied is never reported as without effect', async () => {
   const { call } = await deployment(true);
   expect(await call('PUT 2')).toEqual({ status: 204 });
   expect(await call('PUT 3', undefined, { 'idempotency-key': 'k' })).toMatchObject({ ...TOO_NEW, definite: false });
+});
+
+it('behind a proxy that repeats writes, a failure of the server is never definite', async () => {
+  const { call } = await deployment(true);
+  const key = { 'idempotency-key': 'k' };
+  const repeating = { ...key, 'synod-may-repeat': '1' };
+  const unknown = {
+    ...TOO_NEW,
+    status: 503,
+    definite: false,
+    detail: expect.stringMatching(/try again. The request may have taken effect[^.]+\.$/),
+  };
+  expect(await call('POST 1', APPROVE, key)).toMatchObject({ ...TOO_NEW, definite: true });
+  expect(await call('POST 1', APPROVE, repeating)).toMatchObject(unknown);
+  expect(await call('PUT 2', undefined, repeating)).toMatchObject(unknown);
+  expect(await call('GET 1', undefined, repeating)).toMatchObject({ ...TOO_NEW, definite: true });
+  expect(await call('POST -', { ids: 1 }, repeating)).toMatchObject({ status: 400, definite: true });
+  expect(await call('POST missing', APPROVE, repeating)).toMatchObject({ status: 404, definite: true });
+});
+
+it('a stream leaves an old instance after a second, once a newer one runs', async () => {
+  const { world, api } = await deployment(true);
+  const next = messagesOf(await api(requestOf('ann', 'POST -', { ids: ['1'] })));
+  expect(await world.settle(next())).toMatchObject({ id: '1', error: TOO_NEW });
+  expect(await world.settle(Promise.race([next(), world.sleep(1_500).then(() => 'open')]))).toBeUndefined();
+});
+
+describe('a client whose first two requests reach an old instance', () => {
+  async function clientOfDeployment() {
+    const { world, current, api } = await deployment(true);
+    const newApi = apiOf(current, 'isHidden');
+    const statuses = [] as number[];
+    const fetch = async (url: unknown, init?: RequestInit) => {
+      const response = await (statuses.length < 2 ? api : newApi)(new Request(String(url), init));
+      statuses.push(response.status);
+      return response;
+    };
+    const eventually = (check: () => void) =>
+      vi.waitFor(() => world.settle(world.sleep(500)).then(check), { timeout: 20_000, interval: 20 });
+    return { client: createEntityClient('http://localhost/claims', { fetch }), statuses, eventually };
+  }
+
+  it('repeats a send', async () => {
+    const { client, statuses, eventually } = await clientOfDeployment();
+    const sent = client.get('1').send(APPROVE);
+    await eventually(() => expect(statuses).toEqual([503, 503, 200]));
+    expect(await sent).toEqual({ value: 'approved' });
+  }, 30_000);
+
+  it('gets a live view', async () => {
+    const { client, statuses, eventually } = await clientOfDeployment();
+    const claim = client.get('1');
+    onTestFinished(claim.subscribe(() => {}));
+    const live = { connection: 'live', snapshot: { value: 'waiting' }, error: undefined };
+    await eventually(() => expect(claim.getState()).toMatchObject(live));
+    expect(statuses).toHaveLength(3);
+  }, 30_000);
+
+  it('gets a whole list', async () => {
+    const { client, statuses, eventually } = await clientOfDeployment();
+    const list = createEntityList(client, 'all');
+    onTestFinished(list.subscribe(() => {}));
+    await eventually(() => expect(list.getState()).toMatchObject({ connection: 'live', items: [{ id: '1' }] }));
+    expect(statuses).toHaveLength(3);
+  }, 30_000);
 });
 
 it('a page finishes its write and becomes live once it reaches a new instance', async () => {

@@ -3,13 +3,20 @@ import type { AnyStateMachine } from 'xstate';
 import type { Entities } from '../../api/types.ts';
 import type { EntityFields } from '../../contract/store.ts';
 import { isEntityId } from '../../values/ids.ts';
-import { READ_HEADER, type ViewedEntity } from '../wire.ts';
+import { MAY_REPEAT_HEADER, READ_HEADER, type ViewedEntity } from '../wire.ts';
 import { readDeltas } from './delta-encoder.ts';
 import { callerIdentity } from './keys.ts';
 import { streamOpeners } from './kinds.ts';
 import { readPage } from './lists.ts';
 import { entityTagOf, Preconditions } from './preconditions.ts';
-import { HttpRefusal, NOT_VISIBLE, PRIVATE_HEADERS, repetitionHeaders, responseOfProblem } from './problems.ts';
+import {
+  afterUnknownTries,
+  HttpRefusal,
+  NOT_VISIBLE,
+  PRIVATE_HEADERS,
+  repetitionHeaders,
+  responseOfProblem,
+} from './problems.ts';
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
 import { EntityService, isDenial } from './service.ts';
 import { streamTargetsOf } from './stream-targets.ts';
@@ -90,6 +97,7 @@ export function serveEntities<
   const handle = async (request: Request, context?: unknown) => {
     const incoming = { request, context };
     let methods = ['POST', ...(options.lists ? ['GET', 'HEAD'] : [])];
+    let mayBeRepeated = false;
     try {
       const id = entityIdOf(request);
       if (id !== undefined) methods = ['GET', 'HEAD', 'POST', ...(options.create ? ['PUT'] : [])];
@@ -98,6 +106,7 @@ export function serveEntities<
       if (request.method === 'GET' || request.method === 'HEAD') return await answerRead(service, incoming, id);
       if (id === undefined) return responseOfStream(await openStream(incoming, () => readStreamOptions(request)));
       refuseCrossSite(request, options.origins);
+      mayBeRepeated = request.headers.has(MAY_REPEAT_HEADER);
       const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
       const write = await readHttpWrite(service, incoming, id);
       const { shown, isRepeated } = await perform(service, write);
@@ -107,8 +116,9 @@ export function serveEntities<
       if (shown) return Response.json(shown, { status, headers: headersOf(shown, headers) });
       return new Response(null, { status: 204, headers });
     } catch (error) {
+      const problem = service.report(error);
       return responseOfProblem(
-        service.report(error),
+        mayBeRepeated ? afterUnknownTries(problem) : problem,
         methods.join(', '),
         error instanceof HttpRefusal && error.isRepeated,
       );

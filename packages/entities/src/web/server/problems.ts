@@ -57,6 +57,15 @@ export function publicProblemOf(error: unknown): EntityProblem {
   return problemWith(status, new SynodError(code, definite ? text : text + INDEFINITE, { definite, details }));
 }
 
+/**
+ * The problem of a write that a proxy may have sent before. A refusal has looked for that try's key, but a failure of
+ * the server says nothing about it.
+ */
+export const afterUnknownTries = (problem: EntityProblem): EntityProblem =>
+  problem.status >= 500 && problem.definite
+    ? { ...problem, definite: false, detail: problem.detail + INDEFINITE }
+    : problem;
+
 /** The answer for both a missing and a hidden entity. */
 export const NOT_VISIBLE = new SynodError('ENTITY_NOT_FOUND', 'The entity is missing or hidden.');
 

@@ -13,6 +13,9 @@ import type { SharedWatch } from './watch.ts';
 /** The age at which a stream ends. This frees the subscriptions of a reader that is stuck or gone. */
 const LIFETIME_MS = 300_000;
 
+/** A stream that has met a migrated entity goes on for this long, so that its other views can load. */
+const LEAVE_MS = 1_000;
+
 /** A chunk takes no further message once it has this many characters. */
 const CHUNK_LENGTH = 65_536;
 
@@ -44,6 +47,7 @@ export class ViewStream {
   /** Undefined after the end. */
   #controller: ReadableStreamDefaultController<Uint8Array> | undefined;
   #timer: Timer | undefined;
+  #leaveTimer: Timer | undefined;
   #isPingDue = false;
   #isReading = false;
   #wake = () => {};
@@ -91,6 +95,7 @@ export class ViewStream {
     if (!this.#controller) return;
     this.#controller = undefined;
     this.#timer?.cancel();
+    this.#leaveTimer?.cancel();
     for (const watch of this.#watches.values()) {
       watch.listeners.delete(this.#onChange);
       watch.progressListeners.delete(this.#onChange);
@@ -141,6 +146,14 @@ export class ViewStream {
     const isOld = ageMs > HEARTBEAT_MS;
     if ([...this.#watches.values()].some(({ snapshot }) => snapshot?.isTooNew)) return hasNewerHost || isOld;
     return hasNewerHost && isOld && [...this.#lists.values()].some(({ isIncomplete }) => isIncomplete);
+  }
+
+  #leaveSoon(): void {
+    if (!this.#controller) return;
+    this.#leaveTimer ??= this.#service.instance.clock.setTimer(() => {
+      this.#leaveTimer = undefined;
+      if (this.#needsNewerInstance(0)) this.end();
+    }, LEAVE_MS);
   }
 
   /** Reads each entity once, and again if it is not followed. */
@@ -232,6 +245,7 @@ export class ViewStream {
   #messageOf(id: string, caller: unknown): StreamMessage {
     const { snapshot, failure } = this.#watches.get(id) as SharedWatch;
     if (isSynodError(failure, 'SYSTEM_STOPPED')) throw failure;
+    if (snapshot?.isTooNew) this.#leaveSoon();
     try {
       if (failure) throw failure;
       const shown = this.#service.show(id, snapshot, caller);
