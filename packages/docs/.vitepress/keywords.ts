@@ -27,6 +27,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   migrations: 'migrate version versioning schema evolve change definition',
   'test-entities': 'fake timers mock clock',
   deploy: 'production docker kubernetes scale horizontally multiple servers postgres connection configure',
+  'connect-instances': 'transport faster address',
   'operate-entities': 'list query search all actors state audit log monitoring metrics admin',
   alternatives: 'save persist state postgres database storage backend redis sqlite comparison',
   actors: 'spawn remote distributed supervision',

@@ -3,11 +3,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PAGE_TIMEOUT_MS, useBrowser } from '@synod/test-support/browser';
-import { startNginx } from '@synod/test-support/nginx';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { afterAll, expect, it, type TestContext, vi } from 'vitest';
-import { read } from '../src/pages.ts';
 import { uninstall } from './support/project.ts';
+import { startProxy } from './support/proxy.ts';
 import { outputOf, shopFolder, startShop } from './support/shop.ts';
 import { type Exchange, startTap, type Tap } from './support/tap.ts';
 
@@ -38,16 +37,6 @@ async function startInstance(folder: string, databaseUrl: string, name: string) 
       tap.target = shop.url;
     },
   };
-}
-
-/** Starts nginx with the configuration in the manual. Only the addresses differ. */
-async function startProxy(context: TestContext, addresses: string[]): Promise<string> {
-  const shape = /```nginx\n(upstream [^}]+})\s+server {\s+listen \S+;\s+location \/ {([^}]+)}\s+}\n```/;
-  const [, upstream = '', location = ''] = shape.exec(read('packages/docs/reference/entities-http.md')) ?? [];
-  const unused = [...addresses];
-  const servers = upstream.replace(/(?<=server )[^\s;]+/g, () => `${unused.shift()}`);
-  expect(unused).toEqual([]);
-  return `http://${await startNginx(context, location, servers)}`;
 }
 
 async function openDatabase(url: string) {
@@ -90,7 +79,7 @@ async function deploy(context: TestContext) {
   await outputOf(folder, 'vite build');
   const instances = await Promise.all(['a', 'b', 'c'].map((name) => startInstance(folder, url, name)));
   const addresses = instances.map(({ tap }) => tap.authority);
-  const proxy = await startProxy(context, addresses);
+  const { url: proxy } = await startProxy(context, addresses);
   const database = await openDatabase(url);
   await database.untilThreeOwners();
   const creation = { method: 'PUT', headers: { authorization: 'Bearer ann', 'idempotency-key': 'new' } };

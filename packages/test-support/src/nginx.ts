@@ -11,10 +11,13 @@ import { findProgram } from './program.ts';
  * Starts nginx on loopback with the directives of one `location`, and stops it after the test.
  * Returns its host and port.
  */
-export async function startNginx(
+export const startNginx = (context: Pick<TestContext, 'skip'>, directives: string): Promise<string> =>
+  startNginxWith(context, (authority) => `server { listen ${authority}; location / { ${directives} } }`);
+
+/** Like `startNginx`, with the whole content of the block `http`. */
+export async function startNginxWith(
   context: Pick<TestContext, 'skip'>,
-  directives: string,
-  upstream = '',
+  httpOf: (authority: string) => string,
 ): Promise<string> {
   const program = findProgram(context, 'nginx');
   const directory = mkdtempSync(join(tmpdir(), 'synod-nginx-'));
@@ -28,7 +31,7 @@ export async function startNginx(
   writeFileSync(
     join(directory, 'nginx.conf'),
     `daemon off; master_process off; pid pid; error_log stderr; events {}
-    http { access_log off; ${paths.join(' ')} ${upstream} server { listen ${authority}; location / { ${directives} } } }`,
+    http { access_log off; ${paths.join(' ')} ${httpOf(authority)} }`,
   );
   const child = spawn(program, ['-p', directory, '-c', 'nginx.conf', '-e', 'stderr']);
   let log = '';

@@ -21,8 +21,9 @@ export async function outputOf(folder: string, script: string): Promise<string> 
   return command.output;
 }
 
-export async function startShop(folder: string, databaseUrl = '') {
-  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} jiti server.ts`);
+export async function startShop(folder: string, databaseUrl = '', variables = {}) {
+  const others = Object.entries(variables).map((pair) => pair.join('='));
+  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} ${others.join(' ')} jiti server.ts`);
   const sign = /Process (\d+) serves (\S+)\n/;
   expect(await service.shows(sign), service.output).toBe(true);
   const [, pid, url = ''] = sign.exec(service.output) ?? [];
