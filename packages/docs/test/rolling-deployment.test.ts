@@ -72,7 +72,8 @@ async function expectNoFailure(load: Load, tries: () => string): Promise<void> {
   await expectProgress(load, 'basket');
   await load.finish();
   expect(load.failures).toEqual([]);
-  for (const method of ['GET', 'POST']) expect(tries(), 'what nginx has repeated').toMatch(RegExp(`${method} .*503.*200`));
+  for (const method of ['GET', 'POST'])
+    expect(tries(), 'what nginx has repeated').toMatch(RegExp(`${method} .*503.*200`));
 }
 
 /** Returns a function that runs the book's script in a folder. Packages are linked, and jiti stands in for tsx. */
@@ -103,19 +104,22 @@ describe.skipIf(lacksPostgres)('a deployment with a migration fails no request',
     await expectNoFailure(load, proxy.tries);
   });
 
-  it.for(['SIGTERM', 'SIGKILL'] as const)('if each old one gets %s after a new one is healthy', async (signal, context) => {
-    const { one, two, ports, database, proxy } = await prepare(context, 4);
-    const olds = await Promise.all(ports.slice(0, 2).map((port) => startShop(one, database, { PORT: port })));
-    const load = await startLoad(proxy.url);
-    await expectProgress(load, 'cart');
-    for (const [at, old] of olds.entries()) {
-      const started = await startShop(two, database, { PORT: ports[2 + at] });
-      for (const { url } of [started, old]) expect(await (await fetch(`${url}/health`)).text()).toBe('ok');
-      await expectProgress(load, 'basket');
-      expect(await old.kill(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
-    }
-    await expectNoFailure(load, proxy.tries);
-  });
+  it.for(['SIGTERM', 'SIGKILL'] as const)(
+    'if each old one gets %s after a new one is healthy',
+    async (signal, context) => {
+      const { one, two, ports, database, proxy } = await prepare(context, 4);
+      const olds = await Promise.all(ports.slice(0, 2).map((port) => startShop(one, database, { PORT: port })));
+      const load = await startLoad(proxy.url);
+      await expectProgress(load, 'cart');
+      for (const [at, old] of olds.entries()) {
+        const started = await startShop(two, database, { PORT: ports[2 + at] });
+        for (const { url } of [started, old]) expect(await (await fetch(`${url}/health`)).text()).toBe('ok');
+        await expectProgress(load, 'basket');
+        expect(await old.kill(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
+      }
+      await expectNoFailure(load, proxy.tries);
+    },
+  );
 });
 
 it.skipIf(lacksPostgres)(
@@ -134,22 +138,18 @@ it.skipIf(lacksPostgres)(
   },
 );
 
-it.skipIf(lacksPostgres)(
-  'a switch to WebSockets and back fails no request',
-  { timeout: 300_000 },
-  async (context) => {
-    const { one, ports, database, proxy } = await prepare(context, 2);
-    const direct = { INSTANCE_ADDRESS: '127.0.0.1', INSTANCE_PORT: await getPort(), CLUSTER_KEY: 'k'.repeat(32) };
-    let old = await startShop(one, database, { PORT: ports[0] });
-    const load = await startLoad(proxy.url);
+it.skipIf(lacksPostgres)('a switch to WebSockets and back fails no request', { timeout: 300_000 }, async (context) => {
+  const { one, ports, database, proxy } = await prepare(context, 2);
+  const direct = { INSTANCE_ADDRESS: '127.0.0.1', INSTANCE_PORT: await getPort(), CLUSTER_KEY: 'k'.repeat(32) };
+  let old = await startShop(one, database, { PORT: ports[0] });
+  const load = await startLoad(proxy.url);
+  await expectProgress(load, 'cart');
+  for (const variables of [{ PORT: ports[1], ...direct }, { PORT: ports[0] }]) {
+    const started = await startShop(one, database, variables);
+    expect(await old.kill('SIGTERM')).toBe(0);
+    old = started;
     await expectProgress(load, 'cart');
-    for (const variables of [{ PORT: ports[1], ...direct }, { PORT: ports[0] }]) {
-      const started = await startShop(one, database, variables);
-      expect(await old.kill('SIGTERM')).toBe(0);
-      old = started;
-      await expectProgress(load, 'cart');
-    }
-    await load.finish();
-    expect(load.failures).toEqual([]);
-  },
-);
+  }
+  await load.finish();
+  expect(load.failures).toEqual([]);
+});

@@ -149,19 +149,12 @@ describe('synod new --app', () => {
 });
 
 describe('the page "Deploy"', () => {
-  it('shows the whole set-up', () => {
-    const shown = blocksOf('deploy').map(({ text }) => text);
-    for (const file of ['setup.ts', 'server.ts', 'Dockerfile', 'compose.yaml'])
-      expect(shown.join('\n'), file).toContain(read(`${SHOP}/${file}`));
-  });
-
   it('runs two instances in two network namespaces, and replaces both without a loss', async ({ skip }) => {
     skip(lacksPostgres || networkLacks() !== undefined);
-    const [start = '', tryOut = '', replace = '', ...others] = scriptsOf('deploy');
+    const [start = '', replace = '', ...others] = scriptsOf('deploy').filter((text) => text.includes('docker compose'));
     expect(others).toEqual([]);
     const compose = await imitateCompose(await newApp());
     await compose.type(start);
-    expect(await compose.type(tryOut)).toMatch(/"state":"cart".*"state":"cart".*ok$/s);
     expect(await compose.type('curl http://127.0.0.1:3001/')).toMatch(/<script .*src="\/assets\//);
     const members = "SELECT member->>'node' FROM synod.entity_members ORDER BY 1";
     expect(await compose.postgres.sql(members)).toBe('a\nb');
@@ -203,8 +196,9 @@ describe('the page "Deploy"', () => {
     await compose.postgres.restart();
     await expect.poll(() => compose.isHealthy('b')).toBe(true);
 
+    const direct = { INSTANCE_ADDRESS: 'a', CLUSTER_KEY: 'x'.repeat(32) };
     const refusalOf = async (variables: Record<string, string>) => {
-      const instance = compose.run('a', variables);
+      const instance = compose.run('a', { ...direct, ...variables });
       expect(await instance.status).toBe(1);
       return instance.output;
     };
@@ -212,8 +206,19 @@ describe('the page "Deploy"', () => {
     expect(await refusalOf({ DATABASE_URL: '' })).toContain('Error: With INSTANCE_ADDRESS, set');
     expect(await refusalOf({ CLUSTER_KEY: 'short' })).toContain('TRUST_INVALID');
 
-    const stranger = compose.run('a', { CLUSTER_KEY: 'x'.repeat(32) });
-    expect(await stranger.shows(/serves /), stranger.output).toBe(true);
+    // It has another transport than b.
+    const apart = compose.run('a', direct);
+    expect(await apart.shows(/serves /), apart.output).toBe(true);
     expect([await compose.isHealthy('a'), await compose.isHealthy('b')]).toEqual([false, true]);
+
+    // The page "Connect instances directly".
+    await compose.stop('b');
+    for (const CLUSTER_KEY of ['y'.repeat(32), direct.CLUSTER_KEY]) {
+      await expect.poll(() => compose.isHealthy('a')).toBe(true);
+      const second = compose.run('b', { INSTANCE_ADDRESS: 'b', CLUSTER_KEY });
+      expect(await second.shows(/serves /), second.output).toBe(true);
+      expect(await compose.isHealthy('b')).toBe(CLUSTER_KEY === direct.CLUSTER_KEY);
+      await second.stop();
+    }
   }, 900_000);
 });

@@ -1,8 +1,9 @@
 import { serveStatic } from '@hono/node-server/serve-static';
 import { Hono } from 'hono';
-import { api, orders } from './instance.ts';
-import { isDeployed, listen } from './setup.ts';
+import { isDeployed, listen, openPort } from './setup.ts';
 
+await openPort();
+const { api, orders } = await import('./instance.ts');
 if (!isDeployed) await import('./dashboard.ts');
 
 const app = new Hono().all('/api/orders/:id', (c) => api(c.req.raw));

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
@@ -41,17 +42,32 @@ export const instance = {
   url: INSTANCE_ADDRESS ? `wss://${inUrl(INSTANCE_ADDRESS)}:${INSTANCE_PORT}` : undefined,
 };
 
+const server = createServer();
+let provide: (app: Hono) => void;
+const provided = new Promise<Hono>((resolve) => (provide = resolve));
+
+/**
+ * Accepts requests, which wait for `listen`. Call it before `entities`: from then on, a new version migrates entities,
+ * and old instances refuse the requests for them.
+ */
+export async function openPort() {
+  if (server.listening) return;
+  const answer = getRequestListener(async (request, env) => (await provided).fetch(request, env));
+  const host = bare(LISTEN_ADDRESS || '127.0.0.1');
+  server.on('request', answer).listen({ host: host === '::' ? ALL : host, port: Number(PORT) });
+  await once(server, 'listening');
+}
+
 /** Serves the app and its health check, until a signal ends the process. */
 export function listen(app: Hono, entities: Pick<Entities, 'get'>) {
   app.get('/health', async (c) => {
     const read = entities.get('health').getSnapshot({ timeoutMs: 10_000 });
     return read.then(() => c.text('ok')).catch(({ code }) => c.text(code, 503));
   });
-  const host = bare(LISTEN_ADDRESS || '127.0.0.1');
-  const server = createServer(getRequestListener(app.fetch));
-  server.listen({ host: host === '::' ? ALL : host, port: Number(PORT) }, () => {
+  provide(app);
+  stopOnSignal(server, () => instance.system.shutdown());
+  void openPort().then(() => {
     const { address, port } = server.address() as AddressInfo;
     console.log(`Process ${process.pid} serves http://${inUrl(address)}:${port}`);
   });
-  stopOnSignal(server, () => instance.system.shutdown());
 }
