@@ -131,7 +131,7 @@ describe("the starter's shutdown", () => {
   it('lets a running request finish with its entities, also after a second signal', async () => {
     const { app, ask, stop, release } = await serve();
     const answer = ask('/slow');
-    await app.shows(/has begun/);
+    await expect.poll(() => app.output).toContain('has begun');
     await stop();
     await stop();
     release();
@@ -161,7 +161,7 @@ describe("the starter's shutdown", () => {
   it('hands over and exits although a request and a stream never end', async () => {
     const { app, ask, stop } = await serve();
     const cut = Promise.allSettled([ask('/slow'), text(await ask('/download'))]);
-    await app.shows(/has begun/);
+    await expect.poll(() => app.output).toContain('has begun');
     await stop();
     expect([await app.status, app.output]).toEqual([0, expect.stringContaining('hands over')]);
     expect(await cut).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
