@@ -40,7 +40,8 @@ async function versionOne(): Promise<string> {
 async function versionTwo(): Promise<string> {
   const folder = await versionOne();
   await edit(folder, 'order.ts', /\bcart\b/g, 'basket');
-  await edit(folder, 'api.ts', "name: 'order',", `$&\n${deployBlock('migrate:')}`);
+  await edit(folder, 'api.ts', "name: 'order',", '$& ...versions,');
+  await edit(folder, 'api.ts', 'export function openOrders', `${deployBlock('migrate:')}\n$&`);
   // Like an app with further kinds, it needs time after it has taken its share of the orders.
   await edit(folder, 'server.ts', /^listen\(/m, 'await new Promise((resolve) => setTimeout(resolve, 1_500));\n$&');
   return folder;

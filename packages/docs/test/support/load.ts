@@ -37,7 +37,7 @@ export async function startLoad(url: string) {
     const response = await fetch(url + path, init);
     const text = await response.text();
     requests++;
-    if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text}`);
+    if (!response.ok || !text) throw new Error(`${method} ${path}: ${response.status} ${text}`);
     return JSON.parse(text);
   }
   const read = async (id: string): Promise<View> => (await call('GET', `/api/orders/${id}`)).view;
