@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 // The starter app as a process: where it listens, how its instances connect, and how it stops.
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { Agent, type IncomingMessage, request } from 'node:http';
@@ -10,9 +11,10 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { read } from '../src/pages.ts';
 import { uninstall } from './support/project.ts';
 import { shell } from './support/shell.ts';
-import { shopFolder } from './support/shop.ts';
+import { SHOP, shopFolder } from './support/shop.ts';
 
 afterAll(uninstall);
 
@@ -51,6 +53,14 @@ describe.skipIf(lacksIpv6)('the addresses of the starter', () => {
     expect(url).toBe(`http://${printed}:${port}`);
     for (const host of ['127.0.0.1', '127.0.0.2', '::1'])
       expect(await accepts(host, port), host).toBe(open.some((each) => each === host));
+  });
+
+  it("with the image's variables, it listens on all addresses, and its health check follows PORT", async () => {
+    const dockerfile = read(`${SHOP}/Dockerfile`);
+    const { url, port } = await start(await shopFolder(), `${/^ENV (.*)/m.exec(dockerfile)?.[1]} PORT=0`);
+    expect(url).toBe(`http://[::]:${port}`);
+    const [, ...args] = JSON.parse(/^ +CMD (.*)/m.exec(dockerfile)?.[1] ?? '');
+    expect(spawnSync(process.execPath, args, { env: { PORT: String(port) } }).status).toBe(0);
   });
 
   it.skipIf(lacksPostgres)('instances reach each other over IPv6, with and without brackets, and IPv4', async () => {
@@ -114,11 +124,11 @@ describe("the starter's shutdown", () => {
     onTestFinished(() => agent.destroy());
     return {
       app,
-      ask: (path: string, method = 'GET', headers = {}) =>
+      ask: (path: string, method = 'GET', body = '') =>
         new Promise<IncomingMessage>((resolve, reject) =>
-          request(url + path, { agent, method, headers: { ...ANN, ...headers } }, resolve)
+          request(url + path, { agent, method, headers: ANN }, resolve)
             .on('error', reject)
-            .end(),
+            .end(body),
         ),
       async stop() {
         signal();
@@ -150,10 +160,10 @@ describe("the starter's shutdown", () => {
   it('ends a live view in good order, and completes a download', async () => {
     const { app, ask, stop, release } = await serve();
     await text(await ask('/api/orders/1', 'PUT'));
-    const view = text(await ask('/api/orders/1', 'GET', { accept: 'text/event-stream' }));
+    const view = text(await ask('/api/orders/-', 'POST', '{"ids":["1"]}'));
     const download = text(await ask('/download'));
     await stop();
-    expect(await view).toMatch(/"cart".*SYSTEM_STOPPED/s);
+    expect(await view).toMatch(/SYSTEM_STOPPED/);
     release();
     expect([await download, await app.status]).toEqual(['first last', 0]);
   });
