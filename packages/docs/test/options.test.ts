@@ -53,6 +53,7 @@ const NODES = [
   'createKvServer',
   'createLmdbStorage',
   'createNatsTransport',
+  'createPostgresTransport',
   'createShardedKvNode',
   'createSystem',
   'createWebSocketTransport$runtime',

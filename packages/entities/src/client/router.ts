@@ -69,14 +69,15 @@ export class EntityRouter {
 
   /** Returns results only if the batch cannot be sent. */
   #forward(attempt: BatchTry, owner: string | null, version: number): EntityResult[] | undefined {
-    const { system, internals } = this.#settings;
+    const { system, internals, transportAdvice } = this.#settings;
     const { batch, shard, token } = attempt;
     if (!this.#server.serves(shard)) {
       const link = this.#links.get(owner);
       if (!link) return notHandled(batch, 'its shard has no owner.');
       const { node } = link.owner;
       if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
-      if (!internals.transport) return notHandled(batch, `its owner is ${node}, and this system has no transport.`);
+      if (!internals.transport)
+        return notHandled(batch, `its owner is ${node}, and this system has no transport.${transportAdvice}`);
       if (checksVersions(link.owner) || link.owner.version >= version) {
         const refusal =
           (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||

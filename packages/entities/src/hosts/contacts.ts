@@ -66,7 +66,7 @@ export class HostContacts {
     if (!member) return undefined;
     if (member.node === this.#settings.system.node)
       return `Another running process has the node name ${member.node}; give each process its own.`;
-    return `It has no contact with ${member.node}: ${problem} Check the option url, the network, and the keys and rules of both.`;
+    return `It has no contact with ${member.node}: ${problem} Check the option url, the network, and the keys and rules of both.${this.#settings.transportAdvice}`;
   }
 
   /** Call it with the members of each answer of the store. */

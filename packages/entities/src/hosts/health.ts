@@ -56,7 +56,7 @@ export class HostHealth {
   #problem(): string | undefined {
     if (this.storeError) return `It cannot read their store: ${describeError(this.storeError)}`;
     if (!this.contacts.isIsolated) return this.contacts.problem;
-    return 'It has no transport, so the other instances cannot reach it; give it one, or use host: false in a script.';
+    return `It has no transport, so the other instances cannot reach it; give it one, or use host: false in a script.${this.#settings.transportAdvice}`;
   }
 
   /** A failed test counts as a failure, so the next heartbeat repeats it. */

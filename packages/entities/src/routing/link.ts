@@ -134,7 +134,7 @@ export class OwnerLink {
       }
     } catch (error) {
       const definite = !answer && hasNotArrived(error);
-      const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE : '');
+      const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE + this.#settings.transportAdvice : '');
       for (const index of open.keys()) this.#fail(open, index, why, definite);
       // A relay must not get around the owner's rules.
       if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.searchRoute();

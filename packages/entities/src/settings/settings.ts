@@ -54,6 +54,8 @@ export interface EntitySettings
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
   readonly finishedChildren: FinishedChildrenPolicy;
   readonly startUp: StartUp;
+  /** What the store adds to an error about instances that cannot reach each other. Empty, or begins with a space. */
+  readonly transportAdvice: string;
   readonly inheritAsyncContext: boolean;
   /** The context of the call of `entities`, or without `inheritAsyncContext`, that of Synod's import. */
   readonly asyncContext: AsyncContext;
@@ -134,6 +136,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     actors,
     finishedChildren: readFinishedChildren(options, host),
     startUp,
+    transportAdvice: (store as { transportAdvice?: string } | undefined)?.transportAdvice ?? '',
     inheritAsyncContext,
     asyncContext: inheritAsyncContext ? new AsyncContext() : inContextOfImport(() => new AsyncContext()),
     internals: internalsOf(system),

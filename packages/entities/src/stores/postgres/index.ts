@@ -45,6 +45,15 @@ export interface PostgresStoreOptions {
 const VIRTUAL_CLOCK =
   'A virtual clock does not wait for PostgreSQL, so advancing it is slow and makes calls time out. Use the real clock, and shorten the delays with machine.provide({ delays }); or omit the store, and replace each fromSql with machine.provide({ actors }).';
 
+const TRANSPORT_ADVICE =
+  ' If the instances share only their database, give the system of each the transport createPostgresTransport({ cluster, pool }) of synod/entities/postgres, with the same cluster.';
+
+/** What entities read of this store beyond its public type. */
+interface Extras {
+  readonly hasInbox: true;
+  readonly transportAdvice: string;
+}
+
 /** Stores with the same pool and options act as one. */
 const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresEntityStores', () => new Map());
 
@@ -65,7 +74,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   return { ...store };
 }
 
-function createStore(pool: PostgresPool, schema: string, timeoutMs: number): EntityStore & { hasInbox: true } {
+function createStore(pool: PostgresPool, schema: string, timeoutMs: number): EntityStore & Extras {
   const connections = connectionsOf(pool);
   const database = postgresDatabase(connections, schema, timeoutMs);
   const { query } = database;
@@ -77,6 +86,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
   const advanceSchema2 = schema2Migration(schema, () => query(schemaSql));
   return {
     hasInbox: true,
+    transportAdvice: TRANSPORT_ADVICE,
     dump: (system) => dumpPostgres(database, system) as AsyncIterable<StorePart>,
     restore: (system, dumped) => restorePostgres(database, system, dumped),
     async open({ system, name, shards, onReset }) {

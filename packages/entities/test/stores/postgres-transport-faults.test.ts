@@ -1,0 +1,149 @@
+/** @module-tag slow */
+
+import { createMemoryNetwork, createSystem, type Transport } from '@synod/runtime';
+import {
+  lacksPostgres,
+  type PostgresServer,
+  postgresPool,
+  STATEMENT_STATISTICS,
+  startPostgresServer,
+  statementsAddedBy,
+} from '@synod/test-support/postgres';
+import { afterTest, eventually, numberedEnvelope, receivedNumbers } from '@synod/test-support/transport/support';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { setup } from 'xstate';
+import { entities } from '../../src/index.ts';
+import { createPostgresTransport, postgresStore } from '../../src/stores/postgres/index.ts';
+import { createRole, deliver, megabyte, newSchema, nodesOn } from './transport-support.ts';
+
+describe.skipIf(lacksPostgres)('a transport through PostgreSQL, under faults', () => {
+  let server: PostgresServer;
+  beforeAll(async () => {
+    server = await startPostgresServer({ settings: STATEMENT_STATISTICS });
+  });
+  afterAll(() => server.close());
+
+  const numberOf = (selected: string) => server.sql(`SELECT ${selected}`).then(Number);
+
+  it.each(['stop', 'crash'] as const)('goes on after a %s of the server', async (end) => {
+    const start = nodesOn(server.url);
+    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
+    await deliver(n1, n2, 1);
+    await server[end]();
+    await eventually(() => expect(n1.noted('POSTGRES_FAILED')).toHaveLength(1));
+    n1.transport.send(numberedEnvelope('n1', 'n2', 2));
+    await expect(start('n3')).rejects.toMatchObject({ code: 'POSTGRES_FAILED' });
+    await server.restart();
+    await deliver(n2, n1, 3);
+    await eventually(() => expect(receivedNumbers(n2)).toEqual([1, 2]));
+    expect(n1.noted('POSTGRES_RECONNECTED')).toHaveLength(1);
+  });
+
+  it('frees the name and the rows of a node that stops reading, and stops that node if it returns', async () => {
+    const schema = newSchema();
+    const start = nodesOn(server.url, schema);
+    const n1 = await start('n1');
+    const url = await createRole(server, 'cut');
+    await server.sql('ALTER ROLE cut SUPERUSER');
+    const old = await nodesOn(url, schema)('n2');
+    await deliver(n1, old, 1);
+    await server.sql('ALTER ROLE cut NOLOGIN');
+    await server.sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'cut'`);
+    const rows = () => numberOf(`count(*) FROM ${schema}.node_messages`);
+    n1.transport.send(megabyte('n1', 'n2'));
+    await eventually(async () => expect(await rows()).toBeGreaterThan(0));
+    const successor = start('n2');
+    await eventually(async () =>
+      expect(await numberOf(`count(*) FROM ${schema}.node_messages WHERE length(data) > 1e6`)).toBe(0),
+    );
+    await deliver(n1, await successor, 2);
+    await server.sql('ALTER ROLE cut LOGIN');
+    await eventually(() => expect(old.noted('NODE_TAKEN')).toHaveLength(1));
+    await (await successor).transport.stop();
+    n1.transport.send(numberedEnvelope('n1', 'n2', 3));
+    await eventually(async () =>
+      expect([await numberOf(`count(*) FROM ${schema}.node_names`), await rows()]).toEqual([1, 0]),
+    );
+  });
+
+  it('keeps its table small beside a long transaction, and goes on while a backup locks it', async () => {
+    const schema = newSchema();
+    const start = nodesOn(server.url, schema);
+    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
+    const size = () => numberOf(`pg_total_relation_size('${schema}.node_messages')`);
+    const client = await postgresPool(server.url).connect();
+    afterTest(() => client.release(true));
+    await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_current_xact_id(); SAVEPOINT backup');
+    await client.query(`LOCK ${schema}.node_names, ${schema}.node_messages IN ACCESS SHARE MODE`);
+    async function sendMegabytes(first: number, last: number): Promise<void> {
+      for (let count = first; count <= last; count++) {
+        n1.transport.send(megabyte('n1', 'n2'));
+        await deliver(n1, n2, count);
+      }
+    }
+    await sendMegabytes(1, 6);
+    const expiry = () => numberOf(`extract(epoch FROM min(expires_at)) FROM ${schema}.node_names`);
+    const before = await expiry();
+    await eventually(async () => expect(await expiry()).toBeGreaterThan(before));
+    expect(await size()).toBeGreaterThan(6e6);
+    await client.query('ROLLBACK TO backup');
+    await sendMegabytes(7, 30);
+    await eventually(async () => expect(await size()).toBeLessThan(4.2e6));
+    expect([n2.received.length, n1.drops]).toEqual([60, []]);
+  });
+
+  it('adds no entries to pg_stat_statements', async () => {
+    const start = nodesOn(server.url);
+    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
+    await deliver(n1, n2, 1);
+    const added = await statementsAddedBy(server, async () => {
+      for (let count = 2; count < 30; count++) await deliver(n1, n2, count);
+    });
+    expect(added.filter((text) => text.includes('node_'))).toEqual([]);
+  });
+
+  describe('entities', () => {
+    const machine = setup({}).createMachine({ initial: 'off', states: { off: { on: { Press: 'on' } }, on: {} } });
+    type Kind = 'postgres' | 'another' | 'none';
+
+    async function startInstance(node: string, schema: string, kind: Kind) {
+      const pool = postgresPool(server.url);
+      const transports: Record<Kind, () => { transport?: Transport }> = {
+        postgres: () => ({ transport: createPostgresTransport({ cluster: 'test', pool, schema }) }),
+        another: () => ({ transport: createMemoryNetwork().transport() }),
+        none: () => ({}),
+      };
+      const log: string[] = [];
+      const system = await createSystem({ node, ...transports[kind](), log: ({ text }) => void log.push(text) });
+      afterTest(() => system.shutdown());
+      const options = { system, machine, name: 'lamp', shards: 4, leaseMs: 2_000 };
+      const timeoutMs = kind === 'postgres' && node === 'a' ? 30_000 : 3_000;
+      return { log, lamps: await entities({ ...options, timeoutMs, store: postgresStore(pool, { schema }) }) };
+    }
+
+    it('share their shards with only a database', async () => {
+      const schema = newSchema();
+      const [a, b] = await Promise.all([
+        startInstance('a', schema, 'postgres'),
+        startInstance('b', schema, 'postgres'),
+      ]);
+      await eventually(() => expect([a, b].map(({ lamps }) => lamps.status().shards)).toEqual([2, 2]));
+      for (const id of 'abcdefgh') await a.lamps.get(id).create();
+      for (const id of 'abcdefgh') expect((await a.lamps.get(id).send({ type: 'Press' })).value).toBe('on');
+    });
+
+    it.each<[Kind, Kind]>([
+      ['none', 'none'],
+      ['another', 'another'],
+      ['postgres', 'another'],
+      ['postgres', 'none'],
+    ])('name this transport if the first instance has %s, and the second %s', async (first, second) => {
+      const schema = newSchema();
+      const a = await startInstance('a', schema, first);
+      await a.lamps.get('1').create();
+      const b = await startInstance('b', schema, second);
+      await expect(b.lamps.get('1').send({ type: 'Press' })).rejects.toThrow('createPostgresTransport');
+      await eventually(() => expect(b.log.join('\n')).toMatch(/takes no shards.*createPostgresTransport/));
+    });
+  });
+});
