@@ -80,13 +80,15 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'NATS_UNREACHABLE',
   'PEER_TOO_FAST',
   'PEER_TOO_SLOW',
+  'POSTGRES_FAILED',
+  'POSTGRES_TRANSPORT_EXPOSED',
   TOKEN_IN_USE_CODE,
   'TRUST_MISSING',
 ]);
 
 /**
- * Whether a code means failed or weak authentication, another cluster, an exceeded limit, or a failure of the NATS
- * server. These are logged.
+ * Whether a code means failed or weak authentication, another cluster, an exceeded limit, or a failure of a relay,
+ * such as the NATS server. These are logged.
  */
 export const isRefusal = (code: string): boolean => REFUSALS.has(code);
 

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { createMemoryNetwork, createSystem, type Transport } from '@synod/runtime';
+import { createMemoryNetwork, createSystem, createWebSocketTransport, type Transport } from '@synod/runtime';
 import {
   lacksPostgres,
   type PostgresServer,
@@ -104,13 +104,14 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL, under faults', (
 
   describe('entities', () => {
     const machine = setup({}).createMachine({ initial: 'off', states: { off: { on: { Press: 'on' } }, on: {} } });
-    type Kind = 'postgres' | 'another' | 'none';
+    type Kind = 'postgres' | 'websocket' | 'another' | 'none';
 
     async function startInstance(node: string, schema: string, kind: Kind) {
       const pool = postgresPool(server.url);
       const transports: Record<Kind, () => { transport?: Transport }> = {
         postgres: () => ({ transport: createPostgresTransport({ cluster: 'test', pool, schema }) }),
         another: () => ({ transport: createMemoryNetwork().transport() }),
+        websocket: () => ({ transport: createWebSocketTransport({ cluster: 'test' }) }),
         none: () => ({}),
       };
       const log: string[] = [];
@@ -132,10 +133,18 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL, under faults', (
       for (const id of 'abcdefgh') expect((await a.lamps.get(id).send({ type: 'Press' })).value).toBe('on');
     });
 
+    it('log that their transport has lost the database', async () => {
+      const schema = newSchema();
+      const { log } = await startInstance('a', schema, 'postgres');
+      await server.sql(`ALTER ROUTINE ${schema}.node_exchange RENAME TO gone`);
+      await eventually(() => expect(log.join('\n')).toMatch(/node_exchange.* does not exist/));
+    });
+
     it.each<[Kind, Kind]>([
       ['none', 'none'],
       ['another', 'another'],
-      ['postgres', 'another'],
+      ['postgres', 'websocket'],
+      ['websocket', 'postgres'],
       ['postgres', 'none'],
     ])('name this transport if the first instance has %s, and the second %s', async (first, second) => {
       const schema = newSchema();

@@ -120,6 +120,17 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL', () => {
       expect(await server.sql(`SELECT concat(version, ' ', migration) FROM given.entity_schema`)).toMatch('1 3');
     });
 
+    it('warns if a later grant opens the messages to a reader', async () => {
+      await server.sql(
+        `CREATE ROLE reader; ${postgresSchema('open')} GRANT SELECT ON ALL TABLES IN SCHEMA open TO reader`,
+      );
+      const start = nodesOn(server.url, 'open');
+      const [{ text = '' } = {}] = (await start('n1')).noted('POSTGRES_TRANSPORT_EXPOSED');
+      expect(text).toMatch(/^reader may use/);
+      await server.sql(text.slice(text.indexOf('REVOKE')));
+      expect((await start('n2')).notes).toEqual([]);
+    });
+
     it('names the grants that a further role needs', async () => {
       const url = await createRole(server, 'script');
       await server.sql(postgresSchema('shared'));

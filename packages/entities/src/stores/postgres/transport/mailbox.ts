@@ -11,7 +11,7 @@ import {
 } from '@synod/runtime/internal/postgres';
 import { describeError } from '@synod/statechart/internal';
 import { lacksTable } from '../schema-change.ts';
-import { grantsSql, transportSchema } from './schema.ts';
+import { grantsSql, strangersSql, transportSchema } from './schema.ts';
 
 export interface MailboxSettings {
   readonly connections: PostgresConnections;
@@ -76,6 +76,14 @@ export class Mailbox {
       const text = `The role ${role} cannot use the tables of the transport (${describeError(cause)}). As an administrator, run the SQL that postgresSchema('${schema}') returns, and then: GRANT USAGE ON SCHEMA "${schema}" TO ${role}; ${grantsSql(`"${schema}"`, role)}`;
       throw new SynodError('POSTGRES_INVALID', text, { cause });
     }
+  }
+
+  /** Returns a warning if a later grant, or a restore, has opened the messages to other roles. */
+  async exposure(): Promise<string | undefined> {
+    const { schema } = this.#settings;
+    const roles = (await this.#query<string[]>(strangersSql(schema))).join(', ');
+    if (roles === '') return undefined;
+    return `${roles} may use the messages between nodes, but is no role of the app; run: REVOKE ALL ON "${schema}".node_names, "${schema}".node_messages FROM ${roles};`;
   }
 
   /** Claims the name for `leaseMs`, unless another process has it. 0 gives it up. */

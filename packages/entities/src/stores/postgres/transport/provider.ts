@@ -48,6 +48,8 @@ export class PostgresSocketProvider extends RelayProvider {
   protected async join(): Promise<void> {
     const mailbox = new Mailbox(this.#database, this.node, this.life, () => this.#wake());
     const joining = mailbox.prepare().then(async () => {
+      const exposure = await mailbox.exposure();
+      if (exposure) this.events.note(exposure, 'POSTGRES_TRANSPORT_EXPOSED');
       const holder = await this.#claim(mailbox);
       if (holder) throw this.refusalBy(holder);
     });

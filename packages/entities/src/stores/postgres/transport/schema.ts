@@ -5,7 +5,10 @@ import { changeSchema, lacksTable } from '../schema-change.ts';
 
 /** A table is rewritten when it exceeds this size. Vacuum comes too seldom, and a long transaction holds it back. */
 const MAX_MESSAGES_BYTES = 4 * 1024 * 1024;
-const MAX_NODES_BYTES = 128 * 1024;
+const MAX_NAMES_BYTES = 128 * 1024;
+
+const tablesOf = (schema: string) => `${schema}.node_names, ${schema}.node_messages`;
+const routinesOf = (schema: string) => `${schema}.node_compact, ${schema}.node_claim, ${schema}.node_exchange`;
 
 /**
  * A name is `CLUSTER/NODE`. A row of `node_messages` has all payloads of one transaction for one receiver.
@@ -27,31 +30,38 @@ CREATE UNLOGGED TABLE ${schema}.node_messages (
 ALTER TABLE ${schema}.node_messages ALTER data SET STORAGE EXTERNAL;`;
 
 /**
- * Frees the names that have expired, and claims or renews one. It runs as the owner, because it truncates.
- * It gives up a rewrite if another session, such as that of `pg_dump`, has locked a table.
+ * Rewrites the tables if they have grown. It gives up if another session, such as that of `pg_dump`, has locked one.
+ * It runs as the owner, because it truncates. Its caller learns and changes nothing.
  */
-const claim = (schema: string) => `
-CREATE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer) RETURNS json
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '4s' AS $$
+const compact = (schema: string) => `
+CREATE FUNCTION ${schema}.node_compact() RETURNS void
+LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
 DECLARE
   names ${schema}.node_names[];
   messages ${schema}.node_messages[];
+BEGIN
+  IF current_setting('transaction_isolation') <> 'read committed' THEN RETURN; END IF;
+  IF pg_total_relation_size('${schema}.node_messages') <= ${MAX_MESSAGES_BYTES}
+    AND pg_relation_size('${schema}.node_names') <= ${MAX_NAMES_BYTES} THEN RETURN; END IF;
+  LOCK ${tablesOf(schema)};
+  names := ARRAY(SELECT n FROM ${schema}.node_names n);
+  messages := ARRAY(SELECT m FROM ${schema}.node_messages m JOIN ${schema}.node_names ON name = receiver);
+  TRUNCATE ${tablesOf(schema)};
+  INSERT INTO ${schema}.node_names SELECT * FROM unnest(names);
+  INSERT INTO ${schema}.node_messages SELECT * FROM unnest(messages);
+EXCEPTION WHEN lock_not_available THEN NULL;
+END
+$$;`;
+
+/** Frees the names that have expired, with their messages. Then it claims or renews one. */
+const claim = (schema: string) => `
+CREATE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer) RETURNS json
+LANGUAGE plpgsql AS $$
+DECLARE
   is_renewal boolean;
 BEGIN
   SET LOCAL synchronous_commit = off;
-  IF pg_total_relation_size('${schema}.node_messages') > ${MAX_MESSAGES_BYTES}
-    OR pg_relation_size('${schema}.node_names') > ${MAX_NODES_BYTES} THEN
-    BEGIN
-      SET LOCAL lock_timeout = '20ms';
-      LOCK ${schema}.node_names, ${schema}.node_messages;
-      names := ARRAY(SELECT n FROM ${schema}.node_names n);
-      messages := ARRAY(SELECT m FROM ${schema}.node_messages m JOIN ${schema}.node_names ON name = receiver);
-      TRUNCATE ${schema}.node_names, ${schema}.node_messages;
-      INSERT INTO ${schema}.node_names SELECT * FROM unnest(names);
-      INSERT INTO ${schema}.node_messages SELECT * FROM unnest(messages);
-    EXCEPTION WHEN lock_not_available THEN NULL;
-    END;
-  END IF;
+  PERFORM ${schema}.node_compact();
   WITH expired AS (
     DELETE FROM ${schema}.node_names WHERE name IN (
       SELECT name FROM ${schema}.node_names WHERE expires_at <= now() FOR UPDATE SKIP LOCKED) RETURNING name)
@@ -105,12 +115,9 @@ BEGIN
 END
 $$;`;
 
-const tablesOf = (schema: string) => `${schema}.node_names, ${schema}.node_messages`;
-const routinesOf = (schema: string) => `${schema}.node_claim, ${schema}.node_exchange`;
-
 /** The statements that let `role` use the transport. */
 export const grantsSql = (schema: string, role: string): string =>
-  `GRANT SELECT, INSERT, DELETE ON ${tablesOf(schema)} TO ${role}; GRANT EXECUTE ON ROUTINE ${routinesOf(schema)} TO ${role};`;
+  `GRANT SELECT, INSERT, UPDATE, DELETE ON ${tablesOf(schema)} TO ${role}; GRANT EXECUTE ON ROUTINE ${routinesOf(schema)} TO ${role};`;
 
 /** Whoever can write these tables is a trusted node. So default privileges do not apply. */
 const revokeAll = (schema: string) => `
@@ -134,9 +141,15 @@ LOOP
   EXECUTE granting;
 END LOOP;`;
 
+/** The roles that have been granted the messages, but may not write entities. */
+export const strangersSql = (schema: string): string => `
+  SELECT to_json(ARRAY(SELECT DISTINCT ${GRANTEE} FROM pg_class, aclexplode(relacl)
+    WHERE oid = '"${schema}".node_messages'::regclass AND grantee <> relowner AND (grantee = 0
+      OR NOT has_table_privilege(grantee, to_regclass('"${schema}".entities'), 'UPDATE'))))`;
+
 const create = (schema: string, ...further: ((quoted: string) => string)[]) => `
 IF ${lacksTable(schema, 'node_messages')} AND has_schema_privilege('${schema}', 'CREATE') THEN
-${[tables, claim, exchange, revokeAll, ...further].map((part) => part(`"${schema}"`)).join('\n')}
+${[tables, compact, claim, exchange, revokeAll, ...further].map((part) => part(`"${schema}"`)).join('\n')}
 END IF;`;
 
 /** For the app's own role, which then is the only one with access. */
