@@ -5,6 +5,9 @@ import type { ExerciseStep, PlayedCluster } from '@synod/protocol/internal/verif
 /** Three messages' time, in which a visitor sees the effect of the step before. */
 export const LOOK_MS = 60;
 
+/** Ends the text of a step that leaves a visitor only the time of one message. */
+export const PAUSE_HINT = 'Space pauses the run, which gives you time.';
+
 type Step = Partial<ExerciseStep>;
 
 export const press = (label: string, node: string, step: Step = {}): ExerciseStep => ({
@@ -20,7 +23,7 @@ export const killNode = (node: string, step: Step = {}): ExerciseStep => ({
 });
 
 export const delayLink = (from: string, to: string, ms: number): ExerciseStep => ({
-  text: `In the Topology tab, delay the link from ${from} to ${to} by ${ms} ms.`,
+  text: `Click the link from ${from} to ${to}, and delay it by ${ms} ms.`,
   act: ({ disturb }) => disturb({ kind: 'delay', from: [from], to: [to], addMs: [ms, ms] }),
 });
 

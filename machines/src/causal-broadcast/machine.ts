@@ -22,10 +22,11 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
   initial: 'stable',
   states: {
     stable: {
-      description: 'All members have all messages, as far as this one knows',
+      description: 'All have what this member has delivered',
       always: { guard: 'isPending', target: 'pending' },
     },
     pending: {
+      description: 'Others may lack what this member has delivered',
       always: { guard: 'isStable', target: 'stable' },
       after: { probeInterval: { target: 'pending', reenter: true, actions: 'probe' } },
     },
@@ -40,12 +41,12 @@ export const causal = defineProtocol({
   durable: ['delivered', 'log'],
   view: {
     facts: { clock: '*delivered.$self', 'held back': '*waiting.*.value' },
-    badge: 'waiting {waiting}',
+    badge: 'holds {waiting}',
     story,
-    meanings: { stable: 'idle', pending: 'waiting' },
+    meanings: { stable: 'idle', pending: 'active' },
     arrows: {
-      'stable > pending': 'a member may lack a message',
-      'pending > stable': 'all have all messages',
+      'stable > pending': 'delivers a message',
+      'pending > stable': 'learns that all have it',
     },
   },
 });

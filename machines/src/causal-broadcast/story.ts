@@ -7,7 +7,7 @@ export const story: StoryView = {
     broadcast: 'broadcasts a message[, "{event.value}"]',
     receive:
       'gets a message of {event.sender}[, and holds back "{waiting.0.value}" of {waiting.0.sender} until its causes arrive]',
-    'pending > stable': 'knows that all have its messages',
+    'pending > stable': 'knows that all have the messages that it has delivered',
   },
   payloads: { Broadcast: '' },
   emits: {

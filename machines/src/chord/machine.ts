@@ -178,6 +178,8 @@ export const chord = defineProtocol({
       steps: {
         '> member': 'becomes part of the ring[, and knows {successors} of its {listLength} successors]',
         '> leaving': 'leaves the ring and hands its keys to its successor',
+        findOwner: 'begins a lookup of {event.key}',
+        hop: 'gets directions to id {event.id} from {from}[: {event.preceding.0} is closer][. The owner may be {event.owners.0}]',
         takeKeys: 'takes keys over[ from {from}], and now stores {entries}',
         dropSuccessor: 'gets no answer from its successor[ {before.asked}] and drops it',
         replacePredecessor:

@@ -4,7 +4,7 @@ import { replicaMachine } from './replica.ts';
 import { rumorMachine } from './rumor.ts';
 import { replicaStory, rumorStory } from './story.ts';
 
-/** Rumour mongering, one rumour at one site: Demers et al. (1987) §1.4. It has no durable state. */
+/** Rumor mongering, one rumor at one site: Demers et al. (1987) §1.4. It has no durable state. */
 export const rumorProtocol = defineProtocol({
   name: 'gossip-rumor',
   machine: rumorMachine,
@@ -14,12 +14,12 @@ export const rumorProtocol = defineProtocol({
     RumorRequest: messages.rumorRequest,
   },
   view: {
-    facts: { rumour: 'update', 'told in vain': 'count' },
+    facts: { rumor: 'update' },
     badge: '',
     story: rumorStory,
     meanings: { susceptible: 'idle', infected: 'active', removed: 'good' },
     arrows: {
-      'susceptible > infected': 'hears the rumour',
+      'susceptible > infected': 'hears the rumor',
       'infected > judging > removed': 'loses interest',
     },
   },

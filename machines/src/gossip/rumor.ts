@@ -4,7 +4,7 @@ import { rumorContext } from './rumor-context.ts';
 import { actions, delays, guards, types } from './rumor-rules.ts';
 
 /**
- * The state of one rumour at one site: rumour mongering of Demers et al. (1987) §1.4.
+ * The state of one rumor at one site: rumor mongering of Demers et al. (1987) §1.4.
  * The paper calls the state `infected` infective.
  */
 export const rumorMachine = setup({ types, delays, guards, actions }).createMachine({
@@ -21,7 +21,7 @@ export const rumorMachine = setup({ types, delays, guards, actions }).createMach
         Rumor: {
           target: 'infected',
           actions: ['hear', 'sayWasNews'],
-          description: 'Hears the rumour: spreads it',
+          description: 'Hears the rumor: spreads it',
           ...usual,
         },
       },
@@ -31,7 +31,7 @@ export const rumorMachine = setup({ types, delays, guards, actions }).createMach
     },
     infected: {
       on: {
-        RumorRequest: { actions: 'answer', description: 'Pull: answer with the rumour' },
+        RumorRequest: { actions: 'answer', description: 'Pull: answer with the rumor' },
         RumorFeedback: { actions: 'takeFeedback' },
       },
       after: {

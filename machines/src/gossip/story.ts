@@ -4,9 +4,11 @@ import type { StoryView } from '@synod/protocol';
 
 export const rumorStory: StoryView = {
   steps: {
-    '> infected': 'hears the rumour[ from {from}] and spreads it',
-    '> removed': 'loses interest and stops spreading the rumour',
+    '> infected': 'hears the rumor[ from {from}] and spreads it',
+    '> removed': 'loses interest and stops spreading the rumor',
+    contact: 'counts its contacts in vain: {count} in a row. At {settings.k} it loses interest',
   },
+  changes: { contact: 'count' },
 };
 
 export const replicaStory: StoryView = {

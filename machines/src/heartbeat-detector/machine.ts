@@ -17,6 +17,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
   initial: 'alive',
   states: {
     alive: {
+      description: 'Trusts the watched process',
       on: {
         Heartbeat: {
           guard: 'isFresh',
@@ -50,6 +51,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
       },
     },
     suspected: {
+      description: 'Doubts the watched process',
       always: {
         guard: 'hasQuorum',
         target: 'failed',
@@ -83,6 +85,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
       },
     },
     failed: {
+      description: 'Takes the watched process for dead',
       always: {
         guard: 'lacksQuorum',
         target: 'suspected',

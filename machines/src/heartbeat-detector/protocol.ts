@@ -12,8 +12,8 @@ export const detectorProtocol = defineProtocol({
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,
   view: {
-    facts: { 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
-    badge: '',
+    facts: { 'opinion of': 'watched', 'timeout ms': 'timeoutMs', 'others agree': 'sources', mistakes: 'mistakes' },
+    badge: 'thinks {watched}',
     curve: {
       label: 'silence in ms',
       value: ({ lastAt }, nowMs) => (lastAt === null ? undefined : nowMs - lastAt),

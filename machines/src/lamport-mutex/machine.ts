@@ -138,7 +138,7 @@ export const mutex = defineProtocol({
   machine,
   messages: { Request: messages.request, Acknowledge: messages.acknowledge, Release: messages.release },
   view: {
-    facts: { clock: 'clock', queue: '*queue' },
+    facts: { clock: 'clock', queue: '*queue.*.process', 'their timestamps': '*queue.*.timestamp' },
     holds: { name: 'resource', states: ['critical'] },
     story,
     ...figure,

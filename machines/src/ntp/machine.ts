@@ -32,10 +32,12 @@ const machine = setup({
   initial: 'NSET',
   states: {
     NSET: {
+      description: 'Not set by any server',
       always: { guard: 'isTuned', target: 'FSET' },
       on: { update: { target: 'FREQ', actions: ['noteFirst', 'step'], description: 'The clock is set', ...usual } },
     },
     FSET: {
+      description: 'Knows its rate, not the time',
       on: {
         update: {
           target: 'SYNC',
@@ -46,6 +48,7 @@ const machine = setup({
       },
     },
     FREQ: {
+      description: 'Measures its rate',
       on: {
         update: [
           { guard: 'isEarlySpike', actions: 'suspect' },
@@ -56,6 +59,7 @@ const machine = setup({
       },
     },
     SYNC: {
+      description: 'Follows a server',
       on: {
         update: [
           {
@@ -70,6 +74,7 @@ const machine = setup({
       },
     },
     SPIK: {
+      description: 'Doubts a large offset',
       on: {
         update: [
           { guard: 'isEarlySpike', actions: 'suspect' },
@@ -87,7 +92,13 @@ export const ntp = defineProtocol({
   machine,
   messages: { Request: messages.request, Response: messages.response },
   view: {
-    facts: { stratum: 'system.stratum', 'round trip (ms)': 'system.rootDelay', follows: 'system.refid' },
+    facts: {
+      stratum: 'system.stratum',
+      'round trip (ms)': 'system.rootDelay',
+      'last set to (ms)': 'clock.time',
+      'at host time': 'clock.at',
+    },
+    badge: '',
     curve: { label: 'offset (ms)', value: latestOffset },
     story,
     ...figure,

@@ -18,8 +18,8 @@ export const proposer = defineProtocol({
   },
   durable: ['round', 'value'],
   view: {
-    facts: { ballot: 'round', wants: 'value', proposes: 'proposed', chosen: 'chosen' },
-    badge: 'ballot {round}',
+    facts: { round: 'round', wants: 'value', proposes: 'proposed', chosen: 'chosen' },
+    badge: 'ballot {round}.{self}',
     story: proposerStory,
     ...proposerFigure,
   },
@@ -32,7 +32,7 @@ export const acceptor = defineProtocol({
   messages: { Prepare: messages.prepare, Accept: messages.accept },
   durable: ['promised', 'accepted'],
   view: {
-    facts: { promised: 'promised.round', to: 'promised.proposer', accepted: 'accepted.value' },
+    facts: { 'promised round': 'promised.round', 'of proposer': 'promised.proposer', accepted: 'accepted.value' },
     badge: 'value {accepted.value}',
     story: acceptorStory,
   },

@@ -15,6 +15,7 @@ export const phiMachine = setup({ types, delays, guards, actions }).createMachin
   initial: 'alive',
   states: {
     alive: {
+      description: 'Trusts the watched process',
       on: {
         Heartbeat: {
           guard: 'isFresh',
@@ -38,6 +39,7 @@ export const phiMachine = setup({ types, delays, guards, actions }).createMachin
       },
     },
     suspected: {
+      description: 'Doubts the watched process',
       on: { Heartbeat: { guard: 'isFresh', target: 'alive', actions: ['sample', 'announceTrusted'], ...usual } },
       after: {
         failThreshold: [
@@ -47,6 +49,7 @@ export const phiMachine = setup({ types, delays, guards, actions }).createMachin
       },
     },
     failed: {
+      description: 'Takes the watched process for dead',
       on: { Heartbeat: { guard: 'isFresh', target: 'alive', actions: ['sample', 'announceTrusted'] } },
     },
   },

@@ -13,8 +13,8 @@ export const phiProtocol = defineProtocol({
   messages: { Heartbeat: heartbeat },
   properties: phiProperties,
   view: {
-    facts: { 'mean ms': 'estimate.meanMs', 'deviation ms': 'estimate.deviationMs' },
-    badge: '',
+    facts: { 'opinion of': 'watched', 'mean ms': 'estimate.meanMs', 'deviation ms': 'estimate.deviationMs' },
+    badge: 'thinks {watched}',
     curve: {
       label: 'φ',
       value: phiNow,

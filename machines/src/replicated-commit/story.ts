@@ -28,5 +28,5 @@ export const participantStory: StoryView = {
 };
 
 export const shardStory: StoryView = {
-  steps: { applyEntry: 'logs {event.type}[ from {from}] as entry {index}' },
+  steps: { applyEntry: 'logs {event.type}[ from {from}] as entry {index}[. {description}]' },
 };

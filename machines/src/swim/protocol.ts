@@ -22,5 +22,5 @@ export const swimProtocol = defineProtocol({
   durable: ['incarnation'],
   properties: swimProperties,
   memberMachine: statusMachine,
-  view: { facts: { incarnation: 'incarnation', pings: 'probe.target' }, story, ...figure },
+  view: { facts: { incarnation: 'incarnation', pings: 'probe.target' }, badge: '', story, ...figure },
 });

@@ -13,8 +13,12 @@ export const story: StoryView = {
     'indirect > answered': 'learns[ from {from}] that {probe.target} is alive after all (§3.1)',
     suspectTarget: 'has heard nothing of {before.probe.target} for a whole period and suspects it (§4.2)',
     declareDead: 'declares {event.node} dead, as nobody has refuted the suspicion (§4.2)',
+    learn: 'refutes what {from} reports about it: it is alive, in the new incarnation {incarnation} (§4.2)',
   },
-  changes: { suspectTarget: 'members', declareDead: 'members' },
+  changes: { suspectTarget: 'members', declareDead: 'members', learn: 'incarnation' },
+  emits: {
+    memberChanged: 'notes in its member list: {event.member.node} is {event.member.status}[, and was {event.before}]',
+  },
   routine: {
     message: 'Ping',
     name: 'ping',

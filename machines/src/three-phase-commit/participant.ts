@@ -83,7 +83,7 @@ const judging = state({
       guard: 'areAllUncertain',
       target: '#participant.abort',
       actions: 'sendAbort',
-      description: 'TR3: all that reported are uncertain',
+      description: 'TR3: nobody that reported has PreCommit',
     },
     {
       target: '#participant.preCommit.preparing',
@@ -135,7 +135,7 @@ export const participantMachine = participant.createMachine({
     },
 
     wait: {
-      description: 'Has voted yes, and is uncertain',
+      description: 'Is uncertain: has voted yes, and has no PreCommit',
       on: { ...adoptDecision, Abort: { target: 'abort', ...usual } },
       initial: 'following',
       states: {

@@ -28,7 +28,7 @@ export const coordinator = defineProtocol({
   },
   durable: ['started', 'prepared', 'decision'],
   view: {
-    facts: { decision: 'decision', prepared: 'prepared' },
+    facts: { decision: 'decision', 'log record': 'prepared' },
     quorums: [
       { name: 'votes', field: 'votes', members: 'participants', needs: 'all' },
       { name: 'acknowledged', field: 'acks', members: 'participants', needs: 'all' },

@@ -26,10 +26,10 @@ export const participantStory: StoryView = {
     '> abort': 'aborts[ on {event.type} from {from}]',
     ackPreCommit: 'is prepared to commit and tells {from}',
     ackPreAbort: 'is prepared to abort and tells {from}',
-    preCommitUncertain: 'asks those who are uncertain to prepare to commit',
+    preCommitUncertain: 'sends PreCommit to those who lack it',
     preAbortUncertain: 'asks those who are uncertain to prepare to abort',
     '> collecting': 'has heard no decision, takes over as coordinator and asks the others for their states',
-    electNext: 'has heard no decision and elects the next coordinator',
+    electNext: 'has heard no decision and elects participant number {turn}[, {to},] as the next coordinator',
     replyState: 'reports its state to {from}[: {sent.state}]',
     countReport: 'hears the state of {from}[: {event.state}]',
     '> forgotten': 'knows that all have finished, and forgets the transaction',
@@ -46,8 +46,7 @@ export const plainParticipantStory: StoryView = {
   steps: {
     sendCommit:
       'commits as the new coordinator, and tells the others. Somebody has had PreCommit, so all have voted yes',
-    sendAbort:
-      'aborts as the new coordinator, and tells the others. Nobody that it has heard has PreCommit, or somebody has aborted',
+    sendAbort: 'aborts as the new coordinator, and tells the others[. {description}]',
     ...participantStory.steps,
   },
 };

@@ -79,6 +79,7 @@ const resourceMachine = setup({ types, guards, actions }).createMachine({
   initial: 'open',
   states: {
     open: {
+      description: 'Keeps accounts and their locks',
       on: {
         Lock: [
           { guard: 'canHold', actions: 'lock', description: 'Free, and enough there: grant' },
@@ -97,5 +98,5 @@ export const resource = defineProtocol({
   machine: resourceMachine,
   messages: { Lock: lock, Apply: apply, Release: release },
   durable: ['balances', 'held'],
-  view: { story: resourceStory },
+  view: { facts: { balances: '*balances', locks: '*held' }, badge: 'balance {balances}', story: resourceStory },
 });

@@ -22,7 +22,7 @@ export const participantStory: StoryView = {
     voteYes: 'has its locks and votes yes. From now on it cannot decide by itself',
     voteNo: 'votes no',
     'waiting > asking': 'has heard no decision and asks the others',
-    '> blocked': 'blocks: nobody that it reaches knows the decision',
+    '> blocked': 'stays blocked: nobody that it reaches knows the decision',
     '> committing': 'commits[ on {event.type} from {from}]',
     '> aborting': 'aborts[ on {event.type} from {from}]',
     '> forgotten': 'knows that all have finished, and forgets the transaction',
@@ -35,6 +35,10 @@ export const participantStory: StoryView = {
 
 export const resourceStory: StoryView = {
   steps: {
+    lock: 'locks its accounts for a change of {event.operations}',
+    apply: 'makes the change and releases its locks. Balance: {balances}',
+    release: 'releases its locks without a change',
     refuse: 'refuses a lock that another transaction holds',
   },
+  changes: { lock: 'held', apply: 'held', release: 'held' },
 };

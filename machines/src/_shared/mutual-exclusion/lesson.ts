@@ -1,7 +1,7 @@
 import type { Lesson } from '@synod/protocol';
 import type { ExerciseStep, PlayedCluster } from '@synod/protocol/internal/verify';
 import { areIn } from '../lesson.ts';
-import { LOOK_MS, press } from '../steps.ts';
+import { LOOK_MS, PAUSE_HINT, press } from '../steps.ts';
 import { mutexAddresses, mutexMembers } from './turns.ts';
 
 // Shared parts of the lessons of mutual exclusion.
@@ -22,7 +22,7 @@ export const ask = (node: string, step?: Partial<ExerciseStep>): ExerciseStep =>
 
 /** Asks while the request of the step before is on its way. */
 export const askAtOnce = (node: string): ExerciseStep =>
-  ask(node, { text: `Press it at ${node} too, before a message arrives there.`, afterMs: 5 });
+  ask(node, { text: `Press it at ${node} too, before a message arrives there. ${PAUSE_HINT}`, afterMs: 5 });
 
 export const hasLock =
   (node: string, state = 'critical') =>

@@ -40,7 +40,7 @@ const nextServer = ({ servers, server }: WriterContext) =>
 
 const machine = setup({
   types,
-  delays: { patience: delay(({ patienceMs }) => patienceMs) },
+  delays: { replyTimeout: delay(({ patienceMs }) => patienceMs) },
   guards: {
     hasValue: guard(({ queue }) => queue.length > 0),
     isRegistered: guard('RegisterClientReply', (_, { status }) => status === 'OK'),
@@ -83,7 +83,7 @@ const machine = setup({
   states: {
     registering: {
       entry: 'register',
-      after: { patience: { target: 'registering', reenter: true, actions: 'tryNext' } },
+      after: { replyTimeout: { target: 'registering', reenter: true, actions: 'tryNext' } },
       on: {
         RegisterClientReply: [
           { guard: 'isRegistered', target: 'ready', actions: 'openSession' },
@@ -94,7 +94,7 @@ const machine = setup({
     ready: { always: { guard: 'hasValue', target: 'writing' } },
     writing: {
       entry: 'write',
-      after: { patience: { target: 'writing', reenter: true, actions: 'tryNext' } },
+      after: { replyTimeout: { target: 'writing', reenter: true, actions: 'tryNext' } },
       on: {
         ClientReply: [
           { guard: 'isWritten', target: 'ready', actions: 'confirm' },

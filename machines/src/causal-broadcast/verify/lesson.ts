@@ -41,7 +41,7 @@ export const lesson: Lesson = {
           when: hasDelivered('n2', 'Lunch?'),
         }),
         {
-          text: 'Watch n3 hold "Yes!" back.',
+          text: 'Watch n3 hold "Yes!" back. It stays in stable, since it has delivered nothing yet.',
           when: (cluster) => contextAt<CausalContext>(cluster, 'n3').waiting.length === 1,
         },
       ],
@@ -66,7 +66,7 @@ export const lesson: Lesson = {
       title: 'The sender dies halfway',
       steps: [
         {
-          text: 'In the Topology tab, drop 100% on the link from n1 to n3.',
+          text: 'Click the link from n1 to n3, and drop 100%.',
           act: ({ disturb }) => disturb({ kind: 'drop', from: ['n1'], to: ['n3'], chance: 1 }),
         },
         press('Broadcast', 'n1'),

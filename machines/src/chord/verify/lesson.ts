@@ -13,7 +13,7 @@ const KEYS = {
   n5: ['yam', 'pea'],
   n6: ['melon'],
 };
-const ring = { founders: Object.keys(ids), ids, bits: 6, listLength: 2, stabilizeMs: 1_500, timeoutMs: 300 };
+const ring = { founders: Object.keys(ids), ids, bits: 6, listLength: 2, stabilizeMs: 2_500, timeoutMs: 300 };
 const lookup = { type: 'chord.lookup', key: 'melon' };
 
 const itemsOf = (keys: readonly string[]) => keys.map((key) => ({ key, value: key.length, version: 0 }));
@@ -36,7 +36,7 @@ const lookUp = (key: string): ExerciseStep => ({
 /** Six nodes and twelve keys on a ring of 64 identifiers. */
 export const lesson: Lesson = {
   about:
-    'Nodes and keys are hashed onto one ring, and a key belongs to the next node clockwise. A node knows only a few others, so a lookup takes hops.',
+    'Nodes and keys are hashed onto one ring, and a key belongs to the next node clockwise. A node knows only a few others, so a lookup takes hops. Now and then, each node checks its successor and looks up an id for its own table.',
   members: Object.entries(KEYS).map(([node, keys]) => ({
     address: address('chord', node),
     role: 'node',

@@ -9,7 +9,7 @@ const TIMEOUT_MS = 700;
 /** One process and three detectors, of which two make a quorum. */
 export const lesson: Lesson = {
   about:
-    'p sends heartbeats. A detector suspects p when the silence reaches its timeout, and takes p for failed when a second detector agrees.',
+    'p sends heartbeats. A detector suspects p when the silence reaches its timeout, and takes p for failed when a second detector agrees. The state of q1, q2 or q3 is its opinion of p, not its own health.',
   members: detectorCluster(DETECTORS.length, { timeoutMs: TIMEOUT_MS, incrementMs: 300 }, INTERVAL_MS),
   properties,
   latencyMs: 100,

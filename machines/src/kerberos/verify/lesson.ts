@@ -72,7 +72,7 @@ export const lesson: Lesson = {
       title: 'Replay a request',
       steps: [
         {
-          text: 'In the Topology tab, duplicate 100% on the link from alice to mail.',
+          text: 'Click the link from alice to mail, and duplicate 100%.',
           act: ({ disturb }) => disturb({ kind: 'duplicate', from: ['alice'], to: ['mail'], chance: 1 }),
         },
         ...firstUse,

@@ -21,7 +21,7 @@ export const lesson: Lesson = {
       title: 'The lower timestamp wins',
       steps: queueSteps,
       outcome: {
-        text: 'n2 enters, and n1 waits. The request of n2 moved the clock of n1 past its own timestamp, so the request of n1 got a higher one.',
+        text: 'n2 enters, and n1 waits. When n1 received the request of n2, it set its clock above the timestamp of that request. So the later request of n1 got a higher timestamp.',
         when: (cluster) => hasLock('n2')(cluster) && areIn(cluster, 'requesting', ['n1']),
       },
     },

@@ -23,7 +23,7 @@ const restart: ExerciseStep = {
 
 export const lesson: Lesson = {
   about:
-    'A client asks a server for the time, and assumes that the answer took half of the round trip. The difference to its own clock is the offset, which it corrects.',
+    'A client asks a server for the time, and assumes that the answer took half of the round trip. The difference to its own clock is the offset, which it corrects. The server is the source of time (stratum 1), so nobody sets it; its client has stratum 2.',
   members: [
     { address: 'ntp@server', role: 'clock', input: {} },
     { address: 'ntp@client', role: 'clock', input },
@@ -43,7 +43,7 @@ export const lesson: Lesson = {
       title: 'Make one way slower',
       steps: [delayLink('server', 'client', 100), restart],
       outcome: {
-        text: 'The client steps its clock by about −1,050 ms, and is then about 50 ms behind, although it measures an offset near 0. It sees only the round trip, so half of the difference between the two ways becomes its error.',
+        text: 'The client steps its clock by about −1,050 ms, and is then about 50 ms behind, although it measures an offset near 0: on its card, compare "last set to" with the host time, which is the true time here. It sees only the round trip, so half of the difference between the two ways becomes its error.',
         when: (cluster) => isAheadBy(cluster, -50),
       },
     },

@@ -17,7 +17,7 @@ const chosenAt = (cluster: PlayedCluster, node: string) => contextAt<ProposerCon
 /** One decree, with two proposers, three acceptors and a learner. */
 export const lesson: Lesson = {
   about:
-    'A value is chosen when a majority of the acceptors accepts it. A proposer first asks a majority what it has accepted, so a chosen value never changes.',
+    'A value is chosen when a majority of the acceptors accepts it. A proposer first asks a majority what it has accepted, so a chosen value never changes. A ballot is a round and a proposer, whose name breaks a tie: 1.p2 is higher than 1.p1.',
   members: [
     { address: 'proposer@p1', role: 'proposer', input: { acceptors, ...timing } },
     { address: 'proposer@p2', role: 'proposer', input: { acceptors, ...timing } },
@@ -56,7 +56,7 @@ export const lesson: Lesson = {
       title: 'Let two proposers compete',
       steps: [red, { ...blue, text: 'At once, press Propose blue at p2.', afterMs: LATENCY_MS / 2 }],
       outcome: {
-        text: 'Of two ballots with the same number, that of p2 is higher. The acceptors promise it and refuse p1, which gives up its ballot. Either value may win, but all learn the same one.',
+        text: 'Both are in round 1, and ballot 1.p2 is higher than 1.p1. The acceptors promise it and refuse p1, which gives up its ballot. Either value may win, but all learn the same one.',
         when: (cluster) => chosenAt(cluster, 'p1') !== null && chosenAt(cluster, 'p1') === chosenAt(cluster, 'p2'),
       },
     },

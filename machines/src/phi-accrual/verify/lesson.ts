@@ -9,7 +9,7 @@ const settings = { firstEstimateMs: INTERVAL_MS, windowSize: 10, maxIntervalMs: 
 /** One process and two equal detectors, which can learn different intervals. */
 export const lesson: Lesson = {
   about:
-    'p sends heartbeats, and each detector learns their rhythm. φ says how unusual the present silence is: at φ = 8, only one in 10⁸ would be so long.',
+    'p sends heartbeats, and each detector learns their rhythm. φ says how unusual the present silence is: at φ = 8, only one in 10⁸ would be so long. The state of q1 or q2 is its opinion of p, not its own health.',
   members: phiCluster(2, settings, INTERVAL_MS),
   properties,
   latencyMs: 100,

@@ -2,6 +2,7 @@ import type { Address, Lesson } from '@synod/protocol';
 import type { PlayedCluster } from '@synod/protocol/internal/verify';
 import { countInFlight } from '../../_shared/lesson.ts';
 import { contextAt, GLANCE_MS, LATENCY_MS, press } from '../../_shared/lesson-agreement.ts';
+import { PAUSE_HINT } from '../../_shared/steps.ts';
 import { haveAllTransactionsEnded, reachedStates } from './oracles.ts';
 import type { ShardContext, ShardSettings, TransactionPart } from './shard-entry.ts';
 
@@ -39,7 +40,7 @@ export const lesson: Lesson = {
       steps: [
         commit,
         {
-          text: 'Kill s1 while the vote of s3, Prepared, is on its way.',
+          text: `Kill s1 while the vote of s3, Prepared, is on its way. ${PAUSE_HINT}`,
           when: (cluster) => shardAt(cluster, 's3').index > 0 && countInFlight(cluster, 'Prepared') > 0,
           act: ({ kill }) => kill('s1'),
         },

@@ -80,7 +80,7 @@ const actions = {
   startTimers: act((context) => ({ set: timersOf(context) })),
 };
 
-const entry = { actions: 'applyEntry' } as const;
+const entry = (description: string) => ({ actions: 'applyEntry', description }) as const;
 
 const shardMachine = setup({ types, actions }).createMachine({
   id: 'shard',
@@ -97,16 +97,16 @@ const shardMachine = setup({ types, actions }).createMachine({
     leading: {
       entry: 'startTimers',
       on: {
-        'transaction.begin': entry,
-        'delivery.failed': entry,
-        timeout: entry,
-        Prepare: entry,
-        Prepared: entry,
-        Refused: entry,
-        Commit: entry,
-        Abort: entry,
-        Ack: entry,
-        Forget: entry,
+        'transaction.begin': entry('It asks the participants, one by one'),
+        'delivery.failed': entry('No answer counts as a no'),
+        timeout: entry('It tries again, or stops waiting'),
+        Prepare: entry('It votes yes once its keys are locked'),
+        Prepared: entry('A yes; with all of them, it commits'),
+        Refused: entry('A no, which aborts the transaction'),
+        Commit: entry('It writes, unlocks and acknowledges'),
+        Abort: entry('It releases its locks without a write'),
+        Ack: entry('That participant has done its part'),
+        Forget: entry('It drops its record of the transaction'),
       },
     },
   },

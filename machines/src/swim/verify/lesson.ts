@@ -22,7 +22,7 @@ const isAlive = (cluster: PlayedCluster, incarnation: number): boolean =>
 /** The protocol of the paper, with suspicions and without Lifeguard. */
 export const lesson: Lesson = {
   about:
-    'In each period, a member pings one other. Without an answer it asks two more to try, and only then suspects it. News travels on the pings and their answers.',
+    'In each period, a member pings one other. Without an answer it asks two more to try, and only then suspects it. News travels on the pings and their answers. A suspected member can refute it by raising its own counter, the incarnation.',
   members: NODES.map((node) => ({ address: address('swim', node), role: 'member', input })),
   properties: swimProperties,
   latencyMs: 100,
@@ -39,7 +39,7 @@ export const lesson: Lesson = {
       title: 'Break one link',
       steps: [
         {
-          text: 'In Topology, drop 100 % from n1 to n4.',
+          text: 'Click the link from n1 to n4, and drop 100%.',
           afterMs: 200,
           act: ({ disturb }) => disturb({ kind: 'drop', from: ['n1'], to: ['n4'], chance: 1 }),
         },

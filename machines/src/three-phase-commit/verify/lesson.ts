@@ -1,6 +1,7 @@
 import type { Address, Lesson } from '@synod/protocol';
 import { areIn, countInFlight } from '../../_shared/lesson.ts';
 import { DAY_MS, LATENCY_MS, press } from '../../_shared/lesson-agreement.ts';
+import { PAUSE_HINT } from '../../_shared/steps.ts';
 import { atomicCommitment } from './properties.ts';
 
 const PARTICIPANTS = ['p1', 'p2', 'p3'];
@@ -12,7 +13,8 @@ const commit = press('Commit', 'c');
 
 /** One transaction of Skeen's protocol, without quorums. */
 export const lesson: Lesson = {
-  about: 'A round between the votes and the commit lets the participants decide without their coordinator.',
+  about:
+    'A round between the votes and the commit lets the participants decide without their coordinator. From its yes until PreCommit, a participant is uncertain. If c fails, p1 is next in line, then p2.',
   members: [
     { address: coordinator, role: 'coordinator', input: { participants, ...timing } },
     ...participants.map((address) => ({
@@ -33,7 +35,7 @@ export const lesson: Lesson = {
       steps: [
         commit,
         {
-          text: 'Kill c while the votes are on their way.',
+          text: `Kill c while the votes are on their way. ${PAUSE_HINT}`,
           when: (cluster) => areIn(cluster, 'wait', PARTICIPANTS) && countInFlight(cluster, 'Vote') > 0,
           act: ({ kill }) => kill('c'),
         },
@@ -48,7 +50,7 @@ export const lesson: Lesson = {
       steps: [
         commit,
         {
-          text: 'Kill c while it is in preCommit.',
+          text: `Kill c while it is in preCommit. ${PAUSE_HINT}`,
           when: (cluster) => areIn(cluster, 'preCommit', ['c']) && countInFlight(cluster, 'Ack') > 0,
           act: ({ kill }) => kill('c'),
         },
@@ -61,9 +63,9 @@ export const lesson: Lesson = {
     {
       title: 'Split the decision with a partition',
       steps: [
-        { ...commit, text: 'Select p1, and press Commit at c.' },
+        commit,
         {
-          text: 'Isolate p1 while PreCommit is on its way.',
+          text: `Press Isolate at p1 while PreCommit is on its way. ${PAUSE_HINT}`,
           when: (cluster) => countInFlight(cluster, 'PreCommit') > 0,
           act: ({ partition }) => partition([['p1']]),
         },

@@ -2,12 +2,13 @@ import type { Address, Lesson, Member } from '@synod/protocol';
 import type { ExerciseStep, PlayedCluster } from '@synod/protocol/internal/verify';
 import { areIn, countInFlight, inState } from '../../_shared/lesson.ts';
 import { DAY_MS, GLANCE_MS, LATENCY_MS, press } from '../../_shared/lesson-agreement.ts';
+import { PAUSE_HINT } from '../../_shared/steps.ts';
 import { balancesConserved, commitProperties } from './properties.ts';
 
 const PARTICIPANTS = ['p1', 'p2'];
 const coordinator: Address = 'coordinator@c';
 const participants = PARTICIPANTS.map((node): Address => `participant@${node}`);
-const timing = { voteTimeoutMs: 500, prepareTimeoutMs: DAY_MS, decisionTimeoutMs: 500, retryMs: 800 };
+const timing = { voteTimeoutMs: 500, prepareTimeoutMs: DAY_MS, decisionTimeoutMs: 1_200, retryMs: 800 };
 
 /** A participant, and the account to which the transaction adds `amount`. */
 function bank(node: string, amount: number): readonly Member[] {
@@ -22,7 +23,7 @@ function bank(node: string, amount: number): readonly Member[] {
 const commit = press('Commit', 'c');
 
 const killCoordinator: ExerciseStep = {
-  text: 'Kill c while the votes are on their way.',
+  text: `Kill c while the votes are on their way. ${PAUSE_HINT}`,
   when: (cluster) => areIn(cluster, 'prepared', PARTICIPANTS) && countInFlight(cluster, 'Vote') > 0,
   act: ({ kill }) => kill('c'),
 };
@@ -32,7 +33,7 @@ const areBlocked = (cluster: PlayedCluster): boolean => areIn(cluster, 'prepared
 /** One transfer between the accounts of two participants. */
 export const lesson: Lesson = {
   about:
-    'A transaction moves money from p1 to p2, and commits only if both vote yes. After its yes, a participant depends on the coordinator.',
+    'A transaction moves 10 from p1 to p2, and commits only if both vote yes. Each keeps its balance and its lock in a resource. After its yes, a participant depends on the coordinator.',
   members: [
     { address: coordinator, role: 'coordinator', input: { participants, ...timing } },
     ...bank('p1', -10),
@@ -46,7 +47,7 @@ export const lesson: Lesson = {
       title: 'Kill the coordinator after the votes',
       steps: [commit, killCoordinator],
       outcome: {
-        text: 'p1 and p2 ask each other, but neither knows whether c has decided. So they can neither commit nor abort: they are blocked, and keep their locks for as long as c is down.',
+        text: 'p1 and p2 ask each other, but neither knows whether c has decided. So they can neither commit nor abort: they are blocked, and keep their locks for as long as c is down. Asking again now and then does not help.',
         afterMs: 20 * LATENCY_MS,
         when: areBlocked,
       },
@@ -69,7 +70,7 @@ export const lesson: Lesson = {
       steps: [
         commit,
         {
-          text: 'Kill p2 while it is in prepared.',
+          text: `Kill p2 while it is in prepared. ${PAUSE_HINT}`,
           when: (cluster) => areIn(cluster, 'prepared', ['p2']) && inState(cluster, 'committing').length > 0,
           act: ({ kill }) => kill('p2'),
         },
