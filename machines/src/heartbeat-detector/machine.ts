@@ -85,7 +85,7 @@ export const detectorMachine = setup({ types, delays, guards, actions }).createM
       },
     },
     failed: {
-      description: 'Takes the watched process for dead',
+      description: 'Takes the process for dead',
       always: {
         guard: 'lacksQuorum',
         target: 'suspected',

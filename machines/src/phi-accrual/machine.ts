@@ -49,7 +49,7 @@ export const phiMachine = setup({ types, delays, guards, actions }).createMachin
       },
     },
     failed: {
-      description: 'Takes the watched process for dead',
+      description: 'Takes the process for dead',
       on: { Heartbeat: { guard: 'isFresh', target: 'alive', actions: ['sample', 'announceTrusted'] } },
     },
   },

@@ -23,7 +23,7 @@ const restart: ExerciseStep = {
 
 export const lesson: Lesson = {
   about:
-    'A client asks a server for the time, and assumes that the answer took half of the round trip. The difference to its own clock is the offset, which it corrects. The server is the source of time (stratum 1), so nobody sets it; its client has stratum 2.',
+    'A client asks a server for the time, and assumes that the answer took half of the round trip. The difference to its own clock is the offset, which it corrects. The server is the source (stratum 1), and stays in NSET: never set. In FSET a clock knows its rate, in FREQ it measures it, and in SPIK it doubts a large offset.',
   members: [
     { address: 'ntp@server', role: 'clock', input: {} },
     { address: 'ntp@client', role: 'clock', input },
