@@ -30,8 +30,8 @@ it('a card says whom a member takes for suspect or dead', () => {
   expect(seenAt(swim, 'n1', doubts)).toEqual(['– –', 'n4 –', '– n4']);
 });
 
-it("a card follows a rumour through the rumour's states", () => {
-  expect(seenAt(gossip, 'n2', (actor) => `${topLevelStateText(actor.state)}: ${factsOf(actor).rumour}`)).toEqual([
+it("a card follows a rumor through the rumor's states", () => {
+  expect(seenAt(gossip, 'n2', (actor) => `${topLevelStateText(actor.state)}: ${factsOf(actor).rumor}`)).toEqual([
     'susceptible: –',
     'infected: pizza',
     'removed: pizza',
