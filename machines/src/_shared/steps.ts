@@ -22,8 +22,16 @@ export const killNode = (node: string, step: Step = {}): ExerciseStep => ({
   ...step,
 });
 
-export const delayLink = (from: string, to: string, ms: number): ExerciseStep => ({
-  text: `Click the link from ${from} to ${to}, and delay it by ${ms} ms.`,
+/** The delay that the page offers at the default latency. */
+const OFFERED_DELAY_MS = 200;
+
+export const dropLink = (from: string, to: string): ExerciseStep => ({
+  text: `Click the line between ${from} and ${to}, and press Drop ${from} → ${to}.`,
+  act: ({ disturb }) => disturb({ kind: 'drop', from: [from], to: [to], chance: 1 }),
+});
+
+export const delayLink = (from: string, to: string, ms = OFFERED_DELAY_MS): ExerciseStep => ({
+  text: `Click the line between ${from} and ${to}, ${ms === OFFERED_DELAY_MS ? '' : `enter ${ms} ms, `}and press Delay ${from} → ${to}.`,
   act: ({ disturb }) => disturb({ kind: 'delay', from: [from], to: [to], addMs: [ms, ms] }),
 });
 

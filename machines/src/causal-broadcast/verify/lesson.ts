@@ -1,6 +1,6 @@
 import type { Address, Lesson } from '@synod/protocol';
 import type { PlayedCluster } from '@synod/protocol/internal/verify';
-import { contextAt, delayLink, killNode, LOOK_MS, press } from '../../_shared/steps.ts';
+import { contextAt, delayLink, dropLink, killNode, LOOK_MS, press } from '../../_shared/steps.ts';
 import type { CausalContext } from '../context.ts';
 
 const SAYINGS = { n1: 'Lunch?', n2: 'Yes!', n3: 'Coffee?' };
@@ -33,7 +33,7 @@ export const lesson: Lesson = {
     {
       title: 'An answer overtakes its question',
       steps: [
-        delayLink('n1', 'n3', 300),
+        delayLink('n1', 'n3'),
         press('Broadcast', 'n1'),
         press('Broadcast', 'n2', {
           text: 'When n2 has delivered "Lunch?", press Broadcast at n2.',
@@ -65,10 +65,7 @@ export const lesson: Lesson = {
     {
       title: 'The sender dies halfway',
       steps: [
-        {
-          text: 'Click the link from n1 to n3, and drop 100%.',
-          act: ({ disturb }) => disturb({ kind: 'drop', from: ['n1'], to: ['n3'], chance: 1 }),
-        },
+        dropLink('n1', 'n3'),
         press('Broadcast', 'n1'),
         killNode('n1', { text: 'When n2 has delivered "Lunch?", kill n1.', when: hasDelivered('n2', 'Lunch?') }),
       ],

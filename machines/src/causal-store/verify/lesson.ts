@@ -32,7 +32,7 @@ export const lesson: Lesson = {
     {
       title: 'A write overtakes its cause',
       steps: [
-        delayLink('n1', 'n3', 300),
+        delayLink('n1', 'n3'),
         press('Write x', 'n1'),
         press('Write y', 'n2', {
           text: 'When n2 has x, press Write y at n2.',

@@ -72,7 +72,7 @@ export const lesson: Lesson = {
       title: 'Replay a request',
       steps: [
         {
-          text: 'Click the link from alice to mail, and duplicate 100%.',
+          text: 'In the Topology tab, tick "table of links", and duplicate 100% from alice to mail.',
           act: ({ disturb }) => disturb({ kind: 'duplicate', from: ['alice'], to: ['mail'], chance: 1 }),
         },
         ...firstUse,

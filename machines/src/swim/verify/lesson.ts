@@ -1,5 +1,6 @@
 import { address, inRole, type Lesson } from '@synod/protocol';
 import type { PlayedCluster } from '@synod/protocol/internal/verify';
+import { dropLink } from '../../_shared/steps.ts';
 import type { SwimContext } from '../context.ts';
 import { initialMembers } from '../members.ts';
 import { swimProperties } from './properties.ts';
@@ -37,13 +38,7 @@ export const lesson: Lesson = {
     },
     {
       title: 'Break one link',
-      steps: [
-        {
-          text: 'Click the link from n1 to n4, and drop 100%.',
-          afterMs: 200,
-          act: ({ disturb }) => disturb({ kind: 'drop', from: ['n1'], to: ['n4'], chance: 1 }),
-        },
-      ],
+      steps: [{ ...dropLink('n1', 'n4'), afterMs: 200 }],
       outcome: {
         text: 'The ping of n1 is lost, so n1 asks n2 and n3 to try (PingReq). They pass the answer of n4 on, and nobody suspects it.',
         when: (cluster) =>
