@@ -1,6 +1,6 @@
 import type { Address, Lesson } from '@synod/protocol';
 import type { PlayedCluster } from '@synod/protocol/internal/verify';
-import { contextAt, delayLink, killNode, LOOK_MS, press } from '../../_shared/steps.ts';
+import { contextAt, delayLink, dropLink, killNode, LOOK_MS, press } from '../../_shared/steps.ts';
 import type { CausalContext } from '../context.ts';
 
 const SAYINGS = { n1: 'Lunch?', n2: 'Yes!', n3: 'Coffee?' };
@@ -33,7 +33,7 @@ export const lesson: Lesson = {
     {
       title: 'An answer overtakes its question',
       steps: [
-        delayLink('n1', 'n3', 300),
+        delayLink('n1', 'n3'),
         press('Broadcast', 'n1'),
         press('Broadcast', 'n2', {
           text: 'When n2 has delivered "Lunch?", press Broadcast at n2.',
@@ -41,7 +41,7 @@ export const lesson: Lesson = {
           when: hasDelivered('n2', 'Lunch?'),
         }),
         {
-          text: 'Watch n3 hold "Yes!" back.',
+          text: 'Watch n3 hold "Yes!" back. It stays in stable, since it has delivered nothing yet.',
           when: (cluster) => contextAt<CausalContext>(cluster, 'n3').waiting.length === 1,
         },
       ],
@@ -65,10 +65,7 @@ export const lesson: Lesson = {
     {
       title: 'The sender dies halfway',
       steps: [
-        {
-          text: 'In the Topology tab, drop 100% on the link from n1 to n3.',
-          act: ({ disturb }) => disturb({ kind: 'drop', from: ['n1'], to: ['n3'], chance: 1 }),
-        },
+        dropLink('n1', 'n3'),
         press('Broadcast', 'n1'),
         killNode('n1', { text: 'When n2 has delivered "Lunch?", kill n1.', when: hasDelivered('n2', 'Lunch?') }),
       ],
