@@ -84,7 +84,8 @@ export async function imitateCompose(app: string) {
     return on(HOSTS[name], image, `exec env ${quoted([...assignments, ...command])}`);
   }
 
-  const isHealthy = async (name: string) => (await on(HOSTS[name], image, quoted(healthCheck)).status) === 0;
+  const probe = `${/^ENV (.*)/m.exec(dockerfile)?.[1]} ${quoted(healthCheck)}`;
+  const isHealthy = async (name: string) => (await on(HOSTS[name], image, probe).status) === 0;
 
   async function stop(name: string) {
     const container = containers.get(name);
