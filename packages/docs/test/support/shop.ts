@@ -7,6 +7,7 @@ import { installedApp } from './project.ts';
 import { shell } from './shell.ts';
 
 export const SHOP = 'packages/examples/apps/shop';
+export const MINIMAL_APP = 'packages/examples/minimal-app';
 
 export async function shopFolder(): Promise<string> {
   const folder = await installedApp();
@@ -20,8 +21,9 @@ export async function outputOf(folder: string, script: string): Promise<string> 
   return command.output;
 }
 
-export async function startShop(folder: string, databaseUrl = '') {
-  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} jiti server.ts`);
+export async function startShop(folder: string, databaseUrl = '', variables = {}) {
+  const others = Object.entries(variables).map((pair) => pair.join('='));
+  const service = shell(folder, `PORT=0 DATABASE_URL=${databaseUrl} ${others.join(' ')} jiti server.ts`);
   const sign = /Process (\d+) serves (\S+)\n/;
   expect(await service.shows(sign), service.output).toBe(true);
   const [, pid, url = ''] = sign.exec(service.output) ?? [];
