@@ -14,6 +14,7 @@ export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { storeHalt } from './halt.ts';
 export { logOf } from './log-of.ts';
+export type { LagCheck } from './storage/replica-lags.ts';
 export { changePages, keysBefore, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';
 export { checkSpawnOptions } from './system-options.ts';

@@ -3,7 +3,7 @@ import { type RaftContext, type RaftInput, type RaftSettings, raft, type StateMa
 import { actorOf, address, nodeOf, type SynodError } from '@synod/protocol';
 import { type Clock, type SpawnOptions, systemClock } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
-import { logOf } from '@synod/runtime/internal/hosting';
+import { internalsOf, type LagCheck, logOf } from '@synod/runtime/internal/hosting';
 import {
   type BehaviorSubject,
   distinctUntilChanged,
@@ -20,6 +20,7 @@ import { type CheckDeps, checkedMemberChanges, checkRemainingVoters, commitEntry
 import { type ClientOptions, type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 import { type RaftActor, watchLeader } from './detector.ts';
 import { createErrors, type RequestErrors } from './errors.ts';
+import { lagOf } from './lag.ts';
 import { type MemberChange, type Members, trackMembers } from './members.ts';
 import { ReplicaMonitor } from './monitor.ts';
 import { finishRecovery, type RecoveryRules } from './recovery/found-group.ts';
@@ -152,6 +153,8 @@ export class Replica<State, Command, Response> {
     this.errors = errors;
     this.#checks = { system, clock, errors, replica: this };
     this.#changeMembers = checkedMemberChanges({ ...this.#checks, client: this.#client });
+    const { lagChecks } = internalsOf(system).host.storage as { lagChecks?: Map<string, LagCheck> };
+    lagChecks?.set(actorOf(actor.address), () => lagOf(this, !this.#monitor.hasEnded && !this.#monitor.isHalted));
     if (options.detector) watchLeader(actor, clock, system.closed);
   }
 
@@ -257,6 +260,7 @@ export class Replica<State, Command, Response> {
 export { type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 export { createErrors, type RequestErrors } from './errors.ts';
 export type { GroupFinding } from './findings.ts';
+export { isSharedReplica, REPLICA_FIELDS } from './lag.ts';
 export type { MemberChange, Members } from './members.ts';
 export { foundGroup, type RecoveryRules } from './recovery/found-group.ts';
 export { createOrder } from './recovery/orders.ts';

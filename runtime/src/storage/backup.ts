@@ -1,20 +1,37 @@
 // A backup is a data directory with LMDB's copy of the data file, and the commits of the log that the copy lacks.
-// It only reads the node's files, so another process can take it without the node's help.
+// It only reads the node's files, so another process can take it, also from a read-only mount.
 
-import { existsSync, lstatSync, realpathSync, rmSync, statfsSync, statSync } from 'node:fs';
+import {
+  createReadStream,
+  createWriteStream,
+  existsSync,
+  lstatSync,
+  realpathSync,
+  rmSync,
+  statfsSync,
+  statSync,
+} from 'node:fs';
 import { copyFile, mkdtemp, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { setTimeout } from 'node:timers/promises';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
+import { type BackupLink, linkToNode } from './backup-link.ts';
 import { checkCopy, readIfExists, readWitness } from './copied-files.ts';
-import { encodeWitness, syncDirectory } from './data-file.ts';
+import { encodeWitness, syncDirectory, UNFINISHED_MARK } from './data-file.ts';
+import { FieldCollector } from './field-collector.ts';
 import { usedBytesOf } from './lmdb-check.ts';
 import { type Database, openDatabase } from './lmdb-open.ts';
-import { assertIntact, CorruptFileError } from './lmdb-pages.ts';
+import { assertIntact, CorruptFileError, PAGE_SIZE } from './lmdb-pages.ts';
+import { RecordError } from './records.ts';
+import { readRedoLog } from './redo-log.ts';
+import type { ReplicaLags } from './replica-lags.ts';
 import { isDiskFullError, storageFullError } from './storage-errors.ts';
 
 export { acceptCopy, type CopyDraft } from './copied-files.ts';
+export { UNFINISHED_MARK } from './data-file.ts';
+export { lagWarning } from './replica-lags.ts';
 
 /** An empty file that marks a backup until it is first opened. */
 const BACKUP_MARK = 'is-backup';
@@ -29,27 +46,45 @@ export function takeBackupMark(directory: string): boolean {
 /** How often to copy. A copy is not whole if the node overwrites a part of its log before that has been read. */
 const ATTEMPTS = 5;
 
+const TOO_FAST = ', or its node changes it too fast for a copy (stop the node, or call backUpStorage in it)';
+
+const CHUNK_BYTES = 1024 * 1024;
+
 export const backupRefused = (text: string) => new SynodError('BACKUP_REFUSED', `${text} Nothing was written.`);
 
 interface Source {
   readonly directory: string;
-  /** Cancels the backup, but only after LMDB has finished its copy. */
+  /** Cancels the backup. LMDB finishes a copy of its own first. */
   readonly signal: AbortSignal;
   /** The data file, if this process has it open. */
   readonly database?: Database;
   /** Other files of the directory to include, if they exist. */
   readonly files?: readonly string[];
+  /** The durable fields to return. */
+  readonly fields?: readonly string[];
+}
+
+/** What a backup holds. */
+interface BackupContent {
+  readonly node: string;
+  /** The `fields` of each actor that has some. */
+  readonly actors: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+  /** What the node in another process says of its replicas. */
+  readonly lags: ReplicaLags | 'stopped' | 'silent';
 }
 
 /** Like `backUpStorage`, for a data directory whose node runs or is stopped. */
-export async function backUpDirectory(source: Source, to: string): Promise<void> {
+export async function backUpDirectory(source: Source, to: string): Promise<BackupContent> {
   const { directory, signal, files = [] } = source;
   const target = resolve(to);
   let draft: string | undefined;
+  let link: BackupLink | undefined;
   try {
     checkTarget(directory, target);
     draft = await mkdtemp(`${target}.partial-`);
-    await copyUntilWhole(source, draft);
+    await writeFile(join(draft, UNFINISHED_MARK), '');
+    if (!source.database) link = await linkToNode(directory);
+    const content = await copyUntilWhole(source, draft, link);
     for (const name of files)
       if (existsSync(join(directory, name))) await copyFile(join(directory, name), join(draft, name));
     await writeFile(join(draft, BACKUP_MARK), '');
@@ -57,6 +92,8 @@ export async function backUpDirectory(source: Source, to: string): Promise<void>
       const file = await open(join(draft, name), 'r+');
       await Promise.all([file.chmod(0o600), file.sync()]).finally(() => file.close());
     }
+    const lags = link ? ((await link.lags) ?? 'silent') : 'stopped';
+    await rm(join(draft, UNFINISHED_MARK));
     syncDirectory(draft);
     signal.throwIfAborted();
     // A rename would replace an empty directory, and fails for anything else.
@@ -64,12 +101,15 @@ export async function backUpDirectory(source: Source, to: string): Promise<void>
     await rename(draft, target);
     draft = target;
     syncDirectory(dirname(target));
+    return { ...content, lags };
   } catch (cause) {
     if (draft) await rm(draft, { recursive: true, force: true }).catch(() => {});
     if (isSynodError(cause)) throw cause;
     if (isDiskFullError(cause)) throw storageFullError(target, cause);
     const text = `Cannot back up ${directory} to ${target} (${describeError(cause)}). No backup was made.`;
     throw new SynodError('BACKUP_FAILED', text, { cause });
+  } finally {
+    link?.close();
   }
 }
 
@@ -81,19 +121,32 @@ function checkTarget(directory: string, target: string): void {
     throw backupRefused(`${target} is inside the data directory; choose a place outside of it.`);
 }
 
-async function copyUntilWhole(source: Source, draft: string): Promise<void> {
+async function copyUntilWhole(source: Source, draft: string, link: BackupLink | undefined) {
+  const from = join(source.directory, 'data.mdb');
+  const isRunning = source.database !== undefined || link !== undefined;
   for (let attempt = 1; ; attempt++) {
+    const copy = (to: string) => {
+      // Compaction would follow pages that have not been checked.
+      if (source.database) return source.database.backup(to, false);
+      // A node of an earlier release keeps pages only for a reader in LMDB's table, which is the last resort.
+      if (attempt > 1 && link?.isEarlierRelease && link.pid !== process.pid) return copyAsReader(from, to);
+      return copyPages(from, to, source.signal);
+    };
     try {
-      return await copyOnce(source, draft);
+      return await copyOnce(source, draft, copy);
     } catch (error) {
-      if (!(error instanceof CorruptFileError)) throw error;
-      if (attempt === ATTEMPTS) throw new Error(`data.mdb is damaged, or changes too fast: ${error.message}`);
+      if (!(error instanceof CorruptFileError || error instanceof RecordError)) throw error;
+      if (attempt === ATTEMPTS) throw new Error(`data.mdb is damaged${isRunning ? TOO_FAST : ''}: ${error.message}`);
       await rm(join(draft, 'data.mdb'), { force: true });
     }
   }
 }
 
-async function copyOnce({ directory, database, signal }: Source, draft: string): Promise<void> {
+async function copyOnce(
+  { directory, signal, fields = [] }: Source,
+  draft: string,
+  copy: (to: string) => Promise<void>,
+) {
   const from = join(directory, 'data.mdb');
   const path = join(draft, 'data.mdb');
   const acknowledged = readWitness(directory);
@@ -102,27 +155,37 @@ async function copyOnce({ directory, database, signal }: Source, draft: string):
   const { blocks, bavail, bsize } = statfsSync(draft);
   if (usedBytesOf(from) + earlierLog.length > bavail * bsize && blocks > 0) throw storageFullError(dirname(draft));
   let isCopying = true;
-  const copied = copyDataFile(from, path, database).finally(() => {
+  const copied = copy(path).finally(() => {
     isCopying = false;
   });
   const readLog = async () => {
-    // LMDB has chosen the moment of its copy when it writes the first page.
+    // The moment of the copy is chosen when its first page is written.
     while (isCopying && !statSync(path, { throwIfNoEntry: false })?.size) await setTimeout(1);
     return { witnessed: readWitness(directory), laterLog: readIfExists(directory, 'redo.log') };
   };
   const [{ witnessed, laterLog }] = await Promise.all([readLog(), copied]).finally(() => copied);
   signal.throwIfAborted();
-  const { log, number } = await checkCopy(path, [earlierLog, laterLog], witnessed);
+  const { actors, see } = new FieldCollector(fields);
+  const { identity, log, number } = await checkCopy(path, [earlierLog, laterLog], witnessed, see);
   assertIntact(number >= acknowledged, 'it lacks writes that were acknowledged');
   if (log) await writeFile(join(draft, 'redo.log'), log);
   await writeFile(join(draft, 'witness'), encodeWitness(number));
+  if (identity.log && fields.length > 0)
+    for (const { key, record } of readRedoLog(join(draft, 'redo.log'), identity.log, identity.number ?? 0).operations)
+      see(key, record);
+  return { node: identity.node, actors };
 }
 
-/** Copies without compaction, because that would follow pages that have not been checked. */
-async function copyDataFile(from: string, to: string, database: Database | undefined): Promise<void> {
-  if (database) return database.backup(to, false);
-  // No process has the file open. LMDB would create its lock file, whose owner might then lock the node out.
-  if (!existsSync(`${from}-lock`)) return copyFile(from, to);
+/** Copies the meta pages, and after them the pages that they refer to. It takes no lock, and only reads `from`. */
+async function copyPages(from: string, to: string, signal: AbortSignal): Promise<void> {
+  const metaBytes = 2 * PAGE_SIZE;
+  await pipeline(createReadStream(from, { end: metaBytes - 1 }), createWriteStream(to));
+  const end = Math.max(metaBytes, usedBytesOf(to) - 1);
+  const pages = createReadStream(from, { start: metaBytes, end, highWaterMark: CHUNK_BYTES });
+  await pipeline(pages, createWriteStream(to, { flags: 'a' }), { signal });
+}
+
+async function copyAsReader(from: string, to: string): Promise<void> {
   const reader = await openDatabase(from, true);
   await reader.backup(to, false).finally(() => reader.close());
 }

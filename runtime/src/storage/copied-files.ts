@@ -6,7 +6,7 @@ import { copyFile, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeWitness, syncDirectory } from './data-file.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { changedFirstRecord } from './lmdb-check.ts';
+import { changedFirstRecord, type OnRecord } from './lmdb-check.ts';
 import { checkFile, damageErrorOf } from './lmdb-open.ts';
 import { assertIntact } from './lmdb-pages.ts';
 import { joinRedoLogs } from './redo-log.ts';
@@ -26,20 +26,20 @@ export const readWitness = (directory: string): number => decodeWitness(readIfEx
 
 /**
  * Checks all of the data file `path`, and that readings of its log complete it. Returns the log that does so, the
- * number of the last commit, and whether there were later commits.
+ * number of the last commit, and whether there were later commits. `see` gets the records of the data file.
  * @throws CorruptFileError, RecordError, or SynodError `STORAGE_VERSION`.
  */
-export async function checkCopy(path: string, logs: readonly Buffer[], witnessed: number) {
-  const { identity, check } = await checkFile(path);
+export async function checkCopy(path: string, logs: readonly Buffer[], witnessed: number, see?: OnRecord) {
+  const { identity, check } = await checkFile(path, undefined, false, see);
   const after = identity.number ?? check.transaction;
-  if (!identity.log) return { log: undefined, number: after, lacksWrites: after < witnessed };
+  if (!identity.log) return { identity, log: undefined, number: after, lacksWrites: after < witnessed };
   const { log, number, hasGap } = await joinRedoLogs(logs, identity.log, after);
   const lacksWrites = hasGap || number < witnessed;
   // Releases up to 0.6.0 do not store `touched`. They end each checkpoint by writing the identity, the first record.
   const isWhole =
     identity.touched === undefined ? !lacksWrites || changedFirstRecord(path) : number >= identity.touched;
   assertIntact(isWhole, 'it has a part of some writes, and redo.log lacks the rest');
-  return { log, number, lacksWrites };
+  return { identity, log, number, lacksWrites };
 }
 
 /** A storage that opens, made from the files of a directory that does not. That directory is locked until `close`. */

@@ -2,6 +2,9 @@ import { closeSync, constants, fsyncSync, openSync, readSync, renameSync, writeS
 import { type FileHandle, open, statfs } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 
+/** An empty file that marks a backup while it is written. */
+export const UNFINISHED_MARK = 'is-unfinished';
+
 const MIN_SURPLUS = 1024 * 1024;
 const MAX_STEP = 16 * 1024 * 1024;
 

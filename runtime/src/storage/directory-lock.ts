@@ -1,7 +1,8 @@
 import { linkSync, readFileSync, renameSync, rmSync, unlinkSync, writeFileSync } from 'node:fs';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { processWide } from '@synod/statechart/internal';
-import { isListening, listen, removeSocket } from './lock-socket.ts';
+import { connectTo, isListening, listen, removeSocket } from './lock-socket.ts';
 import { errnoOf, storageLockedError, storageOpenTwiceError } from './storage-errors.ts';
 
 /*
@@ -26,11 +27,11 @@ interface Holder {
 const ownTokens = processWide('lockTokens', () => new Set<string>());
 
 /**
- * Locks `directory` for this process and this caller.
+ * Locks `directory` for this process and this caller. `serve` gets the connections of other processes.
  * @throws SynodError `STORAGE_LOCKED` while another holds it; system errors as they are.
  */
-export async function lockDirectory(directory: string): Promise<DirectoryLock> {
-  const { token, close } = await listen(directory);
+export async function lockDirectory(directory: string, serve?: (socket: Socket) => void): Promise<DirectoryLock> {
+  const { token, close } = await listen(directory, serve);
   const me: Holder = { pid: process.pid, token };
   const card = join(directory, `${me.token}.card`);
   ownTokens.add(me.token);
@@ -56,6 +57,13 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 export async function holderOf(directory: string): Promise<number | undefined> {
   const holder = readHolder(join(directory, 'lock'));
   return holder && (await isListening(directory, holder.token)) ? holder.pid : undefined;
+}
+
+/** Connects to the process that has `directory` open; undefined if none has. */
+export async function connectToHolder(directory: string): Promise<{ pid: number; socket: Socket } | undefined> {
+  const holder = readHolder(join(directory, 'lock'));
+  if (!holder || !(await isListening(directory, holder.token))) return undefined;
+  return { pid: holder.pid, socket: connectTo(directory, holder.token) };
 }
 
 /** Acquires the lock file `name`, or throws `STORAGE_LOCKED`. */

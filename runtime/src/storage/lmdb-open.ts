@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, mkdirSync, rmSync, statSync } from '
 import { dirname, join, resolve } from 'node:path';
 import { isSynodError } from '@synod/protocol';
 import type { open, RootDatabase } from 'lmdb';
-import { Preallocator, renameDurably, syncDirectory, WitnessFile } from './data-file.ts';
+import { Preallocator, renameDurably, syncDirectory, UNFINISHED_MARK, WitnessFile } from './data-file.ts';
 import { checkDataFile, type DataFileCheck, type OnRecord } from './lmdb-check.ts';
 import { CorruptFileError, PAGE_SIZE } from './lmdb-pages.ts';
 import {
@@ -101,6 +101,7 @@ export async function openDataFile(
   let checking = path;
   const closers: (() => unknown)[] = [];
   try {
+    if (existsSync(join(directory, UNFINISHED_MARK))) throw new CorruptFileError('it is from an interrupted backup');
     const witness = new WitnessFile(join(directory, 'witness'));
     closers.push(() => witness.close());
     if (!existsSync(path)) {
@@ -144,12 +145,13 @@ export function damageErrorOf(path: string, error: unknown): Error | undefined {
 }
 
 /** Checks the identity, the pages and the records. With `defers`, the leaves of large tables are left for later. */
-export async function checkFile(path: string, expected?: Owner, defers = false) {
+export async function checkFile(path: string, expected?: Owner, defers = false, see?: OnRecord) {
   let identity: StorageIdentity | undefined;
   const onRecord: OnRecord = (key, record) => {
     if (identity) {
       checkRecord(key, record);
       checkKey(key);
+      see?.(key, record);
       return;
     }
     if (!key.equals(IDENTITY_KEY)) throw new CorruptFileError('it has no identity record');

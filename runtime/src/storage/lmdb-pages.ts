@@ -90,11 +90,11 @@ function readPages(fd: number, page: number, pages = 1): Buffer {
 export function readMeta(fd: number, page: number): LmdbMeta {
   const bytes = readPages(fd, page);
   const body = bytes.subarray(META_BODY);
-  assertIntact(word(bytes, 0) === page && bytes.readUInt16LE(18) === META, `page ${page} is not a meta page`);
   assertIntact(
     body.readUInt32LE(0) === MAGIC && body.readUInt32LE(4) === DATA_VERSION_OF_LMDB,
     'it is not a supported LMDB file',
   );
+  assertIntact(word(bytes, 0) === page && bytes.readUInt16LE(18) === META, `page ${page} is not a meta page`);
   assertIntact(body.readUInt32LE(FREE_TREE) === PAGE_SIZE, 'the page size is wrong');
   return {
     transaction: word(body, TRANSACTION),

@@ -4,6 +4,7 @@ import { checkNodeOptions, type DurableChange, type DurableState } from '@synod/
 import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';
 import { takeBackupMark } from './backup.ts';
+import { serveBackup } from './backup-link.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
 import { fieldWrites, noOpChange, type RecordOperation } from './field-writes.ts';
 import { type CommitWork, GroupCommit } from './group-commit.ts';
@@ -12,6 +13,7 @@ import { checkLmdbOptions, type LmdbStorage, type LmdbStorageOptions } from './l
 import { readTableNames, tableReader, tableWrites } from './lmdb-table.ts';
 import { LoggedFile } from './logged-file.ts';
 import { type FieldHead, RecordError } from './records.ts';
+import type { LagCheck, ReplicaLags } from './replica-lags.ts';
 import type { StorageCondition, StorageTable } from './storage.ts';
 import * as errors from './storage-errors.ts';
 
@@ -58,6 +60,8 @@ class OnDisk implements LmdbStorage {
   readonly erasing$ = new Subject<string>();
   /** Whether the directory was a backup that had never been opened. */
   isBackup = false;
+  /** Each replica adds its check here, under the name of its actor. */
+  readonly lagChecks = new Map<string, LagCheck>();
   readonly #directory: string;
   #cluster: string;
   readonly #maxBytes: number;
@@ -100,7 +104,7 @@ class OnDisk implements LmdbStorage {
     await this.#closing;
     await loadLmdb();
     makeDirectory(this.#directory);
-    const lock = await lockDirectory(this.#directory).catch((error: unknown) => {
+    const lock = await lockDirectory(this.#directory, (socket) => serveBackup(socket, this)).catch((error: unknown) => {
       throw isSynodError(error) ? error : errors.storageOpenError(this.#directory, error);
     });
     try {
@@ -151,6 +155,14 @@ class OnDisk implements LmdbStorage {
   readonly tableNames = async () => readTableNames(this.#working());
 
   readonly backUp = async (to: string) => this.#working().backUp(to);
+
+  readonly keepPages = () => this.#use().file.keepPages();
+
+  async lags(): Promise<ReplicaLags> {
+    return Object.fromEntries(
+      await Promise.all([...this.lagChecks].map(async ([name, check]) => [name, await check()])),
+    );
+  }
 
   async rename(cluster: string): Promise<void> {
     const file = this.#working();
@@ -217,6 +229,7 @@ class OnDisk implements LmdbStorage {
   async erase(actor: string): Promise<void> {
     const file = this.#working(actor);
     this.erasing$.next(actor);
+    this.lagChecks.delete(actor);
     this.#heads.set(actor, new Map());
     this.#behind.delete(actor);
     const batches = erasureBatches(file.database, actor);
@@ -243,6 +256,7 @@ class OnDisk implements LmdbStorage {
     const opened = this.#opened;
     if (!opened) return this.#closing ?? Promise.resolve();
     this.#opened = undefined;
+    this.lagChecks.clear();
     clearInterval(this.#pollTimer);
     this.#pollTimer = undefined;
     this.#closing = (async () => {

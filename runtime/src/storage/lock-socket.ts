@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { closeSync, lstatSync, openSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { errnoOf } from './storage-errors.ts';
@@ -33,13 +33,22 @@ function remove(path: string): void {
   }
 }
 
-/** Listens on a new socket of `directory`, until `close` or the end of this process. */
-export async function listen(directory: string): Promise<{ readonly token: string; close(): Promise<void> }> {
+/** Listens on a new socket of `directory`, until `close` or the end of this process. `serve` gets each connection. */
+export async function listen(
+  directory: string,
+  serve: (socket: Socket) => void = (socket) => socket.destroy(),
+): Promise<{ readonly token: string; close(): Promise<void> }> {
   let token = newToken();
   for (let tries = 1; tries < MAX_TOKENS && aliasesOf(directory, token).some(entryAt); tries++) token = newToken();
   const { path, afterUse, afterClose } = reach(directory, token);
-  const server = createServer((connection) => connection.destroy());
+  const sockets = new Set<Socket>();
+  const server = createServer((socket) => {
+    sockets.add(socket);
+    socket.on('error', () => {}).once('close', () => sockets.delete(socket));
+    serve(socket.unref());
+  });
   const close = async () => {
+    for (const socket of sockets) socket.destroy();
     await new Promise((resolve) => server.close(resolve));
     afterClose?.();
     removeSocket(directory, token);
@@ -69,6 +78,17 @@ export async function isListening(directory: string, token: string): Promise<boo
   if (failure !== 'ENOENT') return failure !== 'ECONNREFUSED';
   const earlier = cutPathsOf(directory, token).filter((cut) => entryAt(cut)?.isSocket());
   return (await Promise.all(earlier.map(tryConnection))).some((each) => each !== 'ECONNREFUSED' && each !== 'ENOENT');
+}
+
+/** Connects to the socket `token`. A failure closes the returned socket. */
+export function connectTo(directory: string, token: string): Socket {
+  const { path, afterUse, afterClose } = reach(directory, token);
+  return connect(path)
+    .on('error', () => {})
+    .once('close', () => {
+      afterUse?.();
+      afterClose?.();
+    });
 }
 
 /** Removes the files of the socket `token`. */

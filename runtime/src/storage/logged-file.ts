@@ -38,7 +38,9 @@ export class LoggedFile {
   #commits = 0;
   #failure: unknown;
   #closing: Promise<void> | undefined;
-  #backup: Promise<void> | undefined;
+  #backup: Promise<unknown> | undefined;
+  /** The read transactions that keep pages for the backups of other processes. */
+  readonly #readers = new Set<{ done(): void }>();
   readonly #cancelBackup = new AbortController();
 
   /** @param onFailed called when nothing can be written any more. */
@@ -138,6 +140,16 @@ export class LoggedFile {
     });
   }
 
+  /** Overwrites no page that is in use now or later, until the returned function is called or the file is closed. */
+  keepPages(): () => void {
+    this.#cancelBackup.signal.throwIfAborted();
+    const transaction = this.database.useReadTransaction();
+    // Callers may get the same transaction, which counts its users.
+    const reader = { done: () => void (this.#readers.delete(reader) && transaction.done()) };
+    this.#readers.add(reader);
+    return reader.done;
+  }
+
   /** Applies and removes the log, unless the disk fails, and closes the files. Idempotent. */
   close(): Promise<void> {
     this.#closing ??= this.#close();
@@ -154,6 +166,7 @@ export class LoggedFile {
         () => false,
       );
     await this.#backup?.catch(() => {});
+    for (const reader of this.#readers) reader.done();
     await closeDataFile(this.#file);
     if (isWhole) rmSync(log.path, { force: true });
   }

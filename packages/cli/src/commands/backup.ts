@@ -69,14 +69,22 @@ export function addBackupCommands(program: Command): void {
 
 const keysOf = (keys: number): string => `${formatCount(keys)} ${keys === 1 ? 'key' : 'keys'}`;
 
-/** Runs `work` with a signal that Ctrl-C aborts. On abort, `work` must remove its partial output. */
-export const untilInterrupted = (output: Output, work: (output: Output, signal: AbortSignal) => Promise<void>) =>
-  interruptible(async (signal) => {
-    try {
-      await work(output, signal);
-    } catch (error) {
-      if (!signal.aborted) throw error;
-      output.remark('Stopped by Ctrl-C; nothing was written.');
-      process.exitCode = EXIT.unknown;
-    }
-  });
+/**
+ * Runs `work` with a signal that Ctrl-C or a closed terminal aborts. On abort, `work` must remove its partial output.
+ */
+export async function untilInterrupted(output: Output, work: (output: Output, signal: AbortSignal) => Promise<void>) {
+  const controller = new AbortController();
+  const hangUp = () => controller.abort('SIGHUP');
+  process.once('SIGHUP', hangUp);
+  try {
+    await interruptible((signal) => work(output, signal), { controller });
+  } catch (error) {
+    if (!controller.signal.aborted) throw error;
+    // The signal has no listener now, so it ends the process.
+    if (controller.signal.reason === 'SIGHUP') process.kill(process.pid, 'SIGHUP');
+    output.remark('Stopped by Ctrl-C; nothing was written.');
+    process.exitCode = EXIT.unknown;
+  } finally {
+    process.off('SIGHUP', hangUp);
+  }
+}

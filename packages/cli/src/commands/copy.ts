@@ -1,11 +1,11 @@
-import { parseDirectory, usageError } from '@synod/terminal/options';
+import { parseDirectory } from '@synod/terminal/options';
 import { Output } from '@synod/terminal/output';
-import { whileWaiting } from '@synod/terminal/waiting';
 import type { Command } from 'commander';
 import { untilInterrupted } from './backup.ts';
 
 const HELP = `
-The backup is one moment of the node's whole storage, with every write acknowledged so far.
+The backup is one moment of the node's whole storage, with every write that the node has stored.
+The command warns if a replica is behind its group, or if it cannot tell, as for a stopped node.
 To restore it, put it in place of the data directory, and run "synod recover".
 If the node has only local entities, start it without "synod recover".
 
@@ -13,7 +13,7 @@ Example:
   synod copy --data data/a --to backups/monday
 
 Exit status:
-  0  success
+  0  success, also with a warning
   1  refused or failed; no backup was made
   2  invalid input: flags, or a directory without data
   3  stopped by Ctrl-C; no backup was made`;
@@ -29,12 +29,8 @@ export function addCopyCommand(program: Command): void {
     .addHelpText('after', HELP)
     .action(({ data, to, json }: { data: string; to: string; json?: boolean }) =>
       untilInterrupted(new Output(json === true), async (output, signal) => {
-        const { hasStorage } = await import('../data-directory.ts');
-        if (!hasStorage(data)) throw usageError(`${data} holds no data; give the data directory of one node.`);
-        const { backUpDirectory } = await import('@synod/runtime/internal/backup');
-        const source = { directory: data, signal, files: ['node.json'] };
-        await whileWaiting(output, `backing up ${data}`, backUpDirectory(source, to));
-        output.result(`Backed up ${data} to ${to}.`, { backup: to });
+        const { copyNode } = await import('../recover/copy.ts');
+        await copyNode(data, to, output, signal);
       }),
     );
 }

@@ -33,7 +33,7 @@ export function addRecoverCommand(program: Command): void {
     .option('--cluster <name>', 'a new name for the cluster', parseName)
     .option('--tokens-above <number>', 'a bound on all fencing tokens so far, or "clock"; apps need it', parseToken)
     .option('--empty <groups>', 'groups to found even if the directory has no data of them', parseNames)
-    .option('--node <name>', 'name of the node, if the directory is empty', parseName)
+    .option('--node <name>', 'name of the node, if the directory is empty; needs --empty and --cluster', parseName)
     .option('--yes', 'do not ask for confirmation')
     .option('--json', 'print JSON')
     .addHelpText('after', HELP)

@@ -7,7 +7,7 @@ import { acceptCopy, type CopyDraft } from '@synod/runtime/internal/backup';
 import { usageError } from '@synod/terminal/options';
 import { formatTable, Output } from '@synod/terminal/output';
 import { whileWaiting } from '@synod/terminal/waiting';
-import { hasStorage, openAs, openAsOwner } from '../data-directory.ts';
+import { checkHasStorage, hasStorage, openAs, openAsOwner } from '../data-directory.ts';
 
 export interface RecoverFlags {
   readonly data: string;
@@ -26,6 +26,7 @@ const LACKS_WRITES =
 export async function runRecovery(flags: RecoverFlags): Promise<void> {
   const output = new Output(flags.json === true);
   try {
+    if (hasStorage(flags.data) || !(flags.node && flags.cluster && flags.empty)) checkHasStorage(flags.data);
     const checking = async () => (hasStorage(flags.data) ? acceptCopy(flags.data) : undefined);
     const draft = await whileWaiting(output, `checking ${flags.data}`, checking());
     await recover(flags, output, draft).finally(() => draft?.close());
@@ -77,13 +78,8 @@ async function recover(flags: RecoverFlags, output: Output, draft: CopyDraft | u
   });
 }
 
-async function openSystem({ data, node, cluster, empty }: RecoverFlags): Promise<System> {
-  if (hasStorage(data)) return openAsOwner(data, false);
-  if (node && cluster && empty) return openAs(data, node, cluster, false);
-  throw usageError(
-    `${data} holds no data; give the data directory of one node. If all disks are lost, add --empty, --node and --cluster.`,
-  );
-}
+const openSystem = ({ data, node, cluster }: RecoverFlags): Promise<System> =>
+  !hasStorage(data) && node && cluster ? openAs(data, node, cluster, false) : openAsOwner(data, false);
 
 function describePlan({ groups, warnings }: RecoveryPlan): string {
   const rows = groups.map((group) => [group.name, group.lastLogTerm, group.lastLogIndex, group.members].map(String));

@@ -13,10 +13,14 @@ import * as v from 'valibot';
 const MAX_BYTES = 2 ** 20;
 
 /**
- * Reads a file. Undefined if it does not exist.
+ * Reads a file. Undefined if it does not exist. `advice` says what to do if it is damaged.
  * @throws SynodError `DATA_DIRECTORY_CORRUPT`, `DATA_DIRECTORY_UNUSABLE`.
  */
-export async function readJsonIfExists<T>(file: string, schema: v.GenericSchema<unknown, T>): Promise<T | undefined> {
+export async function readJsonIfExists<T>(
+  file: string,
+  schema: v.GenericSchema<unknown, T>,
+  advice = 'move it away, and it will be created again. This does not affect the data of the nodes',
+): Promise<T | undefined> {
   let bytes: Buffer;
   try {
     // `end` is inclusive, so this reads one byte beyond the limit.
@@ -29,19 +33,17 @@ export async function readJsonIfExists<T>(file: string, schema: v.GenericSchema<
       { cause },
     );
   }
-  const text = bytes.toString();
+  const text = new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : bytes[0] === 0xfe ? 'utf-16be' : 'utf-8').decode(bytes);
+  const damaged = (reason: string) =>
+    new SynodError('DATA_DIRECTORY_CORRUPT', `${file} is damaged (${reason}); ${advice}.`);
   const excess = bytes.length > MAX_BYTES ? 'is larger than 1 MiB' : exceededJsonLimit(text, JSON_DEPTHS.settings);
-  if (excess) throw damaged(file, `it ${excess}, which is the limit`);
-  const result = v.safeParse(schema, parse(text));
+  if (excess) throw damaged(`it ${excess}, which is the limit`);
+  const value = parse(text);
+  if (value === undefined) throw damaged('it is not JSON, or is cut off');
+  const result = v.safeParse(schema, value);
   if (result.success) return result.output;
-  throw damaged(file, describeIssues(flat(result.issues)));
+  throw damaged(describeIssues(flat(result.issues)));
 }
-
-const damaged = (file: string, reason: string): SynodError =>
-  new SynodError(
-    'DATA_DIRECTORY_CORRUPT',
-    `${file} is damaged (${reason}); move it away, and it will be created again. This does not affect the data of the nodes.`,
-  );
 
 const flat = (issues: readonly v.BaseIssue<unknown>[]) => issues.map(({ message }) => ({ message }));
 

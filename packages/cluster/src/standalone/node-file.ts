@@ -64,7 +64,8 @@ export const newClusterId = (): string => randomBytes(8).toString('hex');
 
 /** The node.json with which a recovered node begins a new cluster. Undefined if the directory has no such file. */
 export async function successorNodeFile(data: string, cluster: string | undefined): Promise<NodeFile | undefined> {
-  const known = await readJsonIfExists(join(data, FILE), schema);
+  const advice = "use the release that wrote it, or recover from another backup or another node's disk";
+  const known = await readJsonIfExists(join(data, FILE), schema, advice);
   if (!known) return undefined;
   const successor = { cluster: cluster ?? known.cluster, clusterId: newClusterId(), isJoining: false, addresses: {} };
   const { clusterId, addresses } = known.former ?? known;

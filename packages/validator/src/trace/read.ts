@@ -63,23 +63,38 @@ async function headerIn(name: string, lines: Lines): Promise<{ readonly header: 
     if (next.done) throw new SynodError('TRACE_INVALID', `${name} is empty; record a trace first.`);
     const text = next.value.replace(/^\ufeff/, '');
     if (text.trim() === '') continue;
+    let fault = new SynodError('TRACE_INVALID', `${name} does not start with a header; give a complete trace file.`);
     try {
       const header = decodeTraceLine(text, name, line);
       if (header.type === 'header') return { header, line };
     } catch (error) {
-      const format = isSynodError(error, 'TRACE_INVALID') && formatOf([text, ...(await someOf(lines))].join('\n'));
-      throw format
-        ? new SynodError('TRACE_INVALID', `${name} is a ${format.name}, not a trace; ${format.use}.`)
-        : error;
+      if (!isSynodError(error, 'TRACE_INVALID')) throw error;
+      fault = error;
     }
-    throw new SynodError('TRACE_INVALID', `${name} does not start with a header; give a complete trace file.`);
+    const cause = whyNoHeader([text, ...(await someOf(lines))], line);
+    throw cause ? new SynodError('TRACE_INVALID', `${name} ${cause}.`) : fault;
   }
 }
 
-/** Reads up to ten more lines, enough to detect the format of a file that is not a trace. */
+/** Explains a file whose `lines`, from the number `first` on, do not begin with a header. */
+function whyNoHeader(lines: readonly string[], first: number): string | undefined {
+  const isTrace = (text: string) => formatOf(text)?.name === 'trace';
+  const beginning = lines.slice(0, 11).join('\n');
+  if (/^\s*\[\s*\{/.test(beginning) && isTrace(beginning))
+    return 'is a JSON array, but a trace has one record on each line; convert it with jq -c ".[]"';
+  if (lines[0]?.trim() === '{' && isTrace(beginning))
+    return 'has records of several lines, but a trace has one record on each line; convert it with jq -c "."';
+  const header = lines.findIndex((text) => text.trimStart().startsWith('{') && isTrace(text));
+  if (header > 0)
+    return `has other text in line ${first}, before the trace's header in line ${first + header}; remove the lines before the header`;
+  const format = formatOf(beginning);
+  return format && format.name !== 'trace' ? `is a ${format.name}, not a trace; ${format.use}` : undefined;
+}
+
+/** Reads up to 1,000 more lines, in which to look for the header or for the format of another kind of file. */
 async function someOf(lines: Lines): Promise<string[]> {
   const some: string[] = [];
-  for (let next = await lines.next(); !next.done && some.push(next.value) < 10; ) next = await lines.next();
+  for (let next = await lines.next(); !next.done && some.push(next.value) < 1_000; ) next = await lines.next();
   return some;
 }
 
