@@ -60,7 +60,7 @@ it('an app follows the guide after lost disks, from a backup, to staging, and wi
   await run(['first', 'restored', 'staged'], { folder: 'staging', cluster: 'staging' });
 
   await remove('data');
-  expect(await follow(home, 'Most disks are lost', '--yes')).toMatchObject(refused(2, 'holds no data'));
+  expect(await follow(home, 'Most disks are lost', '--yes')).toMatchObject(refused(2, 'does not exist'));
   expect(await readdir(home)).not.toContain('data');
   await recover('Fencing tokens');
   await run(['anew']);

@@ -87,6 +87,13 @@ describe('a trace that cannot be validated', () => {
       'TRACE_INVALID',
       /does not start with a header/,
     ],
+    ['output before the header', ['', 'Started', header], 'TRACE_INVALID', /text in line 2, .* header in line 3/],
+    ['a log before the header', [...Array(50).fill('{"level":30}'), header], 'TRACE_INVALID', /header in line 51/],
+    ['an array', ['[', header, ']'], 'TRACE_INVALID', /is a JSON array/],
+    ['an array in one line', [`[${header}]`], 'TRACE_INVALID', /is a JSON array/],
+    ['indented records', JSON.stringify(JSON.parse(header), null, 2).split('\n'), 'TRACE_INVALID', /several lines/],
+    ['a prefix in each line', [`app | ${header}`], 'TRACE_INVALID', /line 1, column 1/],
+    ['a cut header', [header.slice(0, -5)], 'TRACE_INVALID', /line 1: The line is cut off/],
     ['another version', [header.replace('"version":2', '"version":9')], 'TRACE_VERSION', /version 9/],
     ['a trace for viewers', [JSON.stringify(traceHeader())], 'TRACE_INCOMPLETE', /record a complete trace/],
   ] as const)('is refused with an explanation: %s', async (_, lines, code, message) => {
