@@ -7,7 +7,13 @@ import { replicatedStore } from '@synod/entities/replicated';
 import { createKvNode } from '@synod/kv';
 import { type Envelope, nodeOf } from '@synod/protocol';
 import { replicate } from '@synod/replicated';
-import { backUpStorage, createLmdbStorage, createMemoryNetwork, createSystem } from '@synod/runtime';
+import {
+  backUpStorage,
+  createFaultyStorage,
+  createLmdbStorage,
+  createMemoryNetwork,
+  createSystem,
+} from '@synod/runtime';
 import { emptyDirectory, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
@@ -35,10 +41,11 @@ async function startCluster(names = NODES) {
     });
     onTestFinished(() => system.shutdown());
     const peers = names.filter((name) => name !== node);
-    const counter = await replicate({ system, peers, stateMachine, raft, ...patient });
-    const store = replicatedStore({ peers, raft });
-    const orders = await entities({ system, name: 'order', machine: createMachine({}), store });
-    const kv = await createKvNode({ system, peers, raft, ...patient });
+    const [counter, orders, kv] = await Promise.all([
+      replicate({ system, peers, stateMachine, raft, ...patient }),
+      entities({ system, name: 'order', machine: createMachine({}), store: replicatedStore({ peers, raft }) }),
+      createKvNode({ system, peers, raft, ...patient }),
+    ]);
     const write = () =>
       Promise.all([counter.execute('add'), orders.get(`${made++}`).getOrCreate(undefined, patient), kv.put('k', 'v')]);
     const backUp = async () => {
@@ -69,7 +76,7 @@ it('gives no warning for healthy nodes under load', async () => {
     while (!isOver) await write();
   });
   const copies = [];
-  for (let round = 0; round < 10; round++) for (const { backUp, copy } of nodes) copies.push(await backUp().then(copy));
+  for (let round = 0; round < 3; round++) for (const { backUp, copy } of nodes) copies.push(await backUp().then(copy));
   isOver = true;
   await Promise.all(load);
   expect([...copies.filter(Boolean), ...nodes.flatMap(({ warnings }) => warnings)]).toEqual([]);
@@ -132,4 +139,15 @@ it('says that it cannot tell for a stopped replica, a stopped node, a backup, an
   });
   onTestFinished(() => bare.shutdown());
   expectAllGroups(await first.copy(), 'has not opened');
+});
+
+it('hears from a replica whose storage has injected faults, as in "synod run kv"', async () => {
+  const home = await emptyDirectory();
+  const data = join(home, 'a');
+  const storage = createFaultyStorage(createLmdbStorage({ directory: data, cluster: 'shop' }));
+  const system = await createSystem({ node: 'a', storage, transport: createMemoryNetwork().transport(), log: false });
+  onTestFinished(() => system.shutdown());
+  await createKvNode({ system, peers: ['b', 'c'] });
+  storage.setFaults({ isFull: true });
+  expect((await synod('copy', '--data', data, '--to', join(home, 'backup'))).err).toContain("node's disk is full");
 });

@@ -49,6 +49,7 @@ const SMALL_BYTES = 16_384;
 class Faulty implements FaultyStorage {
   readonly condition$: Observable<StorageCondition>;
   readonly erasing$: Storage['erasing$'];
+  readonly lagChecks: unknown;
   readonly rename: Storage['rename'];
   readonly scan: Storage['scan'];
   readonly table: Storage['table'];
@@ -67,6 +68,7 @@ class Faulty implements FaultyStorage {
   constructor(inner: Storage, { seed, clock = systemClock }: FaultyStorageOptions) {
     this.#inner = inner;
     this.erasing$ = inner.erasing$;
+    this.lagChecks = Reflect.get(inner, 'lagChecks');
     this.rename = inner.rename?.bind(inner);
     this.scan = inner.scan?.bind(inner);
     this.tableNames = inner.tableNames?.bind(inner);

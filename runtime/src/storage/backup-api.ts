@@ -17,7 +17,7 @@ interface BackedUpStorage {
  *
  * A group acknowledges a write that a majority has stored, so a replica's backup can lack the writes that are on their
  * way to it. If a replica that the system has opened is further behind, or cannot tell, the log gets the warning
- * `BACKUP_MAY_LAG`. The backup does not wait for the group, so the warning can come up to two seconds after the call.
+ * `BACKUP_MAY_LAG`. The backup does not wait for the group, so the warning can come up to two seconds later.
  *
  * To restore replicated groups from it, use `synod recover`. See packages/docs/book/restore.md.
  * @throws SynodError `BACKUP_REFUSED`, `BACKUP_FAILED`, `STORAGE_FULL`, `STORAGE_FAILED`.

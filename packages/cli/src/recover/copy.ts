@@ -9,7 +9,7 @@ import { checkHasStorage } from '../data-directory.ts';
 const UNKNOWN = {
   stopped: 'the node is stopped, so the command cannot tell whether it is behind',
   silent: 'the node does not say whether it is behind (it is busy, or runs an earlier release)',
-  unopened: 'the node has not opened the replica, so it cannot tell whether it is behind',
+  unopened: 'the node does not say whether it is behind (it has not opened the group, or wraps its storage)',
 };
 
 /** Backs up a data directory, and warns of each replica in it that its group has not confirmed. */
