@@ -106,7 +106,7 @@ it('warns of a follower that hears its leader but lacks writes, even if it catch
     faults.loses = ({ to, message }) => {
       if (to !== `replicated@${follower.node}`) return false;
       if (message.type === 'ReadIndexReply') faults.loses = () => false;
-      return message.type === 'AppendEntries' && (message.entries as unknown[]).length > 0;
+      return message.type === 'AppendEntries' && Boolean((message as { entries?: unknown[] }).entries?.length);
     };
     await leader.counter.execute('add');
   };
