@@ -12,8 +12,7 @@ import {
 import { startTransport, testTransportContract } from '@synod/test-support/transport/contract';
 import { afterTest, eventually, numberedEnvelope, receivedNumbers } from '@synod/test-support/transport/support';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createPostgresTransport, postgresSchema } from '../../src/stores/postgres/index.ts';
-import { storeSchema } from '../../src/stores/postgres/schema.ts';
+import { createPostgresTransport, postgresSchema, postgresTransportSchema } from '../../src/stores/postgres/index.ts';
 import { postgresTransport } from '../../src/stores/postgres/transport/index.ts';
 import { createRole, deliver, newSchema, nodesOn } from './transport-support.ts';
 
@@ -105,16 +104,16 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL', () => {
 
     it("says what an administrator must run, who gives access only to the store's writers", async () => {
       const url = await createRole(server, 'app');
-      await server.sql(`CREATE ROLE sender; ${storeSchema('given')}
+      await server.sql(`CREATE ROLE sender; ${postgresSchema('given')}
         GRANT USAGE ON SCHEMA given TO app, sender;
         GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA given TO app;
         GRANT EXECUTE ON FUNCTION given.entity_send TO sender;
         ALTER DEFAULT PRIVILEGES IN SCHEMA given GRANT ALL ON TABLES TO sender`);
       await expect(talk(url, 'given')).rejects.toMatchObject({
         code: 'POSTGRES_INVALID',
-        message: expect.stringContaining("postgresSchema('given')"),
+        message: expect.stringContaining("postgresTransportSchema('given')"),
       });
-      await server.sql(postgresSchema('given'));
+      await server.sql(postgresTransportSchema('given'));
       await talk(url, 'given');
       expect(await rightsOf('sender', 'given')).toMatch('fff');
       expect(await server.sql(`SELECT concat(version, ' ', migration) FROM given.entity_schema`)).toMatch('1 3');
@@ -122,7 +121,7 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL', () => {
 
     it('warns if a later grant opens the messages to a reader', async () => {
       await server.sql(
-        `CREATE ROLE reader; ${postgresSchema('open')} GRANT SELECT ON ALL TABLES IN SCHEMA open TO reader`,
+        `CREATE ROLE reader; ${postgresSchema('open')} ${postgresTransportSchema('open')} GRANT SELECT ON ALL TABLES IN SCHEMA open TO reader`,
       );
       const start = nodesOn(server.url, 'open');
       const [{ text = '' } = {}] = (await start('n1')).noted('POSTGRES_TRANSPORT_EXPOSED');
@@ -131,9 +130,13 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL', () => {
       expect((await start('n2')).notes).toEqual([]);
     });
 
+    it("is not part of the store's SQL, whose tables a backup's default privileges cover", () => {
+      expect(postgresSchema()).not.toContain('node_messages');
+    });
+
     it('names the grants that a further role needs', async () => {
       const url = await createRole(server, 'script');
-      await server.sql(postgresSchema('shared'));
+      await server.sql(postgresTransportSchema('shared'));
       const { message } = (await talk(url, 'shared').catch((error: unknown) => error)) as Error;
       await server.sql(message.slice(message.indexOf('GRANT USAGE')));
       await talk(url, 'shared');

@@ -18,7 +18,7 @@ import { publicSendersCheck } from './public-senders.ts';
 import { postgresReport } from './reports.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
-import { postgresSchema, storeSchema } from './schema.ts';
+import { postgresSchema } from './schema.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
 import { watchPools } from './sql-outside.ts';
@@ -27,6 +27,7 @@ import { schemaNumberOf } from './version.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
 export { createPostgresTransport, type PostgresTransportOptions } from './transport/index.ts';
+export { postgresTransportSchema } from './transport/schema.ts';
 export { postgresSchema };
 
 /** The options of `postgresStore`. */
@@ -81,7 +82,7 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
   const feed = new InboxFeed(database, connections, timeoutMs);
   const sendHeartbeat = joinHeartbeats(database);
   // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
-  const schemaSql = BEGIN_BRIEFLY + storeSchema(schema);
+  const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
   const advanceMigration = postgresMigration(schema, () => query(schemaSql));
   const advanceSchema2 = schema2Migration(schema, () => query(schemaSql));
   return {

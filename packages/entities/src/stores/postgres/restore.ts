@@ -12,7 +12,7 @@ import { withCreationTime } from '../../row/creation.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { restoreInbox } from './inbox.ts';
-import { storeSchema } from './schema.ts';
+import { postgresSchema } from './schema.ts';
 import { schemaNumberOf } from './version.ts';
 
 /**
@@ -44,7 +44,7 @@ const migrationAdvice = (name: string) => `run the SQL of postgresSchema('${name
 
 /** Creates or migrates the schema. Like a host, a role that may not do so goes on with schema 2. */
 async function migrate(query: PostgresQuery, name: string): Promise<void> {
-  await query(`SAVEPOINT migration; ${storeSchema(name)} RELEASE migration`).catch(async (error: unknown) => {
+  await query(`SAVEPOINT migration; ${postgresSchema(name)} RELEASE migration`).catch(async (error: unknown) => {
     if (sqlStateOf(error) !== INSUFFICIENT_PRIVILEGE) throw error;
     await query('ROLLBACK TO migration; RELEASE migration');
     if ((await schemaNumberOf(query, name)) < 2) throw error;

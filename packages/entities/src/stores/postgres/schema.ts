@@ -23,7 +23,6 @@ import { createInbox } from './inbox-schema.ts';
 import { BEGIN_WRITE, epochOf, UPDATED_COLUMNS } from './routine-parts.ts';
 import { migrationToSchema3 } from './schema-3.ts';
 import { changeSchema, lacksTable } from './schema-change.ts';
-import { transportForWriters } from './transport/schema.ts';
 
 /**
  * No statement reads or rewrites `entities`. Tables are locked in the order in which commits use them. `entity_schema`
@@ -228,15 +227,11 @@ ${createInbox(quoted)}
 END IF;`;
 }
 
-/** Creates or migrates only what the store needs. @throws SynodError `POSTGRES_INVALID` */
-export const storeSchema = (schema: string): string => changeSchema(schema, storeStatements);
-
 /**
- * The SQL that creates or migrates the tables and routines of the store and the transport, for a migration tool.
- * Several clients may run it at once, also beside running instances. It fails without any effect if a table stays
- * locked for half a second.
+ * The SQL that creates the store's tables and routines or migrates them, for a migration tool. Several clients may run
+ * it at once, also beside running instances. It fails without any effect if a table stays locked for half a second.
  * @throws SynodError `POSTGRES_INVALID`
  */
 export function postgresSchema(schema = 'synod'): string {
-  return changeSchema(schema, storeStatements, transportForWriters);
+  return changeSchema(schema, storeStatements);
 }

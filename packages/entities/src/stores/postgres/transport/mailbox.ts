@@ -73,7 +73,7 @@ export class Mailbox {
     } catch (error) {
       if (!NO_ACCESS.includes(sqlStateOf(error))) throw error;
       const { cause } = error as Error;
-      const text = `The role ${role} cannot use the tables of the transport (${describeError(cause)}). As an administrator, run the SQL that postgresSchema('${schema}') returns, and then: GRANT USAGE ON SCHEMA "${schema}" TO ${role}; ${grantsSql(`"${schema}"`, role)}`;
+      const text = `The role ${role} cannot use the tables of the transport (${describeError(cause)}). As an administrator, run the SQL that postgresTransportSchema('${schema}') returns, and then: GRANT USAGE ON SCHEMA "${schema}" TO ${role}; ${grantsSql(`"${schema}"`, role)}`;
       throw new SynodError('POSTGRES_INVALID', text, { cause });
     }
   }

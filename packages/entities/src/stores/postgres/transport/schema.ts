@@ -135,7 +135,7 @@ END LOOP;`;
 const grantToWriters = (schema: string) => `
 FOR granting IN
   SELECT format('${grantsSql(schema, '%1$s')}', ${GRANTEE}) FROM pg_class, aclexplode(relacl)
-  WHERE oid = '${schema}.entities'::regclass AND grantee <> 0 AND privilege_type IN ('INSERT', 'UPDATE', 'DELETE')
+  WHERE oid = to_regclass('${schema}.entities') AND grantee <> 0 AND privilege_type IN ('INSERT', 'UPDATE', 'DELETE')
   GROUP BY grantee HAVING count(DISTINCT privilege_type) = 3
 LOOP
   EXECUTE granting;
@@ -155,5 +155,10 @@ END IF;`;
 /** For the app's own role, which then is the only one with access. */
 export const transportSchema = (schema: string): string => changeSchema(schema, create);
 
-/** For an administrator, who cannot name the app's role. The roles that may write entities get access. */
-export const transportForWriters = (schema: string): string => create(schema, grantToWriters);
+/**
+ * The SQL that creates the tables and routines of `createPostgresTransport`, for a migration tool. The roles that may
+ * write entities get access, and no others.
+ * @throws SynodError `POSTGRES_INVALID`
+ */
+export const postgresTransportSchema = (schema = 'synod'): string =>
+  changeSchema(schema, (name) => create(name, grantToWriters));
