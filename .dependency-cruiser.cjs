@@ -180,7 +180,7 @@ module.exports = {
     // The parser reads neither JSX, where the linter enforces the same rule (biome.json), nor `await using`.
     // Example apps, and the programs of tests that install Synod, import packages that are not installed here.
     exclude: {
-      path: '(^|/)(dist|node_modules|[.]pages)/|^packages/(cli/template|cli/test/fixtures/(embedding[.]ts|oldest-peers)|cli/test/support/react-native/app[.]mjs|examples/apps)(/|$)|[.](tsx|vue|svelte)$|/await-using[.]test[.]ts$',
+      path: '(^|/)(dist|node_modules|[.]pages)/|^packages/(cli/template|cli/test/fixtures/(embedding[.]ts|oldest-peers)|cli/test/support/react-native/app[.]mjs|examples/(apps|minimal-app))(/|$)|[.](tsx|vue|svelte)$|/await-using[.]test[.]ts$',
     },
     enhancedResolveOptions: {
       exportsFields: ['exports'],

@@ -55,6 +55,20 @@ describe('a copy by another process', () => {
     },
   );
 
+  it('begins again if the node restarts meanwhile', async () => {
+    const { home, data, to, storage } = await running(400);
+    const { child, ended } = startCommand(['copy', '--data', data, '--to', to]);
+    const hasBegun = (name: string) =>
+      name !== 'data' && statSync(join(home, name, 'data.mdb'), { throwIfNoEntry: false })?.size;
+    await vi.waitUntil(() => readdirSync(home).some(hasBegun), { ...WITHIN, interval: 1 });
+    child.kill('SIGSTOP');
+    await storage.close();
+    await (await openStorage(data)).write('later', [{ field: 'f', kind: 'value', value: 1 }]);
+    child.kill('SIGCONT');
+    expect(await ended).toMatchObject({ code: 0 });
+    expect(await (await openStorage(to)).recover('later')).toEqual({ f: 1 });
+  });
+
   it.for(['SIGHUP', 'SIGTERM', 'SIGKILL'] as const)('leaves no backup and no reader after %s', async (signal) => {
     const { home, data, to, rewrite } = await running(400);
     const sizeAfter = async (rounds: number) => {

@@ -93,6 +93,22 @@ it('backs up a stopped node, and warns once if the backup starts without a recov
   expect(codes.filter((code) => code === 'REPLICATED_BACKUP_STARTED')).toHaveLength(1);
 });
 
+it.for([['redo.log'], ['redo.log', 'witness']])(
+  'says that a backup is incomplete if its %s is cut off',
+  async (names) => {
+    const home = await emptyDirectory();
+    const data = join(home, 'a');
+    const to = join(home, 'backup');
+    const app = await startApp(data);
+    for (let count = 0; count < 20; count++) await app.add();
+    expect(await synod('copy', '--data', data, '--to', to)).toMatchObject({ code: 0 });
+    const log = await readFile(join(to, 'redo.log'));
+    await writeFile(join(to, 'redo.log'), log.subarray(0, Math.floor(log.length / 2)));
+    if (names.includes('witness')) await writeFile(join(to, 'witness'), '');
+    expect((await recover(to)).out).toContain('This backup is incomplete');
+  },
+);
+
 it('recovers a file-by-file copy with a warning, and changes it only when confirmed', async () => {
   const home = await emptyDirectory();
   const data = join(home, 'a');

@@ -44,6 +44,8 @@ export interface BackupLink {
   readonly pid: number;
   /** Whether the node has hung up without a word, as releases up to 0.7.0 do. */
   readonly isEarlierRelease: boolean;
+  /** Whether the node has stopped after it had begun to keep its pages. */
+  readonly isLost: boolean;
   /** Undefined if the node does not tell. */
   readonly lags: Promise<ReplicaLags | undefined>;
   close(): void;
@@ -69,5 +71,14 @@ export async function linkToNode(directory: string): Promise<BackupLink | undefi
   const lags = lineWithin(LAGS_MS)
     .then((line) => JSON.parse(line ?? '') as ReplicaLags)
     .catch(() => undefined);
-  return { pid, isEarlierRelease: (await first) === undefined, lags, close: () => socket.destroy() };
+  const answer = await first;
+  return {
+    pid,
+    isEarlierRelease: answer === undefined,
+    get isLost() {
+      return answer === KEPT && !socket.readable;
+    },
+    lags,
+    close: () => socket.destroy(),
+  };
 }

@@ -17,7 +17,7 @@ import { pipeline } from 'node:stream/promises';
 import { setTimeout } from 'node:timers/promises';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { type BackupLink, linkToNode } from './backup-link.ts';
+import { linkToNode } from './backup-link.ts';
 import { checkCopy, readIfExists, readWitness } from './copied-files.ts';
 import { encodeWitness, syncDirectory, UNFINISHED_MARK } from './data-file.ts';
 import { FieldCollector } from './field-collector.ts';
@@ -42,6 +42,10 @@ export function takeBackupMark(directory: string): boolean {
   if (isBackup) rmSync(join(directory, BACKUP_MARK));
   return isBackup;
 }
+
+/** Whether `directory` is a backup that has lost a part. `lacksWrites`: its log ends before its witness. */
+export const isIncompleteBackup = (directory: string, lacksWrites: boolean): boolean =>
+  existsSync(join(directory, BACKUP_MARK)) && (lacksWrites || readIfExists(directory, 'witness').length === 0);
 
 /** How often to copy. A copy is not whole if the node overwrites a part of its log before that has been read. */
 const ATTEMPTS = 5;
@@ -78,13 +82,11 @@ export async function backUpDirectory(source: Source, to: string): Promise<Backu
   const { directory, signal, files = [] } = source;
   const target = resolve(to);
   let draft: string | undefined;
-  let link: BackupLink | undefined;
   try {
     checkTarget(directory, target);
     draft = await mkdtemp(`${target}.partial-`);
     await writeFile(join(draft, UNFINISHED_MARK), '');
-    if (!source.database) link = await linkToNode(directory);
-    const content = await copyUntilWhole(source, draft, link);
+    const content = await copyUntilWhole(source, draft);
     for (const name of files)
       if (existsSync(join(directory, name))) await copyFile(join(directory, name), join(draft, name));
     await writeFile(join(draft, BACKUP_MARK), '');
@@ -92,7 +94,6 @@ export async function backUpDirectory(source: Source, to: string): Promise<Backu
       const file = await open(join(draft, name), 'r+');
       await Promise.all([file.chmod(0o600), file.sync()]).finally(() => file.close());
     }
-    const lags = link ? ((await link.lags) ?? 'silent') : 'stopped';
     await rm(join(draft, UNFINISHED_MARK));
     syncDirectory(draft);
     signal.throwIfAborted();
@@ -101,15 +102,13 @@ export async function backUpDirectory(source: Source, to: string): Promise<Backu
     await rename(draft, target);
     draft = target;
     syncDirectory(dirname(target));
-    return { ...content, lags };
+    return content;
   } catch (cause) {
     if (draft) await rm(draft, { recursive: true, force: true }).catch(() => {});
     if (isSynodError(cause)) throw cause;
     if (isDiskFullError(cause)) throw storageFullError(target, cause);
     const text = `Cannot back up ${directory} to ${target} (${describeError(cause)}). No backup was made.`;
     throw new SynodError('BACKUP_FAILED', text, { cause });
-  } finally {
-    link?.close();
   }
 }
 
@@ -121,10 +120,12 @@ function checkTarget(directory: string, target: string): void {
     throw backupRefused(`${target} is inside the data directory; choose a place outside of it.`);
 }
 
-async function copyUntilWhole(source: Source, draft: string, link: BackupLink | undefined) {
+/** Each attempt asks the node anew, because it may have restarted. */
+async function copyUntilWhole(source: Source, draft: string): Promise<BackupContent> {
   const from = join(source.directory, 'data.mdb');
-  const isRunning = source.database !== undefined || link !== undefined;
   for (let attempt = 1; ; attempt++) {
+    const link = source.database ? undefined : await linkToNode(source.directory);
+    const isRunning = source.database !== undefined || link !== undefined;
     const copy = (to: string) => {
       // Compaction would follow pages that have not been checked.
       if (source.database) return source.database.backup(to, false);
@@ -133,11 +134,15 @@ async function copyUntilWhole(source: Source, draft: string, link: BackupLink | 
       return copyPages(from, to, source.signal);
     };
     try {
-      return await copyOnce(source, draft, copy);
+      const content = await copyOnce(source, draft, copy);
+      assertIntact(!link?.isLost, 'its node has stopped during the copy');
+      return { ...content, lags: link ? ((await link.lags) ?? 'silent') : 'stopped' };
     } catch (error) {
       if (!(error instanceof CorruptFileError || error instanceof RecordError)) throw error;
       if (attempt === ATTEMPTS) throw new Error(`data.mdb is damaged${isRunning ? TOO_FAST : ''}: ${error.message}`);
-      await rm(join(draft, 'data.mdb'), { force: true });
+      for (const name of ['data.mdb', 'redo.log']) await rm(join(draft, name), { force: true });
+    } finally {
+      link?.close();
     }
   }
 }

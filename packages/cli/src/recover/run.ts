@@ -3,7 +3,7 @@ import { storageClusterOf, successorNodeFile, writeNodeFile } from '@synod/clust
 import { isSynodError, SynodError } from '@synod/protocol';
 import { type RecoveryPlan, recoverGroups } from '@synod/replicated';
 import type { System } from '@synod/runtime';
-import { acceptCopy, type CopyDraft } from '@synod/runtime/internal/backup';
+import { acceptCopy, type CopyDraft, isIncompleteBackup } from '@synod/runtime/internal/backup';
 import { usageError } from '@synod/terminal/options';
 import { formatTable, Output } from '@synod/terminal/output';
 import { whileWaiting } from '@synod/terminal/waiting';
@@ -23,6 +23,9 @@ export interface RecoverFlags {
 const LACKS_WRITES =
   'These files lack their latest writes, as when they were copied from a running node. The earlier data is whole.';
 
+const INCOMPLETE =
+  'This backup is incomplete: its file redo.log or witness is cut off or missing, so it may lack writes. Transfer it again.';
+
 export async function runRecovery(flags: RecoverFlags): Promise<void> {
   const output = new Output(flags.json === true);
   try {
@@ -40,6 +43,7 @@ export async function runRecovery(flags: RecoverFlags): Promise<void> {
 
 async function recover(flags: RecoverFlags, output: Output, draft: CopyDraft | undefined): Promise<void> {
   const { data, peers = [], empty } = flags;
+  const loss = isIncompleteBackup(data, draft !== undefined) ? INCOMPLETE : draft && LACKS_WRITES;
   const system = await whileWaiting(
     output,
     `opening ${data}`,
@@ -58,7 +62,7 @@ async function recover(flags: RecoverFlags, output: Output, draft: CopyDraft | u
         'Give --tokens-above clock. If the app stores fencing tokens in 32 bits, give a number above all tokens so far instead.',
       );
     const confirm = async (found: RecoveryPlan) => {
-      const plan = draft ? { ...found, warnings: [LACKS_WRITES, ...found.warnings] } : found;
+      const plan = loss ? { ...found, warnings: [loss, ...found.warnings] } : found;
       output.result(describePlan(plan), { plan });
       if (!flags.yes && !(await askOperator(output))) return false;
       // From here on, the node cannot start until the last step has renamed its storage to match this file.
