@@ -2,7 +2,7 @@ import { type EventOutcome, StorageDecoder, withoutPaths } from '@synod/statecha
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
-import { pathsAddedAfter } from '../row/readable.ts';
+import { pathsAddedAfter, readableRangeOf } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
@@ -15,6 +15,11 @@ const copies = <T>(items: readonly T[]): T[] => decodeStored(items) as T[];
 
 /** The key of whether a later version has migrated a snapshot, so that its names may have other meanings. */
 export const IS_MIGRATED = Symbol('migrated by a later version');
+
+const IS_UNMIGRATED = Symbol.for('synod.snapshotIsUnmigrated');
+
+/** Whether a snapshot still has the form of an earlier version, because its migration has failed. */
+export const isUnmigrated = (snapshot: object): boolean => Reflect.get(snapshot, IS_UNMIGRATED) === true;
 
 const TOO_NEW = Symbol('too new');
 
@@ -98,6 +103,12 @@ export class SnapshotCopy {
 
   get [IS_MIGRATED](): boolean {
     return this.#isMigrated;
+  }
+
+  get [IS_UNMIGRATED](): boolean {
+    if (this.error === undefined) return false;
+    const [, sameFormFrom] = readableRangeOf(this.#settings);
+    return (this.#stored.readable?.[0] ?? sameFormFrom) < sameFormFrom;
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {

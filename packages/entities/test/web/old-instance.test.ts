@@ -206,3 +206,30 @@ it('a query stays incomplete after a rollback', async () => {
   await world.settle(old.get('2').create({}));
   expect(await call('GET -?list=toReview')).toMatchObject({ items: [{ id: '2' }], incomplete: true });
 });
+
+it('a new instance gives its view no entity whose migration has failed', async () => {
+  const world = new TestInstances();
+  const old = await world.open('old', machineWith('review'));
+  await world.settle(old.get('secret').create({ isPrivate: true }));
+  await world.settle(old.get('open').create({ isPrivate: false, tags: [] }));
+  await world.shutdown('old');
+  const context = ({ isPrivate, tags }: { isPrivate: boolean; tags: [] }) => ({ isHidden: isPrivate, tags: [...tags] });
+  const migrate = { 1: { context, drops: ['isPrivate'] } };
+  const current = await world.open('new', machineWith('review'), { version: 2, migrate });
+  const api = apiOf(current, 'isHidden');
+  const call = async (line: string, body?: unknown) => {
+    const response = await world.settle(api(requestOf('ann', line, body)));
+    return { ...(await response.json()), status: response.status };
+  };
+  const parked = { code: 'ENTITY_PARKED', status: 409 };
+  const check = async () => {
+    expect(await call('GET secret')).toMatchObject(parked);
+    expect(await call('POST secret', APPROVE)).toMatchObject(parked);
+    expect(await call('GET open')).toMatchObject({ view: { value: 'review' }, status: 200 });
+    expect(await call('GET -?list=all')).toMatchObject({ items: [{ id: 'open' }], incomplete: true });
+  };
+  await check();
+  // An event stores the entity as parked.
+  await expect(world.settle(current.get('secret').send(APPROVE))).rejects.toThrow();
+  await check();
+});

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { getRequestListener } from '@hono/node-server';
 import type { Hono } from 'hono';
 import pg from 'pg';
@@ -43,8 +44,13 @@ export const instance = {
 };
 
 const server = createServer();
-let provide: (app: Hono) => void;
-const provided = new Promise<Hono>((resolve) => (provide = resolve));
+let served: Hono | undefined;
+
+/** Waits up to three seconds for `listen`. After that, a proxy should try another instance. */
+async function answer(request: Request, env: unknown) {
+  for (let waits = 0; !served && waits < 150; waits++) await setTimeout(20);
+  return served?.fetch(request, env) ?? new Response('Starting', { status: 503 });
+}
 
 /**
  * Accepts requests, which wait for `listen`. Call it before `entities`: from then on, a new version migrates entities,
@@ -52,9 +58,8 @@ const provided = new Promise<Hono>((resolve) => (provide = resolve));
  */
 export async function openPort() {
   if (server.listening) return;
-  const answer = getRequestListener(async (request, env) => (await provided).fetch(request, env));
   const host = bare(LISTEN_ADDRESS || '127.0.0.1');
-  server.on('request', answer).listen({ host: host === '::' ? ALL : host, port: Number(PORT) });
+  server.on('request', getRequestListener(answer)).listen({ host: host === '::' ? ALL : host, port: Number(PORT) });
   await once(server, 'listening');
 }
 
@@ -64,7 +69,7 @@ export function listen(app: Hono, entities: Pick<Entities, 'get'>) {
     const read = entities.get('health').getSnapshot({ timeoutMs: 10_000 });
     return read.then(() => c.text('ok')).catch(({ code }) => c.text(code, 503));
   });
-  provide(app);
+  served = app;
   stopOnSignal(server, () => instance.system.shutdown());
   void openPort().then(() => {
     const { address, port } = server.address() as AddressInfo;

@@ -1,6 +1,7 @@
 import { inspect } from 'node:util';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
+import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import { entityTooNewError } from '../../shared/errors.ts';
 import { fingerprint } from '../../values/ids.ts';
 import { type EntityProblem, type ListFacts, MAX_PAGE_ITEMS, type TaggedItem } from '../wire.ts';
@@ -44,6 +45,8 @@ interface Verdict {
   readonly error?: EntityProblem;
   /** Set if only a later version can tell whether the caller may see the entity. */
   readonly isTooNew?: true;
+  /** Set if that can be told only after a corrected migration. */
+  readonly isUnmigrated?: true;
 }
 
 /**
@@ -106,6 +109,7 @@ export class ListReader {
     const visible = verdicts.filter(({ isVisible }) => isVisible);
     let error = verdicts.find((verdict) => verdict.error)?.error;
     const hasTooNew = verdicts.some(({ isTooNew }) => isTooNew);
+    const isIncomplete = hasTooNew || verdicts.some((verdict) => verdict.isUnmigrated) || this.#listing?.incomplete;
     if (isCutOff) {
       const failure = hasTooNew
         ? entityTooNewError(this.#service.instance)
@@ -119,7 +123,7 @@ export class ListReader {
       hasMore: visible.length > limit,
       ...(this.#options.count && !isCutOff && count),
       ...(error && { error }),
-      ...((hasTooNew || this.#listing?.incomplete) && { incomplete: true }),
+      ...(isIncomplete && { incomplete: true }),
     };
   }
 
@@ -195,6 +199,7 @@ export class ListReader {
     }
     if (stored?.snapshot.isTooNew) return { isVisible: false, isTooNew: true };
     if (!stored || !query.mayMatch(stored.row)) return undefined;
+    if (isUnmigrated(stored.snapshot)) return { isVisible: false, isUnmigrated: true };
     if (isShown) return this.#show(id, stored.snapshot);
     try {
       return { isVisible: this.#service.viewOf(id, stored.snapshot, caller, this.#options.view) !== undefined };

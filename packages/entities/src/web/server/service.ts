@@ -6,8 +6,9 @@ import { eventDescriptorsOf, handlesEvent, promiseNamesOf } from '@synod/statech
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import type { Entities } from '../../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../../client/parts.ts';
+import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import type { OwnerContext } from '../../owner/context.ts';
-import { entityInvalidError, entityTooNewError } from '../../shared/errors.ts';
+import { entityInvalidError, entityLabel, entityParkedError, entityTooNewError } from '../../shared/errors.ts';
 import type { EntityProblem, ViewedEntity } from '../wire.ts';
 import { HttpRefusal, NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import { EVENT_CODES, REQUEST_CODES, refusingGuardsOf, withFixedReason } from './reasons.ts';
@@ -191,10 +192,12 @@ export class EntityService {
 
   /**
    * Returns undefined for a hidden entity. `rowView` replaces the main view, but only where that allows the entity.
-   * @throws SynodError `ENTITY_TOO_NEW`. The app's other functions get a snapshot only after its view.
+   * @throws SynodError `ENTITY_TOO_NEW` or `ENTITY_PARKED` if the view could misread the snapshot. The app's other
+   * functions get a snapshot only after its view.
    */
   viewOf(id: string, snapshot: EntitySnapshot, caller: unknown, rowView?: ServeOptions['view']): unknown {
     if (snapshot.isTooNew) throw entityTooNewError(this.instance);
+    if (isUnmigrated(snapshot)) throw entityParkedError(entityLabel(this.entities.name, id), String(snapshot.error));
     const view = callView('The option "view"', () => this.options.view(snapshot, caller, id));
     return view && rowView ? callView('The view of a list', () => rowView(snapshot, caller, id)) : view;
   }

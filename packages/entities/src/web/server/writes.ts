@@ -2,6 +2,7 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import type { EventObject } from 'xstate';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SERVED } from '../../client/handle.ts';
+import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import { purposeOf } from '../../owner/step/receipts.ts';
 import { warnOfOtherPurpose } from '../../owner/step/used-keys.ts';
 import { entityLabel, withDefinite } from '../../shared/errors.ts';
@@ -96,7 +97,8 @@ function refusalText(service: EntityService, id: string, refused: RefusedEvent):
   const { reasons } = service.options;
   try {
     // The caller may have lost its view just before the event.
-    if (!reasons || refused.snapshot.isTooNew || !service.show(id, refused.snapshot, refused.caller)) return undefined;
+    if (!reasons || refused.snapshot.isTooNew || isUnmigrated(refused.snapshot)) return undefined;
+    if (!service.show(id, refused.snapshot, refused.caller)) return undefined;
     return reasonFor(service.instance.machine, reasons, refused);
   } catch (error) {
     service.report(appError('The option "reasons"', error));
