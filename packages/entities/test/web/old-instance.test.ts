@@ -200,6 +200,21 @@ it('a page finishes its write and becomes live once it reaches a new instance', 
   unsubscribe();
 }, 30_000);
 
+it('a page does not back off while its streams reach old instances', async () => {
+  const { world, current, api } = await deployment(true);
+  const newApi = apiOf(current, 'isHidden');
+  let streams = 0;
+  const fetch = (url: unknown, init?: RequestInit) => (++streams > 12 ? newApi : api)(new Request(String(url), init));
+  const page = createEntityClient('http://localhost/claims', { fetch }).get('1');
+  onTestFinished(page.subscribe(() => {}));
+  const check = async () => {
+    await world.settle(world.sleep(500));
+    expect(page.getState()).toMatchObject({ connection: 'live', snapshot: { value: 'waiting' } });
+  };
+  // With a back-off, twelve streams would take more than 35 seconds.
+  await vi.waitFor(check, { timeout: 25_000, interval: 20 });
+}, 30_000);
+
 it('a query stays incomplete after a rollback', async () => {
   const { world, old, call } = await deployment(true);
   await world.shutdown('new');

@@ -94,11 +94,13 @@ export function createStream(endpoint: Endpoint, watch: () => [id: string, Watch
     const openedAt = Date.now();
     const unread = new Set(watchers.keys());
     let loading: ReturnType<typeof setTimeout> | undefined;
+    let hasMetOldServer = false;
     const next: Reader['next'] = (id, message) => {
       admitted.add(id);
       loading ??= setTimeout(onLoaded, LOADING_MS);
       const isFirst = unread.delete(id);
       if (!unread.size) onLoaded();
+      hasMetOldServer ||= 'error' in message && message.error.code === 'ENTITY_TOO_NEW';
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else if ('list' in message) watchers.get(id)?.list?.update(message.list);
       else watchers.get(id)?.next(message);
@@ -110,7 +112,8 @@ export function createStream(endpoint: Endpoint, watch: () => [id: string, Watch
     const isOld = Date.now() - openedAt > HEARTBEAT_MS;
     // The server ends a healthy stream when it is old, or its token has expired. Fresh headers may be accepted.
     if (error ? (error.cause as EntityClientError | undefined)?.status === 401 && loading : isOld) return reopen();
-    if (isOld) failures = 0;
+    // An old server ends its stream so that the next one may reach a newer server. That is no failure.
+    if (isOld || hasMetOldServer) failures = 0;
     timer ??= setTimeout(openWhenLoaded, retryDelayOf(failures++, error));
     // The ids that had room go on without the new ones, until the next try.
     const kept = new Map([...watchers].filter(([id]) => admitted.has(id)));
