@@ -100,6 +100,7 @@ it.for([['redo.log'], ['redo.log', 'witness']])(
     const data = join(home, 'a');
     const to = join(home, 'backup');
     const app = await startApp(data);
+    await app.locks.lock('first', patient);
     for (let count = 0; count < 20; count++) await app.add();
     expect(await synod('copy', '--data', data, '--to', to)).toMatchObject({ code: 0 });
     const log = await readFile(join(to, 'redo.log'));
@@ -115,6 +116,8 @@ it('recovers a file-by-file copy with a warning, and changes it only when confir
   const copy = join(home, 'copy');
   const app = await startApp(data);
   await mkdir(copy);
+  // A group has no data until its first election has ended.
+  await app.locks.lock('first', patient);
   await app.add();
   for (const name of ['data.mdb', 'redo.log', 'witness']) {
     await copyFile(join(data, name), join(copy, name));

@@ -69,12 +69,13 @@ async function expectProgress(load: Load, state: string): Promise<void> {
   });
 }
 
-async function expectNoFailure(load: Load, tries: () => string): Promise<void> {
+/** `status` is that of a first try: 502 at a stopped instance, and 503 at an old one. */
+async function expectNoFailure(load: Load, tries: () => string, status: 502 | 503): Promise<void> {
   await expectProgress(load, 'basket');
   await load.finish();
   expect(load.failures).toEqual([]);
   for (const method of ['GET', 'POST'])
-    expect(tries(), 'what nginx has repeated').toMatch(RegExp(`${method} .*503.*200`));
+    expect(tries(), 'what nginx has repeated').toMatch(RegExp(`${method} .*${status}.*200`));
 }
 
 /** Returns a function that runs the book's script in a folder. Packages are linked, and jiti stands in for tsx. */
@@ -102,7 +103,8 @@ describe.skipIf(lacksPostgres)('a deployment with a migration fails no request',
     const load = await startLoad(proxy.url);
     await expectProgress(load, 'cart');
     await deploy(two);
-    await expectNoFailure(load, proxy.tries);
+    // The script may stop the last old instance before it has met a migrated order.
+    await expectNoFailure(load, proxy.tries, 502);
   });
 
   it.for(['SIGTERM', 'SIGKILL'] as const)(
@@ -118,7 +120,7 @@ describe.skipIf(lacksPostgres)('a deployment with a migration fails no request',
         await expectProgress(load, 'basket');
         expect(await old.kill(signal)).toBe(signal === 'SIGTERM' ? 0 : null);
       }
-      await expectNoFailure(load, proxy.tries);
+      await expectNoFailure(load, proxy.tries, 503);
     },
   );
 });
