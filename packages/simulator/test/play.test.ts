@@ -234,6 +234,13 @@ describe('the verdicts of a played run', () => {
     expect(messages).toEqual(['Not judged:', 'Holds for', 'Holds for', 'Violated within']);
   });
 
+  it('take no other event for an operation', () => {
+    const say = { to: 'peer@a' as const, event: { type: 'say', event: { type: 'operation.logged' } } };
+    const { run } = play({ object: { initial: 0, apply: () => [0, 0] }, requests: [say] });
+    run.act(({ request }) => request('say', 'a'));
+    expect(run.verdicts[0]?.message).toBe('Not judged: no operation has returned.');
+  });
+
   it('an exercise that throws stops the run, and names its step', () => {
     const steps = [{ text: 'Kill z.', act: ({ kill }) => kill('z') } satisfies Step];
     const { run } = play({ exercises: [{ title: 'T', steps, outcome: { text: 'Done.', when: () => true } }] }, 0);

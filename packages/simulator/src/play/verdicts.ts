@@ -1,8 +1,8 @@
 import { HistoryJudge } from '@synod/checker/internal/history';
-import type { Address, Lesson, NodeView, OperationEvent, Property } from '@synod/protocol';
+import type { Address, Lesson, NodeView, Property } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
 import { plainJson } from '@synod/protocol/internal/trace';
-import { LINEARIZABILITY } from '@synod/protocol/internal/verify';
+import { isOperationEvent, LINEARIZABILITY } from '@synod/protocol/internal/verify';
 import type { EventObject } from 'xstate';
 import { PropertyMonitor } from '../monitor.ts';
 import type { Violation } from '../violation.ts';
@@ -61,7 +61,7 @@ export class PlayVerdicts {
 
   /** Takes an event that a member has emitted. */
   emitted(actor: Address, event: EventObject): void {
-    if (event.type.startsWith('operation.')) this.#history?.add(actor, event as OperationEvent);
+    if (isOperationEvent(event)) this.#history?.add(actor, event);
   }
 
   /** Completes the judgement of a step, once its messages are sent. Returns the texts of new violations. */
