@@ -1,8 +1,17 @@
 import type { Figure } from '../_shared/figure.ts';
 
+const meanings: NonNullable<Figure['meanings']> = {
+  init: 'idle',
+  forgotten: 'idle',
+  wait: 'waiting',
+  preCommit: 'active',
+  commit: 'good',
+  abort: 'bad',
+};
+
 /** The coordinator of the central site protocol in Skeen (1981). */
 export const coordinatorFigure: Figure = {
-  meanings: { init: 'idle', forgotten: 'idle', wait: 'waiting', preCommit: 'active', commit: 'good', abort: 'bad' },
+  meanings,
   arrows: {
     'init > wait': 'asks for votes',
     'wait > abort': 'a no, or a timeout',
@@ -13,7 +22,7 @@ export const coordinatorFigure: Figure = {
 
 /** A participant of that protocol. */
 export const participantFigure: Figure = {
-  meanings: { init: 'idle', forgotten: 'idle', wait: 'waiting', preCommit: 'active', commit: 'good', abort: 'bad' },
+  meanings,
   arrows: {
     'init > wait': 'votes yes',
     'init > abort': 'votes no',
@@ -25,7 +34,7 @@ export const participantFigure: Figure = {
 
 /** The coordinator of the protocol by quorums in Skeen (1982). */
 export const quorumCoordinatorFigure: Figure = {
-  meanings: { init: 'idle', forgotten: 'idle', wait: 'waiting', preCommit: 'active', commit: 'good', abort: 'bad' },
+  meanings,
   arrows: {
     'init > wait': 'asks for votes',
     'wait > abort': 'a no, or a timeout',
@@ -36,15 +45,7 @@ export const quorumCoordinatorFigure: Figure = {
 
 /** A participant of that protocol. */
 export const quorumParticipantFigure: Figure = {
-  meanings: {
-    init: 'idle',
-    forgotten: 'idle',
-    wait: 'waiting',
-    preAbort: 'waiting',
-    preCommit: 'active',
-    commit: 'good',
-    abort: 'bad',
-  },
+  meanings: { ...meanings, preAbort: 'waiting' },
   arrows: {
     'init > wait': 'votes yes',
     'init > abort': 'votes no',
