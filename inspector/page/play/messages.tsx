@@ -17,7 +17,7 @@ import {
 } from '../views/topology/geometry.ts';
 import { shownMs } from './clock.ts';
 
-/** Of each type, this many messages have a label. The others are dots of the same colour. */
+/** The number of messages of one type that get a label. The others are dots of the same colour. */
 const MAX_NAMED = 6;
 const MAX_NAME = 24;
 /** How long a lost message stays in the picture at the first speed, in milliseconds of real time. */

@@ -1,6 +1,6 @@
 import type { Figure } from '../_shared/figure.ts';
 
-/** What the detector thinks of the process that it watches. */
+/** The detector's chart. Each state is its opinion of the watched process. */
 export const figure: Figure = {
   meanings: { alive: 'good', suspected: 'waiting', failed: 'bad' },
   arrows: {

@@ -14,7 +14,7 @@ export interface Board {
   readonly role: MachineRole;
   /** All states and arrows. */
   readonly outline: ChartOutline;
-  /** Those that are drawn. It stays the same object while they do, because its layout takes time. */
+  /** The states and arrows to draw. The object is reused until they change, because its layout is slow. */
   readonly figure: Figure;
   /** Whether the protocol names the arrows that stand in front, and there are others. */
   readonly hasOthers: boolean;

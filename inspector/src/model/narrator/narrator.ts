@@ -206,7 +206,7 @@ export class Narrator extends TraceScan {
     if (code === TRACE_LATE)
       return this.#addLine({ index, at: trace.at(index), who: '', text: record.text, tone: 'major' });
     if (record.actor !== undefined) {
-      // What a person causes is news each time.
+      // The steps after a person's request are narrated even if they repeat earlier ones.
       if (code === 'CONTROL') this.#request(index);
       return;
     }

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 
 const text = v.pipe(v.string(), v.maxLength(1_000));
 
-/** What a visitor asks of a cluster that is being played, besides faults. */
+/** A visitor's command to a played cluster. Faults are sent as control frames instead. */
 export const playCommand = v.variant('play', [
   v.strictObject({ play: v.literal('speed'), speed: v.pipe(v.number(), v.minValue(0), v.maxValue(1)) }),
   /** `value` replaces the request's editable field. */

@@ -22,7 +22,7 @@ export interface RecordingHeader {
   readonly unit: 'ms' | 'step';
 }
 
-/** What the top of the page says about a live run. */
+/** The title and remark of a live run, shown at the top of the page. */
 export interface RunCaption {
   /** Default: the protocol that most nodes run. */
   readonly title?: string | undefined;
