@@ -24,6 +24,7 @@ export { DEFAULT_RUN_LENGTH } from './app/search/random-runs.ts';
 export { chosenInput } from './app/solve/sampled.ts';
 export { allChoices } from './app/steps/choices.ts';
 export { effectNotesOf } from './app/steps/effects.ts';
+export { whyKeptBack } from './app/steps/only-after.ts';
 export { playableSteps } from './app/steps/playable.ts';
 export {
   casesKeyOf,

@@ -47,6 +47,8 @@ export async function judgeLog(files: readonly string[], options: LogFileOptions
   const mapping = await mappingOf(options.map);
   const source = await loadMachineSource(machine, { ...options, seed: 0 });
   for (const note of describeLoading(source.subjects.module)) output.remark(forTerminal(note));
+  if (source.payloads.options?.onlyAfter)
+    output.remark('"onlyAfter" of the cases does not apply to a log, whose events may come in any order.');
   const validator = new LogValidator(source.subject, source.payloads, { infer: options.infer });
   return interruptible(async (signal) => {
     const status = createStatusLine(output);

@@ -68,7 +68,7 @@ export class Novelty {
     return see([this.#facts.at('condition').at(place).at(text).at(outcome)]);
   }
 
-  #activeIn({ worlds, messages, calls, sends, awaited, down }: AppState): readonly Fact[] {
+  #activeIn({ worlds, messages, calls, sends, awaited, down, released }: AppState): readonly Fact[] {
     const facts = new Set<Fact>();
     // A second actor, timer or message of one kind is a fact of its own.
     const add = (kind: string, key: unknown) => {
@@ -87,6 +87,7 @@ export class Novelty {
     for (const { fake, ref, outcome } of calls) add(`call ${!ref} ${!outcome}`, fake);
     for (const { type } of sends) add('sent', type);
     for (const property of awaited.keys()) add('awaited', property);
+    for (const event of released) add('released', event);
     for (const node of down) add('down', node);
     return [...facts];
   }

@@ -3,15 +3,19 @@ import type { ActorView, Payloads, PendingStimulus, SubjectState, TestSubject } 
 import type { Stimulus } from '../steps/test-case.ts';
 import { distinctByValue, orderedKey } from '../values/identity.ts';
 import { memoizeWeak } from '../values/memoize.ts';
+import { arrivingTypeOf } from '../world/only-after.ts';
 import { toPureStepInput } from '../world/subject.ts';
-import { dueEventOf } from '../world/world.ts';
+import { dueEventOf, isKeptBack } from '../world/world.ts';
 import { CHILD_FAILURE_EVENT_TYPE, type DirectChildEvents } from './direct.ts';
 
 /** Receives the number of values available for an event type, or for an actor result such as `done pay`. */
 export type ValueCountListener = (key: string, values: number) => void;
 
 /** Lists the stimuli for one event type, timer or result of an actor. */
-export function stimuliFor(
+export const stimuliFor: typeof allStimuliFor = (payloads, world, limit, choice) =>
+  allStimuliFor(payloads, world, limit, choice).filter((each) => !isKeptBack(world, arrivingTypeOf(each)));
+
+function allStimuliFor(
   payloads: Payloads,
   world: SubjectState,
   limit: number,

@@ -29,7 +29,7 @@ import {
 } from '../targets/target.ts';
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { asRecord } from '../values/as-record.ts';
-import { toTestSubject, withFirstEvents } from '../world/subject.ts';
+import { toTestSubject, withEventOrder } from '../world/subject.ts';
 import { keepPreviousTests } from './keep.ts';
 
 export const GENERATE_OPTIONS = 'coverage bounds from lateTimers payloads previous seed sendToChildren sometimes';
@@ -123,7 +123,7 @@ function* generating(
   const bounds = resolveSearchBounds(options.bounds);
   const given = toTestSubject(machine);
   const values = options.payloads ?? createPayloads(given.machine, { seed: options.seed ?? 1 });
-  const subject = withFirstEvents(given, values);
+  const subject = withEventOrder(given, values);
   const payloads = startingFrom(options.from, subject, values);
   // One refused caller makes a guard false, but does not show that it refuses the others.
   const kinds = asked.includes('guards') && values.callers?.known.length ? kindsOf([...asked, 'refusals']) : asked;

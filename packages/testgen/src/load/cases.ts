@@ -10,6 +10,7 @@ const schema = v.strictObject({
   callers: v.optional(values),
   events: v.optional(v.record(v.string(), values)),
   firstEvents: v.optional(v.array(v.string())),
+  onlyAfter: v.optional(v.record(v.string(), v.string())),
   actors: v.optional(
     v.record(
       v.string(),

@@ -18,7 +18,7 @@ import type { TestSubject } from '../steps/subject.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { COVERAGE_KINDS, type CoverageKind } from '../targets/target.ts';
 import { realTime } from '../values/real-time.ts';
-import { subjectLike, toTestSubject, withFirstEvents } from '../world/subject.ts';
+import { subjectLike, toTestSubject, withEventOrder } from '../world/subject.ts';
 import { fieldsAffectedBy } from './affected.ts';
 import { isDetour } from './detour.ts';
 import { type DistinguishOptions, distinguishMutant } from './distinguish.ts';
@@ -121,7 +121,7 @@ export async function mutationScore(
   const { coverage = COVERAGE_KINDS, operators: _, pairs = DEFAULT_PAIRS, onProgress, signal, ...rest } = options;
   const given = toTestSubject(machine);
   const payloads = options.payloads ?? createPayloads(given.machine, { seed: options.seed ?? 1 });
-  const subject = withFirstEvents(given, payloads);
+  const subject = withEventOrder(given, payloads);
   const { suites, leftOut } = await suitesOf(subject, coverage, { ...rest, payloads, ...(signal && { signal }) });
   let unreached: readonly UncoveredTarget[] | undefined;
   const trial: Trial = {

@@ -15,6 +15,7 @@ interface TypedCases<TInput, TEvent extends AnyEventObject> extends Omit<Payload
   readonly inputs?: SourceOf<TInput>;
   readonly events?: { readonly [E in TEvent as E['type']]?: SourceOf<PayloadOf<TEvent, E['type']>> };
   readonly firstEvents?: readonly `${TEvent['type']}`[];
+  readonly onlyAfter?: { readonly [E in TEvent as `${E['type']}`]?: string };
 }
 
 type SourceOf<T> = readonly Sample<T>[] | Exclude<ValueSource, readonly unknown[]>;

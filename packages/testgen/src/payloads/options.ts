@@ -1,5 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { isObject } from '@synod/protocol/internal/values';
+import { isObject, isPlainObject } from '@synod/protocol/internal/values';
 import {
   checkOptions,
   contextFactoryOf,
@@ -14,6 +14,7 @@ import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
 import { allActionsOf } from '../code/machine-parts.ts';
 import { tryReadProperty } from '../code/term.ts';
+import { eventsKeptBackBy, type OnlyAfter } from '../world/only-after.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 import { isStandardSchema, type PayloadSchema } from './schema/standard.ts';
 import type { MachineTypes } from './types/shape.ts';
@@ -42,6 +43,11 @@ export interface PayloadOptions {
    * One that only a child machine handles comes as soon as such a child has started.
    */
   readonly firstEvents?: readonly string[];
+  /**
+   * Events that come only after a call has begun, as in `{ CHARGED: 'charge' }`. The call is the name of an actor, or
+   * the id of an `invoke`. If it has a fake, it begins when the fake runs. The event can then come at any time, and often.
+   */
+  readonly onlyAfter?: Readonly<Record<string, string | undefined>>;
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
   readonly callers?: readonly unknown[];
   /** Values by actor id, path or name. */
@@ -52,7 +58,7 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
-export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents callers actors schemas types';
+export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter callers actors schemas types';
 
 /** Extracts the payload options from wider options. */
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
@@ -149,7 +155,7 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
  */
 export function rejectUnknownPayloads(
   machine: AnyStateMachine,
-  { events = {}, actors = {}, schemas, firstEvents = [] }: PayloadOptions,
+  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {} }: PayloadOptions,
 ): void {
   checkFirstEvents(firstEvents, events);
   const family = machineAndDescendants(machine);
@@ -166,6 +172,7 @@ export function rejectUnknownPayloads(
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),
     ...Object.keys(member.implementations.actors),
   ]);
+  checkOnlyAfter(onlyAfter, firstEvents, handled, names);
   warnOfMisspeltKeys('cases.schemas.events', schemas?.events, descriptors);
   warnOfMisspeltKeys('cases.schemas.actors', schemas?.actors, names);
   if (maySpawn) {
@@ -184,6 +191,27 @@ function checkFirstEvents(types: readonly string[], events: object): void {
       throw new SynodError('PAYLOAD_INVALID', `The first event "${type}" has an empty list of cases; give it one.`);
 }
 
+/** Refuses unknown names even if the machine spawns actors, because a misspelt call would keep its event back for ever. */
+function checkOnlyAfter(
+  onlyAfter: OnlyAfter,
+  firstEvents: readonly string[],
+  descriptors: readonly string[],
+  actors: readonly string[],
+): void {
+  const invalid = (rule: string) => new SynodError('PAYLOAD_INVALID', `"onlyAfter" ${rule}.`);
+  const form = 'must map event types to names of actors, such as { CHARGED: "charge" }';
+  if (!isPlainObject(onlyAfter)) throw invalid(form);
+  const names = actors.filter((name) => !name.startsWith('xstate.'));
+  for (const type of eventsKeptBackBy(onlyAfter)) {
+    const name = onlyAfter[type];
+    if (typeof name !== 'string' || type.endsWith('*')) throw invalid(form);
+    if (firstEvents.includes(type)) throw invalid(`and "firstEvents" both have "${type}"; remove it from one`);
+    if (!descriptors.some((each) => fitsDescriptor(type, each)))
+      throw unknown(`event "${type}"`, descriptors, '"onlyAfter" names');
+    if (!names.includes(name)) throw unknown(`actor "${name}"`, names, '"onlyAfter" names');
+  }
+}
+
 function warnOfMisspeltKeys(owner: string, given: object | undefined, known: readonly string[]): void {
   const unused = known.filter((name) => !(name in (given ?? {})));
   const misspelt = Object.entries(given ?? {}).filter(([key]) => !known.includes(key) && misspeltName(key, unused));
@@ -197,8 +225,8 @@ const spawns = (machine: AnyStateMachine): boolean =>
     (fn) => fn && /spawn/.test(Function.prototype.toString.call(fn)),
   );
 
-const unknown = (what: string, known: readonly string[]): SynodError =>
+const unknown = (what: string, known: readonly string[], lead = 'Values are given for'): SynodError =>
   new SynodError(
     'PAYLOAD_UNKNOWN',
-    `Values are given for ${what}, which does not exist in the machine; it has ${[...new Set(known)].sort().join(', ') || 'none'}.`,
+    `${lead} ${what}, which does not exist in the machine; it has ${[...new Set(known)].sort().join(', ') || 'none'}.`,
   );

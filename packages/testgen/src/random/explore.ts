@@ -9,7 +9,7 @@ import { createPayloads, withThrowingSamples } from '../payloads/create.ts';
 import { forModel, metaTestNotes, runsMetaTests } from '../play/assertions.ts';
 import { validateProperties } from '../properties/monitor.ts';
 import type { TestSubject } from '../steps/subject.ts';
-import { toAppSubject, toTestSubject, withFirstEvents } from '../world/subject.ts';
+import { toAppSubject, toTestSubject, withEventOrder } from '../world/subject.ts';
 import type { ExploreControl, ExploreOptions, ExploreResult } from './explored.ts';
 import { takeRuns } from './runs.ts';
 import { exploreSystem } from './system-runs.ts';
@@ -34,7 +34,7 @@ export async function explore(
   validateClients(options);
   const plain = options.adapter ? toTestSubject(machine) : toAppSubject(machine);
   const supplied = options.payloads ?? createPayloads(plain.machine, { seed, ...options.values });
-  const subject = withFirstEvents(plain, supplied);
+  const subject = withEventOrder(plain, supplied);
   const properties = validateProperties(options.properties ?? []);
   const values = withCallersFor(properties, subject.machine, supplied);
   const { adapter: given, from, clients: _, ...ofModel } = options;

@@ -49,7 +49,7 @@ const appOf = memoizeWeak(({ subject, payloads, properties }: AppSettings): App 
   const starts = payloads.inputs.map(splitInput);
   // A starting point is the user's choice, like a case.
   const inputs = starts.map(({ input }) => input);
-  const cases = starts.some(({ from }) => from) ? { ...options, inputs, firstEvents: [] } : options;
+  const cases = starts.some(({ from }) => from) ? { ...options, inputs, firstEvents: [], onlyAfter: {} } : options;
   return unlessThrown(() => new App(subject.machine, { cases, properties } as AppOptions));
 });
 

@@ -20,7 +20,7 @@ import type { TestStep } from '../steps/test-case.ts';
 import { DerivedCredential } from '../values/derived-credential.ts';
 import { anything, maskIgnoredValues } from '../values/instance.ts';
 import { mapTexts } from '../values/map-fields.ts';
-import { modelOf, toAppSubject } from '../world/subject.ts';
+import { modelOf, toAppSubject, withEventOrder } from '../world/subject.ts';
 import type { ExploreOptions, PropertyFailure } from './explored.ts';
 import { PropertyWalk } from './walk.ts';
 
@@ -48,10 +48,12 @@ export interface PropertyReplayed extends PropertyExplanation, Pick<PropertyFail
  * @throws SynodError `PROPERTY_INVALID`, `PROPERTY_THREW`, or the error that the machine throws when it starts.
  */
 export function walkAgain(machine: AnyStateMachine | TestSubject, file: PropertyRun, options: ReplayOptions) {
-  const subject = toAppSubject(machine);
+  const plain = toAppSubject(machine);
+  const payloads = createPayloads(plain.machine, { seed: file.seed, ...options.values });
+  const subject = options.values?.onlyAfter ? withEventOrder(plain, payloads) : plain;
   const walk = new PropertyWalk({
     subject,
-    payloads: createPayloads(subject.machine, { seed: file.seed, ...options.values }),
+    payloads,
     properties: validateProperties(options.properties ?? []),
     errors: file.broken.kind === 'error',
     about: file.broken,

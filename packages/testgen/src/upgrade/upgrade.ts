@@ -28,7 +28,7 @@ import type { SubjectState, SubjectStep } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
 import { chartIndexOf, relativeStateName, restingLeaves } from '../targets/chart-index.ts';
 import { asRecord } from '../values/as-record.ts';
-import { withFirstEvents } from '../world/subject.ts';
+import { withEventOrder } from '../world/subject.ts';
 import type { LazySubjectState } from '../world/world.ts';
 import { checkEntityUpgrade, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { Failures } from './failures.ts';
@@ -221,7 +221,7 @@ function hasValue(step: Stimulus): boolean {
  */
 function* reachable(machine: AnyStateMachine, options: PayloadOptions): Generator<Reached> {
   const payloads = createPayloads(machine, payloadOptionsOf(options));
-  const subject = withFirstEvents(tolerantSubjectOf(machine), payloads);
+  const subject = withEventOrder(tolerantSubjectOf(machine), payloads);
   const search = new StateSearch<Reached>();
   const shapes = new Set<string>();
   const costOf = ({ world }: Reached) => {

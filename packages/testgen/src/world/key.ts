@@ -29,8 +29,13 @@ interface KeyOptions {
   readonly ignoresInputs?: boolean;
 }
 
-/** The state of a machine, with the first events of the cases that its run has yet to take. */
-export type OpenState = ActorTreeState & { readonly due?: readonly DueEvent[] };
+/** The state of a machine, with the limits that the cases put on its next events. */
+export type OpenState = ActorTreeState & {
+  /** The first events that the run has yet to take. */
+  readonly due?: readonly DueEvent[];
+  /** The event types of `onlyAfter` whose calls have not begun. */
+  readonly keptBack?: readonly string[];
+};
 
 const NO_HISTORY: AnyMachineSnapshot['historyValue'] = {};
 
@@ -63,9 +68,10 @@ export class StateKeys {
   }
 
   of(state: OpenState): string {
-    const { actors, timers, due } = state;
+    const { actors, timers, due, keptBack } = state;
     const included: PureActorState[] = [];
     let text = due ? keyOfDueEvents(due) : '';
+    if (keptBack?.length) text += `!${JSON.stringify(keptBack)}`;
     for (const actor of actors.values()) {
       const part = this.#actor(actor, actors);
       if (part !== '') included.push(actor);

@@ -33,6 +33,7 @@ import { DeterminismCheck } from './determinism.ts';
 import { canStillArrive, newDueEvents } from './first-events.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { type OpenState, StateKeys } from './key.ts';
+import { eventsKeptBackBy, eventsReleasedBy, type OnlyAfter } from './only-after.ts';
 import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -58,6 +59,8 @@ interface ModelOptions {
   readonly reachesReplaced?: boolean;
   /** As in the cases. They do not apply to a starting point. `App` keeps its own list. */
   readonly firstEvents?: readonly string[] | undefined;
+  /** As `firstEvents`. */
+  readonly onlyAfter?: OnlyAfter | undefined;
 }
 
 /** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
@@ -286,13 +289,22 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     if (action.kind === 'start') {
       const start = splitInput(action.input);
       const result = this.#pure.start(start.input, now, start.from);
-      return start.from ? result : this.#withDue(undefined, result);
+      return start.from ? result : this.#withKeptBack(undefined, this.#withDue(undefined, result));
     }
     const { open } = before as LazySubjectState;
     // With the same object, a step that changes nothing returns the same state, whose keys are known.
     const isSame = now === undefined || (now === open.now && !input.draw && !this.#repeats.hasTwins);
     const result = this.#pure.step(isSame ? open : { ...open, now, drawn: drawnFor(open.drawn, input) }, action);
-    return this.#withDue(open, result);
+    return this.#withKeptBack(open, this.#withDue(open, result));
+  }
+
+  #withKeptBack(before: OpenState | undefined, result: PureStepResult): PureStepResult {
+    const { onlyAfter } = this.options;
+    const types = before ? before.keptBack : eventsKeptBackBy(onlyAfter);
+    if (!types?.length || result.world === before) return result;
+    const released = result.born.flatMap((ref) => eventsReleasedBy(ref, onlyAfter));
+    const world: OpenState = { ...result.world, keptBack: types.filter((type) => !released.includes(type)) };
+    return { ...result, world };
   }
 
   #withDue(before: OpenState | undefined, result: PureStepResult): PureStepResult {

@@ -16,8 +16,9 @@ import { asRecord } from '../values/as-record.ts';
 import { splitGuardedInput } from '../values/guarded-input.ts';
 import { MachineModel } from './model.ts';
 import { runningDescendants } from './observe.ts';
+import { arrivingTypeOf, describeKeptBack } from './only-after.ts';
 import { typesTaken } from './unhandled.ts';
-import { dueEventOf, isInTurn, type LazySubjectState } from './world.ts';
+import { dueEventOf, isInTurn, isKeptBack, type LazySubjectState } from './world.ts';
 
 /**
  * Wraps an XState v5 machine as a pure transition system with virtual time. Child machines run normally, and stand-ins
@@ -38,17 +39,21 @@ const models = new WeakMap<TestSubject, MachineModel>();
 /** Returns undefined for a subject that the user has built or changed. */
 export const modelOf = (subject: TestSubject): MachineModel | undefined => models.get(subject);
 
-/** Returns a subject whose runs begin with the first events of the cases. */
-export function withFirstEvents(subject: TestSubject, payloads: Payloads): TestSubject {
-  const { firstEvents } = asRecord(asRecord(payloads).options) as { firstEvents?: readonly string[] };
-  const options = firstEvents?.length && modelOf(subject)?.options;
-  return options ? subjectOf(new MachineModel(subject.machine, { ...options, firstEvents })) : subject;
+const eventOrderOf = ({ firstEvents, onlyAfter }: MachineModel['options'] = {}) => ({ firstEvents, onlyAfter });
+
+/** Returns a subject whose runs follow `firstEvents` and `onlyAfter` of the cases. */
+export function withEventOrder(subject: TestSubject, payloads: Payloads): TestSubject {
+  const order = eventOrderOf(asRecord(asRecord(payloads).options));
+  const options = (order.firstEvents?.length || order.onlyAfter) && modelOf(subject)?.options;
+  if (order.onlyAfter && !options)
+    throw new SynodError('PAYLOAD_INVALID', '"onlyAfter" needs a machine, or an unchanged result of createSubject.');
+  return options ? subjectOf(new MachineModel(subject.machine, { ...options, ...order })) : subject;
 }
 
 /** Wraps a changed copy of a subject's machine. */
 export function subjectLike(subject: TestSubject, copy: AnyStateMachine): TestSubject {
   const { hosted, machine: original } = subject;
-  return subjectOf(new MachineModel(copy, { hosted, original, firstEvents: modelOf(subject)?.options.firstEvents }));
+  return subjectOf(new MachineModel(copy, { hosted, original, ...eventOrderOf(modelOf(subject)?.options) }));
 }
 
 function subjectOf(model: MachineModel): TestSubject {
@@ -70,7 +75,12 @@ function subjectOf(model: MachineModel): TestSubject {
     },
     step: (world, stimulus) => {
       if (isInTurn(world, stimulus)) return model.take(world as LazySubjectState, inputOf(stimulus));
-      throw new SynodError('EVENT_INVALID', `The cases say that ${dueEventOf(world)?.type} comes first.`);
+      const due = dueEventOf(world);
+      if (due) throw new SynodError('EVENT_INVALID', `The cases say that ${due.type} comes first.`);
+      throw new SynodError(
+        'EVENT_INVALID',
+        describeKeptBack(arrivingTypeOf(stimulus) as string, model.options.onlyAfter),
+      );
     },
     ...(model.hasGuardStubs && variants),
     pending,
@@ -85,7 +95,7 @@ export function toAppSubject(given: AnyStateMachine | TestSubject): TestSubject 
   const subject = toTestSubject(given);
   const { machine, hosted } = subject;
   const own = hosted ? undefined : modelOf(subject)?.options;
-  return own ? subjectOf(new MachineModel(machine, { appId: machine.id, firstEvents: own.firstEvents })) : subject;
+  return own ? subjectOf(new MachineModel(machine, { appId: machine.id, ...eventOrderOf(own) })) : subject;
 }
 
 /** Wraps a machine with `createSubject`, unless it is already wrapped. */
@@ -134,7 +144,7 @@ function accepts(world: SubjectState, actor: ActorPath = ''): readonly string[] 
   if (due) return actor === '' ? [due.type] : [];
   const snapshot =
     actor === '' ? snapshotOf(open) : runningDescendants(open).find(({ path }) => path === actor)?.snapshot;
-  return snapshot ? typesTaken(activeStates(snapshot)) : [];
+  return snapshot ? typesTaken(activeStates(snapshot)).filter((type) => !isKeptBack(world, type)) : [];
 }
 
 /** The charts of the machine and of those that it invokes, by path. */

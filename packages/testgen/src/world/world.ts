@@ -15,15 +15,20 @@ import { type DueEvent, isStepOf } from './first-events.ts';
 import type { OpenState, StateKeys } from './key.ts';
 import { maskedContextOf } from './masked.ts';
 import { observeStep, runningDescendants } from './observe.ts';
+import { arrivingTypeOf } from './only-after.ts';
 
 /** Returns the first event that must come next. */
 export const dueEventOf = (world: SubjectState): DueEvent | undefined =>
   (world as Partial<LazySubjectState>).open?.due?.[0];
 
-/** Whether the first events allow a step. */
+/** Whether an event type waits for a call that has not begun. */
+export const isKeptBack = (world: SubjectState, type: string | undefined): boolean =>
+  type !== undefined && (world as Partial<LazySubjectState>).open?.keptBack?.includes(type) === true;
+
+/** Whether `firstEvents` and `onlyAfter` of the cases allow a step. */
 export function isInTurn(world: SubjectState, step: Stimulus): boolean {
   const due = dueEventOf(world);
-  return due === undefined || isStepOf(due, step);
+  return due ? isStepOf(due, step) : !isKeptBack(world, arrivingTypeOf(step));
 }
 
 // These classes compute their fields lazily: most states that a search reaches are duplicates,

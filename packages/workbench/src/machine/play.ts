@@ -8,7 +8,15 @@ import type {
 } from '@synod/inspector/internal';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { describeError, titleOfError, unlessThrown } from '@synod/statechart/internal';
-import { App, type AppState, type AppTransition, actionTitle, startApp, takeAppStep } from '@synod/testgen/internal';
+import {
+  App,
+  type AppState,
+  type AppTransition,
+  actionTitle,
+  startApp,
+  takeAppStep,
+  whyKeptBack,
+} from '@synod/testgen/internal';
 import { type AppSource, loadAppSource } from '../load/app-source.ts';
 import { loadMachineSource } from '../load/machine-source.ts';
 import { type Choice, choicesIn, payloadsOf, stepOfChoice } from './choices.ts';
@@ -181,7 +189,9 @@ export class PlayedMachine {
     this.#calls = [];
     const taken = takeAppStep(this.app, state, step);
     const missing =
-      'fire' in step ? 'This timer is not running, or another is due first.' : 'Its actor is not running.';
+      'fire' in step
+        ? 'This timer is not running, or another is due first.'
+        : (whyKeptBack(this.app, state, step) ?? 'Its actor is not running.');
     const [due] = state.due;
     if (!taken) throw new SynodError('REPLAY_DIVERGED', due ? `The cases say that ${due.type} comes first.` : missing);
     if (isUnhandled(taken) && !played.isIgnored && !due)

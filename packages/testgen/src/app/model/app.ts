@@ -222,7 +222,8 @@ export class App {
     }
   }
 
-  keyOf({ input, due, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired }: AppState): string {
+  keyOf(state: AppState): string {
+    const { input, due, released, worlds, calls, sends, messages, shared, zone, awaited, left, down, expired } = state;
     const id = (value: unknown) => this.#keys.of(value) + this.#keys.referencesIn([value]);
     const parts: unknown[] = [shared === undefined ? '' : id(shared), zone.key, this.#keys.of(left)];
     if (this.options.deploy) {
@@ -234,6 +235,7 @@ export class App {
       );
     }
     if (due.length > 0) parts.push(keyOfDueEvents(due));
+    if (released.length > 0) parts.push(`r${released}`);
     if (this.options.waits?.length) parts.push(zone.nowMs);
     for (const [member, world] of worlds) parts.push(member.name, this.#values.ofText(this.relevance.keyOf(world)));
     for (const { open } of worlds.values())
@@ -246,8 +248,8 @@ export class App {
       ({ member, ref, type }) => `s${[member.name, indexOfActor(worlds.get(member), ref), type].map(id)}`,
     );
     const callKeys = calls.map(
-      ({ member, path, input, ref, outcome }) =>
-        `c${[member.name, path, input, indexOfActor(worlds.get(member), ref), outcome && Object.entries(outcome)].map(id)}`,
+      ({ member, path, input, ref, outcome, releases }) =>
+        `c${[member.name, path, input, indexOfActor(worlds.get(member), ref), outcome && Object.entries(outcome), ...releases].map(id)}`,
     );
     return [...parts, ...sendKeys.sort(), ...callKeys.sort()].join('|');
   }

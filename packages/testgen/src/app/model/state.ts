@@ -20,6 +20,8 @@ export interface FakeCall {
   readonly fake: PromiseFake;
   /** Whether the actor is one of `fromSql`, which takes effect only together with its result. */
   readonly isSql: boolean;
+  /** The event types of `onlyAfter` that can come once the fake has run. */
+  readonly releases: readonly string[];
   /** Undefined once the actor has stopped, crashed or rejected. */
   readonly ref: PureActorRef | undefined;
   /** Set once the fake has run. */
@@ -56,6 +58,8 @@ export interface AppState {
   readonly run: RunNode<AppStep>;
   /** The first events of the cases that the run has yet to take. No other step is possible until then. */
   readonly due: readonly (DueEvent & { readonly member: AppMember })[];
+  /** The events of `onlyAfter` whose calls have begun, each with its machine, sorted. */
+  readonly released: readonly string[];
   readonly worlds: ReadonlyMap<AppMember, LazySubjectState>;
   readonly calls: readonly FakeCall[];
   readonly sends: readonly CallbackSend[];

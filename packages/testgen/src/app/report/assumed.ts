@@ -42,6 +42,9 @@ function noteEvents({ members, assumptions }: App): void {
   for (const type of offered) assumptions.add('events', 'Outside events', type);
   for (const type of all.flatMap(({ withheld }) => [...withheld]).sort())
     if (!offered.includes(type)) assumptions.add('events', 'Not sent from outside', type);
+  for (const { payloads } of members.values())
+    for (const [type, call] of Object.entries(payloads.options?.onlyAfter ?? {}))
+      if (call) assumptions.add('events', 'Events that arrive only after a call has begun', `${type} after ${call}`);
 }
 
 function noteValues(app: App): void {

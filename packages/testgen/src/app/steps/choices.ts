@@ -25,6 +25,7 @@ import { type AppMember, activeActorsOf, parentIn } from '../model/member.ts';
 import { type AppState, awaitsEffect } from '../model/state.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
 import { canFail, withPlainRejection } from './failing-actors.ts';
+import { whyKeptBack } from './only-after.ts';
 import { isSender, noteSender, typesOfSender, withFieldsOfSender } from './senders.ts';
 import { titleOfActor } from './step-payload.ts';
 import { inputOfStep } from './transition.ts';
@@ -38,6 +39,7 @@ export function appChoices(app: App, state: AppState): ReadonlyMap<string, reado
     let nth = 0;
     while (choices.has(`${member?.name} ${name} ${nth}`)) nth++;
     let placed = member?.name || nth > 0 ? steps.map((step) => placeStep(step, member, nth)) : steps;
+    if (member?.payloads.options?.onlyAfter) placed = placed.filter((step) => !whyKeptBack(app, state, step));
     if (member && (member.hasGuardStubs || app.options.draws))
       placed = placed.flatMap((step) => variantsOf(app, state, member, step));
     if (member && app.hooks.restrict) placed = app.hooks.restrict(state, placed);
@@ -114,7 +116,8 @@ function* unhandledEvents(
     for (const actor of actors) {
       const nth = actors.filter(({ path }) => path === actor.path).indexOf(actor);
       const steps = unhandledStepsOf({ app, state, member, world, actor }).map((step) => placeStep(step, member, nth));
-      for (const step of app.hooks.restrict?.(state, steps) ?? steps) yield [member, step];
+      for (const step of app.hooks.restrict?.(state, steps) ?? steps)
+        if (!whyKeptBack(app, state, step)) yield [member, step];
     }
   }
 }

@@ -17,6 +17,7 @@ import type { MachineViolation } from '../../properties/property.ts';
 import { withoutCaller } from '../../steps/step.ts';
 import { valueText } from '../../values/cycles.ts';
 import { splitGuardedInput } from '../../values/guarded-input.ts';
+import { eventsReleasedBy } from '../../world/only-after.ts';
 import type { App } from '../model/app.ts';
 import { type AppMember, activeActorsOf, type MemberInput } from '../model/member.ts';
 import { appOptionsError } from '../model/options.ts';
@@ -31,6 +32,7 @@ import {
 } from '../model/state.ts';
 import { runFake } from './fakes.ts';
 import { takeMemberStep } from './member-step.ts';
+import { withReleased } from './only-after.ts';
 
 /** The message that `sendToEntity` sends to `ENTITY_OUTBOX`. */
 interface EntityMessage extends EventObject {
@@ -98,6 +100,7 @@ export class AppDraft {
   perform(call: FakeCall): void {
     const { outcome, shared } = runFake(call, this.state);
     this.state.shared = shared;
+    this.#release(call);
     this.state.calls = this.state.calls.flatMap((each) =>
       each !== call ? each : call.ref ? { ...call, outcome } : [],
     );
@@ -108,7 +111,13 @@ export class AppDraft {
     const { outcome, shared } = runFake(call, this.state);
     this.run(call.member, inputOf(outcome));
     // After a failed step, the call starts again, and must not count twice.
-    if (!this.members[0]?.failure) this.state.shared = shared;
+    if (this.members[0]?.failure) return;
+    this.state.shared = shared;
+    this.#release(call);
+  }
+
+  #release({ member, releases }: Pick<FakeCall, 'member' | 'releases'>): void {
+    this.state.released = withReleased(this.state, member, releases);
   }
 
   lose(message: MessageInFlight): void {
@@ -234,7 +243,8 @@ export class AppDraft {
 
   #beginCall(member: AppMember, ref: PureActorRef): void {
     const kind = logicKindOf(ref.logic);
-    if (kind !== 'promise' && kind !== 'other') return;
+    const releases = eventsReleasedBy(ref, member.payloads.options?.onlyAfter);
+    if (kind !== 'promise' && kind !== 'other') return this.#release({ member, releases });
     const { fakes = {}, shared } = this.#app.options;
     const path = pathOf(ref);
     const isSql = isSqlActor(ref.logic);
@@ -242,9 +252,10 @@ export class AppDraft {
       throw appOptionsError(`${member.name} uses fromSql, so deploy it as an entity`);
     const name = [path, ref.id, ref.src].find((each) => typeof each === 'string' && Object.hasOwn(fakes, each));
     const fake = fakes[name as string];
+    if (!fake || !shared) this.#release({ member, releases });
     if (!fake) return;
     this.#app.coverage.used.add(name);
-    const call = { member, path, input: ref.options.input, fake, ref, isSql };
+    const call = { member, path, input: ref.options.input, fake, ref, isSql, releases };
     // Without shared state, it does not matter when a fake runs.
     this.state.calls = [...this.state.calls, shared ? call : { ...call, outcome: runFake(call, this.state).outcome }];
   }

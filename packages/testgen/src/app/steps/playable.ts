@@ -7,6 +7,7 @@ import type { App } from '../model/app.ts';
 import { activeActorsOf, parentIn } from '../model/member.ts';
 import type { AppState } from '../model/state.ts';
 import { type ActorInState, allChoices, eventsFor, placeStep, variantsOf } from './choices.ts';
+import { whyKeptBack } from './only-after.ts';
 
 /** Lists the steps of the search, and then those that an active state handles although the search omits them. */
 export function playableSteps(app: App, state: AppState): readonly AppStep[] {
@@ -26,7 +27,7 @@ export function omittedSteps(app: App, state: AppState, searched: readonly AppSt
       steps.push(...omitted.flatMap((step) => variantsOf(app, state, member, placeStep(step, member, nth))));
     }
   }
-  return steps;
+  return steps.filter((step) => !whyKeptBack(app, state, step));
 }
 
 function omittedEvents(at: ActorInState, listed: readonly AppStep[]): readonly AppStep[] {

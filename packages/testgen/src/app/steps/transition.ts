@@ -22,6 +22,7 @@ import { type Deadline, effectiveDelay, type StepTiming, TimeZone } from '../mod
 import { advancesCallback, sendsAfter } from './callbacks.ts';
 import { AppDraft } from './draft.ts';
 import { runFake } from './fakes.ts';
+import { whyKeptBack } from './only-after.ts';
 import { judgeStep } from './properties.ts';
 
 /** The sender of outside events in a deployed app. */
@@ -43,6 +44,7 @@ export function startApp(app: App, input: unknown): AppTransition {
   const state = {
     ...empty,
     due: [],
+    released: [],
     zone: TimeZone.initial,
     input,
     shared: app.options.shared,
@@ -164,6 +166,7 @@ function planStep(app: App, state: AppState, step: AppStep): StepPlan | undefine
   const [due] = state.due;
   const receiver = ('on' in step ? step.on : undefined) ?? app.main.name;
   if (due && !(isStepOf(due, step) && receiver === due.member.name)) return undefined;
+  if (whyKeptBack(app, state, step)) return undefined;
   if ('wait' in step) return { timing: { afterMs: step.wait } };
   if ('overdue' in step) {
     const fires = state.zone.indexOf(app.properties.find(({ name }) => name === step.overdue));
