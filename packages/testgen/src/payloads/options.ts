@@ -45,7 +45,7 @@ export interface PayloadOptions {
   readonly firstEvents?: readonly string[];
   /**
    * Events that come only after a call has begun, as in `{ CHARGED: 'charge' }`. The call is the name of an actor, or
-   * the id of an `invoke`. If it has a fake, it begins when the fake runs. The event can then come at any time, and often.
+   * the id of an `invoke`. If it has a fake, it begins when the fake runs. The event can then come at any time.
    */
   readonly onlyAfter?: Readonly<Record<string, string | undefined>>;
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
@@ -191,7 +191,7 @@ function checkFirstEvents(types: readonly string[], events: object): void {
       throw new SynodError('PAYLOAD_INVALID', `The first event "${type}" has an empty list of cases; give it one.`);
 }
 
-/** Refuses unknown names even if the machine spawns actors, because a misspelt call would keep its event back for ever. */
+/** Refuses unknown names even if the machine spawns actors, because a misspelt call would never begin. */
 function checkOnlyAfter(
   onlyAfter: OnlyAfter,
   firstEvents: readonly string[],

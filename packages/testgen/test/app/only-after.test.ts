@@ -82,7 +82,7 @@ describe('onlyAfter in a check', () => {
       expect(failures.map(({ property }) => property)).toEqual(['No refund exceeds the charge']);
       const result = await searchMachine(booking, { ...options, cases });
       expect([result.failures, result.unreached]).toEqual([[], []]);
-      expect(result.verdict).toBe('seeds' in given ? 'passed' : 'holds');
+      expect(result.verdict).toBe('holds');
       expect(result.assumptions.flatMap(({ places }) => places.map(({ name }) => name))).toContain(
         'CHARGED after charge',
       );
