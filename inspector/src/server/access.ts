@@ -4,7 +4,8 @@ import type { IncomingMessage } from 'node:http';
 /** Generates an unguessable token. */
 export const randomToken = (): string => randomBytes(24).toString('base64url');
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
-const equal = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b));
+/** Compares two texts in constant time. */
+export const equal = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b));
 
 /** Maximum number of sessions, and of unused tokens. The oldest are evicted. */
 const MAX_SECRETS = 64;
@@ -107,7 +108,7 @@ export class AccessControl {
 }
 
 /** The value of a cookie of a request. */
-function cookie(request: IncomingMessage, name: string): string | undefined {
+export function cookie(request: IncomingMessage, name: string): string | undefined {
   const pairs = (request.headers.cookie ?? '').split(';').map((pair) => pair.trim().split('='));
   return pairs.find(([key]) => key === name)?.[1];
 }

@@ -46,6 +46,7 @@ const UNCHECKED: Readonly<Record<string, string>> = {
 const NODES = [
   'System.spawn',
   'KvServer.rotate',
+  'attachInspector',
   'chandyLamport',
   'coordinate',
   'createBroadcastTransport',

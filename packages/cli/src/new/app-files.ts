@@ -13,6 +13,7 @@ const SHARED = [
   'compose.yaml',
   'dashboard.ts',
   'dev.ts',
+  'operator.ts',
   'package.json',
   'setup.ts',
   'shutdown.ts',

@@ -79,7 +79,10 @@ export async function imitateCompose(app: string) {
     const shared = /^x-shared: &shared\n( .*\n)+/m.exec(yaml)?.[0];
     const own = /environment: \{ <<: \*shared, (.*) \}/.exec(serviceOf(name))?.[1];
     const text = `${/^ENV .*/m.exec(dockerfile)} ${shared} ${own}`;
-    const variables = pairsIn(text.replace(/\$\{(\w+):\?\}/g, (_, secret) => secrets[secret] ?? expect.unreachable()));
+    const filled = text.replace(/\$\{(\w+):-\}/g, (_, secret) => secrets[secret] ?? '');
+    const variables = pairsIn(
+      filled.replace(/\$\{(\w+):\?\}/g, (_, secret) => secrets[secret] ?? expect.unreachable()),
+    );
     const assignments = Object.entries({ ...variables, ...overrides }).map((pair) => pair.join('='));
     return on(HOSTS[name], image, `exec env ${quoted([...assignments, ...command])}`);
   }

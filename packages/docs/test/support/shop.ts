@@ -35,6 +35,7 @@ export async function startShop(folder: string, databaseUrl = '', variables = {}
     });
   return {
     url,
+    output: () => service.output,
     request,
     json: async (...args: Parameters<typeof request>) => (await request(...args)).json(),
     followReadme: () =>

@@ -9,6 +9,8 @@ x-instance: &instance
 
 x-shared: &shared
   DATABASE_URL: postgres://postgres:${POSTGRES_PASSWORD:?}@db/postgres
+  # With a secret in .env, each instance serves /metrics and /dashboard/.
+  OPERATOR_SECRET: ${OPERATOR_SECRET:-}
 
 # Replace the demo sign-in in users.ts before you publish a port beyond 127.0.0.1.
 services:

@@ -1,11 +1,12 @@
 import { serveStatic } from '@hono/node-server/serve-static';
 import { Hono } from 'hono';
-import { isDeployed, listen, openPort } from './setup.ts';
+import { isDeployed, listen, OPERATOR_SECRET, openPort } from './setup.ts';
 
 await openPort();
 const { api, orders } = await import('./instance.ts');
 if (!isDeployed) await import('./dashboard.ts');
 
 const app = new Hono().all('/api/orders/:id', (c) => api(c.req.raw));
+if (OPERATOR_SECRET) await (await import('./operator.ts')).serveOperator(app, orders);
 app.use(serveStatic({ root: 'dist' }));
 listen(app, orders);

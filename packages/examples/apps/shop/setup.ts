@@ -17,6 +17,11 @@ const { INSTANCE_NAME, INSTANCE_ADDRESS, INSTANCE_PORT = '7000', CLUSTER_KEY = '
 if (INSTANCE_ADDRESS && !(DATABASE_URL && CLUSTER_KEY))
   throw new Error('With INSTANCE_ADDRESS, set DATABASE_URL and CLUSTER_KEY too.');
 
+/** Opens the metrics and the dashboard; see `operator.ts`. It must be valid as a bearer token. */
+export const { OPERATOR_SECRET = '' } = process.env;
+if (OPERATOR_SECRET && !/^[\w.~+/-]{32,}=*$/.test(OPERATOR_SECRET))
+  throw new Error('OPERATOR_SECRET needs at least 32 letters, digits or ._~+/-. Make one with: openssl rand -hex 16');
+
 export const isDeployed = Boolean(DATABASE_URL) || NODE_ENV === 'production';
 export const pool = DATABASE_URL ? new pg.Pool({ connectionString: DATABASE_URL }) : undefined;
 
@@ -43,7 +48,7 @@ export const instance = {
   url: INSTANCE_ADDRESS ? `wss://${inUrl(INSTANCE_ADDRESS)}:${INSTANCE_PORT}` : undefined,
 };
 
-const server = createServer();
+export const server = createServer();
 let served: Hono | undefined;
 
 /** Waits up to three seconds for `listen`. After that, a proxy should try another instance. */
