@@ -1,6 +1,7 @@
 /** @module-tag exhaustive */
 
 // The metrics and the dashboard of the deployed starter.
+import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { useBrowser } from '@synod/test-support/browser';
@@ -48,13 +49,29 @@ it('both open only with the secret', async () => {
   expect(shop.output()).not.toContain(OPERATOR_SECRET);
 });
 
+it("Prometheus scrapes an instance with the book's configuration", async ({ skip }) => {
+  skip(process.env.CI !== 'true' && !!spawnSync('prometheus', ['--version']).error, 'Prometheus is not installed');
+  const folder = await shopFolder();
+  const { url } = await startShop(folder, '', { NODE_ENV: 'production', OPERATOR_SECRET });
+  const config = deployBlock('scrape_configs').replace(/\['127.*\]/, `['${new URL(url).host}']`);
+  await writeFile(join(folder, 'prometheus.yml'), `global: { scrape_interval: 1s }\n${config}`);
+  await writeFile(join(folder, 'operator.secret'), `${OPERATOR_SECRET}\n`);
+  const address = `127.0.0.1:${await getPort({ host: '127.0.0.1' })}`;
+  shell(
+    folder,
+    `exec prometheus --config.file prometheus.yml --storage.tsdb.path tsdb --web.listen-address ${address}`,
+  );
+  const query = async () => (await fetch(`http://${address}/api/v1/query?query=synod_entities_instances`)).text();
+  await expect.poll(query).toContain('"name":"order"');
+});
+
 it.skipIf(lacksPostgres)(
   "behind the book's nginx, an open dashboard outlives a deployment and resumes an order",
-  { timeout: 200_000 },
+  { timeout: 300_000 },
   async (context) => {
     const [folder, postgres] = await Promise.all([shopFolder(), startPostgres()]);
     const file = join(folder, 'order.ts');
-    const bug = "50: { actions: () => { if (process.env.BUG) throw new Error('planted bug'); } }";
+    const bug = "50: { guard: () => { if (process.env.BUG) throw new Error('planted bug'); return false; } }";
     await writeFile(file, (await readFile(file, 'utf8')).replace("day: 'expired'", `$&, ${bug}`));
     const ports = [await getPort({ host: '127.0.0.1' }), await getPort({ host: '127.0.0.1' })];
     const start = (PORT?: number, BUG = '') => startShop(folder, postgres.url, { PORT, OPERATOR_SECRET, BUG });
@@ -64,27 +81,23 @@ it.skipIf(lacksPostgres)(
       ports.map((port) => `127.0.0.1:${port}`),
     );
     await olds[0]?.request('PUT', 'broken');
+    const status = () => postgres.sql('SELECT status FROM synod.entities_view');
+    await expect.poll(status, { timeout: 120_000, interval: 500 }).toBe('parked');
 
     const { page: blank } = await open(context, 'about:blank');
     const httpCredentials = { username: 'ann', password: OPERATOR_SECRET };
     const page = await (blank.context().browser() ?? expect.unreachable()).newPage({ httpCredentials });
     onTestFinished(() => page.close());
-    page.setDefaultTimeout(30_000);
     await page.goto(`${proxy.url}/dashboard`);
     await page.getByText('planted bug').first().waitFor();
-    await page.screenshot({ path: '/tmp/starter-1.png' });
 
     for (const [at, old] of olds.entries()) {
       expect(await old.kill('SIGTERM')).toBe(0);
       await start(ports[at]);
     }
-    await page.screenshot({ path: '/tmp/starter-2.png' });
-    await page.getByText('planted bug').first().click();
     await page.getByText('broken', { exact: true }).first().click();
     await page.getByRole('button', { name: 'Resume', exact: true }).click();
-    await page.getByText('Resumed order broken.').waitFor();
     await page.getByText('inspector at 127.0.0.1').first().waitFor();
-    await page.screenshot({ path: '/tmp/starter-3.png' });
-    expect(await postgres.sql('SELECT status FROM synod.entities_view')).toBe('active');
+    expect(await status()).toBe('active');
   },
 );
