@@ -1,12 +1,13 @@
 import type { Hono } from 'hono';
 import { bearerAuth } from 'hono/bearer-auth';
+import type { Entities } from 'synod/entities';
 import { observeEntities } from 'synod/entities/observe';
 import { attachInspector } from 'synod/inspector';
 import { publishTrace } from 'synod/inspector/publisher';
 import { instance, OPERATOR_SECRET, server } from './setup.ts';
 
 /** Serves `/metrics` and `/dashboard/` to those who know `OPERATOR_SECRET`. Pass every result of `entities`. */
-export async function serveOperator(app: Hono, ...kinds: Parameters<typeof observeEntities>) {
+export async function serveOperator(app: Hono, ...kinds: Pick<Entities, 'name' | 'status'>[]) {
   const observer = observeEntities(...kinds);
   app.get('/metrics', bearerAuth({ token: OPERATOR_SECRET }), async (c) =>
     c.body(await observer.metrics(), 200, { 'content-type': observer.contentType }),
