@@ -39,6 +39,21 @@ function parseEvent(text: string): unknown {
   }
 }
 
+function parseCaller(text: string): unknown {
+  try {
+    const caller: unknown = JSON.parse(text);
+    if (caller !== null) return caller;
+  } catch {
+    // The message below covers both cases.
+  }
+  throw new InvalidArgumentError('Expected JSON such as {"id":"max","role":"manager"}.');
+}
+
+const callerOption = (): Option =>
+  new Option('--caller <json>', 'the caller as JSON, for guards that read its fields with callerOf')
+    .argParser(parseCaller)
+    .conflicts('by');
+
 const addCommand = (parent: Command, name: string, about: string, examples: readonly string[]): Command =>
   parent
     .command(name)
@@ -100,12 +115,15 @@ export function addEntitiesCommand(program: Command): void {
   const resume = addCommand(entities, 'resume', 'let parked entities run again', [
     'order 17',
     'order --all --state paying',
+    `order 17 --event '{"type":"SET_EMAIL","email":"ann@example.com"}'`,
   ])
     .argument('<kind>', KIND)
     .argument('[id]', 'the id of one entity')
     .option('--all', 'resume all parked entities that pass the filters')
     .option('--discard-results', 'call promises again instead of using their kept results')
-    .option(...BY);
+    .option('--event <event>', 'an event that goes before all other work, as its type or in JSON', parseEvent)
+    .option(...BY)
+    .addOption(callerOption());
   withFilters(resume).action(async (kind, id, flags) =>
     (await import('../entities/repair.ts')).runResume(kind, id, flags),
   );
@@ -122,21 +140,29 @@ export function addEntitiesCommand(program: Command): void {
 }
 
 function addSendCommand(entities: Command): void {
-  addCommand(entities, 'send', 'queue an event for an entity; the app delivers it, and keeps it if it is not taken', [
+  const about = 'queue an event for one entity or many; the app delivers it, and keeps it if it is not taken';
+  const send = addCommand(entities, 'send', about, [
     'order 17 CANCEL',
-    `order 17 '{"type":"REFUND","amount":40}' --key refund-17`,
+    `order 17 '{"type":"REFUND","amount":40}' --key refund-17 --caller '{"id":"max","role":"manager"}'`,
+    'order --all CANCEL --state review --key cancel-reviews',
   ])
+    .usage('[options] <kind> <id | --all> <event>')
     .argument('<kind>', KIND)
-    .argument('<id>', 'the id of the entity')
-    .argument('<event>', 'the type of the event, or the whole event in JSON', parseEvent)
+    .argument('[id]', 'the id of one entity')
+    .argument('[event]', 'the type of the event, or the whole event in JSON')
+    .option('--all', 'send to all unfinished entities that pass the filters')
     .option('--key <key>', 'an idempotency key, with which the command can be repeated safely')
-    .option(
-      '--machine-version <number>',
-      'the version that the event is written for; needed if migrations convert it',
-      count,
-    )
     .option(...BY)
-    .action(async (kind, id, event, flags) => (await import('../entities/send.ts')).runSend(kind, id, event, flags));
+    .addOption(callerOption());
+  withFilters(send).action(async (kind, first, second, flags) => {
+    const [id, event] = second === undefined && flags.all ? [undefined, first] : [first, second];
+    if (event === undefined) throw new InvalidArgumentError("missing required argument 'event'");
+    return (await import('../entities/send.ts')).runSend(kind, id, parseEvent(event) as { type: string }, flags);
+  });
+  // This flag is no filter here.
+  const version = send.options.find(({ long }) => long === '--machine-version') as Option;
+  version.helpGroup('Options:').description =
+    'the version that the event is written for; needed if migrations convert it';
 }
 
 function addKeptCommands(entities: Command): void {

@@ -1,4 +1,4 @@
-import type { EntitiesOptions } from '@synod/entities';
+import type { EntitiesOptions, EntityListQuery } from '@synod/entities';
 import {
   migrateStored,
   openKind,
@@ -17,29 +17,52 @@ import { type FilterFlags, printQueryWarnings, queryOf } from './list.ts';
 import { withStore } from './store.ts';
 import { entitiesText, printWarning } from './text.ts';
 
-type RepairFlags = FilterFlags & { readonly by?: string; readonly all?: boolean; readonly discardResults?: boolean };
+export type RepairFlags = FilterFlags & Readonly<{ by?: string; caller?: unknown; all?: boolean }>;
+type ResumeFlags = RepairFlags & Readonly<{ discardResults?: boolean; event?: { type: string } }>;
 
-export const callerOf = ({ by }: { readonly by?: string }): string =>
-  by ?? (process.env.USER || process.env.USERNAME || 'operator');
+export const callerOf = ({ by, caller }: Pick<RepairFlags, 'by' | 'caller'>): unknown =>
+  caller ?? by ?? (process.env.USER || process.env.USERNAME || 'operator');
 
-/** The words of each report, by the function that an app would call. */
-const WORDS = {
-  resume: { verb: 'resumed', asIs: 'not parked' },
-  migrateAll: { verb: 'migrated', asIs: 'up to date' },
-};
+/** The words of a report. `call` is the function that an app would call, and `verb` names the count in JSON. */
+interface Report {
+  readonly call: string;
+  readonly verb: string;
+  readonly asIs: string;
+  /** The text before the count, if it is more than the verb. */
+  readonly lead?: string;
+  /** The remark after a change, and further fields for JSON. */
+  readonly remark?: string;
+  readonly fields?: object;
+}
 
-function summaryOf(call: keyof typeof WORDS, { changed, unchanged, deferred, failed }: RepairResult): string {
-  const { verb, asIs } = WORDS[call];
+const RESUMED: Report = { call: 'resume', verb: 'resumed', asIs: 'not parked' };
+const MIGRATED: Report = { call: 'migrateAll', verb: 'migrated', asIs: 'up to date' };
+
+export const deliveryText = ({ data }: RepairFlags): string =>
+  `The app delivers it ${data ? 'at its next start' : 'while it runs'}.`;
+
+export const queuedReport = (call: string, { type }: { type: string }, remark: string): Report => ({
+  call,
+  verb: 'queued',
+  asIs: 'queued before',
+  lead: `queued ${JSON.stringify(type)} for`,
+  remark,
+});
+
+function summaryOf(
+  { verb, asIs, lead = verb }: Report,
+  { changed, unchanged, deferred, failed }: RepairResult,
+): string {
   const others = Object.entries({ [asIs]: unchanged, 'left to the app': deferred, failed }).filter(
     ([, count]) => count > 0,
   );
-  return [`${verb} ${entitiesText(changed)}`, ...others.map(([what, count]) => `${formatCount(count)} ${what}`)].join(
+  return [`${lead} ${entitiesText(changed)}`, ...others.map(([what, count]) => `${formatCount(count)} ${what}`)].join(
     '; ',
   );
 }
 
-function runRepair(
-  call: keyof typeof WORDS,
+export function runRepair(
+  report: Report,
   name: string,
   flags: RepairFlags,
   work: (kind: StoredKind, options: RepairOptions) => Promise<RepairResult>,
@@ -50,17 +73,18 @@ function runRepair(
     const options: RepairOptions = {
       by: callerOf(flags),
       signal,
-      onProgress: (result) => status.update(`${summaryOf(call, result)} so far`),
+      onProgress: (result) => status.update(`${summaryOf(report, result)} so far`),
       onFailure(id, reason) {
         status.stop();
         printWarning(flags, reason, id);
       },
     };
-    const result = await withStore(flags, call, (access) =>
+    const result = await withStore(flags, report.call, (access) =>
       openKind(access, name, (kind) => work(kind, options)),
     ).finally(status.stop);
     const { changed, ...others } = result;
-    output.result(summaryOf(call, result), { kind: name, [WORDS[call].verb]: changed, ...others });
+    output.result(summaryOf(report, result), { kind: name, [report.verb]: changed, ...others, ...report.fields });
+    if (report.remark && changed > 0) output.remark(report.remark);
     if (result.deferred > 0)
       output.remark('Entities that run or would start effects need a host; call migrateAll() in the app.');
     if (signal.aborted) output.remark('Stopped by Ctrl-C; repeat the command for the rest.');
@@ -69,13 +93,21 @@ function runRepair(
   });
 }
 
-export function runResume(name: string, id: string | undefined, flags: RepairFlags): Promise<void> {
+/** Returns the id or the query that a command names. @throws SynodError `USAGE` for both or neither. */
+export function selectionOf(id: string | undefined, flags: RepairFlags): string | EntityListQuery {
   const query = queryOf(flags);
   if (id === undefined ? !flags.all : flags.all || Object.values(query).some((value) => value !== undefined))
     throw usageError('Give either the id of one entity, or --all with any filters.');
-  return runRepair('resume', name, flags, async (kind, options) => {
+  return id ?? query;
+}
+
+export function runResume(name: string, id: string | undefined, flags: ResumeFlags): Promise<void> {
+  const which = selectionOf(id, flags);
+  const { event, discardResults } = flags;
+  const remark = `${deliveryText(flags)} An entity stays parked unless it takes the event; "synod entities show" then has the reason.`;
+  return runRepair(event ? queuedReport('resume', event, remark) : RESUMED, name, flags, async (kind, options) => {
     await printQueryWarnings(kind, { ...flags, status: 'parked' });
-    return resumeStored(kind, id ?? query, { ...options, discardResults: flags.discardResults });
+    return resumeStored(kind, which, { ...options, discardResults, event });
   });
 }
 
@@ -93,5 +125,5 @@ export async function runMigrate(module: string, flags: RepairFlags): Promise<vo
       `${module} must export the options of entities(), such as { name: 'order', machine, version: 2, migrate }.`,
     );
   checkSupported(app.machine);
-  await runRepair('migrateAll', app.name, flags, (kind, options) => migrateStored(kind, app, options));
+  await runRepair(MIGRATED, app.name, flags, (kind, options) => migrateStored(kind, app, options));
 }

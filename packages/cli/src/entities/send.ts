@@ -1,17 +1,36 @@
-import { openKind, queueEvent } from '@synod/entities/internal/operator';
+import { randomUUID } from 'node:crypto';
+import { openKind, queueEvent, queueEventForAll } from '@synod/entities/internal/operator';
 import { Output } from '@synod/terminal/output';
-import { callerOf } from './repair.ts';
-import { type StoreFlags, withStore } from './store.ts';
+import { printQueryWarnings } from './list.ts';
+import { callerOf, deliveryText, queuedReport, type RepairFlags, runRepair, selectionOf } from './repair.ts';
+import { withStore } from './store.ts';
+import { printWarning } from './text.ts';
 
-type SendFlags = StoreFlags & Readonly<{ by?: string; key?: string; machineVersion?: number }>;
+type SendFlags = RepairFlags & { readonly key?: string };
 
-export async function runSend(name: string, id: string, event: { type: string }, flags: SendFlags): Promise<void> {
+export async function runSend(name: string, id: string | undefined, event: { type: string }, flags: SendFlags) {
+  const { machineVersion: version, ...filters } = flags;
+  const which = selectionOf(id, filters);
+  const remark = `${deliveryText(flags)} See the result with "synod entities show", or a rejection with "synod entities kept".`;
+  if (typeof which !== 'string') {
+    const { key = randomUUID() } = flags;
+    return runRepair(
+      { ...queuedReport('send', event, remark), fields: { key } },
+      name,
+      flags,
+      async (kind, options) => {
+        await printQueryWarnings(kind, filters);
+        // The key comes first, because the command may be killed.
+        if (flags.key === undefined)
+          printWarning(flags, `To repeat this command without sending twice, add --key ${key}`);
+        return queueEventForAll(kind, which, event, { ...options, key, version });
+      },
+    );
+  }
   const output = new Output(flags.json === true);
-  const options = { by: callerOf(flags), key: flags.key, version: flags.machineVersion };
-  await withStore(flags, 'send', (access) => openKind(access, name, (kind) => queueEvent(kind, id, event, options)));
+  const options = { by: callerOf(flags), key: flags.key, version };
+  await withStore(flags, 'send', (access) => openKind(access, name, (kind) => queueEvent(kind, which, event, options)));
   const { type } = event;
   output.result(`queued ${JSON.stringify(type)} for ${name} ${JSON.stringify(id)}`, { kind: name, id, queued: type });
-  output.remark(
-    `The app delivers it ${flags.data ? 'at its next start' : 'while it runs'}. See the result with "synod entities show", or a rejection with "synod entities kept".`,
-  );
+  output.remark(remark);
 }

@@ -134,7 +134,7 @@ export interface EntityWriteOptions extends EntityRequestOptions {
   readonly key?: string | undefined;
   /**
    * The caller, such as a user: a storable value of at most 4,096 bytes.
-   * The history records it, and `callerOf(event)` returns that of `send`.
+   * The history records it, and `callerOf(event)` returns that of an event.
    */
   readonly by?: unknown;
 }
@@ -215,9 +215,15 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /**
    * Restarts a parked entity from its stored state. The machine first takes the results that were kept for it.
    * With `discardResults`, their promises are called again instead. Committed SQL is never repeated.
+   * An `event` goes before those results, the overdue timers, the promises and the queued messages.
+   * The entity stays parked unless its machine takes that event.
+   * @throws SynodError `ENTITY_PARKED`; with `event` also `EVENT_REFUSED`, `ENTITY_NOT_PARKED`.
    */
   resume(
-    options?: Omit<EntityWriteOptions, 'key'> & { readonly discardResults?: boolean | undefined },
+    options?: Omit<EntityWriteOptions, 'key'> & {
+      readonly discardResults?: boolean | undefined;
+      readonly event?: EventFrom<TMachine> | undefined;
+    },
   ): Promise<EntitySnapshot<TMachine>>;
   /** Stops the entity and deletes its state and history, if it exists. Messages that it sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;

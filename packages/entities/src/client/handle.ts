@@ -37,7 +37,7 @@ export interface ServedWrite {
   readonly alias?: string | undefined;
 }
 
-type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined };
+type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
 
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
@@ -217,11 +217,12 @@ export class EntityHandle {
   #addOptions(operation: EntityOperation, options: WriteOptions): void {
     const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
     const log = { log: this.#settings };
-    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults', log);
+    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults event', log);
     else if (method === 'createFrom')
       checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion', log);
     else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs', log);
     if (method === 'resume' && options.discardResults === true) operation.input = packBytes(true);
+    if (method === 'resume' && options.event !== undefined) operation.event = this.#pack('event', options.event);
     if (typeof options === 'string')
       this.#settings.warn('OPTION_UNKNOWN', `${method} ignores a text in place of its options; pass { key }.`);
     const { key, by, timeoutMs } = options;

@@ -6,12 +6,19 @@ import type { EntityServer } from '../owner/shards/server.ts';
 import {
   checksVersions,
   refusalOfBy,
+  refusalOfCorrection,
   refusalOfDiscard,
   refusalOfImport,
   refusalOfRevision,
   usesBundles,
 } from '../releases/hosts.ts';
-import { discardsResults, type EntityBatch, type EntityResult, type SettleBatch } from '../requests/requests.ts';
+import {
+  discardsResults,
+  type EntityBatch,
+  type EntityResult,
+  isCorrection,
+  type SettleBatch,
+} from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -82,6 +89,7 @@ export class EntityRouter {
         const refusal =
           (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||
           (batch.requests.some(({ operation }) => discardsResults(operation)) && refusalOfDiscard(link.owner)) ||
+          (batch.requests.some(({ operation }) => isCorrection(operation)) && refusalOfCorrection(link.owner)) ||
           (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner)) ||
           (batch.requests.some(({ operation }) => operation.snapshot) && this.#refusalOfImport(link));
         return refusal ? notHandled(batch, refusal) : void link.send(attempt);

@@ -3,5 +3,5 @@
 export { keptKeysOf, keptMessagesOf, readKept } from './kept-messages.ts';
 export { countStored, type EntityReport, listStored, reportEntity, storedSecretNames, warningsOf } from './read.ts';
 export { migrateStored, type RepairOptions, type RepairResult, resumeStored } from './repair.ts';
-export { queueEvent } from './send.ts';
+export { queueEvent, queueEventForAll } from './send.ts';
 export { localAccess, openKind, postgresAccess, type StoreAccess, type StoredKind } from './store-access.ts';

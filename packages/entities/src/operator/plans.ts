@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { SynodError } from '@synod/protocol';
 import { isExemption } from '@synod/protocol/internal/secrets';
 import type { EntityRow } from '../contract/store.ts';
 import type { HistoryEntry } from '../history/format.ts';
@@ -10,6 +11,8 @@ import { resultFormatOf, withoutResults } from '../row/results.ts';
 import { wakeColumnOf } from '../row/retention.ts';
 import {
   ABSENT_ENTITY,
+  CORRECTION_FORMAT,
+  type Correction,
   type EntityState,
   entityStatusOf,
   MAX_REQUEST_AGE_MS,
@@ -24,6 +27,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import {
   entityInvalidError,
   entityLabel,
+  entityNotParkedError,
   entityParkedError,
   entityStrandedError,
   entityTooLargeError,
@@ -39,7 +43,7 @@ export interface PlanContext {
   readonly kind: StoredKind;
   readonly row: EntityRow;
   readonly now: number;
-  readonly by: string;
+  readonly by: unknown;
   /** The app's options. Where they are missing, the row keeps its fields, its history and its expiry. */
   readonly settings?: EntitySettings;
 }
@@ -96,10 +100,38 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   } satisfies RowEdit;
 }
 
-/** `running` is the newest version among the hosts. */
-export function planResume(context: PlanContext, running: number, discardsResults = false): RowEdit | 'unchanged' {
+/** Returns the state of an entity that a host can run. `running` is the newest version among the hosts. */
+function runnableStateOf(context: PlanContext, running: number): RowContent {
   const state = stateOfRow(context.row, labelOf(context));
   if (versionOf(state.actor) > running) throw entityStrandedError(labelOf(context), versionOf(state.actor), running);
+  return state;
+}
+
+const correctionWaitsError = (context: PlanContext) =>
+  new SynodError(
+    'ENTITY_BUSY',
+    `An event already waits to resume the entity ${labelOf(context)}; let the app deliver it.`,
+  );
+
+/** Leaves the entity parked, with an event for its owner. It is `unchanged` if the same event waits already. */
+export function planCorrection(context: PlanContext, running: number, correction: Correction, discardsResults = false) {
+  const state = runnableStateOf(context, running);
+  if (entityStatusOf(state) !== 'parked') throw entityNotParkedError(labelOf(context));
+  const change = {
+    correction,
+    format: CORRECTION_FORMAT,
+    runs: (discardsResults ? withoutResults(state) : state).runs,
+  };
+  if (!state.correction) return editOf(context, state, 'start', change);
+  const isSame = (field: 'event' | 'by') =>
+    Buffer.compare(correction[field], (state.correction as Correction)[field]) === 0;
+  if (isSame('event') && isSame('by') && change.runs?.length === state.runs?.length) return 'unchanged';
+  throw correctionWaitsError(context);
+}
+
+export function planResume(context: PlanContext, running: number, discardsResults = false): RowEdit | 'unchanged' {
+  const state = runnableStateOf(context, running);
+  if (state.correction) throw correctionWaitsError(context);
   if (entityStatusOf(state) !== 'parked') return 'unchanged';
   const { runs } = discardsResults ? withoutResults(state) : state;
   const format = resultFormatOf({ runs }) ?? (state.pages ? PAGED_FORMAT : ABSENT_ENTITY.format);
@@ -127,7 +159,7 @@ export function planMigration(context: Required<PlanContext>): RowEdit | 'unchan
         'module',
         `it has no migration from version ${from}, so add that of the app, or migrate: { ${from}: {} } if the app has none`,
       );
-  if (droppedRowsOf(state).length > 0) return 'deferred';
+  if (droppedRowsOf(state).length > 0 || state.correction) return 'deferred';
   const { actor, dropped, mismatch, hasEffects } = viewOf(settings, idOfRow(row.id), state.actor, state.dropped);
   if (mismatch !== undefined) throw mismatch;
   if (state.error !== null && !state.error.startsWith('SNAPSHOT_MISMATCH'))

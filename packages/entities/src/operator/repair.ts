@@ -5,18 +5,21 @@ import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
+import { refusalOfCorrection } from '../releases/hosts.ts';
+import type { Correction } from '../row/state.ts';
 import { ENTITIES_OPTIONS, readEntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
-import { type PlanContext, planMigration, planResume } from './plans.ts';
+import { packArgument, packCaller, unpackBytes } from '../values/values.ts';
+import { type PlanContext, planCorrection, planMigration, planResume } from './plans.ts';
 import { rowEditor } from './row-editor.ts';
-import type { StoredKind } from './store-access.ts';
+import type { Deployment, StoredKind } from './store-access.ts';
 
 /** The numbers of entities by the result of their change. `deferred` ones are left to the app. */
 export type RepairResult = Record<'changed' | 'unchanged' | 'deferred' | 'failed', number>;
 
 export interface RepairOptions {
-  readonly by: string;
+  readonly by: unknown;
   /** Ends the work after the current page, without an error. */
   readonly signal: AbortSignal;
   onProgress(result: RepairResult): void;
@@ -27,45 +30,80 @@ type Page = readonly { readonly id: string }[];
 type Pages = AsyncIterable<Page> | Iterable<Page>;
 type Plan = (context: PlanContext) => ReturnType<typeof planMigration>;
 
-async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: RepairOptions, version?: number) {
-  const { by, signal, onProgress, onFailure } = options;
-  const editor = rowEditor(kind, version);
+/** Does `work` for each row of the pages, and counts the results. */
+export async function forEachRow(
+  pages: Pages,
+  { signal, onProgress, onFailure }: RepairOptions,
+  work: (rowId: string) => Promise<keyof RepairResult>,
+): Promise<RepairResult> {
   const result: RepairResult = { changed: 0, unchanged: 0, deferred: 0, failed: 0 };
   const change = async ({ id }: Page[number]) => {
     try {
-      result[await editor.change(id, (row, now) => plan({ kind, row, now, by }))]++;
+      result[await work(id)]++;
     } catch (error) {
       if (isSynodError(error, 'ENTITY_STORE_UNAVAILABLE') || isSynodError(error, 'ENTITY_INVALID')) throw error;
       result.failed++;
       onFailure(idOfRow(id), SecretPolicy.of().text(describeError(error)));
     }
   };
-  try {
-    for await (const page of pages) {
-      if (signal.aborted) break;
-      for (const each of await Promise.allSettled(page.map(change))) if (each.status === 'rejected') throw each.reason;
-      onProgress(result);
-    }
-  } finally {
-    // Without it, the hosts find the rows in their next full scan.
-    await editor.announce().catch(() => {});
+  for await (const page of pages) {
+    if (signal.aborted) break;
+    for (const each of await Promise.allSettled(page.map(change))) if (each.status === 'rejected') throw each.reason;
+    onProgress(result);
   }
   return result;
 }
 
-/** Makes one parked entity active, or all that match a query. Their owners then start them. */
+/** The rows that `--all` selects. */
+export const pagesOfQuery = ({ opened }: StoredKind, query: EntityListQuery) =>
+  pagesOfRows(opened, filterOfQuery(query), undefined, LOAD_PAGE);
+
+async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: RepairOptions, version?: number) {
+  const by = unpackBytes(packCaller(kind.name, options.by));
+  const editor = rowEditor(kind, version);
+  try {
+    return await forEachRow(pages, options, (id) => editor.change(id, (row, now) => plan({ kind, row, now, by })));
+  } finally {
+    // Without it, the hosts find the rows in their next full scan.
+    await editor.announce().catch(() => {});
+  }
+}
+
+/** The event counts as written for the version that the hosts run, or else for the newest one that has run. */
+async function correctionOf(
+  { name, access }: StoredKind,
+  hosts: Deployment['hosts'],
+  event: unknown,
+  by: unknown,
+): Promise<Correction> {
+  const packed = { event: packArgument(name, 'event', event), by: packCaller(name, by) };
+  const [version, other] = new Set(hosts.map((host) => host.version));
+  const refusal =
+    other === undefined
+      ? hosts.map(refusalOfCorrection).find(Boolean)
+      : `the hosts run versions ${version} and ${other} of the machine; finish the deployment.`;
+  if (refusal) throw new SynodError('ENTITY_UNSUPPORTED', `No entity was resumed, because ${refusal}`);
+  return { ...packed, version: version ?? (await access.newestVersion?.(name)) ?? 0, tries: 0 };
+}
+
+/**
+ * Makes one parked entity active, or all that match a query. Their owners then start them.
+ * With `event`, they stay parked until their owners have delivered it.
+ */
 export async function resumeStored(
   kind: StoredKind,
   which: string | EntityListQuery,
-  options: RepairOptions & { readonly discardResults?: boolean | undefined },
+  options: RepairOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown },
 ) {
   const { hosts = [] } = (await kind.access.deployment?.(kind.name)) ?? {};
   const running = hosts.length > 0 ? Math.max(...hosts.map(({ version }) => version)) : Infinity;
-  const plan = (context: PlanContext) => planResume(context, running, options.discardResults);
-  if (typeof which !== 'string') {
-    const filter = filterOfQuery({ ...which, status: 'parked' });
-    return repair(kind, pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan, options);
-  }
+  const { event, by, discardResults } = options;
+  const correction = event === undefined ? undefined : await correctionOf(kind, hosts, event, by);
+  const plan: Plan = (context) =>
+    correction
+      ? planCorrection(context, running, correction, discardResults)
+      : planResume(context, running, discardResults);
+  if (typeof which !== 'string') return repair(kind, pagesOfQuery(kind, { ...which, status: 'parked' }), plan, options);
   checkEntityId(which);
   const row = await kind.table.load(rowIdOf(which));
   if (!row?.status) throw entityNotFoundError(entityLabel(kind.name, which));

@@ -50,6 +50,12 @@ export const refusalOfDiscard = (owner: OwnershipMember): string | undefined =>
     ? undefined
     : `its owner ${owner.node} runs Synod 0.6.0 or earlier, which would ignore discardResults; upgrade that host.`;
 
+/** Says why the event of a `resume` must not go to an owner, or into a row that this host may load. */
+export const refusalOfCorrection = (host: OwnershipMember): string | undefined =>
+  markOf(host) >= 6
+    ? undefined
+    : `the host ${host.node} runs Synod 0.7.0 or earlier, which cannot resume with an event; upgrade that host.`;
+
 /** Says why an import must not go to an owner or through a relay. One of 0.7.0 would refuse its whole bundle. */
 export const refusalOfImport = (host: OwnershipMember | undefined): string | undefined =>
   !host || markOf(host) >= 6

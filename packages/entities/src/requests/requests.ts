@@ -69,6 +69,8 @@ export type EntityOperation = v.InferOutput<typeof operation>;
 /** The option has no field of its own, because a relay of 0.6.0 would drop that. */
 export const discardsResults = ({ type, input }: EntityOperation): boolean => type === 'resume' && !!input;
 
+export const isCorrection = ({ type, event }: EntityOperation): boolean => type === 'resume' && !!event;
+
 /** Whether a request fails if its entity exists. */
 export const needsFreeId = ({ type }: EntityOperation): boolean => type === 'create' || type === 'createFrom';
 

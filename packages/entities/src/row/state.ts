@@ -27,6 +27,9 @@ export const RESULT_FORMAT = 4;
 /** The format of a row while it has the error of a promise. 0.6.0 would take that for an output. */
 export const ERROR_FORMAT = 5;
 
+/** The format of a row while it has a `correction`. 0.7.0 would resume the entity without that event. */
+export const CORRECTION_FORMAT = 6;
+
 /** The `wakeAt` of a kept message is this plus its time. So every store can list such rows, and none is ever due. */
 export const KEPT_FROM = 2 ** 52;
 
@@ -144,6 +147,16 @@ export interface DroppedRecord {
   readonly row?: string;
 }
 
+/** The event of `synod entities resume --event`. It waits in the row of a parked entity until an owner loads that. */
+export interface Correction {
+  readonly event: Uint8Array;
+  readonly by: Uint8Array;
+  /** The version of the machine for which the event is written. */
+  readonly version: number;
+  /** How often an owner has begun to deliver it. */
+  readonly tries: number;
+}
+
 export type RevisionRange = readonly [first: number, last: number];
 
 export interface EntityState {
@@ -176,6 +189,7 @@ export interface EntityState {
   readonly importedAfter?: number | undefined;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
+  readonly correction?: Correction | undefined;
   /** It holds only for the version that it names, because an owner of 0.6.0 does not renew it. */
   readonly readable?: ReadableRange;
   readonly failures?: PromiseFailures | undefined;
@@ -236,8 +250,8 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
   try {
     const state = row ? (unpackBytes(row.data) as RowContent) : ABSENT_ENTITY;
     const { format, actor, outbox, receipts, callers } = state;
-    if (!(Number.isInteger(format) && format >= FORMAT && format <= ERROR_FORMAT))
-      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${ERROR_FORMAT}`);
+    if (!(Number.isInteger(format) && format >= FORMAT && format <= CORRECTION_FORMAT))
+      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${CORRECTION_FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
     if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;
@@ -275,7 +289,7 @@ export function wakeTimeOf(state: EntityState, unsent: number): number | null {
   // Another deployment may be able to run such a parked entity, so its row stays due.
   const mayRun = error === null || parkedBy !== undefined || isParkedAsUnfit(state);
   const isActive = actor?.snapshot.status === 'active' && mayRun;
-  if ((isActive && isBusy) || unsent > 0) return 0;
+  if ((isActive && isBusy) || unsent > 0 || state.correction) return 0;
   const time = isActive ? firstTimerOf(state) : actor ? Infinity : expiresAt;
   return time > Number.MAX_SAFE_INTEGER ? null : Math.max(1, Math.ceil(time));
 }

@@ -13,6 +13,9 @@ export const entityNotFoundError = (label: string, definite = true) =>
 export const entityDoneError = (label: string) =>
   new SynodError('ENTITY_DONE', `The entity ${label} has reached a final state; read it, or delete it.`);
 
+export const entityNotParkedError = (label: string): SynodError =>
+  new SynodError('ENTITY_NOT_PARKED', `The entity ${label} is not parked, so it did not get the event; use send.`);
+
 export const entityParkedError = (label: string, reason: string, advice = '') =>
   new SynodError(
     'ENTITY_PARKED',

@@ -12,6 +12,7 @@ import { resultFormatOf, withSqlResult } from '../../row/results.ts';
 import { wakeColumnOf } from '../../row/retention.ts';
 import {
   ABSENT_ENTITY,
+  CORRECTION_FORMAT,
   type EntityState,
   entityStatusOf,
   MIN_KEEP_MS,
@@ -231,7 +232,7 @@ export class CachedRow implements RowView {
     const { state, outbox, answers } = this;
     const { context } = this.host;
     let pages: RowValues['pages'] = spilled?.rows;
-    const format = resultFormatOf(state);
+    const format = state.correction ? CORRECTION_FORMAT : resultFormatOf(state);
     if (this.unsent > 0 || answers.length > 0 || format) {
       const free = () =>
         MAX_ROW_BYTES - NAMES_BYTES - data.length - (outbox ? outbox.inlineBytes + outbox.referenceBytes : 0);

@@ -1,10 +1,18 @@
 import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
-import type { FinishedChildrenPolicy, HostedTimer, StepTransaction, Successor } from '@synod/statechart/internal/host';
+import {
+  type FinishedChildrenPolicy,
+  type HostedTimer,
+  hasEffects,
+  type StepTransaction,
+  type Successor,
+} from '@synod/statechart/internal/host';
 import type { Snapshot } from 'xstate';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import type { OwnerContext, RowView } from '../context.ts';
 import type { HeldTimers } from '../inbox/held-timers.ts';
+
+type Posted = Parameters<DrivenCell['post']>[0];
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
@@ -15,6 +23,8 @@ export class EntityCell extends DrivenCell {
   readonly #context: OwnerContext;
   readonly #held: HeldTimers | undefined;
   #hasRunActions = false;
+  /** The restored work that waits for a correction: the starts of promises and callbacks, and the mailbox. */
+  #postponed: { starts: StepTransaction['effects']; readonly entries: Posted[] } | undefined;
 
   constructor(row: RowView, input: unknown, driver: CellDriver, held: HeldTimers | undefined) {
     const { host, id } = row;
@@ -41,6 +51,38 @@ export class EntityCell extends DrivenCell {
   /** The snapshot of the living actor that has these ids from the root. */
   snapshotAt(path: readonly string[]): Snapshot<unknown> | undefined {
     return this.live?.actorAt(path)?.getSnapshot();
+  }
+
+  /** Until `proceed`, the machine takes only dispatched events. Call it before the first step. */
+  postponeWork(): void {
+    this.#postponed = { starts: [], entries: [] };
+  }
+
+  /** Takes the starts of promises and callbacks out of a first step, if the work is postponed. */
+  postponeStarts({ effects, stopped }: StepTransaction): void {
+    if (!this.#postponed) return;
+    const starts = effects.filter(
+      ({ kind, actor }) => kind !== 'action' && hasEffects(actor) && !stopped.includes(actor),
+    );
+    for (const start of starts) effects.splice(effects.indexOf(start), 1);
+    this.#postponed.starts = starts;
+  }
+
+  /** Continues the postponed work in its usual order. An actor that has been stopped meanwhile never starts. */
+  proceed(): void {
+    const { starts = [], entries = [] } = this.#postponed ?? {};
+    this.#postponed = undefined;
+    const run = () => {
+      const { live } = this;
+      const remaining = starts.filter(({ actor }) => live?.living.has(actor));
+      if (live && remaining.length > 0) this.run(() => live.transact((step) => step.effects.push(...remaining)), {});
+    };
+    for (const entry of [{ kind: 'task', run } as const, ...entries]) this.post(entry);
+  }
+
+  override post(entry: Posted): ReturnType<DrivenCell['post']> {
+    if (!this.#postponed || (entry.kind === 'message' && entry.receipt)) return super.post(entry);
+    return void this.#postponed.entries.push(entry);
   }
 
   override runEffects(step: ActorStep): ActorStep {

@@ -22,6 +22,7 @@ import { outboxMessagesOf } from '../outputs/delivery.ts';
 import { requestEntry } from '../step/entries.ts';
 import { noteOfFailure } from '../step/failures.ts';
 import { addsWork, changeStep, machineStep, RowStep, type StepCause, type StepUndo, undoStep } from '../step/step.ts';
+import { checkCorrectionStep } from './correction-step.ts';
 import { EntityCell } from './entity-cell.ts';
 import type { MachineListener } from './listener.ts';
 import { withoutSecrets } from './logged-error.ts';
@@ -70,7 +71,7 @@ export class EntityMachine implements CellDriver {
   }
 
   /** The cell of the running machine. */
-  get cell(): Pick<EntityCell, 'isInUse' | 'mayHaveWork' | 'snapshotAt'> | undefined {
+  get cell(): Pick<EntityCell, 'isInUse' | 'mayHaveWork' | 'snapshotAt' | 'proceed'> | undefined {
     return this.isRunning ? this.#cell : undefined;
   }
 
@@ -154,12 +155,14 @@ export class EntityMachine implements CellDriver {
   /**
    * Creates or restores the machine.
    * If work in progress fails again, the machine restarts, and `cause` is not rejected.
+   * The machine of a parked entity starts only for a correction, and its other work waits for `cell.proceed`.
    */
   start(input: unknown, cause: StepCause & { resolve(): void }): void {
     const { state } = this.#row;
     this.kill();
     this.starting = cause;
     this.#cell = new EntityCell(this.#row, input, this, this.#listener.heldTimers);
+    if (state.error !== null) this.#cell.postponeWork();
     this.#cell.register();
     const isRestart = state.actor && state.isBusy;
     this.take(this.#cell.takeFirst(isRestart ? undefined : cause));
@@ -184,6 +187,7 @@ export class EntityMachine implements CellDriver {
     const cell = this.#cell;
     if (!cell || !effects) return;
     if (effects.isStart && this.#row.state.actor) this.#runner?.results.started(effects.transaction);
+    if (effects.isStart) cell.postponeStarts(effects.transaction);
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
     if (step && cell.unstarted) for (const { actor } of cell.unstarted) this.#promises.held(actor);
     if (step && effects.receipt) for (const actor of effects.transaction.stopped) cancelledActors.add(actor);
@@ -258,6 +262,7 @@ export class EntityMachine implements CellDriver {
     }
     const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
+    if (cause?.isCorrection && !cause.state) checkCorrectionStep(row.state, effects, runs);
     this.#runner?.contexts.noteStep(effects, cause?.request && requestContexts.get(cause.request.operation));
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);

@@ -8,6 +8,7 @@ import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecor
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
 import type { RowView } from '../context.ts';
 import { failureEntry } from './entries.ts';
+import type { StepCause } from './step.ts';
 
 const MAX_FAILED_REQUESTS = 16;
 
@@ -65,6 +66,7 @@ export function noteOfFailure(
   now: number,
 ) {
   const { error, cause } = failure;
+  const operation = request?.operation ?? (failure.receipt as StepCause | undefined)?.operation;
   const failedRequests = request && withFailedRequest(row.state, request, now);
   // A step that has to wait for space is tried again.
   const isRecorded = row.isRecording && !isSynodError(error, 'ENTITY_BUSY') && (!request || !!failedRequests);
@@ -74,5 +76,5 @@ export function noteOfFailure(
     ...(isRecorded && failedRequests && { failedRequests }),
     ...(isCounted && { failures: failuresAfter(row, [cause], failure) }),
   };
-  return { change, reason: isRecorded ? { entry: failureEntry(error, cause, request?.operation) } : undefined };
+  return { change, reason: isRecorded ? { entry: failureEntry(error, cause, operation) } : undefined };
 }

@@ -67,6 +67,8 @@ export interface StepCause extends JournalReceipt {
   readonly imported?: ImportedSnapshot | undefined;
   /** The message that the event `entity.undelivered` or `entity.notTaken` reports. */
   readonly undelivered?: OutboxMessage | undefined;
+  /** Whether its event resumes a parked entity. The step fails unless the machine takes the event. */
+  readonly isCorrection?: boolean | undefined;
   /** The state after its last step so far, and the outcome of its event. */
   state?: EntityState | undefined;
   outcome?: StoredOutcome | undefined;
@@ -147,6 +149,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   state.revision++;
   state.actor = effects.record;
   state.isBusy = effects.isBusy;
+  if (cause?.isCorrection) Object.assign(state, { error: null, parkedBy: undefined, correction: undefined });
   if (input.dropped && versionOf(before.actor) < versionOf(state.actor))
     Object.assign(state, withDropped(before, input.dropped));
   if (input.kinds > 1 || before.kinds) state.kinds = input.kinds;
@@ -224,6 +227,7 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const receipts = request && withoutReceipt(row.state, request);
   const sameRevisions = sameRevisionsAt(revision, before);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, sameRevisions, ...receipts };
+  if (before.error !== null) Object.assign(change, { error: before.error, parkedBy: before.parkedBy });
   if (before.dropped !== row.state.dropped) Object.assign(change, { dropped: before.dropped });
   if (before.importedAfter !== row.state.importedAfter) Object.assign(change, { importedAfter: before.importedAfter });
   return {

@@ -14,6 +14,7 @@ import { LoadedEntity } from '../start/loaded-entity.ts';
 import { resumeAfterRollback, resumeIfRepaired } from '../start/versions.ts';
 import type { RowStep } from '../step/step.ts';
 import { cleanUp, cleanUpDelayOf } from './clean-up.ts';
+import { deliverCorrection } from './correction.ts';
 import { expireRow } from './expiry.ts';
 import { reportUndelivered } from './operations.ts';
 import { QueuedWork } from './queued-work.ts';
@@ -228,7 +229,7 @@ export class EntityQueue {
     if (driver.isDeposed) return this.#watchers.add(row.state);
     entity.machine.loaded();
     this.publish({ kind: 'step', state: row.state, messages: row.outbox?.messages ?? [] }, true);
-    await resumeAfterRollback(entity);
+    await (row.state.correction ? deliverCorrection(entity) : resumeAfterRollback(entity));
   }
 
   /** Each further round has its own turn, so that requests get through. */

@@ -5,10 +5,10 @@ import { isFromApp } from '../../row/app-messages.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
-import { type EntityState, entityStatusOf, isImported, type OutboxMessage } from '../../row/state.ts';
+import { entityStatusOf, isImported, type OutboxMessage } from '../../row/state.ts';
 import { readableOf, storedSnapshotOf } from '../../row/stored-snapshot.ts';
 import { withUnsent } from '../../row/waiting.ts';
-import { entityDoneError, entityNotFoundError, entityParkedError, entityTimeoutError } from '../../shared/errors.ts';
+import { entityNotFoundError, entityTimeoutError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
@@ -17,9 +17,10 @@ import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { migrateEntity, resumeEntity } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
-import type { StepCause } from '../step/step.ts';
 import { isReserved, reservationForRefusal } from '../step/used-keys.ts';
+import { resumeWithEvent } from './correction.ts';
 import type { QueuedWork } from './queued-work.ts';
+import { send } from './send.ts';
 
 /**
  * An entity that throws on `entity.undelivered` this often in a row is parked.
@@ -37,7 +38,7 @@ type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 export function performRequest(entity: LoadedEntity, work: QueuedWork, request: NumberedRequest): Performed {
   const { row } = entity;
   const { receipt, isAlone } = work;
-  const { type, sender, isMigration } = request.operation;
+  const { type, event, sender, isMigration } = request.operation;
   if (type === 'read' || type === 'watch') {
     entity.checkUsable();
     return isMigration ? migrateEntity(entity, request.operation) : undefined;
@@ -48,7 +49,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(entity, request);
   if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
   if (receipt) return undefined;
-  if (kind === 'overtaken' && type !== 'send' && !needsFreeId(request.operation)) return undefined;
+  if (kind === 'overtaken' && !event && !needsFreeId(request.operation)) return undefined;
   if (kind === 'overtaken')
     throw new SynodError(
       'EVENT_REFUSED',
@@ -58,6 +59,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (sender) return receive(entity, request, isAlone);
   if (type === 'send') reserveIfDone(row, request);
   if (type === 'send') return sendRequest(entity, request, isAlone);
+  if (type === 'resume' && event) return resumeWithEvent(entity, request);
   if (type === 'resume') return resumeEntity(entity, request.operation);
   if (type === 'delete') return deleteEntity(entity, request);
   if (type === 'create') checkAbsent(row);
@@ -153,45 +155,10 @@ function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: bo
   return send(entity, unpackArgument(event as Uint8Array) as Message, { request, refusal }, isAlone);
 }
 
-function send({ row, machine }: LoadedEntity, event: Message, origin: Partial<StepCause>, isAlone: boolean) {
-  return new Promise<StoredSnapshot | null>((answer, fail) => {
-    // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
-    if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
-    const { request, undelivered, path, refusal } = origin;
-    const by = request?.operation.by && unpackArgument(request.operation.by);
-    const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
-    const reject = (error: unknown) => fail(isSynodError(error) ? errorOfEvent(row, error) : error);
-    const cause: StepCause = {
-      request,
-      undelivered,
-      by,
-      path,
-      state: undefined,
-      outcome: undefined,
-      resolve,
-      reject,
-      refusal,
-    };
-    machine.dispatch(event, cause, isAlone);
-  });
-}
-
 const changedError = ({ state, label }: CachedRow, required: number): SynodError | undefined =>
   isUnchangedSince(state, required)
     ? undefined
     : new SynodError('ENTITY_CHANGED', `The entity ${label} is no longer at revision ${required}; read it again.`);
-
-function inactiveError({ state, label }: CachedRow): SynodError | undefined {
-  if (!state.actor) return entityNotFoundError(label);
-  if (state.error !== null) return entityParkedError(label, state.error);
-  return entityStatusOf(state) === 'done' ? entityDoneError(label) : undefined;
-}
-
-/** The error for an event that the machine has not taken. */
-function errorOfEvent(row: CachedRow, error: SynodError): SynodError {
-  if (error.code === 'ACTOR_UNKNOWN' || error.code === 'ACTOR_PARKED') return inactiveError(row) ?? error;
-  return error.definite && isSynodError(error.cause, 'ENTITY_BUSY') ? error.cause : error;
-}
 
 /**
  * Reports a rejected message to its sender. If that takes the report, the step removes the message.

@@ -122,9 +122,9 @@ async function answerWithCurrent({ driver }: LoadedEntity, work: QueuedWork, wat
   if (error !== undefined && (!request || isTransient(error))) throw error;
   await (work.isFresh || !request ? driver.commit() : driver.confirm());
   if (isSynodError(error)) return work.settle({ error });
-  const { type, sender } = request?.operation ?? {};
+  const { type, event, sender } = request?.operation ?? {};
   const current = !request || sender || type === 'delete' ? null : watchers.read(type === 'watch');
-  const outcome = type === 'send' ? receipt?.outcome : undefined;
+  const outcome = event ? receipt?.outcome : undefined;
   // A receipt of 0.3.0 has no outcome that could carry the mark.
   const mark = isRepeated && (type !== 'send' || outcome) && { isRepeated };
   work.settle({ snapshots: [current && { ...current, outcome, ...mark }] });
