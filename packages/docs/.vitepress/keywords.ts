@@ -29,6 +29,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   deploy: 'production docker kubernetes scale horizontally multiple servers postgres connection configure',
   'connect-instances': 'transport faster address',
   'operate-entities': 'list query search all actors state audit log monitoring metrics admin',
+  'repair-entities': 'stuck parked stranded fix bad data bulk broadcast',
   alternatives: 'save persist state postgres database storage backend redis sqlite comparison',
   actors: 'spawn remote distributed supervision',
   network: 'websocket tls encryption security membership discovery',

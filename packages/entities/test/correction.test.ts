@@ -196,6 +196,18 @@ it('a stored event is not replaced or overtaken by another command', async () =>
   expect([log, (await read()).value]).toEqual([['set'], 'done']);
 });
 
+it('a stored event is given up after three interrupted deliveries', async () => {
+  await park(badTimer);
+  await (await startCommand())({ event: SET });
+  await test.kill('a');
+  const table = test.tables.get('booking') as EntityTable;
+  const { commit } = table;
+  table.commit = async (writes) =>
+    writes.some(({ status }) => status === 'active') ? fail('the connection is lost') : commit.call(table, writes);
+  await open(badTimer);
+  expect([await read(), log]).toMatchObject([{ error: expect.stringContaining('interrupted 3 times') }, []]);
+});
+
 it('a stored event is converted for a later version', async () => {
   await park(badTimer);
   await (await startCommand())({ event: { type: 'SET', mail: 'ann' } });
@@ -221,7 +233,6 @@ describe.for(['call', 'command'] as const)('the event of a %s is applied once', 
       };
       if (way === 'call') await WAYS.call(badTimer, { event: SET });
       await read();
-      if (way === 'call' && (await read()).status === 'parked') await WAYS.call(badTimer, { event: SET });
       expect((await read()).value).toBe('done');
       expect((await history()).filter(({ kind }) => kind === 'event')).toHaveLength(1);
       expect(count).toBeGreaterThan(Math.min(at, 1));
