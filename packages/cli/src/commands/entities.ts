@@ -143,7 +143,8 @@ function addSendCommand(entities: Command): void {
   const about = 'queue an event for one entity or many; the app delivers it, and keeps it if it is not taken';
   const send = addCommand(entities, 'send', about, [
     'order 17 CANCEL',
-    `order 17 '{"type":"REFUND","amount":40}' --key refund-17 --caller '{"id":"max","role":"manager"}'`,
+    `order 17 '{"type":"REFUND","amount":40}' --key refund-17`,
+    `order 17 APPROVE --caller '{"id":"max","role":"manager"}'`,
     'order --all CANCEL --state review --key cancel-reviews',
   ])
     .usage('[options] <kind> <id | --all> <event>')

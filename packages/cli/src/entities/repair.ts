@@ -30,9 +30,10 @@ interface Report {
   readonly asIs: string;
   /** The text before the count, if it is more than the verb. */
   readonly lead?: string;
-  /** The remark after a change, and further fields for JSON. */
+  /** The remark after a change. */
   readonly remark?: string;
-  readonly fields?: object;
+  /** The idempotency key that a repetition of the command needs. */
+  readonly key?: string;
 }
 
 const RESUMED: Report = { call: 'resume', verb: 'resumed', asIs: 'not parked' };
@@ -83,11 +84,14 @@ export function runRepair(
       openKind(access, name, (kind) => work(kind, options)),
     ).finally(status.stop);
     const { changed, ...others } = result;
-    output.result(summaryOf(report, result), { kind: name, [report.verb]: changed, ...others, ...report.fields });
+    output.result(summaryOf(report, result), { kind: name, [report.verb]: changed, ...others, key: report.key });
     if (report.remark && changed > 0) output.remark(report.remark);
     if (result.deferred > 0)
       output.remark('Entities that run or would start effects need a host; call migrateAll() in the app.');
-    if (signal.aborted) output.remark('Stopped by Ctrl-C; repeat the command for the rest.');
+    if (signal.aborted)
+      output.remark(
+        `Stopped by Ctrl-C; repeat the command${report.key ? ` with --key ${report.key}` : ''} for the rest.`,
+      );
     if (result.failed > 0) process.exitCode = EXIT.failed;
     else if (signal.aborted || result.deferred > 0) process.exitCode = EXIT.unknown;
   });

@@ -14,18 +14,13 @@ export async function runSend(name: string, id: string | undefined, event: { typ
   const remark = `${deliveryText(flags)} See the result with "synod entities show", or a rejection with "synod entities kept".`;
   if (typeof which !== 'string') {
     const { key = randomUUID() } = flags;
-    return runRepair(
-      { ...queuedReport('send', event, remark), fields: { key } },
-      name,
-      flags,
-      async (kind, options) => {
-        await printQueryWarnings(kind, filters);
-        // The key comes first, because the command may be killed.
-        if (flags.key === undefined)
-          printWarning(flags, `To repeat this command without sending twice, add --key ${key}`);
-        return queueEventForAll(kind, which, event, { ...options, key, version });
-      },
-    );
+    return runRepair({ ...queuedReport('send', event, remark), key }, name, flags, async (kind, options) => {
+      await printQueryWarnings(kind, filters);
+      // The key comes first, because the command may be killed.
+      if (flags.key === undefined)
+        printWarning(flags, `To repeat this command without sending twice, add --key ${key}`);
+      return queueEventForAll(kind, which, event, { ...options, key, version });
+    });
   }
   const output = new Output(flags.json === true);
   const options = { by: callerOf(flags), key: flags.key, version };

@@ -2,13 +2,12 @@ import { isSynodError } from '@synod/protocol';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { NumberedRequest } from '../../requests/requests.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { redactedError } from '../../row/details.ts';
 import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
 import type { RowView } from '../context.ts';
 import { failureEntry } from './entries.ts';
-import type { StepCause } from './step.ts';
 
 const MAX_FAILED_REQUESTS = 16;
 
@@ -66,7 +65,7 @@ export function noteOfFailure(
   now: number,
 ) {
   const { error, cause } = failure;
-  const operation = request?.operation ?? (failure.receipt as StepCause | undefined)?.operation;
+  const operation = request?.operation ?? (failure.receipt as { operation?: EntityOperation } | undefined)?.operation;
   const failedRequests = request && withFailedRequest(row.state, request, now);
   // A step that has to wait for space is tried again.
   const isRecorded = row.isRecording && !isSynodError(error, 'ENTITY_BUSY') && (!request || !!failedRequests);
