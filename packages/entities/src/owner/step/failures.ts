@@ -2,7 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { JournalCause, JournalFailure } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { NumberedRequest } from '../../requests/requests.ts';
+import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { redactedError } from '../../row/details.ts';
 import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
@@ -65,6 +65,7 @@ export function noteOfFailure(
   now: number,
 ) {
   const { error, cause } = failure;
+  const operation = request?.operation ?? (failure.receipt as { operation?: EntityOperation } | undefined)?.operation;
   const failedRequests = request && withFailedRequest(row.state, request, now);
   // A step that has to wait for space is tried again.
   const isRecorded = row.isRecording && !isSynodError(error, 'ENTITY_BUSY') && (!request || !!failedRequests);
@@ -74,5 +75,5 @@ export function noteOfFailure(
     ...(isRecorded && failedRequests && { failedRequests }),
     ...(isCounted && { failures: failuresAfter(row, [cause], failure) }),
   };
-  return { change, reason: isRecorded ? { entry: failureEntry(error, cause, request?.operation) } : undefined };
+  return { change, reason: isRecorded ? { entry: failureEntry(error, cause, operation) } : undefined };
 }
