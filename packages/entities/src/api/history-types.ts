@@ -46,6 +46,18 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
   readonly isCut?: true;
   /** Why the step has `failed`, or the entity was `parked`. */
   readonly error?: string;
+  /** The promises that this step has ended, if a call of theirs has failed or they were abandoned. At most 8. */
+  readonly calls?: readonly {
+    /** The ids from the entity to the promise, joined by `/`. */
+    readonly id: string;
+    /** The name of its actor. */
+    readonly actor: string;
+    /** The number of its failed calls, and the last one's error. */
+    readonly failures?: number;
+    readonly error?: string;
+    /** Set if its state was left before the machine had its result. A call may have taken effect. */
+    readonly abandoned?: true;
+  }[];
   /** The version of the machine. It and the following fields show the entity after the step. */
   readonly version: number;
   readonly status: EntityStatus;
