@@ -22,20 +22,22 @@ function withPlainValues<T extends object>(source: T, policy: SecretPolicy): T {
   return { ...source, ...Object.fromEntries(values) };
 }
 
+const errorText = (error: string, cause: string | undefined) => (cause ? `${error} (cause: ${cause})` : error);
+
 function waitingLines({ timers, promises, messages, unsent }: EntityReport['waiting']): string[] {
   return [
     ...timers.map(({ event, dueAt }) => `timer ${event}, due ${timeText(dueAt)}`),
     ...promises.map(
-      ({ src, error, failures = 1, hasResult }) =>
-        `promise ${src}${hasResult ? ', whose result is kept' : ''}${error ? `, after ${countWithNoun(failures, 'failure')}: ${error}` : ''}`,
+      ({ src, error, cause, failures = 1, hasResult }) =>
+        `promise ${src}${hasResult ? ', whose result is kept' : ''}${error ? `, after ${countWithNoun(failures, 'failure')}: ${errorText(error, cause)}` : ''}`,
     ),
     ...messages.map(({ name, id, type }) => `message ${type} to ${name} ${JSON.stringify(id)}`),
     ...(unsent > messages.length ? [countWithNoun(unsent - messages.length, 'more message')] : []),
   ];
 }
 
-function resultText({ outcome, error, value }: Step): string {
-  if (error !== undefined) return truncateText(error, 200);
+function resultText({ outcome, error, cause, value }: Step): string {
+  if (error !== undefined) return errorText(truncateText(error, 200), cause && truncateText(cause, 200));
   if (outcome?.taken !== false) return `→ ${describeState(value)}`;
   return outcome.guards.length > 0 ? `refused by ${outcome.guards.join(', ')}` : 'not handled';
 }
@@ -47,11 +49,18 @@ function eventText({ type, ...payload }: NonNullable<Step['event']>, hasFailed: 
   return `${name} ${valueText(hasFailed ? payload.output : (payload.output ?? payload.error), 60)}`;
 }
 
-function stepCells(step: Step): string[] {
+function callText({ actor, failures, error, cause, abandoned }: NonNullable<Step['calls']>[number]): string {
+  const facts = [abandoned && 'abandoned', failures && countWithNoun(failures, 'failure')].filter(Boolean);
+  return `promise ${actor}: ${facts.join(' after ')}${error ? `: ${errorText(error, cause)}` : ''}`;
+}
+
+/** Each failed or abandoned promise of a step has a row below it. */
+function stepRows(step: Step): string[][] {
   const { sequence, at, kind, event, input, by, sender } = step;
   const what = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
   const who = sender ? `${sender.name} ${JSON.stringify(sender.id)}` : valueText(by, 40);
-  return [String(sequence), timeText(at), kind, what, who, resultText(step)];
+  const calls = step.calls?.map((call) => ['', '', '', '', '', callText(call)]) ?? [];
+  return [[String(sequence), timeText(at), kind, what, who, resultText(step)], ...calls];
 }
 
 function reportText(name: string, report: Omit<EntityReport, 'redact'>): string {
@@ -62,6 +71,7 @@ function reportText(name: string, report: Omit<EntityReport, 'redact'>): string 
     [name, id],
     ['status', status],
     ['error', error],
+    ['cause', report.cause ?? ''],
     ['state', describeState(value)],
     ['entered', timeText(report.enteredAt)],
     ['updated', timeText(report.updatedAt)],
@@ -73,7 +83,7 @@ function reportText(name: string, report: Omit<EntityReport, 'redact'>): string 
     ...committed.map((path) => ['committed', `the SQL of ${path}; the machine has yet to take its result`]),
     ['inbox', inbox ? `${inbox.hasMore ? 'over ' : ''}${countWithNoun(inbox.count, 'message')} from SQL` : ''],
   ];
-  const steps = tableText([['#', 'TIME', 'KIND', 'EVENT', 'BY', 'RESULT'], ...history.map(stepCells)]);
+  const steps = tableText([['#', 'TIME', 'KIND', 'EVENT', 'BY', 'RESULT'], ...history.flatMap(stepRows)]);
   return `${tableText(facts.filter(([, text]) => text))}\n\n${history.length > 0 ? steps : 'It has no history; the option historyMs records one.'}`;
 }
 

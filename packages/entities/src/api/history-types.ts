@@ -42,19 +42,22 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
    * `target` has the ids from the entity to their receiver.
    */
   readonly further?: readonly { readonly event: AnyEventObject; readonly target: readonly string[] }[];
-  /** Set if a part of the events or the input is missing, because it was too large or not storable. */
+  /** Set if a part of the events, the input or the calls is missing, because it was too large or not storable. */
   readonly isCut?: true;
   /** Why the step has `failed`, or the entity was `parked`. */
   readonly error?: string;
-  /** The promises that this step has ended, if a call of theirs has failed or they were abandoned. At most 8. */
+  /** The messages of that error's `cause` and of further causes, outermost first. */
+  readonly cause?: string;
+  /** The promises that this step has ended, if a call of theirs has failed or they were abandoned. */
   readonly calls?: readonly {
     /** The ids from the entity to the promise, joined by `/`. */
     readonly id: string;
     /** The name of its actor. */
     readonly actor: string;
-    /** The number of its failed calls, and the last one's error. */
+    /** The number of its failed calls, and the last one's error with its cause. */
     readonly failures?: number;
     readonly error?: string;
+    readonly cause?: string;
     /** Set if its state was left before the machine had its result. A call may have taken effect. */
     readonly abandoned?: true;
   }[];

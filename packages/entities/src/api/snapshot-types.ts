@@ -14,6 +14,8 @@ export interface EntityWaiting {
     readonly id: string;
     readonly src: string;
     readonly error?: string;
+    /** The messages of that error's `cause` and of further causes, outermost first. */
+    readonly cause?: string;
     readonly failures?: number;
     /** Set if its result is stored with the entity. The machine then takes that, without another call. */
     readonly hasResult?: true;

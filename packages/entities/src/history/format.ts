@@ -45,10 +45,13 @@ export interface HistoryMark extends HistoryRules {
   readonly digest: string | null;
 }
 
-type CauseField = 'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'error' | 'target' | 'further' | 'isCut';
+type CauseField = 'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'target' | 'further' | 'isCut';
+type FailureField = 'error' | 'cause' | 'calls';
 
 /** The cause of a record. Its values are in their stored form. */
-export type HistoryEntry = Pick<RecordedStep, 'kind'> & { readonly [F in CauseField]?: RecordedStep[F] | undefined };
+export type HistoryEntry = Pick<RecordedStep, 'kind'> & {
+  readonly [F in CauseField | FailureField]?: RecordedStep[F] | undefined;
+};
 
 export interface RecordContent extends Pick<RecordedStep, 'sequence' | 'at' | 'revision' | 'status'> {
   readonly since: number;
@@ -62,7 +65,7 @@ export interface RecordContent extends Pick<RecordedStep, 'sequence' | 'at' | 'r
 export const bytesOfRecord = ({ data, record }: HistoryRow): number => data.length + Buffer.byteLength(record) + 32;
 
 /** Leaves out the data that may be large. */
-const cut = ({ event, input: _, further: __, ...entry }: HistoryEntry): HistoryEntry => ({
+const cut = ({ event, input: _, further: __, calls: ___, ...entry }: HistoryEntry): HistoryEntry => ({
   ...entry,
   ...(event && { event: { type: storableText(event.type.slice(0, 200)) } }),
   isCut: true,
@@ -91,8 +94,11 @@ function jsonOf(content: RecordContent, actor: ActorRecord): string {
   const cause = JSON.stringify(isJson(entry) ? entry : unredactedJson(decodeStored(entry)));
   const result = JSON.stringify({ revision, version: actor.machineVersion ?? 1, status, value: actor.snapshot.value });
   const json = `${cause.slice(0, -1)},${result.slice(1)}`;
-  if (Buffer.byteLength(json) > MAX_JSON_BYTES && (!entry.isCut || entry.by !== undefined))
-    return jsonOf({ ...content, entry: entry.isCut ? { ...entry, by: undefined } : cut(entry) }, actor);
+  if (Buffer.byteLength(json) > MAX_JSON_BYTES && (!entry.isCut || entry.by !== undefined || entry.calls))
+    return jsonOf(
+      { ...content, entry: entry.isCut ? { ...entry, by: undefined, calls: undefined } : cut(entry) },
+      actor,
+    );
   // The type jsonb has neither NUL nor half a surrogate pair.
   return json.includes('\\u') ? json.replace(/(\\\\)|\\u(?:0000|d[89a-f]..)/g, (_, kept) => kept ?? '\uFFFD') : json;
 }

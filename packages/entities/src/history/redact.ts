@@ -8,6 +8,9 @@ type Fields = Record<string, unknown>;
 /** The fields of a snapshot that describe the chart. A state or a child may be named `password`. */
 const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 
+/** The fields of a record whose keys are not the app's, so that no name in `redact` applies to them. */
+const OWN_FIELDS = new Set(['outcome', 'target', 'calls']);
+
 /** Returns `source` itself if no field changes. */
 function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
   let copy: T | undefined;
@@ -47,12 +50,18 @@ export class Redactor {
     const shown: Fields = {};
     for (const key in entry) {
       const value = entry[key as keyof HistoryEntry];
-      if (value !== undefined) shown[key] = key === 'outcome' || key === 'target' ? value : this.#value(value);
+      if (value !== undefined) shown[key] = OWN_FIELDS.has(key) ? value : this.#value(value);
     }
     for (const key of ['event', 'input', 'further', 'key'])
       if (key in shown) shown[key] = this.#withoutCopies(shown[key], (part) => this.#value(part));
-    if (typeof shown.error === 'string') shown.error = this.copies.quotation(shown.error);
-    return shown as HistoryEntry;
+    if (entry.calls)
+      shown.calls = entry.calls.map((call) => this.#withoutQuotes(mapFields(call, (v) => this.#value(v))));
+    return this.#withoutQuotes(shown) as HistoryEntry;
+  }
+
+  #withoutQuotes<T extends object>(failure: T): T {
+    const isText = (value: unknown, key: string) => typeof value === 'string' && (key === 'error' || key === 'cause');
+    return mapFields(failure, (value, key) => (isText(value, key) ? this.copies.quotation(value) : value));
   }
 
   #withoutCopies<T>(value: T, redact: (value: T) => T): T {

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { EntitySummary } from '../contract/store.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import { createErrorPattern } from '../shared/error-texts.ts';
 import { idOfRow } from '../values/ids.ts';
 import { shownValue } from './inspected.ts';
 
@@ -13,12 +14,9 @@ const MAX_REPORTED = 20;
 /** Returns a function that gives the key of a parked row's cause. */
 export function createCauseFinder(settings: EntitySettings): (row: EntitySummary) => string {
   const keys = new Map<string, string>();
-  const ownName = new RegExp(`\\b${settings.name}(?:[/#][^\\s"]+| "[^"]*")`, 'g');
+  const patternOf = createErrorPattern(settings.name);
   return ({ id, details }) => {
-    const ownId = idOfRow(id);
-    const pattern = (details?.error ?? '')
-      .replace(ownName, '#')
-      .replace(/[\p{L}\d_@-]+(?:[.,][\p{L}\d_@-]+)*/gu, (word) => (word === ownId || /[\d@]/.test(word) ? '#' : word));
+    const pattern = patternOf(details?.error ?? '', idOfRow(id));
     const known = keys.get(pattern);
     if (known) return known;
     const key = createHash('sha256')

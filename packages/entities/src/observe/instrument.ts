@@ -1,4 +1,6 @@
 import { sdkTracer } from '@synod/replicated/internal/observe';
+import { invocationsOf, logicKindOf, machineAndDescendants } from '@synod/statechart/internal';
+import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntitiesParts } from '../client/parts.ts';
 import type { EntityTable } from '../contract/store.ts';
@@ -22,6 +24,17 @@ function replace<T, K extends keyof T>(target: T, key: K, value: T[K]): () => vo
   };
 }
 
+/** The names of the promises in a machine and its children. XState names the logic that an `invoke` has inline. */
+function promiseNamesOf(machine: AnyStateMachine): string[] {
+  return machineAndDescendants(machine)
+    .flatMap((each) => [
+      ...Object.entries(each.implementations.actors).map(([src, logic]) => ({ src, logic })),
+      ...invocationsOf(each),
+    ])
+    .filter(({ logic }) => logicKindOf(logic as AnyActorLogic) === 'promise')
+    .map(({ src }) => String(src));
+}
+
 /** Wraps methods of one instance, so that unobserved instances run no hooks. Returns the functions that undo this. */
 export function instrumentEntities(
   parts: EntitiesParts,
@@ -33,6 +46,7 @@ export function instrumentEntities(
   const tracer = sdkTracer(undefined, ({ code, text }) => warn(code, text));
   const spans = tracer && new EntitySpans(tracer, owner);
   const observed = { ...parts, counts, histograms, spans };
+  for (const actor of promiseNamesOf(owner.machine)) counts.failed.set(actor, 0);
   const handle = server.handle.bind(server);
   return [
     replace(parts, 'isObserved', true),
@@ -40,12 +54,13 @@ export function instrumentEntities(
     replace(owner.table, 'call', observedStoreCall(observed)),
     replace(server, 'handle', spans ? (batch, settle) => handle(batch, spans.follow(batch, settle)) : handle),
     replace(owner, 'onCallTimeout', () => void counts.timeouts++),
+    replace(owner, 'onCallFailure', (actor) => void counts.failed.set(actor, (counts.failed.get(actor) ?? 0) + 1)),
+    replace(owner, 'onCallAbandoned', () => void counts.abandoned++),
     replace(owner, 'onTimer', (lateMs) => histograms.timers.observe(lateMs, owner.name)),
     replace(owner, 'warn', (code, text, error) => {
       if (code === 'ENTITY_PARKED') counts.parked++;
       if (code === 'ENTITY_UNDELIVERED') counts.undelivered++;
       if (code === 'ENTITY_PROMISE_REPEATED') counts.repeated++;
-      if (code === 'ENTITY_PROMISE_ABANDONED') counts.abandoned++;
       warn(code, text, error);
     }),
   ];

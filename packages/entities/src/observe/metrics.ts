@@ -32,6 +32,8 @@ export class EntityCounts {
     ENTITY_OUTCOMES,
   );
   readonly storeCalls = new OutcomeCounts(['load', 'commit', 'due', 'list', 'updateOwnership'], ['ok', 'error']);
+  /** The failed calls of promises, by the name of their actor. */
+  readonly failed = new Map<string, number>();
   fenced = 0;
   parked = 0;
   undelivered = 0;
@@ -108,6 +110,13 @@ const ofBacklog = (name: string, help: string, field: keyof Backlog): ScrapedMet
   samples: (all) => all.flatMap((each) => (each.backlog ? [[each.backlog[field], each.name] as const] : [])),
 });
 
+const failedCalls: ScrapedMetric<Reading[]> = {
+  name: `${PREFIX}promises_failed_total`,
+  help: 'Calls of promises that failed or timed out, including those that were retried or handled.',
+  labels: ['name', 'actor'],
+  samples: (all) => all.flatMap((each) => [...each.failed].map(([actor, count]) => [count, each.name, actor] as const)),
+};
+
 const SCRAPED = [
   byOutcome('requests_total', 'Requests from this instance that have ended.', 'requests'),
   single('pending_requests', 'Unanswered requests from this instance.', ({ pending }) => pending),
@@ -137,6 +146,7 @@ const SCRAPED = [
   ofBacklog('inbox_oldest_seconds', 'Time since the oldest of these messages was sent.', 'seconds'),
   byReason('promises_waiting', 'Calls of promises that wait.', 'count'),
   byReason('promises_oldest_wait_seconds', 'Time for which the oldest of these calls has waited.', 'seconds'),
+  failedCalls,
   single('promises_timeouts_total', 'Calls of promises that reached their timeoutMs.', ({ timeouts }) => timeouts),
   single('promises_repeated_total', 'Promises that started again after an interruption.', ({ repeated }) => repeated),
   single(

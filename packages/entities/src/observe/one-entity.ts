@@ -27,7 +27,7 @@ function shownWaiting({ timers, promises, ...outbox }: EntityWaiting, shownError
     promises: promises
       .toSorted((a, b) => (b.failures ?? 0) - (a.failures ?? 0))
       .slice(0, MAX_LISTED)
-      .map((each) => ({ ...each, error: shownError(each.error) })),
+      .map((each) => ({ ...each, error: shownError(each.error), cause: shownError(each.cause) })),
     omitted: Math.max(0, due.length - MAX_LISTED) + Math.max(0, promises.length - MAX_LISTED),
   };
 }

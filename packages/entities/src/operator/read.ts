@@ -23,6 +23,8 @@ const OVERDUE_SECONDS = 2;
 
 /** A stored entity, without its credentials. */
 export interface EntityReport extends ListedEntity {
+  /** The causes of the error with which it is parked. */
+  readonly cause?: string;
   readonly revision: number;
   readonly value: unknown;
   readonly context: unknown;
@@ -113,7 +115,9 @@ export async function reportEntity(
   const listed = listedEntityOf(rollback ? await correctedRow(rollback, row) : row);
   // The host has redacted the listed error, perhaps with more names.
   const error = listed.status === 'parked' ? (listed.error ?? state.error ?? undefined) : undefined;
-  const texts = { fields: listed.fields, error, waiting: await loadWaiting(opened, state) };
+  const isOwnError = state.error !== null && !(rollback && versionOf(state.actor) > rollback.running);
+  const cause = error && isOwnError && state.errorCause?.revision === state.revision && state.errorCause.text;
+  const texts = { fields: listed.fields, error, ...(cause && { cause }), waiting: await loadWaiting(opened, state) };
   const history: HistoryRecord[] = [];
   if (state.history)
     for await (const { actor: _, target: __, ...record } of readHistory(table, name, id, { last }, names))

@@ -11,6 +11,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedInbox } from '../table/batched-inbox.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { SpaceRules } from '../table/full-disk.ts';
+import type { CallLog } from './call-log.ts';
 import type { HostProgress } from './host-progress.ts';
 import type { ReceiverVersions } from './receiver-versions.ts';
 
@@ -42,6 +43,9 @@ export interface OwnerContext extends EntitySettings {
   emit(id: string, event: EventObject): void;
   /** Set while the metrics count the calls that reach their `timeoutMs`. */
   onCallTimeout?: (() => void) | undefined;
+  /** Set while the metrics count the failed calls of each actor, and the abandoned ones. */
+  onCallFailure?: ((actor: string) => void) | undefined;
+  onCallAbandoned?: (() => void) | undefined;
   /** Set while the metrics measure how late timers fire. */
   onTimer?: ((lateMs: number) => void) | undefined;
 }
@@ -54,6 +58,7 @@ export interface EntityHost {
   /** The calls of promises that have outlived their machines. They are aborted when their shard leaves. */
   readonly detachedCalls: Set<{ readonly shard: number; abort(): void }>;
   readonly progress: HostProgress;
+  readonly callLog: CallLog;
   serves(shard: number): boolean;
   tokenOf(shard: number): number | undefined;
   /** The time of day since which this instance has served a shard without a break. */

@@ -158,6 +158,8 @@ export interface EntityState {
   readonly isBusy: boolean;
   /** Why the entity is parked. */
   readonly error: string | null;
+  /** The redacted causes of that error. They hold only for their revision, because 0.7.0 does not renew them. */
+  readonly errorCause?: { readonly revision: number; readonly text: string } | undefined;
   /** Empty in an owner's copy, whose messages are in an `Outbox`. */
   readonly outbox: readonly OutboxMessage[];
   /** The latest receipts. With `hasSpilled`, older ones have rows of their own. */

@@ -5,7 +5,12 @@ import { type ResultFields, storedResultOf } from './run-result.ts';
 // Finds the timers and promises in a stored actor.
 
 /** The promises whose last run has failed, with the latest failure last. */
-export type PromiseFailures = readonly { readonly id: string; readonly error: string; readonly failures: number }[];
+export type PromiseFailures = readonly {
+  readonly id: string;
+  readonly error: string;
+  readonly cause?: string;
+  readonly failures: number;
+}[];
 
 const NONE: readonly never[] = [];
 

@@ -126,7 +126,9 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   const warn = (code: string, text: string, error?: unknown) => {
     const copies = new SecretCopies();
     const logged = redactThrown(error, policy, copies);
-    host.warn(code, copies.quotation(policy.text(text)), logged);
+    // The description of a `SynodError` begins with its code, which the log has anyway.
+    const shown = text.startsWith(`${code}: `) ? text.slice(code.length + 2) : text;
+    host.warn(code, copies.quotation(policy.text(shown)), logged);
   };
   const instance = instanceIdOf(wallTime(clock), randomKey(), transport !== undefined);
   const actors = readPromisePolicies(options);

@@ -216,7 +216,7 @@ export class EntityMachine implements CellDriver {
   park(cause: unknown, errors?: readonly ArrivedResult[]): void {
     this.#runner?.keepResults(true, errors);
     const change = parkingOf(this.#row, cause, this.loggedError(cause));
-    this.change(change, { kind: 'parked', error: change.error });
+    this.change(change, { kind: 'parked', error: change.error, cause: change.errorCause?.text });
   }
 
   kill(ending: EntityCell['ending'] = this.#isStored ? undefined : 'interrupted'): void {
@@ -265,9 +265,10 @@ export class EntityMachine implements CellDriver {
     const { startUp } = row.host.context;
     const { kinds: former = 0 } = row.state;
     const kinds = startUp.awaits(former) ? former : startUp.size;
+    const calls = row.isRecording && row.state.runs ? this.#promises.endedCalls(effects, runs) : undefined;
     const step = machineStep(
       row,
-      { effects, cause, messages, runs, kinds, migrated: this.#migrated, dropped: this.#dropped },
+      { effects, cause, messages, runs, calls, kinds, migrated: this.#migrated, dropped: this.#dropped },
       row.now,
     );
     this.#stage(step);

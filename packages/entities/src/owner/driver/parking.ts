@@ -2,7 +2,7 @@ import { resultOf } from '../../row/run-result.ts';
 import { versionOf } from '../../row/state.ts';
 import { entityParkedError } from '../../shared/errors.ts';
 import type { RowView } from '../context.ts';
-import { errorTextOf } from '../step/entries.ts';
+import { causeTextOf, errorTextOf } from '../step/entries.ts';
 
 /** Logs that an entity is parked, and returns the change to its row. `logged` is `cause` without its secrets. */
 export function parkingOf({ host, label, state }: RowView, cause: unknown, logged: unknown) {
@@ -16,5 +16,7 @@ export function parkingOf({ host, label, state }: RowView, cause: unknown, logge
   const { code, message } = entityParkedError(label, errorTextOf(logged), advice);
   warn(code, message, logged);
   const parkedBy = versionOf(state.actor) < version ? version : undefined;
-  return { error: errorTextOf(cause), parkedBy, attempts: undefined };
+  const text = causeTextOf(logged);
+  const errorCause = text ? { revision: state.revision + 1, text } : undefined;
+  return { error: errorTextOf(cause), errorCause, parkedBy, attempts: undefined };
 }

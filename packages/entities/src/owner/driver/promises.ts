@@ -16,6 +16,7 @@ import { pauseUnlessAborted } from '../outputs/pause.ts';
 import { noteOfRetry } from '../step/failures.ts';
 import type { PromiseCall } from './call.ts';
 import { CallTurn } from './call-turn.ts';
+import { endedCallsOf } from './ended-calls.ts';
 import { PromiseContexts } from './promise-contexts.ts';
 import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
@@ -61,6 +62,11 @@ export class EntityPromises {
       const result = this.results.migrated.get(actor);
       return { ...stored.get(id), id, path: idPathOf(actor), ...(result && fieldsOfResult(result)) };
     });
+  }
+
+  /** The failed and abandoned promises that a step ends. `remaining` has the runs after it. */
+  endedCalls(step: ActorStep, remaining: readonly RunRecord[] | undefined) {
+    return endedCallsOf(this.#row, step, remaining, this.#ids);
   }
 
   /** Stores the runs that a migration or a discard has left without a record. Known runs keep their stored paths. */
@@ -262,7 +268,29 @@ export class EntityPromises {
       this.waiting.set(actor, { reason, since: this.#row.host.context.clock.now() });
   }
 
+  /** Begins a call, and reports its failure unless an abort may have caused that. */
   #call(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall | SqlCall {
+    try {
+      const call = this.#begin(id, start, timeoutMs);
+      call.result.catch((error: unknown) => {
+        if (call instanceof SqlCall ? !start.args.signal.aborted : call.failure) this.#reportFailure(start, error);
+      });
+      return call;
+    } catch (error) {
+      this.#reportFailure(start, error);
+      throw error;
+    }
+  }
+
+  #reportFailure({ actor: { src } }: DrivenPromise, error: unknown): void {
+    const { host, id } = this.#row;
+    // The id of a spawned actor would make the number of names unbounded.
+    const name = typeof src === 'string' ? src : '(unnamed)';
+    host.context.onCallFailure?.(name);
+    host.callLog.failed(name, idOfRow(id), error, () => this.#entity.machine.loggedError(error));
+  }
+
+  #begin(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall | SqlCall {
     const { host, label } = this.#row;
     // A call that begins at once cannot wait for this write, because the next event could stop it.
     if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));

@@ -1,5 +1,6 @@
 import type { PromiseStart } from '@synod/statechart/internal/host';
 import { firstTimerOf } from '../../row/unfinished.ts';
+import { idOfRow } from '../../values/ids.ts';
 import type { RowView } from '../context.ts';
 
 // Why the calls of promises wait, and what is reported if a wait costs a call.
@@ -30,16 +31,15 @@ const ABANDONED = {
   running: `during a call that had waited for its turn, and that may have taken effect. ${RAISE_LIMITS}`,
 };
 
-/**
- * Call it when a wait may have cost a promise its call or its result.
- * The texts name no entity, so that they count together.
- */
-export function reportAbandoned({ host }: RowView, start: PromiseStart, phase: keyof typeof ABANDONED): void {
+/** Call it when a wait may have cost a promise its call or its result. */
+export function reportAbandoned({ host, id }: RowView, start: PromiseStart, phase: keyof typeof ABANDONED): void {
   if (start.hasMachineEnded() || cancelledActors.has(start.actor)) return;
-  host.context.warn(
-    'ENTITY_PROMISE_ABANDONED',
+  host.context.onCallAbandoned?.();
+  host.callLog.abandoned(
     `An entity "${host.context.name}" has left the state of its promise "${nameOfPromise(start)}" ${ABANDONED[phase]}.`,
+    idOfRow(id),
   );
 }
 
-export const nameOfPromise = ({ actor: { src, id } }: PromiseStart): string => (typeof src === 'string' ? src : id);
+export const nameOfPromise = ({ actor: { src, id } }: Pick<PromiseStart, 'actor'>): string =>
+  typeof src === 'string' ? src : id;

@@ -9,6 +9,7 @@ import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { entityBusyError } from '../../shared/errors.ts';
 import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
+import { CallLog } from '../call-log.ts';
 import type { EntityHost, OwnerContext, RowView } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import type { CallWait } from '../driver/waits.ts';
@@ -46,6 +47,7 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly lateEvents: LateEvents;
   readonly progress: HostProgress;
   readonly unfit: UnfitTally;
+  readonly callLog: CallLog;
   readonly detachedCalls: EntityHost['detachedCalls'] = new Set();
   readonly #pending = { requests: 0, polls: 0, served: 0 };
   readonly #failures: StoreFailures;
@@ -69,6 +71,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.lateEvents = new LateEvents(this, this.#active);
     this.progress = new HostProgress(this);
     this.unfit = new UnfitTally(context);
+    this.callLog = new CallLog(context);
     this.waker = new EntityWaker(context, this);
   }
 
@@ -195,6 +198,7 @@ export class EntityServer implements ShardServer, EntityHost {
     this.progress.close();
     this.keptSweeper.cancel();
     this.unfit.cancel();
+    this.callLog.flush();
     this.#failures.close();
     this.#stalled.clear();
   }

@@ -8,6 +8,7 @@ export const deletionOf = ({ state, host }: RowView, now: number): Partial<Entit
   actor: null,
   isBusy: false,
   error: null,
+  errorCause: undefined,
   attempts: undefined,
   failures: undefined,
   runs: undefined,

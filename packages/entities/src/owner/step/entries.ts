@@ -5,6 +5,7 @@ import type { AnyEventObject } from 'xstate';
 import type { HistoryEntry } from '../../history/format.ts';
 import type { EntityOperation } from '../../requests/requests.ts';
 import { isFromApp } from '../../row/app-messages.ts';
+import { describeCauses } from '../../shared/error-texts.ts';
 import { unpackBytes } from '../../values/values.ts';
 
 // Describes the causes of steps and failures for the history.
@@ -15,6 +16,9 @@ const KINDS = { dispatched: 'internal', timer: 'timer', result: 'result', other:
 const ERROR_BYTES = 16_000;
 
 export const errorTextOf = (cause: unknown): string => describeError(cause).slice(0, 1_000).toWellFormed();
+
+export const causeTextOf = (error: unknown): string | undefined =>
+  describeCauses(error)?.slice(0, 1_000).toWellFormed();
 
 /** The event is read from the request, because the machine may have changed its own copy. */
 export function requestEntry(kind: HistoryEntry['kind'], operation: EntityOperation | undefined): HistoryEntry {
@@ -61,7 +65,14 @@ export function stepEntry({ causes }: ActorStep, operation: EntityOperation | un
 }
 
 export function asFailure(entry: HistoryEntry, error: unknown): HistoryEntry {
-  return { ...entry, kind: 'failed', outcome: undefined, error: errorTextOf(error) };
+  return {
+    ...entry,
+    kind: 'failed',
+    outcome: undefined,
+    calls: undefined,
+    error: errorTextOf(error),
+    cause: causeTextOf(error),
+  };
 }
 
 export function failureEntry(

@@ -6,6 +6,7 @@ import type { NumberedRequest } from '../../requests/requests.ts';
 import { redactedError } from '../../row/details.ts';
 import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
 import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
+import { describeCauses } from '../../shared/error-texts.ts';
 import type { RowView } from '../context.ts';
 import { failureEntry } from './entries.ts';
 
@@ -15,11 +16,20 @@ const MAX_FAILED_REQUESTS = 16;
 const MAX_FAILURES = 8;
 const MAX_ERROR_LENGTH = 300;
 
-function withFailure({ state, host }: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
+/** The texts of a promise's error, without the entity's secrets. */
+export function failureTextsOf({ state, host }: RowView, error: unknown): { error: string; cause?: string } {
+  const shown = (text: string) =>
+    redactedError(state.actor as ActorRecord, text, host.context.redact)
+      .slice(0, MAX_ERROR_LENGTH)
+      .toWellFormed();
+  const cause = describeCauses(error);
+  return { error: shown(describeError(error)), ...(cause && { cause: shown(cause) }) };
+}
+
+function withFailure(row: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
   const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
-  const text = redactedError(state.actor as ActorRecord, describeError(cause), host.context.redact);
   const others = all?.filter((each) => each.id !== id) ?? [];
-  return [...others, { id, error: text.slice(0, MAX_ERROR_LENGTH).toWellFormed(), failures }].slice(-MAX_FAILURES);
+  return [...others, { id, ...failureTextsOf(row, cause), failures }].slice(-MAX_FAILURES);
 }
 
 /** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */

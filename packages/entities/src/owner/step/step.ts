@@ -78,6 +78,7 @@ export interface MachineInput {
   readonly messages: readonly OutboxMessage[];
   readonly kinds: number;
   readonly runs: EntityState['runs'];
+  readonly calls?: HistoryEntry['calls'];
   /** The record from which the step began, if the row has an older one. */
   readonly migrated: ActorRecord | undefined;
   /** Set if the machine was migrated when it started. */
@@ -105,6 +106,7 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   const { version } = row.host.context;
   if (version > 1 && draft.readable?.[0] !== version && versionOf(draft.actor) === version)
     draft.readable = readableRangeOf(row.host.context);
+  if (draft.errorCause && draft.error === null) draft.errorCause = undefined;
   if (draft.creation && !draft.actor) draft.creation = undefined;
   if (draft.history && !(draft.actor && row.state.actor)) draft.history = withoutRecords(draft.history);
   if (reason && draft.actor && row.isRecording)
@@ -112,12 +114,13 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   return step;
 }
 
-function reasonOf({ actor }: EntityState, { effects, cause, migrated }: MachineInput): RecordedChange {
+function reasonOf({ actor }: EntityState, { effects, cause, migrated, calls }: MachineInput): RecordedChange {
   const operation = cause?.request?.operation ?? cause?.operation;
   // The steps before an import are unknown, and no input leads to its state.
   if (!actor) return { entry: requestEntry(cause?.imported ? 'start' : 'created', operation) };
   const isMigration = effects.isRestore || versionOf(migrated ?? actor) < versionOf(effects.record);
-  return { entry: isMigration ? requestEntry('migrated', operation) : stepEntry(effects, operation), migrated };
+  const entry = isMigration ? requestEntry('migrated', operation) : stepEntry(effects, operation);
+  return { entry: calls ? { ...entry, calls } : entry, migrated };
 }
 
 /**
