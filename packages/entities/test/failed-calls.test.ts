@@ -199,12 +199,15 @@ describe('the record that ends a promise', () => {
 });
 
 it('records the chain of causes of a parked entity beside its error', async () => {
-  const loop: Error = new Error('outer', { cause: Object.assign(new Error('inner'), { code: 'E_INNER' }) });
-  Object.assign(loop.cause as Error, { cause: loop });
-  const orders = await open(failing('fetch failed', loop), {}, false);
+  const inner = Object.assign(new Error('inner', { cause: new Error('too deep') }), { code: 'E_INNER' });
+  const chain = ['quoted', 'middle (quoted)', 'outer'].reduce<Error>(
+    (cause, text) => new Error(text, { cause }),
+    inner,
+  );
+  const orders = await open(failing('fetch failed', chain), {}, false);
   await create(orders);
   await test.clock.advance(120_000);
-  const failure = { error: 'fetch failed', cause: 'outer: E_INNER inner' };
+  const failure = { error: 'fetch failed', cause: 'outer: middle (quoted): E_INNER inner' };
   expect((await historyOf(orders)).slice(-2)).toMatchObject([
     { kind: 'failed', ...failure },
     { kind: 'parked', ...failure },

@@ -109,7 +109,10 @@ describe('`timeoutMs`', () => {
     const invoices = await open(charge, { attempts: 2, timeoutMs: 500 });
     await create(invoices);
     expect(await after(3_000, invoices)).toMatchObject({ value: 'paid', context: { output } });
-    expect(test.logs).toMatchObject([{ code: 'ENTITY_PROMISE_TIMEOUT', text: expect.stringContaining('"0"') }]);
+    expect(test.logs).toMatchObject([
+      { code: 'ENTITY_PROMISE_FAILED', text: expect.stringContaining('has not ended within 500 ms') },
+      { code: 'ENTITY_PROMISE_TIMEOUT', text: expect.stringContaining('"0"') },
+    ]);
   });
 
   it('leaves no timer behind', async () => {
@@ -130,8 +133,11 @@ describe('a deadline of a promise with a queue', () => {
     expect(test.logs).toMatchObject([
       { code: 'ENTITY_PROMISE_ABANDONED', count: 1, text: expect.stringContaining('may have taken effect') },
       { code: 'ENTITY_PROMISE_ABANDONED', count: 1, text: expect.stringContaining('was not called') },
-      { code: 'ENTITY_PROMISE_ABANDONED', count: 10 },
+      { code: 'ENTITY_PROMISE_ABANDONED', count: 1, text: expect.stringContaining('may have taken effect') },
+      { code: 'ENTITY_PROMISE_ABANDONED', count: 1, text: expect.stringContaining('was not called') },
     ]);
+    const named = test.logs.flatMap(({ text }) => JSON.parse(`[${/Ids: (.*)\.$/.exec(text)?.[1]}]`));
+    expect(named.sort()).toEqual(await idsIn(invoices, 'expired'));
   });
 
   it.each([
@@ -177,7 +183,8 @@ describe('a pause', () => {
     await test.clock.advance(100);
     await test.kill('a');
     expect((await after(130_000, await open(charge, policy, undefined, 'b')))?.value).toBe('failed');
-    expect([times.map((time) => Math.floor(time / 1_000)), test.logs]).toEqual([[0, 120], []]);
+    expect(times.map((time) => Math.floor(time / 1_000))).toEqual([0, 120]);
+    expect(test.logs.map(({ code }) => code)).toEqual(['ENTITY_PROMISE_FAILED', 'ENTITY_PROMISE_FAILED']);
   });
 
   it.each([
@@ -193,7 +200,7 @@ describe('a pause', () => {
     await test.clock.advance(10_000);
     expect(times[1]).toBeGreaterThanOrEqual(seconds * 1_000);
     expect(times[1]).toBeLessThan(seconds * 1_000 + 2_100);
-    expect(test.logs.map(({ code }) => code)).toEqual(codes);
+    expect(test.logs.map(({ code }) => code)).toEqual(['ENTITY_PROMISE_FAILED', ...codes]);
   });
 });
 

@@ -125,6 +125,7 @@ it('shows the calls that wait for their turn or in a pause, and counts timeouts'
     'oldest_wait_seconds turn': 15,
     'waiting pause': 1,
     'oldest_wait_seconds pause': 5,
+    failed_total: 1,
     timeouts_total: 1,
   });
   await cancel(orders, '2');

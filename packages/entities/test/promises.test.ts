@@ -233,8 +233,8 @@ describe('a stored promise', () => {
     await test.clock.advance(ms);
     const accounts = await test.open('a', createMachine({ id: 'account' }));
     expect((await after(2_000))?.value).toBe(value);
-    const late = value === 'paid' ? [] : ['ENTITY_OPENED_LATE'];
-    expect(test.logs.map(({ code }) => code)).toEqual([...late, 'ENTITY_PROMISE_REPEATED']);
+    const [late, failed] = value === 'paid' ? [[], []] : [['ENTITY_OPENED_LATE'], ['ENTITY_PROMISE_FAILED']];
+    expect(test.logs.map(({ code }) => code)).toEqual([...late, 'ENTITY_PROMISE_REPEATED', ...failed]);
   });
 
   it.each([
@@ -366,7 +366,7 @@ describe('the option `actors`', () => {
       { actors: { charge } },
     );
     expect((await after(100))?.value).toBe('failed');
-    expect(test.logs).toMatchObject([{ text: expect.stringContaining('retryIf') }]);
+    expect(test.logs).toMatchObject([{ code: 'ENTITY_PROMISE_FAILED' }, { text: expect.stringContaining('retryIf') }]);
   });
 
   it('frees the turn of an aborted promise that never ends', async () => {

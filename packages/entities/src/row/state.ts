@@ -4,7 +4,7 @@ import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { stillHolds } from '../releases/rows.ts';
 import type { ReadableRange, StoredOutcome } from '../requests/requests.ts';
-import { entityUnreadableError } from '../shared/errors.ts';
+import { entityUnreadableError, isMismatch } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ResultFields } from './run-result.ts';
 import type { ScanRecord } from './scan.ts';
@@ -269,7 +269,7 @@ export const entityStatusOf = ({ actor, error }: EntityState): EntityStatus | nu
 export const isImported = ({ importedAfter, deletedAt = 0 }: EntityState): boolean => importedAfter === deletedAt;
 
 /** Whether the entity was parked because it did not fit its machine. */
-export const isParkedAsUnfit = ({ error }: EntityState): boolean => !!error?.startsWith('SNAPSHOT_MISMATCH');
+export const isParkedAsUnfit = ({ error }: EntityState): boolean => isMismatch(error);
 
 /** When a row with `unsent` messages has work, in the form of the column `wakeAt`. */
 export function wakeTimeOf(state: EntityState, unsent: number): number | null {

@@ -13,16 +13,17 @@ export const entityNotFoundError = (label: string, definite = true) =>
 export const entityDoneError = (label: string) =>
   new SynodError('ENTITY_DONE', `The entity ${label} has reached a final state; read it, or delete it.`);
 
-export const entityParkedError = (label: string, reason: string, advice = '') =>
-  new SynodError(
-    'ENTITY_PARKED',
-    `The entity ${label} is parked until it is resumed or deleted.${advice} It failed with: ${reason}`,
-  );
+export const isMismatch = (reason: string | null): boolean => !!reason?.startsWith('SNAPSHOT_MISMATCH');
+
+export function entityParkedError(label: string, reason: string, advice = ''): SynodError {
+  const why = isMismatch(reason) ? 'because it does not fit the running machine' : 'until it is resumed or deleted';
+  return new SynodError('ENTITY_PARKED', `The entity ${label} is parked ${why}.${advice} It failed with: ${reason}`);
+}
 
 export const entityStrandedError = (label: string, stored: number, running: number) =>
   new SynodError(
     'ENTITY_PARKED',
-    `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs.`,
+    `The entity ${label} was stored by version ${stored} of the machine, and this is version ${running}; it goes on once version ${stored} or a later one runs. It is stranded, so resuming does not help.`,
   );
 
 export const entityTooNewError = (reader: { name: string; version: number; knowsVersion: boolean }) =>

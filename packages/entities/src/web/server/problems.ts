@@ -8,7 +8,7 @@ const ANSWERS: Readonly<Record<string, readonly [status: number, detail: string]
   ENTITY_NOT_FOUND: [404, 'The entity does not exist, or you may not see it.'],
   ENTITY_EXISTS: [409, 'The entity already exists.'],
   ENTITY_DONE: [409, 'The entity has finished, and takes no more events.'],
-  ENTITY_PARKED: [409, 'The entity has failed, and takes no events until it is resumed.'],
+  ENTITY_PARKED: [409, 'The entity cannot run, and takes no events until an operator has corrected the cause.'],
   EVENT_REFUSED: [409, 'The entity has refused the request.'],
   ENTITY_CHANGED: [412, 'The entity has changed in the meantime; read it again.'],
   ENTITY_TOO_LARGE: [413, 'The request or the entity is too large.'],
