@@ -135,6 +135,19 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     await admin.query('DELETE FROM ledger');
   });
 
+  test('logs and records a failed call, but not a transaction that is repeated', async () => {
+    let tries = 0;
+    const work: Work = ({ client }) =>
+      client.query(tries++ === 0 ? 'DO $$ BEGIN RAISE serialization_failure; END $$' : 'SELECT 1 / 0');
+    const { job, logs } = await host(jobOf(work), postgresPool(server.url), { historyMs: 1e9 });
+    await job.create(undefined);
+    await outcomeOf(job);
+    const calls = [];
+    for await (const record of job.history()) calls.push(...(record.calls ?? []));
+    expect(calls).toEqual([{ id: 'charge', actor: 'charge', failures: 1, error: 'division by zero' }]);
+    expect(logs).toEqual(['ENTITY_PROMISE_FAILED']);
+  });
+
   test('reports progress, which starts empty when the transaction is repeated', async () => {
     const gates = [gate(), gate()];
     let tries = 0;
