@@ -42,6 +42,8 @@ it('shows the causes of errors, and the abandoned calls in a history', async () 
   const failure = 'fetch failed (cause: connect ECONNREFUSED)';
   expect(await show('retrying')).toContain(`promise charge, after 1 failure: ${failure}`);
   expect(await show('cancelled')).toContain(`promise charge: abandoned after 1 failure: ${failure}`);
-  expect(await show('parked')).toMatch(/error +fetch failed\ncause +connect ECONNREFUSED\n.* parked .*\(cause: connect/s);
+  expect(await show('parked')).toMatch(
+    /error +fetch failed\ncause +connect ECONNREFUSED\n.* parked .*\(cause: connect/s,
+  );
   expect(await synodJson(...words('parked'))).toMatchObject({ error: 'fetch failed', cause: 'connect ECONNREFUSED' });
 });

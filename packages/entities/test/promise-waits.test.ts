@@ -131,7 +131,7 @@ it('shows the calls that wait for their turn or in a pause, and counts timeouts'
   await cancel(orders, '2');
   expect(await metrics()).toMatchObject({ 'waiting turn': 1 });
   await test.clock.advance(200_000);
-  expect(await metrics()).toEqual({ timeouts_total: 1 });
+  expect(await metrics()).toEqual({ failed_total: 1, timeouts_total: 1 });
 });
 
 it('reports the queued calls whose deadline has passed during downtime', async () => {

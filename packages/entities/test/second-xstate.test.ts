@@ -62,7 +62,7 @@ describe.each([
     expect(transition.mock.calls.map(([, event]) => event)).toEqual([
       { type: 'xstate.promise.resolve', data: 'receipt' },
     ]);
-    expect(t.logs).toEqual([]);
+    expect(t.logs).toMatchObject([{ code: 'ENTITY_PROMISE_FAILED' }]);
   });
 
   it("runs the app's start around a promise once, and warns that it cannot host it", async () => {
