@@ -21,7 +21,12 @@ it('shows the causes of errors, and the abandoned calls in a history', async () 
   const clock = createVirtualClock(Date.now());
   const ticks = setInterval(() => clock.advance(500), 1);
   onTestFinished(() => clearInterval(ticks));
-  const system = await createSystem({ node: 'main', storage: createLmdbStorage({ directory }), clock, log: false });
+  const system = await createSystem({
+    node: 'main',
+    storage: createLmdbStorage({ directory, cluster: 'shop' }),
+    clock,
+    log: false,
+  });
   onTestFinished(() => system.shutdown());
   const actors = { charge: { attempts: 2, backoffMs: 1e8 } };
   const limits = { historyMs: 1e10, timeoutMs: 36e5, leaseMs: 36e5 };
@@ -31,7 +36,7 @@ it('shows the causes of errors, and the abandoned calls in a history', async () 
     await orders.get(id).send({ type });
   }
   const cancelled = orders.get('cancelled');
-  await expect.poll(async () => (await cancelled.getSnapshot()).waiting.promises[0]?.failures, WITHIN).toBe(1);
+  await expect.poll(async () => (await cancelled.getSnapshot())?.waiting.promises[0]?.failures, WITHIN).toBe(1);
   await cancelled.send({ type: 'CANCEL' });
   await expect.poll(async () => (await orders.count()).statuses.parked, WITHIN).toBe(1);
   await system.shutdown();

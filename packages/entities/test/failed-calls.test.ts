@@ -156,7 +156,7 @@ describe('the record that ends a promise', () => {
     await create(orders);
     await test.clock.advance(1_500);
     const failure = { id: 'pay', failures: 2, error: 'fetch failed', cause: refused.message };
-    expect((await test.settle(orders.get('1').getSnapshot())).waiting.promises).toMatchObject([failure]);
+    expect((await test.settle(orders.get('1').getSnapshot()))?.waiting.promises).toMatchObject([failure]);
     await test.settle(orders.get('1').send({ type: 'CANCEL' }));
     expect((await callsOf(orders))[1]).toEqual(['event', [{ ...failure, actor: 'charge', abandoned: true }]]);
   });
