@@ -125,12 +125,13 @@ it('shows the calls that wait for their turn or in a pause, and counts timeouts'
     'oldest_wait_seconds turn': 15,
     'waiting pause': 1,
     'oldest_wait_seconds pause': 5,
+    failed_total: 1,
     timeouts_total: 1,
   });
   await cancel(orders, '2');
   expect(await metrics()).toMatchObject({ 'waiting turn': 1 });
   await test.clock.advance(200_000);
-  expect(await metrics()).toEqual({ timeouts_total: 1 });
+  expect(await metrics()).toEqual({ failed_total: 1, timeouts_total: 1 });
 });
 
 it('reports the queued calls whose deadline has passed during downtime', async () => {

@@ -9,6 +9,7 @@ export const deletionOf = ({ state, host }: RowView, now: number): Partial<Entit
   isBusy: false,
   error: null,
   ...(state.correction && { correction: undefined }),
+  errorCause: undefined,
   attempts: undefined,
   failures: undefined,
   runs: undefined,
