@@ -42,7 +42,8 @@ function shop() {
 
 const RETRIES = { actors: { charge: { attempts: 1_000 } } };
 const machineOf = (state: string) => createMachine({ id: 'order', initial: state, states: { [state]: {} } });
-const [cart, bag] = [machineOf('cart'), machineOf('bag')];
+const cart = machineOf('cart');
+const bag = machineOf('bag');
 const V2 = { version: 2, migrate: { 1: { states: { cart: 'bag' } } } };
 
 async function listed(orders: Pick<Entities, 'list'>, query: EntityListQuery) {
@@ -208,7 +209,8 @@ test('once a host has counted a rollback, a summary reads no healthy entity', as
   await t.settle(Promise.all(range(20).map((id) => orders.get(`old${id}`).create())));
   await t.clock.advance(MINUTE);
   const table = t.tables.get('order') as EntityTable;
-  const [list, load] = [vi.spyOn(table, 'list'), vi.spyOn(table, 'load')];
+  const list = vi.spyOn(table, 'list');
+  const load = vi.spyOn(table, 'load');
   expect((await t.settle(orders.summary())).stranded.count).toBe(1);
   expect(list.mock.calls.map(([{ status }]) => status)).toEqual(['parked']);
   expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id.startsWith('old'))).toEqual([]);

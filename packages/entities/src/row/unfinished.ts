@@ -9,6 +9,7 @@ import { type ResultFields, storedResultOf } from './run-result.ts';
 export type PromiseFailures = readonly {
   readonly id: string;
   readonly error: string;
+  readonly cause?: string;
   readonly failures: number;
   /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
   readonly run?: string;
@@ -50,8 +51,7 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    const failed = records.failures?.find((each) => each.id === id);
-    const failure = failed && { error: failed.error, failures: failed.failures };
+    const { run: _, since: __, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
     return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
   });
 }
