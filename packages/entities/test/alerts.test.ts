@@ -30,6 +30,7 @@ interface Situation {
   /** The event for an order, and the options of the host that takes it. */
   readonly event: string;
   readonly first?: Partial<EntitiesOptions>;
+  readonly firstRunsMs?: number;
   /** The options of the two instances that replace that host. */
   readonly later?: Partial<EntitiesOptions>;
   readonly isStoreDown?: boolean;
@@ -38,10 +39,11 @@ interface Situation {
 const RETRIES = { actors: { charge: { attempts: 1_000, retryAfterMs: () => 5 * MINUTE } } };
 
 /** The series of two instances for promtool. Counters go on rising as they did in the first ten minutes. */
-async function seriesOf({ event, first, later, isStoreDown }: Situation) {
+async function seriesOf({ event, first, firstRunsMs = 0, later, isStoreDown }: Situation) {
   const t = new TestInstances();
   const order = (await t.open('first', machine, { leaseMs: MINUTE, ...first })).get('1');
   await t.settle(order.create().then(() => order.send({ type: event })));
+  await t.clock.advance(firstRunsMs);
   await t.shutdown('first');
   const observers = [];
   for (const node of ['a', 'b'])
@@ -59,7 +61,7 @@ async function seriesOf({ event, first, later, isStoreDown }: Situation) {
 
 it.skipIf(lacksPromtool).for<[string, Record<string, number>, Situation | undefined]>([
   ['a healthy app', {}, { event: 'HOLD' }],
-  ['a parked entity', { EntitiesParked: 1 }, { event: 'PAY' }],
+  ['a parked entity', { EntitiesParked: 1 }, { event: 'PAY', firstRunsMs: 10 * MINUTE }],
   ['a rollback', { EntitiesStranded: 1 }, { event: 'HOLD', first: { version: 2 } }],
   ['a call that is retried', { EntitiesRetrying: 1 }, { event: 'PAY', first: RETRIES, later: RETRIES }],
   ['timers without a host', { EntitiesOverdue: 1 }, { event: 'HOLD', later: { host: false } }],

@@ -5,6 +5,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { type AnyStateMachine, createMachine, fromPromise } from 'xstate';
 import type { EntitiesOptions, EntityTable } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
+import { STRANDED_ROW_ID } from '../src/values/ids.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
 
@@ -80,7 +81,7 @@ describe('a new version', () => {
     await deploy(idle, { version: 2 });
     const load = vi.spyOn(t.tables.get('sub') as EntityTable, 'load');
     await t.clock.advance(MINUTE);
-    expect(load.mock.calls.flatMap(([ids]) => ids)).toEqual([]);
+    expect(load.mock.calls.flatMap(([ids]) => ids)).toEqual([STRANDED_ROW_ID]);
   });
 
   test('whose migration throws for entities that would gain a timer is reported in one line', async () => {

@@ -230,7 +230,7 @@ test('the condition trouble is refused where it has no effect', async () => {
   const t = new TestInstances();
   const orders = await t.open('a', cart);
   for (const call of [
-    () => orders.count({ trouble: 'parked' }),
+    () => orders.count({ trouble: 'parked' } as never),
     () => listed(orders, { trouble: 'parked', orderBy: 'updatedAt' }),
     () => listed(orders, { trouble: 'late' as never }),
   ])

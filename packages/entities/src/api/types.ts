@@ -306,7 +306,7 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
   /** Reads the store page by page, without loading the entities. */
   list(query?: EntityListQuery<TMachine, TFields>): EntityList<TFields>;
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
-  count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
+  count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after' | 'trouble'>): Promise<EntityCounts>;
   /**
    * Counts the parked, stranded, retrying and overdue entities in the store, and wakes none of them.
    * @throws SynodError `ENTITY_STORE_UNAVAILABLE`.

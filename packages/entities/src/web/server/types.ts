@@ -90,7 +90,7 @@ export interface ProgressTypes<TResults> {
 }
 
 type ListQuery<TMachine extends AnyStateMachine, TFields> = Awaitable<
-  Omit<EntityListQuery<TMachine, TFields>, 'after'> | Denial
+  Omit<EntityListQuery<TMachine, TFields>, 'after' | 'trouble'> | Denial
 >;
 
 /** The long form of a list. */
