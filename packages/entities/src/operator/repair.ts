@@ -12,6 +12,7 @@ import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { packArgument, packCaller, unpackBytes } from '../values/values.ts';
 import { type PlanContext, planCorrection, planMigration, planResume } from './plans.ts';
+import { pagesInTrouble } from './read.ts';
 import { rowEditor } from './row-editor.ts';
 import type { Deployment, StoredKind } from './store-access.ts';
 
@@ -55,8 +56,10 @@ export async function forEachRow(
 }
 
 /** The rows that `--all` selects. */
-export const pagesOfQuery = ({ opened }: StoredKind, query: EntityListQuery) =>
-  pagesOfRows(opened, filterOfQuery(query), undefined, LOAD_PAGE);
+export const pagesOfQuery = (kind: StoredKind, query: EntityListQuery) =>
+  query.trouble === undefined
+    ? pagesOfRows(kind.opened, filterOfQuery(query), undefined, LOAD_PAGE)
+    : pagesInTrouble(kind, query.trouble, query);
 
 async function repair(kind: StoredKind, pages: Pages, plan: Plan, options: RepairOptions, version?: number) {
   const by = unpackBytes(packCaller(kind.name, options.by));

@@ -1,5 +1,6 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
+import type { RetryingPromise } from '../api/trouble-types.ts';
 import { type ResultFields, storedResultOf } from './run-result.ts';
 
 // Finds the timers and promises in a stored actor.
@@ -10,6 +11,9 @@ export type PromiseFailures = readonly {
   readonly error: string;
   readonly cause?: string;
   readonly failures: number;
+  /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
+  readonly run?: string;
+  readonly since?: number;
 }[];
 
 const NONE: readonly never[] = [];
@@ -32,7 +36,7 @@ export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }):
 
 interface PromiseRecords {
   readonly failures?: PromiseFailures | undefined;
-  readonly runs?: readonly (ResultFields & { readonly path: readonly string[] })[] | undefined;
+  readonly runs?: readonly (ResultFields & { readonly id: string; readonly path: readonly string[] })[] | undefined;
 }
 
 export function promisesOf(
@@ -47,6 +51,18 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    return [{ id, src, ...records.failures?.find((each) => each.id === id), ...(hasResult && { hasResult }) }];
+    const { run: _, since: __, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
+    return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
+  });
+}
+
+/** A promise that the machine has invoked anew has another run, so the failures of its predecessor do not count. */
+export function retryingOf({ snapshot }: ActorRecord, records: PromiseRecords): RetryingPromise[] {
+  return promisesOf(snapshot, records).flatMap(({ id, src: actor }) => {
+    const failed = records.failures?.find((each) => each.id === id);
+    if (!failed) return [];
+    const { error, failures, run, since } = failed;
+    if (run !== undefined && !records.runs?.some((each) => each.id === run)) return [];
+    return [{ id, actor, failures, error, ...(since !== undefined && { since }) }];
   });
 }

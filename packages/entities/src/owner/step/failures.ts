@@ -27,9 +27,12 @@ export function failureTextsOf({ state, host }: RowView, error: unknown): { erro
 }
 
 function withFailure(row: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
-  const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
+  const last = all?.find((each) => each.id === id);
+  const failures = 1 + (last?.failures ?? 0);
+  const run = row.state.runs?.find(({ path }) => path.join('/') === id)?.id ?? '';
+  const since = (last?.run === run ? last.since : undefined) ?? Math.floor(row.host.context.wallTime());
   const others = all?.filter((each) => each.id !== id) ?? [];
-  return [...others, { id, ...failureTextsOf(row, cause), failures }].slice(-MAX_FAILURES);
+  return [...others, { id, ...failureTextsOf(row, cause), failures, run, since }].slice(-MAX_FAILURES);
 }
 
 /** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */
