@@ -89,7 +89,7 @@ function walkRows(event: KeyboardEvent): void {
 
 function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly FoundEntity[]; at: number }) {
   const fields = [...new Set(rows.flatMap((row) => Object.keys(row.fields ?? {})))];
-  const stateOf = ({ states }: FoundEntity) => leafPaths(states).join(', ');
+  const stateOf = ({ states }: FoundEntity) => leafPaths(states).join('\n');
   const showsState = rows.some((row) => stateOf(row) !== filter.state);
   return (
     <table>
@@ -116,7 +116,7 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
                   <bdi>{id}</bdi>
                 </button>
               </td>
-              {showsState && <td title={stateOf(row)}>{stateOf(row)}</td>}
+              {showsState && <td class="entity-states" title={stateOf(row)}>{stateOf(row)}</td>}
               {overview.permits && <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>}
               {fields.map((field) => (
                 <td key={field}>{String(row.fields?.[field] ?? '')}</td>

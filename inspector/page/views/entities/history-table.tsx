@@ -18,6 +18,7 @@ export function HistoryTable({ rows, selected, onSelect, onOlder }: TableProps) 
   const host = useRef<HTMLDivElement>(null);
   const fromEnd = useRef(0);
   const lines = foldFailures(rows, unfolded);
+  const hasCallers = rows.some(({ by, sender }) => (by ?? sender) !== undefined);
   const keepPlace = () =>
     host.current?.scrollTo(0, host.current.scrollHeight - host.current.clientHeight - fromEnd.current);
   useLayoutEffect(keepPlace, [rows[0]?.sequence]);
@@ -40,21 +41,22 @@ export function HistoryTable({ rows, selected, onSelect, onOlder }: TableProps) 
       <table aria-label="History">
         <thead>
           <tr>
-            {['Time', 'Event', 'By', 'Outcome'].map((name) => (
-              <th key={name}>{name}</th>
-            ))}
+            <th>Time</th>
+            <th>Event</th>
+            {hasCallers && <th>By</th>}
+            <th>Outcome</th>
           </tr>
         </thead>
         <tbody>
           {lines.flatMap((row, at) => [
             dayOf(row.at) !== dayOf(lines[at - 1]?.at ?? Date.now()) && (
               <tr key={`day ${row.sequence}`}>
-                <th colSpan={4}>{dayOf(row.at)}</th>
+                <th colSpan={hasCallers ? 4 : 3}>{dayOf(row.at)}</th>
               </tr>
             ),
             <Line
               key={row.sequence}
-              {...{ row, onSelect }}
+              {...{ row, hasCallers, onSelect }}
               isSelected={
                 selected !== undefined &&
                 selected.sequence <= row.sequence &&
@@ -71,11 +73,12 @@ export function HistoryTable({ rows, selected, onSelect, onOlder }: TableProps) 
 
 interface LineProps extends Pick<TableProps, 'onSelect'> {
   readonly row: FoldedRow;
+  readonly hasCallers: boolean;
   readonly isSelected: boolean;
   readonly onUnfold: () => void;
 }
 
-function Line({ row, isSelected, onSelect, onUnfold }: LineProps) {
+function Line({ row, hasCallers, isSelected, onSelect, onUnfold }: LineProps) {
   const { at, kind, event, count, by, sender, tone, label, summary } = row;
   return (
     <tr class={`outcome-${tone}`} aria-current={isSelected} onClick={() => onSelect(row)}>
@@ -90,7 +93,7 @@ function Line({ row, isSelected, onSelect, onUnfold }: LineProps) {
           </button>
         )}
       </td>
-      <td title={by}>{sender ? <EntityLink {...sender} /> : by}</td>
+      {hasCallers && <td title={by}>{sender ? <EntityLink {...sender} /> : by}</td>}
       <td title={summary}>
         {label && <span class="outcome-label">{label}: </span>}
         <span class={tone === 'refused' ? 'guard-name' : undefined}>{summary}</span>

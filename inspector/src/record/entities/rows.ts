@@ -5,6 +5,7 @@ import { describeError, isError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../model/app/changes.ts';
 import { stateText } from '../../model/app/entity-status.ts';
 import { explainFalseGuard } from '../../model/app/guard-results.ts';
+import { movesBetween } from '../../model/app/moves.ts';
 import { eventLabel, guardLabel, OUTCOME_LABELS, type OutcomeKind } from '../../model/app/outcome.ts';
 import { isTaggedValue } from '../../model/app/values.ts';
 import type { EntityRecord, EntityRow } from '../../model/system/one-entity.ts';
@@ -34,7 +35,7 @@ function outcomeOfStep(source: EntitySource, step: EntityStep, before: StepOrigi
   if (kind === 'created') return remark(`Started in ${state}`);
   if (kind === 'resumed') return remark(`Continues in ${state}`);
   if (kind === 'start' || !before) return remark(`In ${state}; the steps before are not stored`);
-  const move = isDeepStrictEqual(before.value, step.value) ? '' : `${stateText(before.value)} → ${state}`;
+  const move = movesBetween(before.value, step.value).join('\n');
   if (kind === 'migrated')
     return remark(`Version ${[...new Set([before.version, step.version])].join(' → ')}${move && `, ${move}`}`);
   if (move) return known('moved', move);
