@@ -1,5 +1,6 @@
 import { describeState } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
+import { callText } from '../../../src/model/app/entity-status.ts';
 import type { EntityRecord, EntityRow } from '../../../src/model/system/one-entity.ts';
 import { isJsonEqual } from '../../../src/model/values/tree.ts';
 import { AskedGuards } from '../app/asked-guards.tsx';
@@ -62,6 +63,18 @@ function Values({ row, record }: { row: EntityRow; record: EntityRecord }) {
             <code>{row.error}</code>
           </Fact>
         )}
+        {row.calls?.map((call) => (
+          <Fact key={call.id} name="Call">
+            <div>
+              {callText(call)}. {call.abandoned && 'It may have taken effect. '}
+              {call.error && (
+                <>
+                  Last error: <code>{call.error}</code>
+                </>
+              )}
+            </div>
+          </Fact>
+        ))}
         {tree('Payload', payload)}
         {tree('Further events', further)}
         {record.isCut && <Fact name="Missing">A part of the payload was too large or not storable.</Fact>}

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { type FoldedRow, foldFailures } from '../../../src/model/app/entity-status.ts';
+import { callText, type FoldedRow, foldFailures } from '../../../src/model/app/entity-status.ts';
 import type { EntityRow } from '../../../src/model/system/one-entity.ts';
 import { EntityLink } from './entity-link.tsx';
 
@@ -79,7 +79,7 @@ interface LineProps extends Pick<TableProps, 'onSelect'> {
 }
 
 function Line({ row, hasCallers, isSelected, onSelect, onUnfold }: LineProps) {
-  const { at, kind, event, count, by, sender, tone, label, summary } = row;
+  const { at, kind, event, count, by, sender, tone, label, summary, calls } = row;
   return (
     <tr class={`outcome-${tone}`} aria-current={isSelected} onClick={() => onSelect(row)}>
       <td title={new Date(at).toString()}>{new Date(at).toLocaleTimeString('en-GB')}</td>
@@ -97,6 +97,11 @@ function Line({ row, hasCallers, isSelected, onSelect, onUnfold }: LineProps) {
       <td title={summary}>
         {label && <span class="outcome-label">{label}: </span>}
         <span class={tone === 'refused' ? 'guard-name' : undefined}>{summary}</span>
+        {calls?.map((call) => (
+          <div key={call.id} class="bad" title={call.error}>
+            {callText(call)}
+          </div>
+        ))}
       </td>
     </tr>
   );

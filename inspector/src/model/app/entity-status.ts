@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import { describeState } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
-import type { EntityRow, StoredEntity } from '../system/one-entity.ts';
+import type { EndedCall, EntityRow, StoredEntity } from '../system/one-entity.ts';
 import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { eventLabel } from './outcome.ts';
@@ -44,12 +44,18 @@ export function foldFailures(rows: readonly EntityRow[], unfolded: readonly numb
 
 export const stateText = (value: unknown): string => describeState(value) || 'its only state';
 
-const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
+export const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
 
 /** XState names an invocation without an id after its position and state. */
 function promiseName({ id, src }: Waiting['promises'][number]): string {
   if (!/(^|\/)\d+\./.test(id)) return id;
   return src.startsWith('xstate.') ? `the invoke of ${id.split('.').at(-1)}` : src;
+}
+
+/** Such as `charge failed 3 times, and was abandoned`. */
+export function callText({ id, actor, failures, abandoned }: EndedCall): string {
+  const facts = [failures && `failed ${times(failures)}`, abandoned && 'was abandoned'];
+  return `${promiseName({ id, src: actor })} ${facts.filter(Boolean).join(', and ')}`;
 }
 
 const MAX_EVENTS = 8;

@@ -36,6 +36,16 @@ const words = v.optional(v.string());
 const anything = v.optional(v.unknown());
 const address = { name: v.string(), id: v.string() };
 
+/** A promise that a step has ended after failed attempts, or has abandoned. */
+const endedCall = v.object({
+  id: v.string(),
+  actor: v.string(),
+  failures: v.optional(count),
+  error: words,
+  abandoned: v.optional(v.boolean()),
+});
+export type EndedCall = v.InferOutput<typeof endedCall>;
+
 const row = v.object({
   sequence: count,
   at: v.number(),
@@ -49,6 +59,7 @@ const row = v.object({
   summary: v.string(),
   /** The error of the step, or the one that its event reports. */
   error: words,
+  calls: v.optional(v.array(endedCall)),
 });
 export type EntityRow = v.InferOutput<typeof row>;
 

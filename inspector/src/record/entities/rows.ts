@@ -73,6 +73,11 @@ export function rowOf(source: EntitySource, step: EntityStep, before: StepOrigin
     summary: shownText(source, outcome.summary),
     by: by === undefined ? undefined : shownText(source, callerText(source, by)),
     error: error && shownText(source, error),
+    calls: step.calls?.map((call) => ({
+      ...call,
+      id: shownText(source, call.id),
+      error: call.error && shownText(source, call.error),
+    })),
   };
 }
 

@@ -2,6 +2,7 @@ import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyStateMachine, StateValue } from 'xstate';
 import type { EncodedFields } from '../../model/app/values.ts';
+import type { EndedCall } from '../../model/system/one-entity.ts';
 import { ValueEncoder } from '../value-encoder.ts';
 
 // The types repeat those of `synod/entities`, which this package does not import.
@@ -22,6 +23,7 @@ export interface EntityStep {
   /** Set if a part of the events or the input was not stored. */
   readonly isCut?: true;
   readonly error?: string;
+  readonly calls?: readonly EndedCall[];
   readonly version: number;
   readonly value: StateValue;
   readonly context: Readonly<Record<string, unknown>>;
