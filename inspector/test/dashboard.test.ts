@@ -1,9 +1,9 @@
 import { chartOf } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { headlineOf } from '../src/model/dashboard/headline.ts';
+import { headlineOf, troubleHeadline } from '../src/model/dashboard/headline.ts';
 import { countOf } from '../src/model/dashboard/words.ts';
-import type { EntityCounts } from '../src/model/system/entity-scans.ts';
+import type { EntityCounts, TroubleScan } from '../src/model/system/entity-scans.ts';
 import { InternalActors } from '../src/model/system/internal-actors.ts';
 import { connectionRecord } from '../src/model/system/state.ts';
 
@@ -34,6 +34,40 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
     causes: [],
   };
   const { title, detail } = headlineOf('order', overview, { ...counts, ...change }, 7_200_000, change.ageMs);
+  expect(`${title} ${detail}`).toContain(text);
+});
+
+const none = { count: 0 };
+const calm = { parked: none, stranded: none, retrying: none, overdue: none };
+
+it.each<[string, Partial<TroubleScan>, parked?: number]>([
+  ['No orders are parked, stranded, retrying or overdue. 2 orders are active. The longest stay is 2 h', {}],
+  ['1 min ago, no orders were parked, stranded, retrying or overdue. 2 orders are active.', { ageMs: 60_000 }],
+  ['It is not known whether any orders are in trouble.', { result: { ...calm, incomplete: true } }],
+  ['It is not known whether any orders are in trouble.', { result: undefined }],
+  ['It is not known whether any orders are in trouble.', { failure: 'The store is down.' }],
+  ['2 orders are retrying. Their calls fail', { result: { ...calm, retrying: { count: 2 } } }],
+  ['1 min ago, 1 order was overdue. Their timers', { result: { ...calm, overdue: { count: 1 } }, ageMs: 60_000 }],
+  ['1 order is parked in paying.card.', { result: { ...calm, parked: { count: 1 } } }, 1],
+  ['2 orders are parked. Their steps', { result: { ...calm, parked: { count: 2 } } }, 1],
+  [
+    '1 order is parked, 1,200 retrying and 3 overdue.',
+    { result: { ...calm, parked: { count: 1 }, retrying: { count: 1_200 }, overdue: { count: 3 } } },
+    1,
+  ],
+])('with a summary, the headline says: %s', (text, change, parked = 0) => {
+  const overview = { chart, members: [], owners: [] };
+  const counts = {
+    total: 2,
+    parked,
+    done: 0,
+    versions: {},
+    states: inStates('paying paying.card', parked),
+    causes: [],
+  };
+  const summary = { result: calm, ageMs: 0, now: 7_200_000, ...change };
+  const counted = headlineOf('order', overview, counts, 7_200_000, 0, summary);
+  const { title, detail } = troubleHeadline('order', summary, counted) ?? counted;
   expect(`${title} ${detail}`).toContain(text);
 });
 

@@ -1,5 +1,5 @@
 import { computed, signal } from '@preact/signals';
-import { type EntityFilter, MAX_SEARCHED_FIELDS } from '../../src/model/system/entity-scans.ts';
+import { type EntityFilter, MAX_SEARCHED_FIELDS, TROUBLES } from '../../src/model/system/entity-scans.ts';
 import { ENTITY_STATUSES, MAX_ENTITY_QUERY_TEXT } from '../../src/model/system/one-entity.ts';
 import { nodesByEntityType } from './entities.ts';
 
@@ -42,6 +42,7 @@ export function readEntitySelection(parameters: URLSearchParams): void {
     state: text('state')?.replaceAll('\0', ''),
     status: ENTITY_STATUSES.find((status) => status === text('status')),
     version: /^\d{1,9}$/.test(text('version') ?? '') ? Number(text('version')) : undefined,
+    trouble: TROUBLES.find((trouble) => trouble === text('trouble')),
     cause: text('cause'),
     where: conditions.filter((each) => each !== undefined),
   };

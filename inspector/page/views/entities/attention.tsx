@@ -1,4 +1,4 @@
-import { headlineOf, strandedVersions } from '../../../src/model/dashboard/headline.ts';
+import { type Headline, headlineOf, strandedVersions, troubleHeadline } from '../../../src/model/dashboard/headline.ts';
 import { leafPaths, unchartedStates } from '../../../src/model/dashboard/states.ts';
 import { asOf, countOf, formatCount, pluralOf, shortError } from '../../../src/model/dashboard/words.ts';
 import type { EntityCounts, EntityFilter } from '../../../src/model/system/entity-scans.ts';
@@ -9,16 +9,23 @@ import { type DashboardProps, scanTime } from './summaries.ts';
 
 const MAX_STAYS = 8;
 
-export function DashboardHeadline({ name, overview, counts }: DashboardProps) {
-  const { title, detail, filter } = counts?.result
-    ? headlineOf(name, overview, counts.result, scanTime(counts), counts.ageMs)
+export function DashboardHeadline({
+  name,
+  overview,
+  counts,
+  problem,
+}: DashboardProps & { problem: string | undefined }) {
+  // After a failed query, the page still has the last summary, whose age no longer grows.
+  const summary = counts?.summary && { ...counts.summary, failure: problem };
+  const counted: Headline = counts?.result
+    ? headlineOf(name, overview, counts.result, scanTime(counts), counts.ageMs, summary)
     : {
         title: overview.permits ? `Counting ${pluralOf(name)} …` : `The ${pluralOf(name)} cannot be counted.`,
         detail: overview.permits
           ? 'A large store takes some seconds.'
           : 'The app runs Synod 0.3.0, which reports no counts, fields or times. Upgrade it to see them.',
-        filter: undefined,
       };
+  const { title, detail, filter } = (summary && troubleHeadline(name, summary, counted)) ?? counted;
   return (
     <>
       <h2>{title}</h2>
@@ -94,6 +101,9 @@ export function Attention({ name, overview, counts }: DashboardProps) {
   const bare = result?.versions.unknown;
   const notes = [
     result?.limitation,
+    result &&
+      !counts?.summary &&
+      'This instance runs Synod 0.7.0 or earlier, which does not count failing calls or late timers. Upgrade it to see them.',
     bare &&
       `The store has no fields or times for ${countOf(bare, name)}. Call migrateAll() for rows of Synod 0.3.0. A custom store must keep the "details" of its rows.`,
     whyForbidden(overview, 'history'),

@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { presentTroubles } from '../../../src/model/dashboard/troubles.ts';
 import { countOf, formatCount } from '../../../src/model/dashboard/words.ts';
 import { nodesByEntityType, useEntityQuery } from '../../state/entities.ts';
 import { changeEntitySelection, shownEntityType } from '../../state/entity-selection.ts';
@@ -48,11 +49,14 @@ export function DashboardBar() {
 function TypeButton({ name }: { name: string }) {
   const { answer: overview, error: overviewError } = useEntityQuery(name, { kind: 'overview' });
   const { answer: counts, error: countsError } = useEntityQuery(name, overview?.permits && { kind: 'counts' });
-  const error = overviewError ?? countsError ?? counts?.failure;
+  const error = overviewError ?? countsError ?? counts?.failure ?? counts?.summary?.failure;
   useEffect(() => {
     entitySummaries.value = new Map(entitySummaries.peek()).set(name, { overview, counts, error });
   }, [overview, counts, error]);
   const { total, parked = 0, kept = 0, isIncomplete } = counts?.result ?? {};
+  const summary = counts?.summary?.result;
+  const troubles = summary ? presentTroubles(summary) : parked > 0 ? [{ trouble: 'parked', count: parked }] : [];
+  const facts = troubles.map(({ trouble, count }) => ` · ${formatCount(count)} ${trouble}`).join('');
   return (
     <button
       type="button"
@@ -61,7 +65,8 @@ function TypeButton({ name }: { name: string }) {
     >
       {name} {total !== undefined && formatCount(total)}
       {isIncomplete && <span title="The numbers by state may be wrong until migrateAll() has run."> · incomplete</span>}
-      {parked > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(parked)} parked</span>}
+      {facts && name !== shownEntityType.value && <span class="bad">{facts}</span>}
+      {(error || summary?.incomplete) && name !== shownEntityType.value && ' · trouble unknown'}
       {kept > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(kept)} kept</span>}
     </button>
   );

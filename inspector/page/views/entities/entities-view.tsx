@@ -7,6 +7,7 @@ import { ChartCard } from './counts-chart.tsx';
 import { EntityDetails } from './entity-details.tsx';
 import { EntityList } from './entity-list.tsx';
 import { entitySummaries } from './summaries.ts';
+import { TroubleFigures } from './trouble-figures.tsx';
 
 export const hasEntities = (): boolean => nodesByEntityType.value.size > 0;
 
@@ -25,8 +26,11 @@ export function EntitiesView() {
   return (
     <main class="entities" key={name}>
       <div class="dashboard-headline">
-        {overview && <DashboardHeadline {...{ name, overview, counts }} />}
-        {problem && <p role="alert">{problem}</p>}
+        <div>
+          {overview && <DashboardHeadline {...{ name, overview, counts, problem }} />}
+          {problem && <p role="alert">{problem}</p>}
+        </div>
+        {counts?.summary && !problem && <TroubleFigures summary={counts.summary} />}
       </div>
       {overview && (
         <div class={id === undefined ? 'dashboard-cards' : 'dashboard-cards with-entity'}>

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { leafPaths } from '../../../src/model/dashboard/states.ts';
+import { TROUBLE_ADVICE } from '../../../src/model/dashboard/troubles.ts';
 import { pluralOf, waitingText } from '../../../src/model/dashboard/words.ts';
 import type { EntityFilter, FoundEntity } from '../../../src/model/system/entity-scans.ts';
 import { isStranded } from '../../../src/model/system/stranded.ts';
@@ -21,6 +22,7 @@ export const EntityList = (props: ListProps) => (
       <ListFilters {...props} />
       <ResumeAll {...props} />
     </div>
+    {props.filter.trouble && <p class="hint">{TROUBLE_ADVICE[props.filter.trouble]}</p>}
     <Pages key={JSON.stringify(props.filter)} {...props} />
   </section>
 );
@@ -116,7 +118,11 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
                   <bdi>{id}</bdi>
                 </button>
               </td>
-              {showsState && <td class="entity-states" title={stateOf(row)}>{stateOf(row)}</td>}
+              {showsState && (
+                <td class="entity-states" title={stateOf(row)}>
+                  {stateOf(row)}
+                </td>
+              )}
               {overview.permits && <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>}
               {fields.map((field) => (
                 <td key={field}>{String(row.fields?.[field] ?? '')}</td>

@@ -7,11 +7,12 @@ import type { DashboardProps } from './summaries.ts';
 
 /** The text of each condition of a filter, with the change that removes it. */
 export function conditionsOf(filter: EntityFilter, counts: DashboardProps['counts']): [string, EntityFilter][] {
-  const { state, status, version, cause, where = [] } = filter;
+  const { state, status, version, trouble, cause, where = [] } = filter;
   const error = counts?.result?.causes.find(({ key }) => key === cause)?.error ?? 'one error';
   const texts = {
     state,
     status,
+    trouble: trouble && `in trouble: ${trouble}`,
     version: version?.toString().replace(/^/, 'version '),
     cause: cause && shortError(error),
   };
@@ -50,7 +51,7 @@ export function ListFilters({ name, overview, counts, filter }: DashboardProps &
           <bdi>{text}</bdi> ×
         </button>
       ))}
-      {!filter.status && !filter.cause && (
+      {!filter.status && !filter.cause && !filter.trouble && (
         <select
           aria-label="Filter by status"
           onChange={({ currentTarget }) =>

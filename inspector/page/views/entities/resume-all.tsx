@@ -13,10 +13,10 @@ const SHOWN_FAILURES = 5;
 type Props = DashboardProps & { readonly filter: EntityFilter };
 
 /** The number of parked entities that match, if the counts tell it. */
-function parkedCount({ state, status, cause, version, where = [] }: EntityFilter, counts: EntityCounts) {
+function parkedCount({ state, status, cause, version, trouble, where = [] }: EntityFilter, counts: EntityCounts) {
   const parked = state === undefined ? counts.parked : counts.states.find(({ path }) => path === state)?.parked;
-  if (!parked || (status ?? 'parked') !== 'parked') return 0;
-  if (where.length > 0 || version !== undefined || (cause && state)) return undefined;
+  if (!parked || (status ?? 'parked') !== 'parked' || (trouble ?? 'parked') !== 'parked') return 0;
+  if (where.length > 0 || version !== undefined || trouble || (cause && state)) return undefined;
   return cause ? counts.causes.find(({ key }) => key === cause)?.count : parked;
 }
 

@@ -1,8 +1,9 @@
 import type { EntityAnswer } from '../system/entities.ts';
-import type { EntityCounts, EntityFilter } from '../system/entity-scans.ts';
+import type { EntityCounts, EntityFilter, EntityTrouble, TroubleScan } from '../system/entity-scans.ts';
 import { isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { leafPaths, unchartedStates } from './states.ts';
+import { presentTroubles, TROUBLE_ADVICE } from './troubles.ts';
 import { countOf, formatCount, isOldCount, pluralOf, shortError } from './words.ts';
 
 export interface Headline {
@@ -10,6 +11,8 @@ export interface Headline {
   readonly detail: string;
   /** Selects the entities that it concerns. */
   readonly filter?: EntityFilter;
+  /** The trouble that it describes, and the number of entities that it names. */
+  readonly about?: { readonly trouble: EntityTrouble; readonly count: number };
 }
 
 function verb(count: number, ageMs: number): string {
@@ -26,13 +29,46 @@ export const strandedVersions = ({ members }: EntityAnswer<'overview'>, { versio
     .map(([version, count]) => ({ version: Number(version), count }))
     .filter((stored) => isStranded(stored, members));
 
-/** States the most urgent fact about the entities of one type, as counted at the time `at`, which was `ageMs` ago. */
+/** Names all troubles in the summary. `counted` is preferred if it says the same with more detail. */
+export function troubleHeadline(
+  name: string,
+  { result, ageMs }: TroubleScan,
+  counted?: Headline,
+): Headline | undefined {
+  const [first, ...others] = presentTroubles(result);
+  if (!first) return undefined;
+  const { trouble, count } = first;
+  if (others.length === 0 && counted?.about?.trouble === trouble && counted.about.count === count) return counted;
+  const parts = [
+    `${subject(count, name, ageMs)} ${trouble}`,
+    ...others.map((each) => `${formatCount(each.count)} ${each.trouble}`),
+  ];
+  return {
+    title: `${new Intl.ListFormat('en-GB').format(parts)}.`,
+    detail: TROUBLE_ADVICE[trouble],
+    filter: { trouble },
+  };
+}
+
+/** The title for a summary that counts no trouble. */
+function calmTitle(name: string, { result, failure, ageMs }: TroubleScan): string {
+  if (!result || result.incomplete || failure !== undefined)
+    return `It is not known whether any ${pluralOf(name)} are in trouble.`;
+  const none = isOldCount(ageMs) ? `${formatAge(ageMs)} ago, no` : 'No';
+  return `${none} ${pluralOf(name)} ${verb(0, ageMs)} parked, stranded, retrying or overdue.`;
+}
+
+/**
+ * States the most urgent fact about the entities of one type, as counted at the time `at`, which was `ageMs` ago.
+ * The `summary` words the case in which the counts show no trouble.
+ */
 export function headlineOf(
   name: string,
   overview: EntityAnswer<'overview'>,
   counts: EntityCounts,
   at: number,
   ageMs = 0,
+  summary?: TroubleScan,
 ): Headline {
   const { total, parked, done, states } = counts;
   if (total === 0)
@@ -48,8 +84,9 @@ export function headlineOf(
       title: `${subject(stranded.count, name, ageMs)} stored by version ${stranded.version}, which no instance runs.`,
       detail: 'Deploy that version or a later one.',
       filter: { version: stranded.version },
+      about: { trouble: 'stranded', count: stranded.count },
     };
-  if (parked > 0) return parkedHeadline(name, counts, at, ageMs);
+  if (parked > 0) return { ...parkedHeadline(name, counts, at, ageMs), about: { trouble: 'parked', count: parked } };
   const lacking = unchartedStates(overview.chart, counts).find((state) => state.count > state.done);
   if (lacking)
     return {
@@ -57,14 +94,16 @@ export function headlineOf(
       detail: 'Call migrateAll() with a migration from that state.',
       filter: { state: lacking.path },
     };
-  const title = `${subject(total - done, name, ageMs)} active, and none ${verb(1, ageMs)} parked.`;
+  const active = `${subject(total - done, name, ageMs)} active`;
+  const title = summary ? calmTitle(name, summary) : `${active}, and none ${verb(1, ageMs)} parked.`;
+  const lead = summary ? `${active}. ` : '';
   const leaves = leafPaths(states.map(({ path }) => path));
   const [longest] = states
     .flatMap(({ path, since }) => (since !== undefined && leaves.includes(path) ? { path, since } : []))
     .sort((a, b) => a.since - b.since);
-  if (!longest) return { title, detail: `${countOf(done, name)} ${verb(done, ageMs)} done.` };
+  if (!longest) return { title, detail: `${lead}${countOf(done, name)} ${verb(done, ageMs)} done.` };
   const stay = counts.versions.unknown ? 'known stay' : 'stay';
-  const detail = `The longest ${stay} ${verb(1, ageMs)} ${formatAge(at - longest.since)}, in ${longest.path}.`;
+  const detail = `${lead}The longest ${stay} ${verb(1, ageMs)} ${formatAge(at - longest.since)}, in ${longest.path}.`;
   return { title, detail, filter: { state: longest.path } };
 }
 

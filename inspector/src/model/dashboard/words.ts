@@ -1,4 +1,5 @@
 import type { Chart } from '@synod/protocol';
+import { times } from '../app/entity-status.ts';
 import type { FoundEntity } from '../system/entity-scans.ts';
 import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
@@ -31,6 +32,11 @@ export const shortError = (error: string): string =>
       'the stored state $1',
     );
 
+function promiseText({ src, error, failures }: NonNullable<FoundEntity['waiting']>['promises'][number]): string {
+  const facts = [failures && `failed ${times(failures)}`, error && `last error: ${shortError(error)}`].filter(Boolean);
+  return `the result of ${src.startsWith('xstate.') ? 'an invoked actor' : src}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
+}
+
 /** Says what can move an entity on. */
 export function waitingText(entity: FoundEntity, chart: Chart, now: number, hosts: Hosts): string {
   const { status, states, error, waiting, refused } = entity;
@@ -43,10 +49,7 @@ export function waitingText(entity: FoundEntity, chart: Chart, now: number, host
   );
   if (unsent > messages.length) parts.push(countOf(unsent - messages.length, 'more message'));
   if (status !== 'active') return parts.join('; ');
-  for (const { src, error } of promises)
-    parts.push(
-      `the result of ${src.startsWith('xstate.') ? 'an invoked actor' : src}${error ? ` (last error: ${shortError(error)})` : ''}`,
-    );
+  parts.push(...promises.map(promiseText));
   const known = statesByPath(chart);
   const events = [...states.toReversed().flatMap((path) => known.get(path) ?? []), chart.root]
     .flatMap(({ transitions }) => transitions)

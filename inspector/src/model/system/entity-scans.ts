@@ -5,6 +5,10 @@ import { count, status, text } from './one-entity.ts';
 
 export const MAX_SEARCHED_FIELDS = 4;
 
+/** The troubles that the summary counts, the gravest first. */
+export const TROUBLES = ['parked', 'stranded', 'retrying', 'overdue'] as const;
+export type EntityTrouble = (typeof TROUBLES)[number];
+
 const storable = v.pipe(text, v.excludes('\0'));
 const time = v.optional(v.number());
 const error = v.optional(v.string());
@@ -16,6 +20,7 @@ const filter = v.strictObject({
   state: v.optional(storable),
   status: v.optional(status),
   version: v.optional(count),
+  trouble: v.optional(v.picklist(TROUBLES)),
   /** The key of a cause in the counts. */
   cause: v.optional(text),
   where: v.optional(v.pipe(v.array(v.tuple([storable, storable])), v.maxLength(MAX_SEARCHED_FIELDS))),
@@ -66,7 +71,7 @@ const row = v.object({
     v.object({
       /** The deadline of the next timer. */
       dueAt: time,
-      promises: v.array(v.object({ src: v.string(), error })),
+      promises: v.array(v.object({ src: v.string(), error, failures: v.optional(count) })),
       messages: v.array(v.object({ name: text, id: text, type: v.string(), obstacle: error })),
       unsent: count,
     }),
@@ -78,9 +83,20 @@ export type FoundEntity = v.InferOutput<typeof row>;
 const scanned = <Schema extends v.GenericSchema>(result: Schema) =>
   v.object({ result: v.optional(result), failure: error, ageMs: v.number(), now: v.number() });
 
+const figure = v.object({ count, since: time });
+const summary = scanned(
+  v.object({ parked: figure, stranded: figure, retrying: figure, overdue: figure, incomplete: isIncomplete }),
+);
+export type TroubleScan = v.InferOutput<typeof summary>;
+
 export const SCAN_ANSWERS = {
-  /** `estimate` has rough numbers by state while `result` is missing. */
-  counts: v.object({ ...scanned(counts).entries, estimate: v.optional(v.array(v.tuple([v.string(), count]))) }),
+  counts: v.object({
+    ...scanned(counts).entries,
+    /** Rough numbers by state while `result` is missing. */
+    estimate: v.optional(v.array(v.tuple([v.string(), count]))),
+    /** It has its own age, because it is cheaper than the counts. Publishers up to 0.7.0 omit it. */
+    summary: v.optional(summary),
+  }),
   search: v.object({ ...scanned(v.array(row)).entries, isIncomplete }),
   parked: scanned(v.object({ total: count, ids: v.array(text) })),
 };

@@ -1,0 +1,13 @@
+import { type EntityTrouble, TROUBLES, type TroubleScan } from '../system/entity-scans.ts';
+
+/** The meaning of each trouble, and what an operator can do about it. */
+export const TROUBLE_ADVICE: Readonly<Record<EntityTrouble, string>> = {
+  parked: 'Their steps keep failing. Fix the code or the data, and then resume them.',
+  stranded: 'A later version has stored them. Deploy that version or a later one.',
+  retrying: 'Their calls fail, and are repeated. Check the service that the error names.',
+  overdue: 'Their timers are late. Check that each shard has an owner, and that no instance is overloaded.',
+};
+
+/** The troubles that some entity has, the gravest first. */
+export const presentTroubles = (summary: TroubleScan['result']) =>
+  TROUBLES.flatMap((trouble) => (summary?.[trouble].count ? { trouble, ...summary[trouble] } : []));

@@ -1,0 +1,57 @@
+/** @module-tag slow */
+
+import { startInspector } from '@synod/inspector';
+import { publishTrace } from '@synod/inspector/publisher';
+import { expectAccessible } from '@synod/test-support/axe';
+import { useBrowser } from '@synod/test-support/browser';
+import { expect, it, onTestFinished } from 'vitest';
+import { MINUTE, openBookings } from './troubled-bookings.ts';
+
+const open = useBrowser();
+
+it('the dashboard reports an outage, and shows each region and abandoned call of a booking', {
+  tags: 'exhaustive',
+}, async (context) => {
+  const { system, bookings, provider, pass, book } = await openBookings();
+  const inspector = await startInspector();
+  const { publishUrl: url, publisherToken: token } = inspector;
+  const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$, entities: { history: true } });
+  onTestFinished(async () => void (await Promise.all([publisher.stop(), inspector.stop(), system.kill()])));
+  await book('healthy', 'HOLD');
+  provider.isDown = true;
+  await book('failing', 'HOLD', 'PAY');
+  await pass(2 * MINUTE);
+  const { page, complaints } = await open(context, inspector.newUrl());
+  const texts = (selector: string) => expect.poll(() => page.locator(selector).allInnerTexts());
+  const text = (selector: string) => expect.poll(() => page.locator(selector).first().innerText());
+  const click = (name: RegExp) => page.getByRole('button', { name }).first().click();
+
+  await text('.dashboard-headline h2').toBe('No accounts are parked, stranded, retrying or overdue.');
+  await click(/^booking 2 · 1 retrying$/);
+  await text('.dashboard-headline h2').toBe('1 booking is retrying.');
+  await click(/^1 retrying oldest 2 min$/);
+  await page.waitForURL(/trouble=retrying/);
+  await page.reload();
+  await texts('.entity-rows tbody button').toEqual(['failing']);
+  await text('.entity-list').toMatch(/Check the service.*charge \(failed \d+ times, last error: .*503 for \(secret\)/s);
+  await text('.entity-states').toBe('open.payment.charging.card\nopen.slot.confirmed\nopen.reminder.scheduled');
+  await expectAccessible(page);
+
+  await click(/^failing$/);
+  await text('.outcome-moved td:last-child').toBe('Moved: open.slot: requested → held');
+  await text('.entity-history').toContain('open.payment: unpaid → charging.card\nopen.slot: held → confirmed');
+  await bookings.get('failing').send({ type: 'CANCEL' });
+  await text('.entity-history').toMatch(/→ cancelled\ncharge failed \d+ times, and was abandoned/);
+  await text('.entity-record').toMatch(/may have taken effect\. Last error: .*503 for \(secret\)/);
+  const isCut = (cell: Element) => cell.scrollWidth > cell.clientWidth;
+  for (const cell of await page.locator('.outcome-moved td:last-child').all())
+    expect(await cell.evaluate(isCut)).toBe(false);
+  expect(await page.content()).not.toContain('hunter2');
+  await text('.dashboard-headline h2').toBe('No bookings are parked, stranded, retrying or overdue.');
+  await page.keyboard.press('t');
+  await expectAccessible(page);
+  expect(complaints).toEqual([]);
+
+  await publisher.stop();
+  await texts('.dashboard-headline h2').not.toContain('No bookings are parked, stranded, retrying or overdue.');
+});
