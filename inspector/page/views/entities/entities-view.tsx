@@ -26,7 +26,7 @@ export function EntitiesView() {
   return (
     <main class="entities" key={name}>
       <div class="dashboard-headline">
-        <div>
+        <div class="headline-text">
           {overview && <DashboardHeadline {...{ name, overview, counts, problem }} />}
           {problem && <p role="alert">{problem}</p>}
         </div>

@@ -16,6 +16,7 @@ export function TroubleFigures({ summary }: { summary: TroubleScan }) {
           <button
             key={trouble}
             type="button"
+            class="trouble-figure"
             aria-pressed={entitySelection.value.filter.trouble === trouble}
             onClick={() => changeEntitySelection({ filter: { trouble }, id: undefined })}
           >

@@ -1,5 +1,6 @@
 import { describeError } from '@synod/statechart/internal';
 import type { HistoryRecord } from '../api/history-types.ts';
+import type { EntityTrouble } from '../api/trouble-types.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
 import { entryTimeOf, longestStays } from '../contract/filter.ts';
@@ -17,6 +18,7 @@ import { type InspectedEntities, shownValue } from './inspected.ts';
 
 export interface DashboardFilter extends Pick<RowFilter, 'state' | 'status' | 'version'> {
   readonly cause?: string;
+  readonly trouble?: EntityTrouble;
   /** The names and values of fields, as a person has typed them. */
   readonly where?: readonly (readonly [string, string])[];
 }
@@ -64,8 +66,8 @@ function meaningsOf(text: string): EntityFields[string][] {
  * Without a condition, they select the unfinished ones.
  */
 function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter): RowFilter[] {
-  const { state, version, cause, where = [], status = cause === undefined ? undefined : 'parked' } = filter;
-  if ((state ?? status ?? version ?? where[0]) === undefined) return [{ status: 'parked' }, { status: 'active' }];
+  const { state, version, cause, trouble, where = [], status = cause === undefined ? undefined : 'parked' } = filter;
+  if ((state ?? status ?? version ?? trouble ?? where[0]) === undefined) return [{ status: 'parked' }, { status: 'active' }];
   let filters: RowFilter[] = [{ state, status, version }];
   for (const [name, text] of new Map(where)) {
     // A search would confirm a guess of the secret.
@@ -80,8 +82,12 @@ function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter):
 
 async function* matchingPages(entities: InspectedEntities, filter: DashboardFilter) {
   const causeOf = createCauseFinder(entities.settings);
-  for (const each of rowFiltersOf(entities, filter))
-    for await (const page of pagesOfRows(entities.rows, each))
+  const filters = rowFiltersOf(entities, filter);
+  const sources = filter.trouble
+    ? [entities.pagesInTrouble(filter.trouble, filters)]
+    : filters.map((each) => pagesOfRows(entities.rows, each));
+  for (const pages of sources)
+    for await (const page of pages)
       yield page.filter((row) => filter.cause === undefined || causeOf(row) === filter.cause);
 }
 
@@ -94,7 +100,8 @@ export async function searchEntities(
   async function* firstPages() {
     for (const each of rowFiltersOf(entities, filter)) yield searchRows(entities.rows, { ...each, ...query });
   }
-  const found = await longestStays(filter.cause === undefined ? firstPages() : matchingPages(entities, filter), query);
+  const storeCanSearch = (filter.cause ?? filter.trouble) === undefined;
+  const found = await longestStays(storeCanSearch ? firstPages() : matchingPages(entities, filter), query);
   const shown = [];
   const ids = found.map(({ id }) => id);
   const rows = ids.length > 0 ? await table.load(ids, () => {}) : [];
@@ -156,8 +163,9 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
           .filter(Number.isFinite)
           .sort((a, b) => a - b)[0],
         promises: promises
+          .toSorted((a, b) => (b.failures ?? 0) - (a.failures ?? 0))
           .slice(0, MAX_WAITS)
-          .map(({ src, error }) => ({ src, error: shownValue(settings, error, content.actor) })),
+          .map(({ src, error, failures }) => ({ src, failures, error: shownValue(settings, error, content.actor) })),
         messages: await Promise.all(messages.slice(0, MAX_WAITS).map((each) => withObstacle(entities, each))),
         unsent,
       },

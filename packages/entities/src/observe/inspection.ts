@@ -31,7 +31,7 @@ const ACTION_TIMEOUT_MS = 4_000;
 
 const COUNTS = { kind: 'counts' };
 
-type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages'> & Pick<InspectedEntities, 'peers'>;
+type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages' | 'summary'> & Pick<InspectedEntities, 'peers' | 'pagesInTrouble'>;
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
 export function exposeEntitiesToInspector(
@@ -41,7 +41,7 @@ export function exposeEntitiesToInspector(
   instance: Instance,
 ) {
   const { system, name, machine, shards } = settings;
-  const { status, get, peers } = instance;
+  const { status, get, peers, pagesInTrouble } = instance;
   const table = kind.opened;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
@@ -51,12 +51,14 @@ export function exposeEntitiesToInspector(
     return result.finally(() => reads--);
   };
   const rows = map.hasMigrations ? migratedRows(table, map, () => census.isCurrent) : table;
-  const inspected = { settings, table, rows, peers, limited };
+  const inspected = { settings, table, rows, peers, pagesInTrouble, limited };
   const scans = new PacedScans();
-  const scan = async (query: object, run: () => Promise<unknown>) => {
-    const { failure, ...latest } = await scans.read(JSON.stringify(query), run);
+  const scan = async (query: object, run: () => Promise<unknown>, pace = scans) => {
+    const { failure, ...latest } = await pace.read(JSON.stringify(query), run);
     return { ...latest, failure: shownValue(settings, failure), now: settings.wallTime() };
   };
+  // The summary must not wait for the scans, which may take minutes.
+  const summaries = new PacedScans();
   const estimates = new PacedScans();
   let counts: Counts | undefined;
   const checkCounts = (rows: readonly SeenRow[], search?: DashboardSearch) => {
@@ -88,18 +90,19 @@ export function exposeEntitiesToInspector(
       // An estimate has the stored names of states.
       const estimate =
         counts || map.renamesStates ? undefined : estimates.read('states', async () => table.estimate?.());
+      const summary = scan({}, instance.summary, summaries);
       const answer = await scan(COUNTS, async () => {
         counts = await countEntities(inspected);
         const isIncomplete = (await census.doubtsOf({}, true)) > 0 || undefined;
         return { ...counts, kept: (await keptKeysOf(kind)).length, isIncomplete };
       });
-      return answer.result ? answer : { ...answer, estimate: (await estimate)?.result };
+      return { ...answer, summary: await summary, ...(!answer.result && { estimate: (await estimate)?.result }) };
     },
     async search(query: DashboardSearch) {
       const { state, status, version, where = [] } = query.filter;
       const { result, ...answer } = await scan(query, async () => {
         const found = await searchEntities(inspected, query);
-        checkCounts(found, query);
+        if (!query.filter.trouble) checkCounts(found, query);
         const doubts = await census.doubtsOf({ state, status, version, where: Object.fromEntries(where) }, false);
         return { result: found, ...(doubts > 0 && { isIncomplete: true }) };
       });
@@ -107,7 +110,10 @@ export function exposeEntitiesToInspector(
     },
     parked: (query: { filter: DashboardFilter }) => scan(query, () => findParked(inspected, query.filter)),
     resume: ({ ids }: { ids: readonly string[] }, by = 'inspector') =>
-      resumeEntities(inspected, ids.map(get), by).finally(() => scans.outdate()),
+      resumeEntities(inspected, ids.map(get), by).finally(() => {
+        scans.outdate();
+        summaries.outdate();
+      }),
   };
   const readers: Map<string, unknown> = Reflect.get(system.trace$, READERS) ?? new Map();
   Reflect.set(system.trace$, READERS, readers.set(name, reader));
