@@ -5,6 +5,7 @@ export type { EntityListQuery, ListedEntity } from './api/list-types.ts';
 export { type EntityProgress, progressOf, reportedProgress } from './api/progress.ts';
 export { type EntityNotTaken, type EntityUndelivered, sendToEntity } from './api/send-to-entity.ts';
 export type { EntitySnapshot } from './api/snapshot-types.ts';
+export type { EntityTrouble, TroubleSummary } from './api/trouble-types.ts';
 export type {
   Entities,
   EntitiesOptions,

@@ -58,10 +58,13 @@ const addCommand = (parent: Command, name: string, about: string, examples: read
       `\nExamples:\n${examples.map((each) => `  synod entities ${name} ${each}\n`).join('')}${EXIT_HELP}`,
     );
 
+const TROUBLES = ['parked', 'stranded', 'retrying', 'overdue'];
+
 const withFilters = (command: Command): Command =>
   command
     .optionsGroup('Filters (a time is a date such as 2026-03-01, or an age such as 7d):')
     .option('--state <path>', 'in this state, such as paying.card')
+    .addOption(new Option('--trouble <trouble>', 'with this trouble').choices(TROUBLES))
     .option('--where <field=value>', 'with this value of a field; may be repeated', parseCondition)
     .option('--machine-version <number>', 'stored by this version of the machine', count)
     .option('--updated-before <time>', 'last changed before this time', parseMoment)
@@ -79,9 +82,14 @@ export function addEntitiesCommand(program: Command): void {
     .command('entities')
     .description('see, repair, back up and move the entities in PostgreSQL or in a stopped local store')
     .addHelpText('after', '\nThe command owns no shard, and runs no action, promise or timer of a machine.');
+  addCommand(entities, 'summary', 'count the parked, stranded, retrying and overdue entities', ['--data data', 'order'])
+    .argument('[kind]', `${KIND} (default: all kinds)`)
+    .action(async (kind, flags) => (await import('../entities/summary.ts')).runSummary(kind, flags));
+
   const list = addCommand(entities, 'list', 'list the entities of a kind, or count all kinds by state', [
     '--data data',
     'order --status parked',
+    'order --trouble retrying',
     'order --state review --entered-before 7d --where country=UK',
   ])
     .argument('[kind]', KIND)

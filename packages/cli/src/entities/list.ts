@@ -15,7 +15,7 @@ import { usageError } from '@synod/terminal/options';
 import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
 import { writeOut } from '@synod/terminal/stdout';
 import { type StoreFlags, withStore } from './store.ts';
-import { entitiesText, fieldsText, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
+import { ageText, entitiesText, fieldsText, printWarning, TERMINAL_LIMIT, tableText, timeText } from './text.ts';
 
 export interface FilterFlags extends StoreFlags, Omit<EntityListQuery, 'version' | 'after'> {
   readonly machineVersion?: number;
@@ -26,22 +26,28 @@ type ListFlags = FilterFlags & { readonly limit?: number };
 const HEADINGS = ['ID', 'STATUS', 'STATE', 'UPDATED', 'VERSION', 'FIELDS', 'ERROR'];
 
 export function queryOf(flags: FilterFlags): EntityListQuery {
-  const { state, status, where, machineVersion, updatedBefore, updatedAfter, enteredBefore } = flags;
-  return { state, status, where, version: machineVersion, updatedBefore, updatedAfter, enteredBefore };
+  const { state, status, trouble, where, machineVersion, updatedBefore, updatedAfter, enteredBefore } = flags;
+  return { state, status, trouble, where, version: machineVersion, updatedBefore, updatedAfter, enteredBefore };
 }
 
 export async function printQueryWarnings(kind: StoredKind, flags: FilterFlags): Promise<void> {
   for (const warning of await warningsOf(kind, queryOf(flags))) printWarning(flags, warning);
 }
 
-const cellsOf = ({ id, status, states, updatedAt, version, fields, error }: ListedEntity): string[] => [
+const troubleText = ({ retrying = [], dueAt }: Pick<ListedEntity, 'retrying' | 'dueAt'>): string =>
+  [
+    ...(dueAt === undefined ? [] : [`a timer is ${ageText(dueAt)} late`]),
+    ...retrying.map(({ actor, failures, error }) => `${actor} has failed ${countWithNoun(failures, 'time')}: ${error}`),
+  ].join('; ');
+
+const cellsOf = ({ id, status, states, updatedAt, version, fields, error, ...trouble }: ListedEntity): string[] => [
   id,
   status,
   states.filter((path) => !states.some((other) => other.startsWith(`${path}.`))).join(' & '),
   timeText(updatedAt),
   String(version ?? '-'),
   fieldsText(fields),
-  truncateText(error ?? '', 100),
+  truncateText(error ?? troubleText(trouble), 100),
 ];
 
 /** Loads a row's exemptions only if one of its fields would be hidden. */
@@ -101,6 +107,8 @@ export function runList(name: string | undefined, flags: ListFlags): Promise<voi
   const output = new Output(flags.json === true);
   if (name === undefined && (flags.where || flags.limit))
     throw usageError('--where and --limit need a kind, as in "list order".');
+  if (name === undefined && flags.trouble)
+    throw usageError('--trouble needs a kind, as in "list order"; "synod entities summary" counts all kinds.');
   if (name === undefined) return withStore(flags, 'count', (access) => countKinds(access, flags, output));
   return withStore(flags, 'list', (access) => openKind(access, name, (kind) => listKind(kind, flags, output)));
 }

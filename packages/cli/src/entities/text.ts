@@ -12,6 +12,19 @@ export const entitiesText = (count: number): string => `${formatCount(count)} ${
 export const timeText = (time: number | undefined): string =>
   new Date(time ?? Number.NaN).toJSON()?.replace(/\.\d+Z$/, 'Z') ?? '-';
 
+const UNITS = [
+  ['d', 86_400],
+  ['h', 3_600],
+  ['min', 60],
+] as const;
+
+/** The time that has passed since `time`, in the largest unit of which it has at least two. */
+export function ageText(time: number): string {
+  const seconds = Math.max(0, Date.now() - time) / 1_000;
+  const [unit, size] = UNITS.find(([, each]) => seconds >= 2 * each) ?? ['s', 1];
+  return `${formatCount(Math.floor(seconds / size))} ${unit}`;
+}
+
 export const fieldsText = (fields: object): string =>
   Object.entries(fields)
     .map(([name, value]) => `${name}=${formatCompact(value)}`)

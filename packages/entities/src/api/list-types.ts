@@ -1,5 +1,6 @@
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { EntityFields, EntityStatus } from '../contract/store.ts';
+import type { EntityTrouble, RetryingPromise } from './trouble-types.ts';
 
 /** The dotted paths of all states in a state value. */
 type StatePaths<TValue> = string extends TValue
@@ -23,6 +24,8 @@ export interface EntityListQuery<TMachine extends AnyStateMachine = AnyStateMach
     | AnyOf<SnapshotFrom<TMachine> extends { readonly value: infer V } ? StatePaths<V> : string>
     | undefined;
   readonly status?: EntityStatus | undefined;
+  /** Selects the entities that `summary` counts. It is refused with `orderBy`, in `count`, and in a served list. */
+  readonly trouble?: EntityTrouble | undefined;
   /** The values that fields must equal. Null selects a field without a value. */
   readonly where?:
     | { readonly [Name in keyof TFields]?: AnyOf<NonNullable<TFields[Name]> | StoredField<TFields[Name]>> }
@@ -64,6 +67,10 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly version: number | undefined;
   /** Why it is parked. */
   readonly error: string | undefined;
+  /** In a list with `trouble`, the promises that have failed and will be tried again. */
+  readonly retrying?: readonly RetryingPromise[];
+  /** In a list with `trouble`, when its overdue timer was due, in milliseconds since 1970. */
+  readonly dueAt?: number;
   /** In a list with `orderBy`, the `after` that continues behind this item. It reveals the id and the sort value. */
   readonly cursor?: string;
 }

@@ -18,6 +18,7 @@ import type { EntityCounts, EntityList, EntityListQuery } from './list-types.ts'
 import type { EntityProgress } from './progress.ts';
 import type { EntityNotTaken, EntityUndelivered } from './send-to-entity.ts';
 import type { EntitySnapshot, SentSnapshot } from './snapshot-types.ts';
+import type { TroubleSummary } from './trouble-types.ts';
 
 /** How a host runs the promises of one named actor. */
 export interface PromisePolicy extends RetryPolicy {
@@ -306,6 +307,11 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
   list(query?: EntityListQuery<TMachine, TFields>): EntityList<TFields>;
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after'>): Promise<EntityCounts>;
+  /**
+   * Counts the parked, stranded, retrying and overdue entities in the store, and wakes none of them.
+   * @throws SynodError `ENTITY_STORE_UNAVAILABLE`.
+   */
+  summary(): Promise<TroubleSummary>;
   /**
    * Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again.
    * It rules out a rollback.

@@ -1,16 +1,19 @@
 import { checkOptions } from '@synod/statechart/internal';
 import type { EntityCounts, EntityList, EntityListQuery } from '../api/list-types.ts';
+import type { EntityTrouble } from '../api/trouble-types.ts';
 import type { Entities } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import type { EntitiesParts } from '../client/parts.ts';
-import { needsDetails } from '../contract/filter.ts';
+import { needsDetails, predicateOf } from '../contract/filter.ts';
 import type { EntitySummary, EntityTable, RowFilter } from '../contract/store.ts';
+import { withoutClients } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import { refusalInList } from '../releases/queries.ts';
 import type { EntitySettings } from '../settings/settings.ts';
-import { entityInvalidError } from '../shared/errors.ts';
+import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
+import { rowIdOf } from '../values/ids.ts';
 import { groupsOfAny, onePerState, pagesOfAny } from './any-of.ts';
 import { CONDITIONS, filtersOfQuery, hasStatePath, orderOfQuery, refuseCondition } from './conditions.ts';
 import { QueryGaps } from './gaps.ts';
@@ -32,6 +35,9 @@ import {
 } from './rows.ts';
 import { servedFields } from './served-fields.ts';
 import { runningVersionOf } from './stranded.ts';
+import { summarize } from './summary.ts';
+import type { TroubleSource } from './trouble-source.ts';
+import { troubledPages } from './troubled-rows.ts';
 
 /** An unknown state is no error, because another version of the machine may have it. */
 async function checkState({ machine, name, warn }: EntitySettings, rows: QueriedTable, { state }: RowFilter) {
@@ -87,7 +93,7 @@ export function catalogOf(
   settings: EntitySettings,
   parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
   kindRows: KindRows,
-): Pick<Entities, 'list' | 'count' | 'migrateAll'> & Pick<EntitiesParts, 'indexList'> {
+): Pick<Entities, 'list' | 'count' | 'summary' | 'migrateAll'> & Pick<EntitiesParts, 'indexList'> {
   const { name } = settings;
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
@@ -103,14 +109,31 @@ export function catalogOf(
     return { name, table, rows, running };
   }
 
+  async function troubleSource(): Promise<TroubleSource> {
+    if (ownership instanceof OwnerDirectory) {
+      await ownership.refresh();
+      if (ownership.failure) throw storeUnavailableError(ownership.failure);
+    }
+    const { members, shards } = withoutClients(ownership.table$.value);
+    const hostVersions = members.map(({ version }) => version);
+    return { name, table, stored, now: settings.wallTime(), hostVersions, shards };
+  }
+
+  async function* pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[], after: string | undefined) {
+    const predicates = filters.map(predicateOf);
+    for await (const page of troubledPages(await troubleSource(), trouble, after && rowIdOf(after)))
+      yield page.map((row) => kindRows.map.migrated(row)).filter((row) => predicates.some((passes) => passes(row)));
+  }
+
   const served = servedFields(opened, rows, (filter) => gaps.countUnknown(filter, false));
   const planner = new ListPlanner(settings, rows, table, served.index);
 
-  async function* listRows({ after, ...query }: EntityListQuery = {}, markIncomplete: () => void) {
+  async function* listRows({ after, trouble, ...query }: EntityListQuery = {}, markIncomplete: () => void) {
     const filters = filtersOfQuery(query);
     const order = orderOfQuery(query);
+    if (order && trouble !== undefined) throw entityInvalidError('condition trouble', 'use it without orderBy');
     const refusal = refusalInList(filters.length !== 1 || filters.some(needsDetails) || !!order, refuseCondition);
-    checkOptions('list', query, CONDITIONS, { ...refusal, log: settings });
+    checkOptions('list', query, `${CONDITIONS} trouble`, { ...refusal, log: settings });
     if (!filters[0]) return;
     const tolerate = (error: unknown) => {
       if (!(FOR_PAGE in query && isMissingField(error))) throw error;
@@ -129,7 +152,11 @@ export function catalogOf(
       rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter);
     const stateOf = ({ states }: EntitySummary) => byState.find(({ state }) => states.includes(state as string))?.state;
     let hasFound = false;
-    for await (const page of pagesOfAny({ isInByteOrder, pagesOf }, filters, order)) {
+    const pages =
+      trouble === undefined
+        ? pagesOfAny({ isInByteOrder, pagesOf }, filters, order)
+        : pagesInTrouble(trouble, filters, after);
+    for await (const page of pages) {
       hasFound ||= page.length > 0;
       for (const row of page) yield plan.itemOf(row, stateOf(row));
     }
@@ -152,6 +179,7 @@ export function catalogOf(
       checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
       return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
     },
+    summary: async () => summarize(await troubleSource()),
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal', { log: settings });
       return migrateEntities(settings, parts, stored, options).finally(() => gaps.forget());

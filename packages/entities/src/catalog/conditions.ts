@@ -61,7 +61,8 @@ function statePathOf(state: unknown): string {
 
 /** Checks a user's conditions, of which each has one value. @throws SynodError `ENTITY_INVALID`. */
 export function filterOfQuery(query: EntityListQuery): RowFilter {
-  const { state, status, version, where } = query;
+  const { state, status, version, where, trouble } = query;
+  if (trouble !== undefined) throw entityInvalidError('condition trouble', 'use it only in list(), or call summary()');
   if (![undefined, 'active', 'done', 'parked'].includes(status))
     throw entityInvalidError('status', 'use "active", "done" or "parked"');
   if (version !== undefined && !(Number.isSafeInteger(version) && version >= 1))

@@ -2,13 +2,13 @@ import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySummary } from '../contract/store.ts';
 import { type RowPlace, writeSideRow } from '../owner/commit/side-rows.ts';
 import type { EntityHost, OwnerContext } from '../owner/context.ts';
-import { ABSENT_ENTITY, MAX_REQUEST_AGE_MS, stateIfReadable } from '../row/state.ts';
+import { ABSENT_ENTITY, MAX_REQUEST_AGE_MS, type RowContent, stateIfReadable } from '../row/state.ts';
 import { fingerprint, SCAN_ROW_ID } from '../values/ids.ts';
 
 // A row of the kind records the last scan for sleeping entities, so that no host restores an unchanged entity again.
 // Earlier releases ignore that row until it expires.
 
-const KEEP_MS = 365 * 86_400_000;
+export const KEEP_MS = 365 * 86_400_000;
 
 export interface LastScan {
   /** Set if it has cleared all rows with details that have not changed after this time. */
@@ -26,14 +26,23 @@ function fingerprintOfCode({ version, machine, migrate }: OwnerContext): string 
   return unlessThrown(() => fingerprint(JSON.stringify(code, withSource)));
 }
 
+/** Loads a row that belongs to the whole kind. Only the owner of shard 0 can replace it. */
+export async function loadKindRow(host: EntityHost, id: string) {
+  const location = { id, shard: 0, token: host.tokenOf(0) ?? 0 };
+  const place: RowPlace = { host, location, epoch: undefined };
+  const row = await host.context.table.load(id, { shard: 0, found: (_, { epoch }) => (place.epoch = epoch) });
+  return {
+    content: stateIfReadable(row),
+    replace: (content: RowContent) => writeSideRow(place, id, content, (row?.revision ?? 0) + 1),
+  };
+}
+
 export async function loadLastScan(host: EntityHost): Promise<LastScan> {
   const { context } = host;
   const code = fingerprintOfCode(context);
   const at = Math.floor(context.wallTime());
-  const location = { id: SCAN_ROW_ID, shard: 0, token: host.tokenOf(0) ?? 0 };
-  const place: RowPlace = { host, location, epoch: undefined };
-  const row = await context.table.load(SCAN_ROW_ID, { shard: 0, found: (_, { epoch }) => (place.epoch = epoch) });
-  const stored = stateIfReadable(row)?.scan;
+  const row = await loadKindRow(host, SCAN_ROW_ID);
+  const stored = row.content?.scan;
   const last = stored?.code === code ? stored : undefined;
   const reported = new Set(last?.reported);
   // A host of an earlier version may have written since, as during a rollback, and its clock may be behind.
@@ -46,7 +55,7 @@ export async function loadLastScan(host: EntityHost): Promise<LastScan> {
       const scan = { code, at, reported: reportedIds.map(fingerprint) };
       const content = { ...ABSENT_ENTITY, expiresAt: at + KEEP_MS, scan };
       // Without the record, as on a full disk, the next scan only takes longer.
-      await writeSideRow(place, SCAN_ROW_ID, content, (row?.revision ?? 0) + 1).catch(() => {});
+      await row.replace(content).catch(() => {});
     },
   };
 }

@@ -1,12 +1,13 @@
 import type { EntityCounts, ListedEntity } from '../api/list-types.ts';
 import { entryTimeOf } from '../contract/filter.ts';
-import type { EntityStatus, EntitySummary, RowGroup } from '../contract/store.ts';
+import type { EntityStatus, RowGroup } from '../contract/store.ts';
 import { idOfRow } from '../values/ids.ts';
+import type { TroubledRow } from './troubled-rows.ts';
 
 // Rows and groups as users get them.
 
-export function listedEntityOf(row: EntitySummary, state?: string): ListedEntity {
-  const { id, status, states, details } = row;
+export function listedEntityOf(row: TroubledRow, state?: string): ListedEntity {
+  const { id, status, states, details, retrying, dueAt } = row;
   return {
     id: idOfRow(id),
     status: status as EntityStatus,
@@ -18,6 +19,8 @@ export function listedEntityOf(row: EntitySummary, state?: string): ListedEntity
     enteredAt: details?.enteredAt.length ? entryTimeOf(row, state) : undefined,
     version: details?.version,
     error: details?.error ?? undefined,
+    ...(retrying && { retrying }),
+    ...(dueAt !== undefined && { dueAt }),
   };
 }
 

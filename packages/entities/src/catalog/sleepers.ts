@@ -21,9 +21,10 @@ export interface Sleepers {
   /** The number of those whose migration fails, and the id of one. */
   failing: number;
   failingId?: string;
+  readonly failingRows: string[];
 }
 
-export const noSleepers = (): Sleepers => ({ byState: new Map(), ids: [], failing: 0 });
+export const noSleepers = (): Sleepers => ({ byState: new Map(), ids: [], failing: 0, failingRows: [] });
 
 export const waitingIn = ({ byState }: Sleepers): number => [...byState.values()].reduce((sum, n) => sum + n, 0);
 
@@ -50,7 +51,6 @@ export async function findSleepers(
   const { context } = host;
   const { version, table } = context;
   const found = noSleepers();
-  const failingIds: string[] = [];
   const mayWait = (row: EntitySummary | RowGroup) =>
     row.status !== 'done' && (row.details?.version ?? 0) < version && map.mayHaveWork(row);
 
@@ -60,7 +60,7 @@ export async function findSleepers(
     if (state.error !== null && !isParkedAsUnfit(state)) return;
     const { actor, hasEffects, mismatch } = silentView(context, idOfRow(rowId), state.actor, state.dropped);
     if (mismatch !== undefined) {
-      if (found.failing++ < MAX_IDS) failingIds.push(rowId);
+      if (found.failing++ < MAX_IDS) found.failingRows.push(rowId);
       found.failingId ??= idOfRow(rowId);
       return;
     }
@@ -83,6 +83,6 @@ export async function findSleepers(
   const reported = found.failing + waitingIn(found);
   // The record would save nothing if the next scan must load the same rows.
   const isUseful = reported === 0 || (reported < loads && reported <= MAX_IDS);
-  if (isUseful && !look.isOutdated()) await last.replace([...found.ids, ...failingIds]);
+  if (isUseful && !look.isOutdated()) await last.replace([...found.ids, ...found.failingRows]);
   return found;
 }

@@ -10,6 +10,7 @@ import { PacedLook } from './paced-look.ts';
 import { totalOf } from './rows.ts';
 import { type Sleepers, waitingIn } from './sleepers.ts';
 import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
+import { isRolledBack, recordStranded, tokenSumOf } from './stranded-record.ts';
 
 /** The hosts' versions must stay the same for this many milliseconds, so that a restart raises no alarm. */
 const SETTLE_MS = 30_000;
@@ -55,6 +56,10 @@ export class StrandedMonitor {
   readonly #opened: EntityTable;
   #found = nothingStranded();
   #versions = '';
+  /** The time of day at which `#versions` or `#isReporter` last changed. */
+  #changedAt = 0;
+  /** The sum of the shards' tokens at the last look, if no further look is planned. */
+  #restingTokens: number | undefined;
   #isReporter = false;
   #isClosed = false;
   /** Whether the store may hold a report of this instance. */
@@ -82,7 +87,11 @@ export class StrandedMonitor {
   follow(table: OwnershipTable): void {
     const isReporter = table.shards[0]?.owner === this.#context.instance;
     const versions = [...new Set(withoutClients(table).members.map(({ version }) => version))].sort().join();
+    // The recorded count of a rollback holds only until a shard moves.
+    const hasMoved = this.#restingTokens !== undefined && this.#restingTokens !== tokenSumOf(table);
+    if (hasMoved && isRolledBack(table, this.#context.version)) this.lookSoon();
     if (isReporter === this.#isReporter && versions === this.#versions) return;
+    this.#changedAt = this.#context.wallTime();
     this.#isReporter = isReporter;
     this.#versions = versions;
     // The next owner of the shard goes on reporting.
@@ -104,6 +113,7 @@ export class StrandedMonitor {
 
   #schedule(ms: number): void {
     this.#timer = void this.#timer?.cancel();
+    this.#restingTokens = undefined;
     if (this.#isClosed || !(this.#isReporter || this.#hasStored)) return;
     const timer = this.#context.clock.setTimer(() => void this.#look(() => this.#timer !== timer), ms);
     this.#timer = timer;
@@ -112,12 +122,17 @@ export class StrandedMonitor {
   async #look(isOutdated: () => boolean): Promise<void> {
     const { clock, name } = this.#context;
     const look = new PacedLook(clock, isOutdated);
+    const table = this.#context.ownership();
     try {
       const found = this.#isReporter ? await findStranded(this.#host, this.#rows, look) : nothingStranded();
       if (isOutdated()) return;
       const isAny = this.#announce(found);
       if (isAny || this.#hasStored) await this.#store(isAny ? found : undefined);
-      if (!isAny && !(await isAheadOfReceivers(this.#context))) return;
+      if (this.#isReporter && !isOutdated()) await recordStranded(this.#host, found, table, this.#changedAt);
+      if (!isAny && !(await isAheadOfReceivers(this.#context))) {
+        if (!isOutdated()) this.#restingTokens = tokenSumOf(table);
+        return;
+      }
     } catch (error) {
       const text = `The look for stranded entities "${name}" has failed, and will be repeated: ${describeError(error)}`;
       // A host that has lost its lease has logged the outage.

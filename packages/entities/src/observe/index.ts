@@ -4,6 +4,7 @@ import { partsOfEntities } from '../client/parts.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { instrumentEntities } from './instrument.ts';
 import { backlogOf, createEntityMetrics, EntityCounts, waitsOf } from './metrics.ts';
+import { type TroubleReading, troubleReader } from './trouble.ts';
 
 /** The result of `observeEntities`. */
 export interface EntitiesObserver {
@@ -28,12 +29,16 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
     if (!parts) throw invalid('pass the awaited results of entities()');
     if (parts.isObserved || all.slice(0, at).some(({ name }) => name === entities.name))
       throw invalid(`observe "${entities.name}" only once`);
-    return { entities, parts, counts: new EntityCounts() };
+    const readTrouble = troubleReader(entities as Entities, parts.owner.wallTime);
+    return { entities, parts, counts: new EntityCounts(), readTrouble };
   });
   const { histograms, registry } = createEntityMetrics();
   const undos = observed.flatMap(({ parts, counts }) => instrumentEntities(parts, counts, histograms));
   const metrics = async () => {
-    const backlogs = await Promise.all(observed.map(({ parts }) => backlogOf(parts.newest?.() ?? parts)));
+    const [backlogs, troubles] = await Promise.all([
+      Promise.all(observed.map(({ parts }) => backlogOf(parts.newest?.() ?? parts))),
+      Promise.all(observed.map(({ readTrouble }) => readTrouble())),
+    ]);
     return registry.text(
       observed.map(({ entities, parts, counts }, at) => ({
         name: entities.name,
@@ -41,6 +46,7 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
         ...(parts.newest?.() ?? parts).strandedCounts(),
         waits: waitsOf(parts.newest?.() ?? parts),
         backlog: backlogs[at],
+        trouble: troubles[at] as TroubleReading,
         ...counts,
       })),
     );

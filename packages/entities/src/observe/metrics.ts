@@ -9,6 +9,7 @@ import type { EntitiesParts } from '../client/parts.ts';
 import type { Backlog } from '../contract/inbox.ts';
 import { WAIT_REASONS } from '../owner/driver/waits.ts';
 import { ENTITY_OUTCOMES } from './outcomes.ts';
+import { TROUBLE_METRICS, type TroubleReading } from './trouble.ts';
 
 /**
  * Counts by operation and outcome.
@@ -74,6 +75,7 @@ type Reading = EntityCounts &
   ReturnType<EntitiesParts['strandedCounts']> & {
     readonly name: string;
     readonly backlog: Backlog | undefined;
+    readonly trouble: TroubleReading;
     readonly waits: ReturnType<typeof waitsOf>;
   };
 
@@ -117,6 +119,7 @@ const SCRAPED = [
   byOutcome('store_calls_total', 'Calls to the store that have ended or timed out.', 'storeCalls'),
   single('fenced_writes_total', 'Writes refused for an outdated token or revision.', ({ fenced }) => fenced),
   single('parked_total', 'Failures that parked an entity.', ({ parked }) => parked),
+  ...TROUBLE_METRICS,
   single('stranded', 'Entities that no host can run. One host reports them.', ({ stranded }) => stranded),
   single(
     'stranded_messages',

@@ -1,7 +1,16 @@
 // For the command `synod entities`. This entry is not published.
 
+export { TROUBLES } from '../catalog/troubled-rows.ts';
 export { keptKeysOf, keptMessagesOf, readKept } from './kept-messages.ts';
-export { countStored, type EntityReport, listStored, reportEntity, storedSecretNames, warningsOf } from './read.ts';
+export {
+  countStored,
+  type EntityReport,
+  listStored,
+  reportEntity,
+  storedSecretNames,
+  summarizeStored,
+  warningsOf,
+} from './read.ts';
 export { migrateStored, type RepairOptions, type RepairResult, resumeStored } from './repair.ts';
 export { queueEvent } from './send.ts';
 export { localAccess, openKind, postgresAccess, type StoreAccess, type StoredKind } from './store-access.ts';

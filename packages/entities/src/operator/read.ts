@@ -1,10 +1,15 @@
 import type { HistoryRecord } from '../api/history-types.ts';
 import type { EntityListQuery, ListedEntity } from '../api/list-types.ts';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
+import type { EntityTrouble, TroubleSummary } from '../api/trouble-types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { countsOfGroups, listedEntityOf } from '../catalog/results.ts';
 import { correctedPages, correctedRow, type Rollback } from '../catalog/rollback.ts';
 import { countUnknownRows, groupPages, groupRows, pagesOfRows, totalOf } from '../catalog/rows.ts';
+import { summarize } from '../catalog/summary.ts';
+import type { TroubleSource } from '../catalog/trouble-source.ts';
+import { troubledPages } from '../catalog/troubled-rows.ts';
+import { predicateOf } from '../contract/filter.ts';
 import { inboxOf } from '../contract/inbox.ts';
 import { readHistory } from '../history/read.ts';
 import { Redactor } from '../history/redact.ts';
@@ -44,6 +49,26 @@ async function rollbackOf({ name, access, opened, table }: StoredKind): Promise<
   return isRolledBack ? { name, table, rows: opened, running } : undefined;
 }
 
+async function troubleSourceOf({ name, access, opened, table }: StoredKind): Promise<TroubleSource> {
+  const { hosts = [], tokens = [], versions = [] } = (await access.deployment?.(name)) ?? {};
+  // The local store has one version for all shards.
+  const newest = access.deployment ? 0 : ((await access.newestVersion?.(name)) ?? 0);
+  const shards = Array.from({ length: opened.shards }, (_, at) => ({
+    token: tokens[at] ?? 0,
+    version: versions[at] ?? newest,
+  }));
+  return { name, table, stored: opened, now: Date.now(), hostVersions: hosts.map(({ version }) => version), shards };
+}
+
+export const summarizeStored = async (kind: StoredKind): Promise<TroubleSummary> =>
+  summarize(await troubleSourceOf(kind));
+
+/** The rows that pass a query with the condition `trouble`. */
+export async function* pagesInTrouble(kind: StoredKind, trouble: EntityTrouble, query: EntityListQuery) {
+  const passes = predicateOf(filterOfQuery({ ...query, trouble: undefined }));
+  for await (const page of troubledPages(await troubleSourceOf(kind), trouble)) yield page.filter(passes);
+}
+
 export async function countStored(kind: StoredKind, query: EntityListQuery) {
   const filter = filterOfQuery(query);
   const rollback = await rollbackOf(kind);
@@ -52,10 +77,11 @@ export async function countStored(kind: StoredKind, query: EntityListQuery) {
   );
 }
 
-export async function* listStored(kind: StoredKind, query: EntityListQuery): AsyncGenerator<ListedEntity[]> {
+export async function* listStored(kind: StoredKind, { trouble, ...query }: EntityListQuery) {
   const filter = filterOfQuery(query);
   const rollback = await rollbackOf(kind);
-  for await (const page of rollback ? correctedPages(rollback, filter) : pagesOfRows(kind.opened, filter))
+  const all = () => (rollback ? correctedPages(rollback, filter) : pagesOfRows(kind.opened, filter));
+  for await (const page of trouble === undefined ? all() : pagesInTrouble(kind, trouble, query))
     if (page.length > 0) yield page.map((row) => listedEntityOf(row, filter.state));
 }
 
@@ -63,7 +89,7 @@ export async function* listStored(kind: StoredKind, query: EntityListQuery): Asy
 export async function warningsOf(kind: StoredKind, query: EntityListQuery): Promise<string[]> {
   const { name, opened } = kind;
   const warnings: string[] = [];
-  const unknown = await countUnknownRows(opened, filterOfQuery(query));
+  const unknown = await countUnknownRows(opened, filterOfQuery({ ...query, trouble: undefined }));
   if (unknown > 0)
     warnings.push(
       `The filter leaves out ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,

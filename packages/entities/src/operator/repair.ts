@@ -9,6 +9,7 @@ import { ENTITIES_OPTIONS, readEntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { type PlanContext, planMigration, planResume } from './plans.ts';
+import { pagesInTrouble } from './read.ts';
 import { rowEditor } from './row-editor.ts';
 import type { StoredKind } from './store-access.ts';
 
@@ -63,6 +64,8 @@ export async function resumeStored(
   const running = hosts.length > 0 ? Math.max(...hosts.map(({ version }) => version)) : Infinity;
   const plan = (context: PlanContext) => planResume(context, running, options.discardResults);
   if (typeof which !== 'string') {
+    if (which.trouble)
+      return repair(kind, pagesInTrouble(kind, which.trouble, { ...which, status: 'parked' }), plan, options);
     const filter = filterOfQuery({ ...which, status: 'parked' });
     return repair(kind, pagesOfRows(kind.opened, filter, undefined, LOAD_PAGE), plan, options);
   }

@@ -31,6 +31,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
       return Object.defineProperty(read(), 'incomplete', { get: () => current?.incomplete });
     },
     count: (query) => kind.call((api) => api.count(query)),
+    summary: () => kind.call((api) => api.summary()),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
     keptMessages: {
       async *list(options) {

@@ -7,7 +7,7 @@ import type { ReadableRange, StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ResultFields } from './run-result.ts';
-import type { ScanRecord } from './scan.ts';
+import type { ScanRecord, StrandedRecord } from './scan.ts';
 import { firstTimerOf, type PromiseFailures } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
@@ -204,6 +204,7 @@ export interface EntityState {
   readonly droppedFields?: unknown;
   readonly kept?: KeptRecord;
   readonly scan?: ScanRecord;
+  readonly stranded?: StrandedRecord;
   /** Set in a row that holds unsent messages of the row `of`. */
   readonly page?: { readonly of: string; readonly messages: readonly OutboxMessage[] };
 }

@@ -1,11 +1,19 @@
 import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
+import type { RetryingPromise } from '../api/trouble-types.ts';
 import { type ResultFields, storedResultOf } from './run-result.ts';
 
 // Finds the timers and promises in a stored actor.
 
 /** The promises whose last run has failed, with the latest failure last. */
-export type PromiseFailures = readonly { readonly id: string; readonly error: string; readonly failures: number }[];
+export type PromiseFailures = readonly {
+  readonly id: string;
+  readonly error: string;
+  readonly failures: number;
+  /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
+  readonly run?: string;
+  readonly since?: number;
+}[];
 
 const NONE: readonly never[] = [];
 
@@ -27,7 +35,7 @@ export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }):
 
 interface PromiseRecords {
   readonly failures?: PromiseFailures | undefined;
-  readonly runs?: readonly (ResultFields & { readonly path: readonly string[] })[] | undefined;
+  readonly runs?: readonly (ResultFields & { readonly id: string; readonly path: readonly string[] })[] | undefined;
 }
 
 export function promisesOf(
@@ -42,6 +50,19 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    return [{ id, src, ...records.failures?.find((each) => each.id === id), ...(hasResult && { hasResult }) }];
+    const failed = records.failures?.find((each) => each.id === id);
+    const failure = failed && { error: failed.error, failures: failed.failures };
+    return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
+  });
+}
+
+/** A promise that the machine has invoked anew has another run, so the failures of its predecessor do not count. */
+export function retryingOf({ snapshot }: ActorRecord, records: PromiseRecords): RetryingPromise[] {
+  return promisesOf(snapshot, records).flatMap(({ id, src: actor }) => {
+    const failed = records.failures?.find((each) => each.id === id);
+    if (!failed) return [];
+    const { error, failures, run, since } = failed;
+    if (run !== undefined && !records.runs?.some((each) => each.id === run)) return [];
+    return [{ id, actor, failures, error, ...(since !== undefined && { since }) }];
   });
 }

@@ -29,6 +29,9 @@ export const pageRowId = (unique: string): string => `${ESCAPE}m${unique}`;
 /** The id of the row that records the last scan for sleeping entities of earlier versions. It is in shard 0. */
 export const SCAN_ROW_ID = `${ESCAPE}s`;
 
+/** The id of the row that records the last look for stranded entities. It is in shard 0. */
+export const STRANDED_ROW_ID = `${SCAN_ROW_ID}t`;
+
 /** Begins the id of a row that holds a kept message. The rest is the key by which operators name the message. */
 export const KEPT_PREFIX = `${ESCAPE}d`;
 

@@ -16,10 +16,14 @@ const MAX_FAILURES = 8;
 const MAX_ERROR_LENGTH = 300;
 
 function withFailure({ state, host }: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
-  const failures = 1 + (all?.find((each) => each.id === id)?.failures ?? 0);
+  const last = all?.find((each) => each.id === id);
+  const failures = 1 + (last?.failures ?? 0);
+  const run = state.runs?.find(({ path }) => path.join('/') === id)?.id ?? '';
+  const since = (last?.run === run ? last.since : undefined) ?? Math.floor(host.context.wallTime());
   const text = redactedError(state.actor as ActorRecord, describeError(cause), host.context.redact);
   const others = all?.filter((each) => each.id !== id) ?? [];
-  return [...others, { id, error: text.slice(0, MAX_ERROR_LENGTH).toWellFormed(), failures }].slice(-MAX_FAILURES);
+  const error = text.slice(0, MAX_ERROR_LENGTH).toWellFormed();
+  return [...others, { id, error, failures, run, since }].slice(-MAX_FAILURES);
 }
 
 /** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */
