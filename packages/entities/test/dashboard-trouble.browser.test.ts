@@ -23,7 +23,13 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
   await pass(2 * MINUTE);
   const { page, complaints } = await open(context, inspector.newUrl());
   const texts = (selector: string) => expect.poll(() => page.locator(selector).allInnerTexts());
-  const text = (selector: string) => expect.poll(() => page.locator(selector).allInnerTexts().then(([first]) => first ?? ''));
+  const text = (selector: string) =>
+    expect.poll(() =>
+      page
+        .locator(selector)
+        .allInnerTexts()
+        .then(([first]) => first ?? ''),
+    );
   const click = (name: RegExp) => page.getByRole('button', { name }).first().click();
 
   await text('.dashboard-headline h2').toBe('No accounts are parked, stranded, retrying or overdue.');

@@ -87,8 +87,8 @@ function timerNotes({ waiting, now = 0, status }: StoredEntity): string[] {
 
 type Problem = Pick<EntityExplanation, 'title' | 'error' | 'refusal'>;
 
-/** A timer that is later than this many milliseconds is a problem. */
-const OVERDUE_MS = 10_000;
+/** A timer that is later than this many milliseconds is overdue, as in the summary. */
+const OVERDUE_MS = 60_000;
 
 /** The entity's problems, the gravest first. */
 function* problemsOf(

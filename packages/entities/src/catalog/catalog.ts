@@ -39,6 +39,12 @@ import { summarize } from './summary.ts';
 import type { TroubleSource } from './trouble-source.ts';
 import { troubledPages } from './troubled-rows.ts';
 
+/** Reads the rows that have a trouble, and pass one of the filters. */
+export type TroublePages = (
+  trouble: EntityTrouble,
+  filters: readonly RowFilter[],
+) => AsyncIterable<readonly EntitySummary[]>;
+
 /** An unknown state is no error, because another version of the machine may have it. */
 async function checkState({ machine, name, warn }: EntitySettings, rows: QueriedTable, { state }: RowFilter) {
   if (state === undefined || hasStatePath(machine.config as object, state)) return;
@@ -93,7 +99,8 @@ export function catalogOf(
   settings: EntitySettings,
   parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
   kindRows: KindRows,
-): Pick<Entities, 'list' | 'count' | 'summary' | 'migrateAll'> & Pick<EntitiesParts, 'indexList'> {
+): Pick<Entities, 'list' | 'count' | 'summary' | 'migrateAll'> &
+  Pick<EntitiesParts, 'indexList'> & { pagesInTrouble: TroublePages } {
   const { name } = settings;
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
@@ -119,7 +126,7 @@ export function catalogOf(
     return { name, table, stored, now: settings.wallTime(), hostVersions, shards };
   }
 
-  async function* pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[], after: string | undefined) {
+  async function* pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[], after?: string) {
     const predicates = filters.map(predicateOf);
     for await (const page of troubledPages(await troubleSource(), trouble, after && rowIdOf(after)))
       yield page.map((row) => kindRows.map.migrated(row)).filter((row) => predicates.some((passes) => passes(row)));
@@ -179,6 +186,7 @@ export function catalogOf(
       checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
       return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
     },
+    pagesInTrouble,
     summary: async () => summarize(await troubleSource()),
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal', { log: settings });

@@ -134,7 +134,9 @@ async function startInstance(
   const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
   const changes = new ChangeFeed(settings, server, ownership);
   const rows = kindRowsOf(settings, table, opened, ownership, changes.shapes);
-  const inspected = { status, peers, keptMessages, get: (id: string) => api.get(id) };
+  const { indexList, pagesInTrouble, ...catalog } = catalogOf(settings, { table, opened, ownership, calls }, rows);
+  const { summary } = catalog;
+  const inspected = { status, peers, keptMessages, summary, pagesInTrouble, get: (id: string) => api.get(id) };
   cleanUps.push(exposeEntitiesToInspector(settings, kind, rows, inspected), () => changes.close());
   cleanUps.push(await listen().catch(abort));
   const monitor = new StrandedMonitor(server, rows, opened);
@@ -151,7 +153,6 @@ async function startInstance(
     const stopped = stop().catch((error: unknown) => system.failed(`Closing the entities "${name}"`, error));
     closing ??= stopped;
   });
-  const { indexList, ...catalog } = catalogOf(settings, { table, opened, ownership, calls }, rows);
   const api: Entities = {
     name,
     get(id) {

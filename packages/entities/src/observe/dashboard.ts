@@ -67,7 +67,8 @@ function meaningsOf(text: string): EntityFields[string][] {
  */
 function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter): RowFilter[] {
   const { state, version, cause, trouble, where = [], status = cause === undefined ? undefined : 'parked' } = filter;
-  if ((state ?? status ?? version ?? trouble ?? where[0]) === undefined) return [{ status: 'parked' }, { status: 'active' }];
+  if ((state ?? status ?? version ?? trouble ?? where[0]) === undefined)
+    return [{ status: 'parked' }, { status: 'active' }];
   let filters: RowFilter[] = [{ state, status, version }];
   for (const [name, text] of new Map(where)) {
     // A search would confirm a guess of the secret.

@@ -1,9 +1,9 @@
 import { isExemption, redactValue, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
 import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { EntityTrouble } from '../api/trouble-types.ts';
+import type { TroublePages } from '../catalog/catalog.ts';
 import type { QueriedTable } from '../catalog/rows.ts';
-import type { EntitySummary, EntityTable, RowFilter } from '../contract/store.ts';
+import type { EntityTable } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
 import type { OwnerContext } from '../owner/context.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -17,8 +17,7 @@ export interface InspectedEntities {
   /** The rows with the states that their migrations give them. */
   readonly rows: QueriedTable;
   readonly peers: OwnerContext['peers'];
-  /** The rows that have a trouble, and pass one of the filters. */
-  pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[]): AsyncIterable<readonly EntitySummary[]>;
+  readonly pagesInTrouble: TroublePages;
   /** Runs a read of the store. @throws SynodError `ENTITY_BUSY` if the inspector has too many open. */
   limited<T>(read: () => Promise<T>): Promise<T>;
 }

@@ -31,7 +31,8 @@ const ACTION_TIMEOUT_MS = 4_000;
 
 const COUNTS = { kind: 'counts' };
 
-type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages' | 'summary'> & Pick<InspectedEntities, 'peers' | 'pagesInTrouble'>;
+type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages' | 'summary'> &
+  Pick<InspectedEntities, 'peers' | 'pagesInTrouble'>;
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
 export function exposeEntitiesToInspector(
