@@ -1,10 +1,10 @@
-import type { EntityTrouble, TroubleCount, TroubleSummary } from '@synod/entities';
+import type { EntityTrouble, TroubleSummary } from '@synod/entities';
 import { openKind, summarizeStored, TROUBLES } from '@synod/entities/internal/operator';
 import { formatCount, Output } from '@synod/terminal/output';
 import { type StoreFlags, withStore } from './store.ts';
 import { ageText, printWarning, tableText } from './text.ts';
 
-const rowOf = (name: string, trouble: EntityTrouble, { count, since }: TroubleCount): string[] => [
+const rowOf = (name: string, trouble: EntityTrouble, { count, since }: TroubleSummary[EntityTrouble]): string[] => [
   '',
   `${formatCount(count)} ${trouble}`,
   since === undefined ? '' : `the oldest for ${ageText(since)}`,

@@ -39,6 +39,8 @@ import { summarize } from './summary.ts';
 import type { TroubleSource } from './trouble-source.ts';
 import { troubledPages } from './troubled-rows.ts';
 
+const KEYS = `${CONDITIONS} trouble` as const;
+
 /** Reads the rows that have a trouble, and pass one of the filters. */
 export type TroublePages = (
   trouble: EntityTrouble,
@@ -140,7 +142,7 @@ export function catalogOf(
     const order = orderOfQuery(query);
     if (order && trouble !== undefined) throw entityInvalidError('condition trouble', 'use it without orderBy');
     const refusal = refusalInList(filters.length !== 1 || filters.some(needsDetails) || !!order, refuseCondition);
-    checkOptions('list', query, `${CONDITIONS} trouble`, { ...refusal, log: settings });
+    checkOptions('list', query as Omit<EntityListQuery, 'after'>, KEYS, { ...refusal, log: settings });
     if (!filters[0]) return;
     const tolerate = (error: unknown) => {
       if (!(FOR_PAGE in query && isMissingField(error))) throw error;
@@ -183,7 +185,7 @@ export function catalogOf(
     async count(query = {}) {
       if (typeof query !== 'object' || !query)
         throw entityInvalidError('query', "use an object such as { state: 'paid' }");
-      checkOptions('count', query as Omit<EntityListQuery, 'after'>, CONDITIONS, { refuse: refuseCondition });
+      checkOptions('count', query as Omit<EntityListQuery, 'after'>, KEYS, { refuse: refuseCondition });
       return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
     },
     pagesInTrouble,
