@@ -9,6 +9,7 @@ import { type ResultFields, storedResultOf } from './run-result.ts';
 export type PromiseFailures = readonly {
   readonly id: string;
   readonly error: string;
+  readonly cause?: string;
   readonly failures: number;
   /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
   readonly run?: string;
