@@ -46,10 +46,10 @@ it.each<[string, Partial<TroubleScan>, parked?: number]>([
   ['It is not known whether any orders are in trouble.', { result: { ...calm, incomplete: true } }],
   ['It is not known whether any orders are in trouble.', { result: undefined }],
   ['It is not known whether any orders are in trouble.', { failure: 'The store is down.' }],
-  ['2 orders are retrying. Their calls fail', { result: { ...calm, retrying: { count: 2 } } }],
-  ['1 min ago, 1 order was overdue. Their timers', { result: { ...calm, overdue: { count: 1 } }, ageMs: 60_000 }],
+  ['2 orders are retrying. A call fails', { result: { ...calm, retrying: { count: 2 } } }],
+  ['1 min ago, 1 order was overdue. A timer is late', { result: { ...calm, overdue: { count: 1 } }, ageMs: 60_000 }],
   ['1 order is parked in paying.card.', { result: { ...calm, parked: { count: 1 } } }, 1],
-  ['2 orders are parked. Their steps', { result: { ...calm, parked: { count: 2 } } }, 1],
+  ['2 orders are parked. A step keeps failing', { result: { ...calm, parked: { count: 2 } } }, 1],
   [
     '1 order is parked, 1,200 retrying and 3 overdue.',
     { result: { ...calm, parked: { count: 1 }, retrying: { count: 1_200 }, overdue: { count: 3 } } },

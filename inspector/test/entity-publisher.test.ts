@@ -4,7 +4,9 @@ import { plainJson } from '@synod/protocol/internal/trace';
 import { expect, it } from 'vitest';
 import { assign, createMachine, fromPromise } from 'xstate';
 import { explainEntity } from '../src/model/app/entity-status.ts';
+import { presentTroubles } from '../src/model/dashboard/troubles.ts';
 import { waitingText } from '../src/model/dashboard/words.ts';
+import type { EntityFilter } from '../src/model/system/entity-scans.ts';
 import { EntityPublisher } from '../src/publisher/entities.ts';
 import { Shop } from './support/shop.ts';
 
@@ -84,4 +86,24 @@ it('after a rollback, the row and the box of an entity say which version it wait
   ]);
   const upgrading = [...members, { node: 'b', version: 2, isLeaving: false }];
   expect(texts(upgrading).join()).not.toMatch(/instance|deploy/);
+});
+
+it.each([
+  ['stranded', { version: 2 }, {}, 'needs an instance of version 2 or later'],
+  ['overdue', {}, { host: false }, 'a timer, due 2 h ago'],
+] as const)('the summary counts a %s entity, and the list says why', async (trouble, first, second, reason) => {
+  const shop = new Shop();
+  await (await shop.open(first)).close();
+  await shop.clock.advance(3 * 3_600_000 + 1_000);
+  const { ask } = await shop.open(second, true, trouble === 'stranded' ? '18' : '17');
+  const { chart, members } = await ask({ kind: 'overview' });
+  const { summary } = await shop.settle(ask({ kind: 'counts' }));
+  expect(presentTroubles(summary?.result)).toMatchObject([{ trouble, count: 1 }]);
+  const search = (filter: EntityFilter) => shop.settle(ask({ kind: 'search', filter, limit: 5 }));
+  const { result = [], now } = await search({ trouble });
+  expect(result.map((row) => [row.id, waitingText(row, chart, now, members)])).toEqual([
+    ['17', expect.stringContaining(reason)],
+  ]);
+  expect((await search({ trouble, state: 'paying' })).result).toEqual([]);
+  expect((await search({ trouble: 'retrying' })).result).toEqual([]);
 });

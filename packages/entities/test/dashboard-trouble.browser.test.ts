@@ -48,7 +48,9 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
   await text('.entity-history').toContain('open.payment: unpaid → charging.card\nopen.slot: held → confirmed');
   await bookings.get('failing').send({ type: 'CANCEL' });
   await text('.entity-history').toMatch(/→ cancelled\ncharge failed \d+ times, and was abandoned/);
-  await text('.entity-record').toMatch(/may have taken effect\. Last error: .*503 for \(secret\)/);
+  await text('.entity-record').toMatch(
+    /may have taken effect\. Last error: .*503 for \(secret\) \(cause: refused \(secret/,
+  );
   const isCut = (cell: Element) => cell.scrollWidth > cell.clientWidth;
   for (const cell of await page.locator('.outcome-moved td:last-child').all())
     expect(await cell.evaluate(isCut)).toBe(false);

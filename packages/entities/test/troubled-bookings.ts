@@ -11,7 +11,8 @@ const bookingMachineOf = (provider: { isDown: boolean }) =>
     types: { context: {} as { password: string } },
     actors: {
       charge: fromPromise<void, string>(async ({ input }) => {
-        if (provider.isDown) throw new Error(`provider answered 503 for ${input}`);
+        if (provider.isDown)
+          throw new Error(`provider answered 503 for ${input}`, { cause: new Error(`refused ${input}`) });
       }),
     },
   }).createMachine({

@@ -1,6 +1,6 @@
 import { describeState } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
-import { callText } from '../../../src/model/app/entity-status.ts';
+import { callText, errorWithCause } from '../../../src/model/app/entity-status.ts';
 import type { EntityRecord, EntityRow } from '../../../src/model/system/one-entity.ts';
 import { isJsonEqual } from '../../../src/model/values/tree.ts';
 import { AskedGuards } from '../app/asked-guards.tsx';
@@ -69,7 +69,7 @@ function Values({ row, record }: { row: EntityRow; record: EntityRecord }) {
               {callText(call)}. {call.abandoned && 'It may have taken effect. '}
               {call.error && (
                 <>
-                  Last error: <code>{call.error}</code>
+                  Last error: <code>{errorWithCause(call)}</code>
                 </>
               )}
             </div>

@@ -46,6 +46,10 @@ export const stateText = (value: unknown): string => describeState(value) || 'it
 
 export const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
 
+/** An error's text, followed by the messages of its causes. */
+export const errorWithCause = ({ error, cause }: Pick<EndedCall, 'error' | 'cause'>): string | undefined =>
+  error && cause ? `${error} (cause: ${cause})` : error;
+
 /** XState names an invocation without an id after its position and state. */
 function promiseName({ id, src }: Waiting['promises'][number]): string {
   if (!/(^|\/)\d+\./.test(id)) return id;
@@ -114,7 +118,7 @@ function* problemsOf(
       const first = rows.filter(({ event }) => event === `${name} failed`).at(-(promise.failures ?? 1));
       yield {
         title: `${name} has failed ${times(promise.failures)}${first ? ` in the last ${ago(first)}` : ''}.`,
-        error: promise.error,
+        error: errorWithCause(promise),
       };
     }
     if (last?.tone === 'refused')

@@ -1,5 +1,5 @@
 import type { Chart } from '@synod/protocol';
-import { times } from '../app/entity-status.ts';
+import { errorWithCause, times } from '../app/entity-status.ts';
 import type { FoundEntity } from '../system/entity-scans.ts';
 import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
@@ -32,7 +32,9 @@ export const shortError = (error: string): string =>
       'the stored state $1',
     );
 
-function promiseText({ src, error, failures }: NonNullable<FoundEntity['waiting']>['promises'][number]): string {
+function promiseText(promise: NonNullable<FoundEntity['waiting']>['promises'][number]): string {
+  const { src, failures } = promise;
+  const error = errorWithCause(promise);
   const facts = [failures && `failed ${times(failures)}`, error && `last error: ${shortError(error)}`].filter(Boolean);
   return `the result of ${src.startsWith('xstate.') ? 'an invoked actor' : src}${facts.length > 0 ? ` (${facts.join(', ')})` : ''}`;
 }

@@ -71,7 +71,7 @@ const row = v.object({
     v.object({
       /** The deadline of the next timer. */
       dueAt: time,
-      promises: v.array(v.object({ src: v.string(), error, failures: v.optional(count) })),
+      promises: v.array(v.object({ src: v.string(), error, cause: error, failures: v.optional(count) })),
       messages: v.array(v.object({ name: text, id: text, type: v.string(), obstacle: error })),
       unsent: count,
     }),

@@ -42,6 +42,7 @@ const endedCall = v.object({
   actor: v.string(),
   failures: v.optional(count),
   error: words,
+  cause: words,
   abandoned: v.optional(v.boolean()),
 });
 export type EndedCall = v.InferOutput<typeof endedCall>;
@@ -107,7 +108,9 @@ const entity = v.object({
   waiting: v.optional(
     v.object({
       timers: v.array(v.object({ event: v.string(), dueAt: v.number() })),
-      promises: v.array(v.object({ id: v.string(), src: v.string(), error: words, failures: v.optional(count) })),
+      promises: v.array(
+        v.object({ id: v.string(), src: v.string(), error: words, cause: words, failures: v.optional(count) }),
+      ),
       messages: v.array(v.object({ ...address, type: v.string() })),
       unsent: count,
       /** The number of timers and promises that the lists leave out. */

@@ -3,7 +3,7 @@ import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer
 import { isObject } from '@synod/protocol/internal/values';
 import { describeError, isError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../model/app/changes.ts';
-import { stateText } from '../../model/app/entity-status.ts';
+import { errorWithCause, stateText } from '../../model/app/entity-status.ts';
 import { explainFalseGuard } from '../../model/app/guard-results.ts';
 import { movesBetween } from '../../model/app/moves.ts';
 import { eventLabel, guardLabel, OUTCOME_LABELS, type OutcomeKind } from '../../model/app/outcome.ts';
@@ -66,7 +66,8 @@ function eventText({ machine, version }: EntitySource, step: EntityStep): string
 export function rowOf(source: EntitySource, step: EntityStep, before: StepOrigin | undefined): EntityRow {
   const { sequence, at, kind, sender, by, event } = step;
   const outcome = outcomeOfStep(source, step, before);
-  const error = step.error ?? (event?.type.startsWith('xstate.error.') ? errorText(source, event.error) : undefined);
+  const error =
+    errorWithCause(step) ?? (event?.type.startsWith('xstate.error.') ? errorText(source, event.error) : undefined);
   return {
     ...{ sequence, at, kind, sender, ...outcome },
     event: shownText(source, eventText(source, step)),
@@ -77,6 +78,7 @@ export function rowOf(source: EntitySource, step: EntityStep, before: StepOrigin
       ...call,
       id: shownText(source, call.id),
       error: call.error && shownText(source, call.error),
+      cause: call.cause && shownText(source, call.cause),
     })),
   };
 }

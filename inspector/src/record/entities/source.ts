@@ -23,6 +23,7 @@ export interface EntityStep {
   /** Set if a part of the events or the input was not stored. */
   readonly isCut?: true;
   readonly error?: string;
+  readonly cause?: string;
   readonly calls?: readonly EndedCall[];
   readonly version: number;
   readonly value: StateValue;

@@ -153,9 +153,10 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
   try {
     const content = stateOfRow(row, entityLabel(settings.name, idOfRow(row.id)));
     const { timers, promises, messages, unsent } = await loadWaiting(table, content);
+    const shown = (text: string | undefined) => shownValue(settings, text, content.actor);
     return {
       version: versionOf(content.actor),
-      error: shownValue(settings, content.error ?? undefined, content.actor),
+      error: shown(content.error ?? undefined),
       // The entity's own panel reports a history that cannot be read.
       refused: permitsHistory ? await refusedEvent(entities, row.id, content).catch(() => undefined) : undefined,
       waiting: {
@@ -166,7 +167,7 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
         promises: promises
           .toSorted((a, b) => (b.failures ?? 0) - (a.failures ?? 0))
           .slice(0, MAX_WAITS)
-          .map(({ src, error, failures }) => ({ src, failures, error: shownValue(settings, error, content.actor) })),
+          .map(({ src, failures, error, cause }) => ({ src, failures, error: shown(error), cause: shown(cause) })),
         messages: await Promise.all(messages.slice(0, MAX_WAITS).map((each) => withObstacle(entities, each))),
         unsent,
       },
