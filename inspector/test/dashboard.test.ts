@@ -20,6 +20,10 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
   ['There are no orders yet.', { total: 0, states: [] }],
   ['2 orders are active, and none is parked. The longest stay is 2 h, in paying.card.', {}],
   ['1 order is parked in paying.card.', { parked: 1, states: inStates('paying paying.card', 1) }],
+  [
+    '2 orders are parked. All failed with “no route”',
+    { parked: 2, causes: [{ key: 'k', error: 'no route', count: 2, isVaried: false }] },
+  ],
   ['2 orders are parked. ', { parked: 2, states: inStates('paying old', 1) }],
   ['2 orders are stored in paying.cash, which', { states: inStates('paying paying.cash paying.cash.coins') }],
   ['2 orders are stored by version 3, which no instance runs.', { versions: { 3: 2 } }],

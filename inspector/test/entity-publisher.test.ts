@@ -91,19 +91,22 @@ it('after a rollback, the row and the box of an entity say which version it wait
 it.each([
   ['stranded', { version: 2 }, {}, 'needs an instance of version 2 or later'],
   ['overdue', {}, { host: false }, 'a timer, due 2 h ago'],
-] as const)('the summary counts a %s entity, and the list says why', async (trouble, first, second, reason) => {
-  const shop = new Shop();
-  await (await shop.open(first)).close();
-  await shop.clock.advance(3 * 3_600_000 + 1_000);
-  const { ask } = await shop.open(second, true, trouble === 'stranded' ? '18' : '17');
-  const { chart, members } = await ask({ kind: 'overview' });
-  const { summary } = await shop.settle(ask({ kind: 'counts' }));
-  expect(presentTroubles(summary?.result)).toMatchObject([{ trouble, count: 1 }]);
-  const search = (filter: EntityFilter) => shop.settle(ask({ kind: 'search', filter, limit: 5 }));
-  const { result = [], now } = await search({ trouble });
-  expect(result.map((row) => [row.id, waitingText(row, chart, now, members)])).toEqual([
-    ['17', expect.stringContaining(reason)],
-  ]);
-  expect((await search({ trouble, state: 'paying' })).result).toEqual([]);
-  expect((await search({ trouble: 'retrying' })).result).toEqual([]);
-});
+] as const)(
+  'the summary counts an entity that is %s, and the list says why',
+  async (trouble, first, second, reason) => {
+    const shop = new Shop();
+    await (await shop.open(first)).close();
+    await shop.clock.advance(3 * 3_600_000 + 1_000);
+    const { ask } = await shop.open(second, true, '18');
+    const { chart, members } = await ask({ kind: 'overview' });
+    const { summary } = await shop.settle(ask({ kind: 'counts' }));
+    expect(presentTroubles(summary?.result)).toMatchObject([{ trouble, count: 1 }]);
+    const search = (filter: EntityFilter) => shop.settle(ask({ kind: 'search', filter, limit: 5 }));
+    const { result = [], now } = await search({ trouble });
+    expect(result.map((row) => [row.id, waitingText(row, chart, now, members)])).toEqual([
+      ['17', expect.stringContaining(reason)],
+    ]);
+    expect((await search({ trouble, state: 'paying' })).result).toEqual([]);
+    expect((await search({ trouble: 'retrying' })).result).toEqual([]);
+  },
+);

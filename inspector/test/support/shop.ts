@@ -126,7 +126,7 @@ export class Shop extends VirtualTime {
       entities({ system, name: 'order', machine, shards: 1, historyMs: Infinity, ...options }),
     );
     const order = orders.get(id);
-    await this.settle(order.getOrCreate(id));
+    if (options.host !== false) await this.settle(order.getOrCreate(id));
     const publisher = new EntityPublisher(system.trace$, { history });
     publisher.subscribe(() => {});
     const ask = async <Query extends EntityQuery>(query: Query) => {

@@ -35,7 +35,7 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
   await text('.dashboard-headline h2').toBe('No accounts are parked, stranded, retrying or overdue.');
   await click(/^booking 2 · 1 retrying$/);
   await text('.dashboard-headline h2').toBe('1 booking is retrying.');
-  await click(/^1 retrying oldest 2 min$/);
+  await click(/^1 retrying oldest \d+ min$/);
   await page.waitForURL(/trouble=retrying/);
   await page.reload();
   await texts('.entity-rows tbody button').toEqual(['failing']);

@@ -23,8 +23,10 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
   const click = (name: RegExp) => page.getByRole('button', { name }).first().click();
   const firstRow = '.entity-rows tbody tr';
 
-  await text('.dashboard-headline').toMatch(/31 orders are parked\.30 of them failed with errors like “gateway/);
+  await text('.dashboard-headline h2').toBe('30 orders are parked and 1 stranded.');
   for (const [button, explanation] of [
+    [/^30 parked oldest \d+ min/, /^48.*parked: gateway answered 503/s],
+    [/^1 stranded/, /^1001.*the stored state does not fit/s],
     [/^30 parked in paying/, /^48.*parked: gateway answered 503/s],
     [/^printing 1 longest 4\d min/, /^1003.*the result of printLabel/s],
     [/^paid 4/, /^1004.*delivery of ADD to invoice\/may \(shop has not opened/s],
@@ -57,7 +59,7 @@ it('the dashboard explains each stuck order, and resumes those with one error', 
   await click(/^Resume$/);
   await text('dialog[open] [role=status]').toBe('Resumed 10 of 10.');
   await click(/^Close$/);
-  await text('.dashboard-headline h2').toBe('21 orders are parked.');
+  await text('.dashboard-headline h2').toBe('20 orders are parked and 1 stranded.');
   const operators = [];
   for await (const { kind, by } of orders.get('4818').history()) if (kind === 'resumed') operators.push(by);
   expect(operators).toEqual(['inspector at 127.0.0.1']);
