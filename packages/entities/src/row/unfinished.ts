@@ -51,8 +51,7 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    const failed = records.failures?.find((each) => each.id === id);
-    const failure = failed && { error: failed.error, failures: failed.failures };
+    const { run: _, since: __, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
     return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
   });
 }
