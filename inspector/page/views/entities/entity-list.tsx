@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { leafPaths } from '../../../src/model/dashboard/states.ts';
+import { TROUBLE_ADVICE } from '../../../src/model/dashboard/troubles.ts';
 import { pluralOf, waitingText } from '../../../src/model/dashboard/words.ts';
 import type { EntityFilter, FoundEntity } from '../../../src/model/system/entity-scans.ts';
 import { isStranded } from '../../../src/model/system/stranded.ts';
@@ -21,6 +22,7 @@ export const EntityList = (props: ListProps) => (
       <ListFilters {...props} />
       <ResumeAll {...props} />
     </div>
+    {props.filter.trouble && <p class="hint">{TROUBLE_ADVICE[props.filter.trouble]}</p>}
     <Pages key={JSON.stringify(props.filter)} {...props} />
   </section>
 );
@@ -89,7 +91,7 @@ function walkRows(event: KeyboardEvent): void {
 
 function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly FoundEntity[]; at: number }) {
   const fields = [...new Set(rows.flatMap((row) => Object.keys(row.fields ?? {})))];
-  const stateOf = ({ states }: FoundEntity) => leafPaths(states).join(', ');
+  const stateOf = ({ states }: FoundEntity) => leafPaths(states).join('\n');
   const showsState = rows.some((row) => stateOf(row) !== filter.state);
   return (
     <table>
@@ -116,7 +118,11 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
                   <bdi>{id}</bdi>
                 </button>
               </td>
-              {showsState && <td title={stateOf(row)}>{stateOf(row)}</td>}
+              {showsState && (
+                <td class="entity-states" title={stateOf(row)}>
+                  {stateOf(row)}
+                </td>
+              )}
               {overview.permits && <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>}
               {fields.map((field) => (
                 <td key={field}>{String(row.fields?.[field] ?? '')}</td>

@@ -2,7 +2,7 @@ import type { Chart } from '@synod/protocol';
 import { describeState } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import { transitionsByRef } from '../chart/lookup.ts';
-import type { EntityRow, StoredEntity } from '../system/one-entity.ts';
+import type { EndedCall, EntityRow, StoredEntity } from '../system/one-entity.ts';
 import { type Hosts, isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { eventLabel } from './outcome.ts';
@@ -44,12 +44,22 @@ export function foldFailures(rows: readonly EntityRow[], unfolded: readonly numb
 
 export const stateText = (value: unknown): string => describeState(value) || 'its only state';
 
-const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
+export const times = (count = 1): string => (count === 1 ? 'once' : `${count.toLocaleString('en')} times`);
+
+/** An error's text, followed by the messages of its causes. */
+export const errorWithCause = ({ error, cause }: Pick<EndedCall, 'error' | 'cause'>): string | undefined =>
+  error && cause ? `${error} (cause: ${cause})` : error;
 
 /** XState names an invocation without an id after its position and state. */
 function promiseName({ id, src }: Waiting['promises'][number]): string {
   if (!/(^|\/)\d+\./.test(id)) return id;
   return src.startsWith('xstate.') ? `the invoke of ${id.split('.').at(-1)}` : src;
+}
+
+/** Such as `charge failed 3 times, and was abandoned`. */
+export function callText({ id, actor, failures, abandoned }: EndedCall): string {
+  const facts = [failures && `failed ${times(failures)}`, abandoned && 'was abandoned'];
+  return `${promiseName({ id, src: actor })} ${facts.filter(Boolean).join(', and ')}`;
 }
 
 const MAX_EVENTS = 8;
@@ -81,8 +91,8 @@ function timerNotes({ waiting, now = 0, status }: StoredEntity): string[] {
 
 type Problem = Pick<EntityExplanation, 'title' | 'error' | 'refusal'>;
 
-/** A timer that is later than this many milliseconds is a problem. */
-const OVERDUE_MS = 10_000;
+/** A timer that is later than this many milliseconds is overdue, as in the summary. */
+const OVERDUE_MS = 60_000;
 
 /** The entity's problems, the gravest first. */
 function* problemsOf(
@@ -108,7 +118,7 @@ function* problemsOf(
       const first = rows.filter(({ event }) => event === `${name} failed`).at(-(promise.failures ?? 1));
       yield {
         title: `${name} has failed ${times(promise.failures)}${first ? ` in the last ${ago(first)}` : ''}.`,
-        error: promise.error,
+        error: errorWithCause(promise),
       };
     }
     if (last?.tone === 'refused')

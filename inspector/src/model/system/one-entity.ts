@@ -36,6 +36,17 @@ const words = v.optional(v.string());
 const anything = v.optional(v.unknown());
 const address = { name: v.string(), id: v.string() };
 
+/** A promise that a step has ended after failed attempts, or has abandoned. */
+const endedCall = v.object({
+  id: v.string(),
+  actor: v.string(),
+  failures: v.optional(count),
+  error: words,
+  cause: words,
+  abandoned: v.optional(v.boolean()),
+});
+export type EndedCall = v.InferOutput<typeof endedCall>;
+
 const row = v.object({
   sequence: count,
   at: v.number(),
@@ -49,6 +60,7 @@ const row = v.object({
   summary: v.string(),
   /** The error of the step, or the one that its event reports. */
   error: words,
+  calls: v.optional(v.array(endedCall)),
 });
 export type EntityRow = v.InferOutput<typeof row>;
 
@@ -96,7 +108,9 @@ const entity = v.object({
   waiting: v.optional(
     v.object({
       timers: v.array(v.object({ event: v.string(), dueAt: v.number() })),
-      promises: v.array(v.object({ id: v.string(), src: v.string(), error: words, failures: v.optional(count) })),
+      promises: v.array(
+        v.object({ id: v.string(), src: v.string(), error: words, cause: words, failures: v.optional(count) }),
+      ),
       messages: v.array(v.object({ ...address, type: v.string() })),
       unsent: count,
       /** The number of timers and promises that the lists leave out. */

@@ -3,8 +3,9 @@ import { type ActorLike, describeLogic } from '@synod/protocol/internal/observer
 import { isObject } from '@synod/protocol/internal/values';
 import { describeError, isError } from '@synod/statechart/internal';
 import { changeSummary, contextChanges } from '../../model/app/changes.ts';
-import { stateText } from '../../model/app/entity-status.ts';
+import { errorWithCause, stateText } from '../../model/app/entity-status.ts';
 import { explainFalseGuard } from '../../model/app/guard-results.ts';
+import { movesBetween } from '../../model/app/moves.ts';
 import { eventLabel, guardLabel, OUTCOME_LABELS, type OutcomeKind } from '../../model/app/outcome.ts';
 import { isTaggedValue } from '../../model/app/values.ts';
 import type { EntityRecord, EntityRow } from '../../model/system/one-entity.ts';
@@ -34,7 +35,7 @@ function outcomeOfStep(source: EntitySource, step: EntityStep, before: StepOrigi
   if (kind === 'created') return remark(`Started in ${state}`);
   if (kind === 'resumed') return remark(`Continues in ${state}`);
   if (kind === 'start' || !before) return remark(`In ${state}; the steps before are not stored`);
-  const move = isDeepStrictEqual(before.value, step.value) ? '' : `${stateText(before.value)} → ${state}`;
+  const move = movesBetween(before.value, step.value).join('\n');
   if (kind === 'migrated')
     return remark(`Version ${[...new Set([before.version, step.version])].join(' → ')}${move && `, ${move}`}`);
   if (move) return known('moved', move);
@@ -65,13 +66,20 @@ function eventText({ machine, version }: EntitySource, step: EntityStep): string
 export function rowOf(source: EntitySource, step: EntityStep, before: StepOrigin | undefined): EntityRow {
   const { sequence, at, kind, sender, by, event } = step;
   const outcome = outcomeOfStep(source, step, before);
-  const error = step.error ?? (event?.type.startsWith('xstate.error.') ? errorText(source, event.error) : undefined);
+  const error =
+    errorWithCause(step) ?? (event?.type.startsWith('xstate.error.') ? errorText(source, event.error) : undefined);
   return {
     ...{ sequence, at, kind, sender, ...outcome },
     event: shownText(source, eventText(source, step)),
     summary: shownText(source, outcome.summary),
     by: by === undefined ? undefined : shownText(source, callerText(source, by)),
     error: error && shownText(source, error),
+    calls: step.calls?.map((call) => ({
+      ...call,
+      id: shownText(source, call.id),
+      error: call.error && shownText(source, call.error),
+      cause: call.cause && shownText(source, call.cause),
+    })),
   };
 }
 
