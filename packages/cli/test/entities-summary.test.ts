@@ -29,7 +29,7 @@ it.for(['local', 'postgres'])('summarizes and lists the troubles of a stopped ap
   const ticks = setInterval(() => clock.advance(10), 10);
   onTestFinished(() => clearInterval(ticks));
   const storage = kind === 'local' ? createLmdbStorage({ directory: place, cluster: 'shop' }) : undefined;
-  const system = await createSystem({ node: 'main', log: () => {}, clock, storage });
+  const system = await createSystem({ node: 'main', log: () => {}, clock, ...(storage && { storage }) });
   onTestFinished(() => system.shutdown());
   const store = storage ? undefined : postgresStore(postgresPool(place));
   const orders = await entities({ system, store, name: 'order', machine, actors: { charge: { attempts: 1_000 } } });

@@ -128,8 +128,8 @@ test('a promise without onError is retrying from its first failure, and then par
   expect(first).toEqual({ ...HEALTHY, retrying: some(1) });
   await t.clock.advance(2_000);
   expect(await t.settle(orders.summary())).toEqual(first);
-  const { waiting } = await t.settle(orders.get('1').getSnapshot());
-  expect(Object.keys(waiting.promises[0] ?? {})).toEqual(['id', 'src', 'error', 'failures']);
+  const snapshot = await t.settle(orders.get('1').getSnapshot());
+  expect(Object.keys(snapshot?.waiting.promises[0] ?? {})).toEqual(['id', 'src', 'error', 'failures']);
   await t.clock.advance(HOUR);
   expect(await t.settle(orders.summary())).toEqual({ ...HEALTHY, parked: some(1) });
 });
@@ -171,7 +171,7 @@ test('without a host, a client finds the timers that are over a minute late, and
   await t.settle(start(orders, 'done', 'PAY'));
   await t.settle(start(orders, 'idle', 'CANCEL'));
   await t.settle(orders.get('deleted').delete());
-  const since = (await t.settle(orders.get('b').getSnapshot())).waiting.timers[0]?.dueAt as number;
+  const since = (await t.settle(orders.get('b').getSnapshot()))?.waiting.timers[0]?.dueAt as number;
   await t.shutdown('a');
   const client = await t.open('c', machine, { ...options, host: false });
   await t.clock.advance(HOUR + MINUTE / 2);
