@@ -75,6 +75,7 @@ it('an operator reads a history, follows a message to a parked entity, and resum
   await texts(ROWS).toHaveLength(13);
   isDown = false;
   await click('Resume');
+  await shows('.notice', 'Resumed stock tea.');
   await shows(ROWS, 'Moved: counting → ready');
   await shows(ROWS, 'resumed inspector');
   await click('Show on chart');

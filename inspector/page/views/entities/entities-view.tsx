@@ -2,6 +2,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { nodesByEntityType } from '../../state/entities.ts';
 import { entitySelection, shownEntityType } from '../../state/entity-selection.ts';
 import { follow } from '../../state/store.ts';
+import { Notice } from '../../ui/notice.tsx';
 import { Attention, DashboardHeadline } from './attention.tsx';
 import { ChartCard } from './counts-chart.tsx';
 import { EntityDetails } from './entity-details.tsx';
@@ -29,6 +30,7 @@ export function EntitiesView() {
         <div class="headline-text">
           {overview && <DashboardHeadline {...{ name, overview, counts, problem }} />}
           {problem && <p role="alert">{problem}</p>}
+          <Notice />
         </div>
         {counts?.summary && !problem && <TroubleFigures summary={counts.summary} />}
       </div>
