@@ -118,6 +118,7 @@ export function addEntitiesCommand(program: Command): void {
     .action(async (module, flags) => (await import('../entities/repair.ts')).runMigrate(module, flags));
   addSendCommand(entities);
   addKeptCommands(entities);
+  addEraseCommand(entities);
   addTransferCommands(entities);
 }
 
@@ -155,6 +156,19 @@ function addKeptCommands(entities: Command): void {
       .action(async (kind, keys, flags) =>
         (await import('../entities/kept.ts')).runKeptChange(call, kind, keys, flags),
       );
+}
+
+function addEraseCommand(entities: Command): void {
+  addCommand(entities, 'erase', 'erase fields of one entity and of its history; this cannot be undone', [
+    'order 17 email phone',
+  ])
+    .argument('<kind>', KIND)
+    .argument('<id>', 'the id of the entity')
+    .argument('<fields...>', 'the names of the fields, at any depth; a name that is found nowhere gives status 1')
+    .option(...BY)
+    .action(async (kind, id, fields, flags) =>
+      (await import('../entities/erase.ts')).runErase(kind, id, fields, flags),
+    );
 }
 
 function addTransferCommands(entities: Command): void {

@@ -49,7 +49,8 @@ function eventText({ type, ...payload }: NonNullable<Step['event']>, hasFailed: 
 
 function stepCells(step: Step): string[] {
   const { sequence, at, kind, event, input, by, sender } = step;
-  const what = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
+  const cause = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
+  const what = step.erased ? `erased ${step.erased.join(', ')}` : cause;
   const who = sender ? `${sender.name} ${JSON.stringify(sender.id)}` : valueText(by, 40);
   return [String(sequence), timeText(at), kind, what, who, resultText(step)];
 }

@@ -31,6 +31,8 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
    */
   readonly by?: unknown;
   readonly key?: string;
+  /** The fields that `erase` was given. Such a record has the kind `start`. */
+  readonly erased?: readonly string[];
   /** The entity that has sent a `message`. */
   readonly sender?: { readonly name: string; readonly id: string };
   /** The input with which the entity was `created`. */

@@ -13,6 +13,7 @@ import type {
 } from 'xstate';
 import type { EntityFields, EntityStore } from '../contract/store.ts';
 import type { FieldValues } from '../values/fields.ts';
+import type { EraseOptions, EraseResult } from './erase-types.ts';
 import type { HistoryRange, HistoryRecord } from './history-types.ts';
 import type { EntityCounts, EntityList, EntityListQuery } from './list-types.ts';
 import type { EntityProgress } from './progress.ts';
@@ -311,6 +312,12 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
    * It rules out a rollback.
    */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
+  /**
+   * Erases the named fields of one entity and the copies of their texts, also in its history. This cannot be undone.
+   * After a failure, call it again.
+   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
+   */
+  erase(id: string, options: EraseOptions): Promise<EraseResult>;
   readonly keptMessages: KeptMessages;
   /**
    * The events that the entities on this instance emit, each at most once, after its step is stored.

@@ -48,7 +48,9 @@ export interface HistoryMark extends HistoryRules {
 type CauseField = 'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'error' | 'target' | 'further' | 'isCut';
 
 /** The cause of a record. Its values are in their stored form. */
-export type HistoryEntry = Pick<RecordedStep, 'kind'> & { readonly [F in CauseField]?: RecordedStep[F] | undefined };
+export type HistoryEntry = Pick<RecordedStep, 'kind' | 'erased'> & {
+  readonly [F in CauseField]?: RecordedStep[F] | undefined;
+};
 
 export interface RecordContent extends Pick<RecordedStep, 'sequence' | 'at' | 'revision' | 'status'> {
   readonly since: number;

@@ -35,7 +35,7 @@ function stepOf({ entry, sequence, revision, at, status }: RecordContent, actor:
   return Object.assign({ kind, sequence, revision, at }, cause, { version, status, ...state, actor, target });
 }
 
-function readable<T>(label: string, decode: () => T): T {
+export function readable<T>(label: string, decode: () => T): T {
   try {
     return decode();
   } catch (error) {

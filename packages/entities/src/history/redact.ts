@@ -9,7 +9,7 @@ type Fields = Record<string, unknown>;
 const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 
 /** Returns `source` itself if no field changes. */
-function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
+export function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
   let copy: T | undefined;
   for (const key in source) {
     const shown = map(source[key] as never, key);

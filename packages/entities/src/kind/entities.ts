@@ -35,6 +35,7 @@ import { batchedInboxOf } from '../table/batched-inbox.ts';
 import { BatchedTable } from '../table/batched-table.ts';
 import type { FieldValues } from '../values/fields.ts';
 import { checkEntityId } from '../values/ids.ts';
+import { eraseMethodOf } from './erase.ts';
 import { leaveInstance } from './leave.ts';
 import { warnOfConflicts } from './option-conflicts.ts';
 import { startClientRole, startHostRole } from './roles.ts';
@@ -159,6 +160,7 @@ async function startInstance(
       return new EntityHandle(settings, calls, table, id) as unknown as Entity;
     },
     ...catalog,
+    erase: eraseMethodOf(kind, server),
     keptMessages,
     emitted$: emitted$.asObservable().pipe(map((each) => copyData(each))),
     status,

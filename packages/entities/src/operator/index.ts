@@ -1,5 +1,6 @@
 // For the command `synod entities`. This entry is not published.
 
+export { eraseStored } from './erase/erasure.ts';
 export { keptKeysOf, keptMessagesOf, readKept } from './kept-messages.ts';
 export { countStored, type EntityReport, listStored, reportEntity, storedSecretNames, warningsOf } from './read.ts';
 export { migrateStored, type RepairOptions, type RepairResult, resumeStored } from './repair.ts';

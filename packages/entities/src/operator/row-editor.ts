@@ -2,6 +2,7 @@ import type { OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
 import { randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { type EntityRow, type EntityWrite, MAX_ROW_BYTES } from '../contract/store.ts';
+import { bytesOfRecord } from '../history/format.ts';
 import { CLIENT_VERSION, EDITOR_NODE, guestMember, isHostMember } from '../hosts/members.ts';
 import { entityBusyError, entityTooLargeError, storeUnavailableError } from '../shared/errors.ts';
 import { instanceIdOf, shardOfRow } from '../values/ids.ts';
@@ -50,10 +51,10 @@ export function rowEditor({ access, name, opened, table }: EditedKind, version =
   async function change<Skip extends string>(
     id: string,
     plan: (row: EntityRow, now: number) => RowEdit | Skip,
-    { mayCreate = false } = {},
+    { mayCreate = false, maxTries = MAX_TRIES } = {},
   ) {
     let tried: typeof owners;
-    for (let tries = 0; tries < MAX_TRIES; tries++) {
+    for (let tries = 0; tries < maxTries; tries++) {
       let epoch: string | undefined;
       // All shards have the same epoch.
       const stored = await table.load(id, { shard: 0, found: (_, standing) => (epoch = standing.epoch) });
@@ -78,12 +79,13 @@ export function rowEditor({ access, name, opened, table }: EditedKind, version =
         token: tokens[shard] as number,
         revision: revision + 1,
       };
+      const historyBytes = edit.history?.put.reduce((sum, record) => sum + bytesOfRecord(record), 0) ?? 0;
       const isStored = await new Promise((committed, failed) =>
-        table.write({ id, take: () => write, committed, failed }),
+        table.write({ id, historyBytes, take: () => write, committed, failed }),
       ).catch((error: Error) => Promise.reject(storeUnavailableError(error.cause ?? error, false)));
       if (isStored) return 'changed';
     }
-    throw entityBusyError(`${MAX_TRIES} tries to write an entity that keeps changing`);
+    throw entityBusyError(`${maxTries} tries to write an entity that keeps changing`);
   }
 
   /** Lists this process as a client for one lease. Hosts that see it look for due rows before their next full scan. */

@@ -32,6 +32,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
     },
     count: (query) => kind.call((api) => api.count(query)),
     migrateAll: (options) => kind.call((api) => api.migrateAll(options)),
+    erase: (id, options) => kind.call((api) => api.erase(id, options)),
     keptMessages: {
       async *list(options) {
         // The first read fails on code that is being replaced, so it belongs to the call.

@@ -170,6 +170,8 @@ export interface EntityState {
   readonly expiresAt: number;
   /** The revision of the last deletion. */
   readonly deletedAt?: number;
+  /** The revision of the last erasure. Earlier snapshots in an owner's memory have the erased values. */
+  readonly erasedAt?: number;
   /** Keeps `getOrCreate` from using the id of an expired entity. It holds only after the deletion that it names. */
   readonly reservation?: { readonly deletedAt: number; readonly until: number } | undefined;
   /** The `deletedAt` for which the id counts as imported, or 0. Read it with `isImported`. */

@@ -293,7 +293,9 @@ export class CachedRow implements RowView {
     // An owner of an earlier release removes messages without their marks.
     if (state.unclaimed?.length)
       state.unclaimed = state.unclaimed.filter(([key]) => this.outbox?.messages.some((each) => each.key === key));
-    const inherited = this.answers.filter(({ snapshot }) => snapshot.revision < state.revision);
+    const inherited = this.answers.filter(
+      ({ snapshot: { revision } }) => revision >= (state.erasedAt ?? 0) && revision < state.revision,
+    );
     this.answers = inherited.length > 0 ? inherited : unpackAnswers(answers, state);
     this.state = state;
   }

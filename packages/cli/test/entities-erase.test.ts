@@ -1,0 +1,54 @@
+/** @module-tag slow */
+
+import { type EntitiesOptions, entities } from '@synod/entities';
+import { postgresStore } from '@synod/entities/postgres';
+import { createLmdbStorage, createSystem, type SystemOptions } from '@synod/runtime';
+import { synod, synodJson } from '@synod/test-support/command/synod';
+import { temporaryFile } from '@synod/test-support/nats-server';
+import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
+import { expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
+
+const machine = createMachine({ context: { email: 'dee@example.com', cents: 5000 }, on: { PAY: {} } });
+
+async function startApp(options: Partial<SystemOptions>, kind: Pick<EntitiesOptions, 'store'> = {}) {
+  const system = await createSystem({ node: 'main', log: () => {}, ...options });
+  onTestFinished(() => system.shutdown());
+  const booking = (await entities({ system, name: 'booking', machine, historyMs: 3_600_000, ...kind })).get('17');
+  await booking.getOrCreate();
+  return { system, booking };
+}
+
+it('erases a field in a stopped app, and fails for a name or an entity that it does not find', async () => {
+  const directory = `${temporaryFile('')}.new`;
+  await (await startApp({ storage: createLmdbStorage({ directory, cluster: 'shop' }) })).system.shutdown();
+  const run = (...args: string[]) => synod('entities', ...args, '--data', directory);
+  const { code, out } = await run('erase', 'booking', '17', 'email', 'fone');
+  expect(code).toBe(1);
+  expect(out).toContain('erased "email" in 1 place and 1 record of the history\nfound no field "fone"');
+  expect(out).toContain('not reached:\n  backups and exports\n');
+  const shown = await run('show', 'booking', '17');
+  expect(shown.out).toContain('erased email');
+  expect(shown.out).not.toContain('example.com');
+  expect(await run('erase', 'booking', '9', 'email')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('ENTITY_NOT_FOUND'),
+  });
+});
+
+it.skipIf(lacksPostgres)('erases a field beside a running host, and reports its inbox', async () => {
+  const { url } = await startPostgres();
+  const pool = postgresPool(url);
+  const { booking } = await startApp({}, { store: postgresStore(pool) });
+  // No host has this version, so the message waits.
+  await pool.query(`SELECT synod.entity_send('booking', '17', '{"type":"PAY"}', version => 9)`);
+  const seen = booking.waitFor(({ context }) => context.email === '(erased)');
+  expect(await synodJson('entities', 'erase', 'booking', '17', 'email', '--postgres', url)).toEqual({
+    kind: 'booking',
+    id: '17',
+    erased: [{ field: 'email', places: 1, records: 1 }],
+    missing: [],
+    unreached: expect.arrayContaining(['backups and exports', expect.stringContaining('inbox')]),
+  });
+  expect((await seen).context).toEqual({ email: '(erased)', cents: 5000 });
+});

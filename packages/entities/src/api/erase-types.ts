@@ -1,0 +1,20 @@
+/** The options of `erase`. */
+export interface EraseOptions {
+  /** The exact names of the fields, such as `email`. A name matches at any depth. */
+  readonly fields: readonly string[];
+  /** The caller, for the history. */
+  readonly by?: unknown;
+}
+
+/** The result of `erase`. */
+export interface EraseResult {
+  /**
+   * For each field that the entity or its history has: how many values outside the history have changed, and how many
+   * records of the history. Both are 0 if the field was empty or already erased.
+   */
+  readonly erased: readonly { readonly field: string; readonly places: number; readonly records: number }[];
+  /** The names that were found nowhere. Check their spelling. */
+  readonly missing: readonly string[];
+  /** The places that may still have the values, as text for people. */
+  readonly unreached: readonly string[];
+}

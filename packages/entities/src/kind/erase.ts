@@ -1,0 +1,29 @@
+import { checkOptions } from '@synod/statechart/internal';
+import type { Entities } from '../api/types.ts';
+import { eraseStored } from '../operator/erase/erasure.ts';
+import type { EditedKind } from '../operator/row-editor.ts';
+import type { EntityServer } from '../owner/shards/server.ts';
+import { entitiesClosedError, entityLabel } from '../shared/errors.ts';
+
+/** The method `erase` of an instance. */
+export function eraseMethodOf(kind: EditedKind, server: EntityServer): Entities['erase'] {
+  const { context } = server;
+  const checkOpen = () => {
+    if (context.peers.get(kind.name)?.table !== kind.table) throw entitiesClosedError();
+  };
+  const revalidate = (shard: number) => {
+    if (server.serves(shard)) server.revalidate();
+    return server.serves(shard);
+  };
+  return async (id, options) => {
+    checkOptions('erase', options, 'fields by', { log: context });
+    checkOpen();
+    const result = await eraseStored(kind, id, options, { onProgress: checkOpen, revalidate });
+    for (const field of result.missing)
+      context.warn(
+        'ENTITY_INVALID',
+        `The entity ${entityLabel(kind.name, id)} has no field ${JSON.stringify(field)} to erase.`,
+      );
+    return result;
+  };
+}

@@ -1,0 +1,242 @@
+/** @module-tag slow */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { type Entities, type Entity, exportEntities, sendToEntity } from '../src/index.ts';
+import { storesOf } from '../src/stores/open-stores.ts';
+import { deployments, STORES } from './deployments.ts';
+import { claim, HOUR, historyOf, set, start, storedRecords, storedRow } from './history-support.ts';
+import { range, TestInstances } from './instances.ts';
+import { newDirectory, partsIn } from './stores/support.ts';
+
+const ADDRESS = 'dee@example.com';
+const EMAIL = { fields: ['email'] };
+
+interface Person {
+  readonly email?: string;
+  readonly scan?: string;
+}
+
+const fail = (text: string) => {
+  throw new Error(text);
+};
+
+const booking: AnyStateMachine = createMachine({
+  id: 'booking',
+  context: ({ input }: { input: object }) => ({ count: 0, ...input }),
+  output: ({ context }) => ({ to: context.email }),
+  initial: 'open',
+  states: {
+    open: { on: { END: 'ended', CALL: 'calling', BREAK: 'breaking' } },
+    calling: {
+      invoke: [
+        { src: fromPromise(() => new Promise(() => {})), input: ({ context }) => ({ to: context.email }) },
+        { src: createMachine({ context: ({ input }) => input as object }), input: ({ context }) => context },
+      ],
+    },
+    breaking: {
+      invoke: { src: fromPromise(async ({ input }) => fail(`no ${input}`)), input: ({ context }) => context.email },
+    },
+    ended: { type: 'final' },
+  },
+  on: {
+    COUNT: { actions: assign({ count: ({ context }) => context.count + 1 }) },
+    THROW: { actions: assign(({ context }) => fail(`cannot mail ${context.email}`)) },
+    TELL: { actions: sendToEntity('booking', 'nobody', ({ context }) => ({ type: 'HI', to: context.email })) },
+    QUEUE: { actions: sendToEntity('closed', '1', ({ context, event }) => ({ ...event, to: context.email })) },
+  },
+} as never);
+
+/** Whether any text or bytes in a value have a text. It decodes nothing. */
+function has(value: unknown, text = ADDRESS): boolean {
+  if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value).includes(text);
+  return typeof value === 'object' && value !== null && Object.values(value).some((part) => has(part, text));
+}
+
+async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
+  const list: T[] = [];
+  for await (const item of items) list.push(item);
+  return list;
+}
+
+const contextOf = async (entity: Entity) => (await entity.getSnapshot())?.context;
+
+describe.each(STORES)('on the %s store', (kind) => {
+  async function open() {
+    const app = await deployments(kind);
+    const options = { historyMs: HOUR, fields: ({ context }: { context: Person }) => ({ contact: context.email ?? null }) };
+    const bookings: Entities = await app.deploy(booking, options);
+    const store = () => storesOf(app.system()).get('booking');
+    const dump = () => partsIn(store()?.dump?.(app.system()) as never);
+    return { app, options, bookings, store, dump };
+  }
+
+  it('erases a field and its copies from running, parked and finished entities', async () => {
+    const { app, bookings, store, dump } = await open();
+    const ids = ['END', 'CALL', 'BREAK', 'TELL', 'QUEUE'];
+    for (const id of ids) {
+      const entity = bookings.get(id);
+      await entity.create({ email: ADDRESS, link: `/u?m=${encodeURIComponent(ADDRESS)}`, cents: 5000 });
+      await entity.send({ type: 'THROW' }, { by: ADDRESS }).catch(() => {});
+      // So many unsent messages move to pages.
+      for (const _ of range(id === 'QUEUE' ? 4 : 1)) await entity.send({ type: id, pad: 'x'.repeat(50_000) });
+    }
+    await expect.poll(async () => (await bookings.get('BREAK').getSnapshot())?.status).toBe('parked');
+    await expect.poll(async () => (await all(bookings.keptMessages.list())).length).toBe(1);
+    const outline = async (id: string) =>
+      (await all(bookings.get(id).history())).map(({ sequence, kind, at, value }) => ({ sequence, kind, at, value }));
+    for (const id of ids) {
+      expect(has(await dump())).toBe(true);
+      const before = await outline(id);
+      const status = (await bookings.get(id).getSnapshot())?.status;
+      const result = await bookings.erase(id, { fields: ['email', 'emial'], by: 'ann' });
+      expect(result).toMatchObject({ erased: [{ field: 'email', records: before.length }], missing: ['emial'] });
+      expect(result.unreached.join()).not.toContain('was found');
+      expect((await outline(id)).slice(0, -1)).toEqual(before);
+      expect((await all(bookings.get(id).history())).at(-1)).toMatchObject({ by: 'ann', erased: ['email', 'emial'] });
+      const context = { email: '(erased)', link: '/u?m=(erased)', cents: 5000 };
+      expect(await bookings.get(id).getSnapshot()).toMatchObject({ status, context });
+    }
+    for (const id of ['CALL', 'TELL', 'QUEUE']) await bookings.get(id).send({ type: 'COUNT' });
+    expect(has(await dump(), 'example.com')).toBe(false);
+    expect(await all(bookings.list({ where: { contact: ADDRESS } }))).toEqual([]);
+    expect((await bookings.get('QUEUE').getSnapshot())?.waiting.unsent).toBe(4);
+    const file = join(newDirectory(), 'export.jsonl');
+    await exportEntities({ system: app.system(), store: store(), to: file });
+    const exported = readFileSync(file, 'utf8');
+    expect(exported).not.toContain('example.com');
+    for (const text of exported.split('"')) expect(has(Buffer.from(text, 'base64'))).toBe(false);
+  });
+
+  it('loses no concurrent event, and keeps the patches of a long history right', async () => {
+    const { bookings, dump } = await open();
+    const entity = bookings.get('1');
+    await entity.create({ email: [ADDRESS], notes: range(200).map((at) => `note ${at}`) });
+    await Promise.all(range(600).map(() => entity.send({ type: 'COUNT' })));
+    let sent = 600;
+    let isErased = false;
+    const sending = (async () => {
+      for (; !isErased; sent++) await entity.send({ type: 'COUNT' }).then(() => sleep(20));
+    })();
+    await bookings.erase('1', EMAIL).finally(() => {
+      isErased = true;
+    });
+    await sending;
+    await entity.send({ type: 'COUNT' });
+    const steps = (await all(entity.history())).filter(({ erased }) => !erased);
+    expect(steps.map(({ context }) => [context.count, context.email, context.notes.length])).toEqual(
+      range(sent + 2).map((count) => [count, [], 200]),
+    );
+    expect(has(await dump())).toBe(false);
+  });
+
+  it('erases a field that a migration has dropped', async () => {
+    const { app, options, bookings, dump } = await open();
+    await bookings.get('1').create({ email: ADDRESS, note: `to ${ADDRESS}`, scan: 'x'.repeat(600_000) });
+    const migrate = { 1: { context: ({ email: _, scan: __, ...rest }: Person) => rest } };
+    const later: Entities = await app.deploy(booking, { ...options, version: 2, migrate });
+    await later.migrateAll();
+    await later.erase('1', EMAIL);
+    expect(await contextOf(later.get('1'))).toEqual({ count: 0, note: 'to (erased)' });
+    expect(has(await dump())).toBe(false);
+  });
+});
+
+it('keeps the type of a field, and leaves short values under other names', async () => {
+  const person = { name: 'Dee', age: 41, born: new Date(5), isVip: true, tags: new Set(['a']), phone: null };
+  const others = { town: 'Dee', cents: 41, same: person, byMail: { [ADDRESS]: 1 } };
+  const { t, claims, entity } = await start({ person, deep: [new Map([['email', ADDRESS]])], ...others });
+  const { unreached } = await t.settle(claims.erase('1', { fields: ['person', 'email'] }));
+  expect(await t.settle(contextOf(entity))).toEqual({
+    person: { name: '(erased)', age: 0, born: new Date(0), isVip: false, tags: new Set(), phone: null },
+    deep: [new Map([['email', '(erased)']])],
+    ...others,
+    byMail: { '(erased) #1': 1 },
+  });
+  expect(unreached.slice(0, 3)).toEqual([
+    expect.stringContaining('copies of "person"'),
+    'the keys of the objects in "person"',
+    'backups and exports',
+  ]);
+});
+
+it('reports a text that remains in a key, and changes nothing in a repeat', async () => {
+  const { t, claims, entity } = await start({ email: ADDRESS });
+  await t.settle(entity.send(set({}), { key: `mail-${ADDRESS}` }));
+  expect((await t.settle(claims.erase('1', EMAIL))).unreached[0]).toContain('an erased text was found');
+  const row = await storedRow(t);
+  const repeat = await t.settle(claims.erase('1', EMAIL));
+  expect(repeat).toMatchObject({ erased: [{ field: 'email', places: 0, records: 0 }], missing: [] });
+  expect(await storedRow(t)).toEqual(row);
+});
+
+it('refuses an unknown entity and bad names', async () => {
+  const { t, claims } = await start();
+  await expect(t.settle(claims.erase('2', EMAIL))).rejects.toMatchObject({ code: 'ENTITY_NOT_FOUND' });
+  for (const options of [undefined, {}, { fields: [] }, { fields: 'email' }, { fields: [''] }, { fields: ['type'] }])
+    await expect(claims.erase('1', options as never)).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+});
+
+it('stays readable after each interrupted write, and completes when it is repeated', async () => {
+  for (let writes = 0, isDone = false; !isDone; writes++) {
+    // The copy is older than the field, and the records need several writes.
+    const { t, claims, entity } = await start({ note: `to ${ADDRESS}`, pad: 'x'.repeat(400_000) });
+    for (const at of range(12)) await t.settle(entity.send(set({ at, part: String(at % 10).repeat(100_000) })));
+    await t.settle(entity.send(set({ email: ADDRESS })));
+    await t.settle(entity.send(set({ email: null })));
+    const parts = async () =>
+      (await historyOf(t, entity)).slice(0, 15).map(({ context }) => [context.at, context.part?.[0]]);
+    const before = await parts();
+    let left = writes;
+    t.storeFault = (_, method) => (method === 'commit' && left-- <= 0 ? 'refused' : undefined);
+    isDone = await t.settle(claims.erase('1', EMAIL).then(Boolean, () => false));
+    t.storeFault = () => undefined;
+    expect(await parts()).toEqual(before);
+    await t.settle(claims.erase('1', EMAIL));
+    expect(await parts()).toEqual(before);
+    const records = await Promise.all(
+      range(20).map((from) => t.tables.get('claim')?.history?.({ id: '1', from, limit: 1 })),
+    );
+    expect(has([await storedRow(t), records]), `after ${writes} writes`).toBe(false);
+    if (isDone) expect(writes).toBeGreaterThan(4);
+  }
+}, 120_000);
+
+it('makes another owner and its watchers forget the value', async () => {
+  const t = new TestInstances();
+  const host = await t.open('a', claim, { historyMs: HOUR });
+  const client = await t.open('b', claim, { host: false });
+  await t.settle(client.get('1').create({ email: ADDRESS }));
+  await t.settle(client.get('1').send(set({ step: 1 })));
+  await t.settle(host.get('1').send(set({ step: 2 })));
+  const seen = host.get('1').waitFor(({ context }) => context.email === '(erased)');
+  await t.settle(client.erase('1', EMAIL));
+  await t.settle(seen);
+  await t.settle(host.get('1').send(set({ step: 3 })));
+  expect(has([await storedRow(t), await storedRecords(t)])).toBe(false);
+});
+
+it('keeps an owner from storing its earlier answers again', async () => {
+  const t = new TestInstances();
+  const host = await t.open('a', claim);
+  const client = await t.open('b', claim, { host: false });
+  await t.settle(client.get('1').create({ email: ADDRESS }));
+  await t.settle(host.get('1').send(set({ step: 1 })));
+  t.storeFault = (node, method) => (node === 'a' && method === 'updateOwnership' ? 'slow' : undefined);
+  await t.settle(client.erase('1', EMAIL));
+  await t.settle(host.get('1').send(set({ step: 2 })));
+  expect(has(await storedRow(t))).toBe(false);
+});
+
+it('lets no erasure bring back what a concurrent one has erased', async () => {
+  const { t, claims } = await start({ email: ADDRESS, phone: '+44 20 7946 0000' });
+  const erase = (field: string) => claims.erase('1', { fields: [field] });
+  const [email, phone] = await t.settle(Promise.allSettled([erase('email'), erase('phone')]));
+  if (email.status === 'rejected') await t.settle(erase('email'));
+  if (phone.status === 'rejected') await t.settle(erase('phone'));
+  const stored = [await storedRow(t), await storedRecords(t)];
+  expect([has(stored), has(stored, '7946')]).toEqual([false, false]);
+});
