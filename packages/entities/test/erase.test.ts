@@ -109,6 +109,8 @@ describe.each(STORES)('on the %s store', (kind) => {
     const exported = readFileSync(file, 'utf8');
     expect(exported).not.toContain('example.com');
     for (const text of exported.split('"')) expect(has(Buffer.from(text, 'base64'))).toBe(false);
+    // A shutdown would wait for its promise.
+    await bookings.get('CALL').delete();
   });
 
   it('loses no concurrent event, and keeps the patches of a long history right', async () => {
