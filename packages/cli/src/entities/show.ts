@@ -57,7 +57,8 @@ function callText({ actor, failures, error, cause, abandoned }: NonNullable<Step
 /** Each failed or abandoned promise of a step has a row below it. */
 function stepRows(step: Step): string[][] {
   const { sequence, at, kind, event, input, by, sender } = step;
-  const what = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
+  const cause = event ? truncateText(eventText(event, kind === 'failed').trimEnd(), 60) : valueText(input, 60);
+  const what = step.erased ? `erased ${step.erased.join(', ')}` : cause;
   const who = sender ? `${sender.name} ${JSON.stringify(sender.id)}` : valueText(by, 40);
   const calls = step.calls?.map((call) => ['', '', '', '', '', callText(call)]) ?? [];
   return [[String(sequence), timeText(at), kind, what, who, resultText(step)], ...calls];

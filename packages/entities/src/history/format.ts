@@ -49,7 +49,7 @@ type CauseField = 'by' | 'key' | 'sender' | 'input' | 'event' | 'outcome' | 'tar
 type FailureField = 'error' | 'cause' | 'calls';
 
 /** The cause of a record. Its values are in their stored form. */
-export type HistoryEntry = Pick<RecordedStep, 'kind'> & {
+export type HistoryEntry = Pick<RecordedStep, 'kind' | 'erased'> & {
   readonly [F in CauseField | FailureField]?: RecordedStep[F] | undefined;
 };
 

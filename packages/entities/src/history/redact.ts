@@ -12,7 +12,7 @@ const STRUCTURE = new Set(['status', 'value', 'historyValue', 'ended']);
 const OWN_FIELDS = new Set(['outcome', 'target', 'calls']);
 
 /** Returns `source` itself if no field changes. */
-function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
+export function mapFields<T extends object>(source: T, map: (value: never, key: string) => unknown): T {
   let copy: T | undefined;
   for (const key in source) {
     const shown = map(source[key] as never, key);

@@ -1,6 +1,7 @@
 // For the command `synod entities`. This entry is not published.
 
 export { TROUBLES } from '../catalog/troubled-rows.ts';
+export { eraseStored } from './erase/erasure.ts';
 export { keptKeysOf, keptMessagesOf, readKept } from './kept-messages.ts';
 export {
   countStored,
