@@ -21,7 +21,7 @@ interface Person {
 }
 
 const fail = (text: string) => {
-  throw new Error(text);
+  throw new Error(text, { cause: new Error(`the server said: ${text}`) });
 };
 
 const booking: AnyStateMachine = createMachine({

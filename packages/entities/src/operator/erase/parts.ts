@@ -50,7 +50,7 @@ export function erasedActor(actor: ActorRecord, { value }: Eraser): ActorRecord 
 }
 
 export function erasedAnswer(snapshot: StoredSnapshot, { value, copies }: Eraser): StoredSnapshot {
-  const promises = each<NonNullable<StoredSnapshot['promises']>[number]>({ error: copies });
+  const promises = each<NonNullable<StoredSnapshot['promises']>[number]>({ error: copies, cause: copies });
   return withTraits(snapshot, changed(snapshot, { context: value, output: value, error: copies, promises }));
 }
 
@@ -74,7 +74,9 @@ export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
   return changed(content, {
     actor: (actor) => erasedActor(actor, eraser),
     error: copies,
-    failures: each({ error: copies }),
+    errorCause: (cause) => changed(cause, { text: copies }),
+    correction: (correction) => changed(correction, { event: packed, by: packed }),
+    failures: each({ error: copies, cause: copies }),
     runs: each<RunRecord>({ result: packed }),
     outbox: each(message),
     dropped: each({ fields: value }),
