@@ -26,6 +26,7 @@ const fail = (text: string) => {
 
 const booking: AnyStateMachine = createMachine({
   id: 'booking',
+  types: {} as { context: Person & { count: number }; input: object },
   context: ({ input }: { input: object }) => ({ count: 0, ...input }),
   output: ({ context }) => ({ to: context.email }),
   initial: 'open',
@@ -33,22 +34,31 @@ const booking: AnyStateMachine = createMachine({
     open: { on: { END: 'ended', CALL: 'calling', BREAK: 'breaking' } },
     calling: {
       invoke: [
-        { src: fromPromise(() => new Promise(() => {})), input: ({ context }) => ({ to: context.email }) },
-        { src: createMachine({ context: ({ input }) => input as object }), input: ({ context }) => context },
+        {
+          src: fromPromise(() => new Promise(() => {})),
+          input: ({ context }: { context: Person }) => ({ to: context.email }),
+        },
+        {
+          src: createMachine({ context: ({ input }) => input as object }),
+          input: ({ context }: { context: Person }) => context,
+        },
       ],
     },
     breaking: {
-      invoke: { src: fromPromise(async ({ input }) => fail(`no ${input}`)), input: ({ context }) => context.email },
+      invoke: {
+        src: fromPromise(async ({ input }) => fail(`no ${input}`)),
+        input: ({ context }: { context: Person }) => context.email,
+      },
     },
     ended: { type: 'final' },
   },
   on: {
     COUNT: { actions: assign({ count: ({ context }) => context.count + 1 }) },
     THROW: { actions: assign(({ context }) => fail(`cannot mail ${context.email}`)) },
-    TELL: { actions: sendToEntity('booking', 'nobody', ({ context }) => ({ type: 'HI', to: context.email })) },
+    TELL: { actions: sendToEntity('booking', 'END', ({ context }) => ({ type: 'HI', to: context.email })) },
     QUEUE: { actions: sendToEntity('closed', '1', ({ context, event }) => ({ ...event, to: context.email })) },
   },
-} as never);
+});
 
 /** Whether any text or bytes in a value have a text. It decodes nothing. */
 function has(value: unknown, text = ADDRESS): boolean {
@@ -67,7 +77,10 @@ const contextOf = async (entity: Entity) => (await entity.getSnapshot())?.contex
 describe.each(STORES)('on the %s store', (kind) => {
   async function open() {
     const app = await deployments(kind);
-    const options = { historyMs: HOUR, fields: ({ context }: { context: Person }) => ({ contact: context.email ?? null }) };
+    const options = {
+      historyMs: HOUR,
+      fields: ({ context }: { context: Person }) => ({ contact: context.email ?? null }),
+    };
     const bookings: Entities = await app.deploy(booking, options);
     const store = () => storesOf(app.system()).get('booking');
     const dump = () => partsIn(store()?.dump?.(app.system()) as never);
