@@ -7,9 +7,15 @@ import { synod, synodJson } from '@synod/test-support/command/synod';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { expect, it, onTestFinished } from 'vitest';
-import { createMachine } from 'xstate';
+import { assign, createMachine } from 'xstate';
 
 const machine = createMachine({ context: { email: 'dee@example.com', cents: 5000 }, on: { PAY: {} } });
+
+const reminding = createMachine({
+  context: { email: null as string | null },
+  on: { SET: { actions: assign({ email: ({ event }) => event.email }) } },
+  after: { 1: { actions: assign({ email: ({ context }) => (context.email as string).toLowerCase() }) } },
+});
 
 async function startApp(options: Partial<SystemOptions>, kind: Pick<EntitiesOptions, 'store'> = {}) {
   const system = await createSystem({ node: 'main', log: () => {}, ...options });
@@ -34,6 +40,25 @@ it('erases a field in a stopped app, and fails for a name or an entity that it d
     code: 1,
     err: expect.stringContaining('ENTITY_NOT_FOUND'),
   });
+});
+
+it('erases an event that waits to correct a parked entity', async () => {
+  const directory = `${temporaryFile('')}.new`;
+  const start = async () => {
+    const storage = createLmdbStorage({ directory, cluster: 'shop' });
+    const system = await createSystem({ node: 'main', log: () => {}, storage });
+    onTestFinished(() => system.shutdown());
+    return { system, booking: (await entities({ system, name: 'booking', machine: reminding })).get('17') };
+  };
+  const first = await start();
+  await first.booking.create();
+  await expect.poll(async () => (await first.booking.getSnapshot())?.status).toBe('parked');
+  await first.system.shutdown();
+  const run = (...args: string[]) => synod('entities', ...args, '--data', directory);
+  await run('resume', 'booking', '17', '--event', '{"type":"SET","email":"dee@example.com"}');
+  expect(await run('erase', 'booking', '17', 'email')).toMatchObject({ code: 0 });
+  const { booking } = await start();
+  await expect.poll(async () => (await booking.getSnapshot())?.context).toEqual({ email: '(erased)' });
 });
 
 it.skipIf(lacksPostgres)('erases a field beside a running host, and reports its inbox', async () => {
