@@ -19,16 +19,28 @@ const POLL_MS = 1_000;
 export const internalActors = new InternalActors();
 export const showsInternalActors = signal(false);
 
+/** The entity types that each node has said it has opened. The trace shows only those that it hosts. */
+const openedTypes = signal<ReadonlyMap<string, readonly string[]>>(new Map());
+
+/** Adds the connected clients of each type that has no connected host. */
+function withClients(hosts: ReadonlyMap<string, readonly string[]>): Map<string, readonly string[]> {
+  const found = new Map(hosts);
+  for (const node of new Set([...hosts.values()].flat()))
+    for (const name of openedTypes.value.get(node) ?? [])
+      if (!hosts.get(name)?.length) found.set(name, [...(found.get(name) ?? []), node]);
+  return found;
+}
+
 /**
  * The entries of `nodesByEntityType` as JSON. Strings compare by value, so the signal changes only with the content.
  */
 const instancesJson = computed(() => {
   void storedRecordRange.value;
-  const found = recording.value ? [] : internalActors.hosts;
+  const found = recording.value ? [] : withClients(internalActors.hosts);
   return JSON.stringify([...found].sort(([a], [b]) => byName(a, b)));
 });
 
-/** Maps each entity type, such as `order`, to the connected nodes that now host it. Empty for a recording. */
+/** Maps each entity type, such as `order`, to the connected nodes that answer for it. Empty for a recording. */
 export const nodesByEntityType = computed(() => new Map<string, readonly string[]>(JSON.parse(instancesJson.value)));
 
 interface Outcome<T = unknown> {
@@ -53,7 +65,7 @@ export function abandonEntityQueries(): void {
   for (const settle of pending.values()) settle({ error: 'The page is not connected to the inspector.' });
 }
 
-/** Chooses a node that hosts the entity type, preferring the one that has gone longest without a failed query. */
+/** Chooses a node for the entity type, preferring the one that has gone longest without a failed query. */
 const healthiest = (name: string): string | undefined =>
   nodesByEntityType.value.get(name)?.toSorted((a, b) => (lastFailures.get(a) ?? 0) - (lastFailures.get(b) ?? 0))[0];
 
@@ -72,6 +84,8 @@ export async function askEntities<Query extends EntityQuery>(
     setTimeout(resolve, 2 * ENTITY_QUERY_TIMEOUT_MS, { error: 'The inspector did not answer.' });
   });
   pending.delete(id);
+  const { opened } = query.kind === 'overview' ? (Object(outcome.answer) as EntityAnswer<'overview'>) : {};
+  if (opened) openedTypes.value = new Map(openedTypes.value).set(node, opened);
   // During an upgrade, another node may answer more than one of 0.3.0.
   const isOld = query.kind === 'overview' && !Object(outcome.answer).permits;
   if (outcome.error !== undefined || isOld) lastFailures.set(node, id);

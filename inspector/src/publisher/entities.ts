@@ -96,7 +96,7 @@ export class EntityPublisher implements TraceSource {
     }
   }
 
-  #read({ node, name, query, by }: EntityQueryFrame): unknown {
+  async #read({ node, name, query, by }: EntityQueryFrame): Promise<unknown> {
     if (!this.#readers)
       throw new Error(
         `${node} does not publish the entities "${name}". Give publishTrace the unmodified system.trace$, without "entities: false".`,
@@ -108,10 +108,10 @@ export class EntityPublisher implements TraceSource {
     if (isDebuggerQuery(query)) return this.#debugger.answer(reader.source, query);
     if (query.kind === 'load' && query.follow !== undefined) this.#follow(reader.actorName(query.follow));
     const permitted = { ...query, permitsHistory: this.#permits.history };
-    const answer = reader[query.kind](permitted, by);
+    const answer = await reader[query.kind](permitted, by);
     if (query.kind !== 'overview') return answer;
     const chart = labelledChartOf(reader.source.machine, this.#labelOptions(name));
-    return { ...answer, chart, permits: this.#permits };
+    return { ...answer, chart, opened: [...this.#readers.keys()], permits: this.#permits };
   }
 
   /** The code of an entity's guards leaves the app only with the permission `history`. */

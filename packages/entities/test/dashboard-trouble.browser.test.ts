@@ -5,6 +5,8 @@ import { publishTrace } from '@synod/inspector/publisher';
 import { expectAccessible } from '@synod/test-support/axe';
 import { useBrowser } from '@synod/test-support/browser';
 import { expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
+import { entities } from '../src/index.ts';
 import { MINUTE, openBookings } from './troubled-bookings.ts';
 
 const open = useBrowser();
@@ -62,4 +64,24 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
 
   await publisher.stop();
   await texts('.dashboard-headline h2').not.toContain('No bookings are parked, stranded, retrying or overdue.');
+});
+
+it('the dashboard reports a kind whose only host has stopped', { tags: 'exhaustive' }, async (context) => {
+  const { system, pass } = await openBookings();
+  const machine = createMachine({ initial: 'due', states: { due: { after: { [MINUTE]: 'paid' } }, paid: {} } });
+  const worker = await entities({ system, name: 'payout', machine });
+  await worker.get('1').create();
+  await worker.close();
+  await entities({ system, name: 'payout', machine, host: false });
+  await pass(5 * MINUTE);
+  const inspector = await startInspector();
+  const { publishUrl: url, publisherToken: token } = inspector;
+  const publisher = publishTrace({ url, token, node: system.node, trace$: system.trace$ });
+  onTestFinished(async () => void (await Promise.all([publisher.stop(), inspector.stop(), system.kill()])));
+  const { page, complaints } = await open(context, inspector.newUrl());
+
+  await page.getByRole('button', { name: 'payout 1 · 1 overdue' }).click();
+  await expect.poll(() => page.locator('.dashboard-headline h2').textContent()).toBe('1 payout is overdue.');
+  await expect.poll(() => page.locator('.liveness.bad').textContent()).toMatch(/^0 instances/);
+  expect(complaints).toEqual([]);
 });

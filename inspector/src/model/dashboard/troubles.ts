@@ -4,7 +4,7 @@ import { type EntityTrouble, TROUBLES, type TroubleScan } from '../system/entity
 export const TROUBLE_ADVICE: Readonly<Record<EntityTrouble, string>> = {
   parked: 'A step keeps failing. Fix the code or the data, and then resume.',
   stranded: 'No running version can read the data. Deploy the one that has stored it, or repair the migration.',
-  retrying: 'A call fails, and is repeated. Check the service that the error names.',
+  retrying: 'A call fails, and is repeated. Check the service, the code or the data that the error names.',
   overdue: 'A timer is late. Check that each shard has an owner, and that no instance is overloaded.',
 };
 

@@ -66,6 +66,8 @@ export const ENTITY_ANSWER_SCHEMAS = {
     members: v.array(v.object({ node: text, version: count, isLeaving: v.boolean() })),
     /** The node that owns each shard. */
     owners: v.pipe(v.array(v.nullable(text)), v.maxLength(4_096)),
+    /** All entity types that the node has opened, also with `host: false`. Missing up to 0.7.0. */
+    opened: v.optional(v.array(text)),
     /** Missing for a publisher of 0.3.0, which answers only `overview`, `load`, `entity` and `list`. */
     permits: v.optional(v.object({ history: v.boolean(), actions: v.boolean() })),
   }),

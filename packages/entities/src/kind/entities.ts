@@ -137,7 +137,10 @@ async function startInstance(
   const rows = kindRowsOf(settings, table, opened, ownership, changes.shapes);
   const { indexList, pagesInTrouble, ...catalog } = catalogOf(settings, { table, opened, ownership, calls }, rows);
   const { summary } = catalog;
-  const inspected = { status, peers, keptMessages, summary, pagesInTrouble, get: (id: string) => api.get(id) };
+  const get = (id: string) => api.get(id);
+  // A client sends no heartbeats that would renew its table.
+  const refreshOwnership = () => settings.isHost || ownership.refresh();
+  const inspected = { status, peers, keptMessages, summary, pagesInTrouble, get, refreshOwnership };
   cleanUps.push(exposeEntitiesToInspector(settings, kind, rows, inspected), () => changes.close());
   cleanUps.push(await listen().catch(abort));
   const monitor = new StrandedMonitor(server, rows, opened);

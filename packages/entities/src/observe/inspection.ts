@@ -32,7 +32,7 @@ const ACTION_TIMEOUT_MS = 4_000;
 const COUNTS = { kind: 'counts' };
 
 type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages' | 'summary'> &
-  Pick<InspectedEntities, 'peers' | 'pagesInTrouble'>;
+  Pick<InspectedEntities, 'peers' | 'pagesInTrouble'> & { refreshOwnership(): unknown };
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
 export function exposeEntitiesToInspector(
@@ -73,7 +73,8 @@ export function exposeEntitiesToInspector(
     drop: changeKept,
     hide: (value: unknown, quoted: unknown) => shownBeside(settings, value, quoted),
     load: () => ({ active: status().active }),
-    overview() {
+    async overview() {
+      await instance.refreshOwnership();
       const { members, shards: owners } = status().ownership;
       const nodes = new Map<string | null, string>(members.map(({ id, node }) => [id, node]));
       return {

@@ -107,7 +107,7 @@ export async function warningsOf(kind: StoredKind, query: EntityListQuery): Prom
     );
   if (rollback)
     warnings.push(
-      `The hosts of "${name}" are back at version ${rollback.running}. Entities of a later version count as parked until that version returns.`,
+      `The hosts of "${name}" are back at version ${rollback.running}. Entities of a later version are stranded, with the status "parked"; deploy that version again.`,
     );
   const { count = 0, seconds = 0 } = (await inboxOf(opened)?.backlog()) ?? {};
   if (seconds >= OVERDUE_SECONDS)
