@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { httpGet } from '@synod/test-support/inspector';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { WebSocket } from 'ws';
+import { WebSocket, WebSocketServer } from 'ws';
 import { attachInspector } from '../src/index.ts';
 import { publishTrace } from '../src/publisher/publisher.ts';
 
@@ -89,6 +89,21 @@ describe('attachInspector', () => {
     expect(await watch({}, '/chat')).toBe(418);
   });
 
+  it.for([undefined, '/chat'])(
+    'keeps its WebSocket from a WebSocketServer of the app with the path %s',
+    async (path) => {
+      const { server, watch } = await start();
+      const chat = new WebSocketServer({ server, path });
+      const paths: unknown[] = [];
+      chat.on('connection', (socket, { url }) => {
+        paths.push(url);
+        socket.terminate();
+      });
+      expect([await watch(basic(PASSWORD)), await watch({}), await watch({}, '/chat')]).toEqual([101, 401, 101]);
+      expect(paths).toEqual(['/chat']);
+    },
+  );
+
   it('gives the path back when it stops', async () => {
     const { url, server, inspector } = await start();
     await Promise.all([inspector.stop(), inspector.stop()]);
@@ -96,7 +111,7 @@ describe('attachInspector', () => {
     expect([server.listenerCount('request'), server.listenerCount('upgrade')]).toEqual([1, 0]);
   });
 
-  it.for([{ password: 'short' }, { password: undefined }, { path: '/ops' }, { path: '/' }, { server: createServer() }])(
+  it.for([{ password: 'short' }, { password: undefined }, { path: '/ops' }, { path: '/' }, { server: () => {} }])(
     'refuses invalid options (%#)',
     async (wrong) => {
       const options = { server: createServer(() => {}), path: '/ops/', password: PASSWORD, ...wrong };

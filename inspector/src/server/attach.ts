@@ -1,7 +1,9 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { Server as NetServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { claimPath } from './claim-path.ts';
 import { sendText } from './http.ts';
 import type { InspectorServer } from './options.ts';
 import { readPageFiles } from './page-files.ts';
@@ -10,7 +12,7 @@ import { Inspector, refuseUpgrade } from './server.ts';
 
 /** The options of `attachInspector`. */
 export interface AttachOptions {
-  /** The app's server. It must already have its listeners for `request`, which keep all other paths. */
+  /** The app's server. Its listeners get the requests and WebSockets of all other paths. */
   readonly server: Server;
   /** The page's path, with a slash at each end, such as `/dashboard/`. */
   readonly path: string;
@@ -33,7 +35,7 @@ export async function attachInspector(options: AttachOptions): Promise<AttachedI
   checkNodeOptions('attachInspector', options, 'server path password');
   const { server, path, password } = options;
   const invalid = (needed: string) => new SynodError('OPTION_INVALID', `attachInspector needs ${needed}.`);
-  if (!server?.listenerCount?.('request')) throw invalid('an HTTP server that has a listener for "request"');
+  if (!(server instanceof NetServer)) throw invalid('an HTTP server, such as the result of app.listen()');
   if (!/^(\/[\w-]+)+\/$/.test(path)) throw invalid('a path such as "/dashboard/", with a slash at each end');
   if (typeof password !== 'string' || password.length < MIN_PASSWORD_LENGTH)
     throw invalid(`a password of at least ${MIN_PASSWORD_LENGTH} characters`);
@@ -41,52 +43,33 @@ export async function attachInspector(options: AttachOptions): Promise<AttachedI
   const access = new PasswordAccess(password);
   const inspector = new Inspector(await readPageFiles(), {}, { access });
   await inspector.listen(0);
-  const appListeners = server.rawListeners('request') as ((...args: unknown[]) => void)[];
 
   function serve(request: IncomingMessage, response: ServerResponse): void {
     if (`${request.url}/` === path) sendText(response, 302, `The page is at ${path}.`, { location: path });
-    else if (!request.url?.startsWith(path))
-      for (const listener of appListeners) listener.call(server, request, response);
     else if (!access.hasPassword(request)) sendText(response, 401, 'Enter the password, with any name.', CHALLENGE);
     else {
-      request.url = request.url.slice(path.length - 1);
+      request.url = request.url?.slice(path.length - 1);
       inspector.serve(request, response.setHeader('set-cookie', access.newCookie(request, path)));
     }
   }
 
   function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
-    if (request.url === `${path}watch`) {
+    if (request.url === `${path}watch` && access.session(request)) {
       request.url = '/watch';
-      if (access.session(request)) inspector.upgrade(request, socket, head);
-      else
-        refuseUpgrade(
-          socket.on('error', () => socket.destroy()),
-          '401 Unauthorized',
-        );
-    } else if (server.listenerCount('upgrade') === 1) serveWithoutUpgrade(server, request, socket, head);
+      inspector.upgrade(request, socket, head);
+    } else {
+      socket.on('error', () => socket.destroy());
+      refuseUpgrade(socket, '401 Unauthorized');
+    }
   }
 
-  server.removeAllListeners('request').on('request', serve).on('upgrade', upgrade);
+  const release = claimPath(server, path, { serve, upgrade });
   return {
     publishUrl: inspector.publishUrl,
     publisherToken: inspector.publisherToken,
     async stop() {
-      if (server.listeners('request').includes(serve))
-        for (const listener of appListeners) server.on('request', listener);
-      server.off('request', serve).off('upgrade', upgrade);
+      release();
       await inspector.stop();
     },
   };
-}
-
-/**
- * Gives a request back to the server without its `Upgrade` header. Node ignores that header only while it has no
- * listener for `upgrade`, and some clients offer HTTP/2 with it in ordinary requests.
- */
-function serveWithoutUpgrade(server: Server, request: IncomingMessage, socket: Duplex, head: Buffer): void {
-  const { upgrade: _, ...headers } = request.headersDistinct;
-  const lines = Object.entries(headers).flatMap(([name, values = []]) => values.map((value) => `${name}: ${value}`));
-  const text = [`${request.method} ${request.url} HTTP/${request.httpVersion}`, ...lines, '', ''].join('\r\n');
-  socket.unshift(Buffer.concat([Buffer.from(text, 'latin1'), head]));
-  server.emit('encrypted' in socket ? 'secureConnection' : 'connection', socket);
 }
