@@ -101,7 +101,7 @@ it.for(STORES)('sends an event once to the unfinished entities of a %s store tha
   const app = await operate(async () => {
     const { key, ...result } = await send(note('a'), '--state', 'open', '--machine-version', '1');
     expect(result).toMatchObject({ kind: 'pad', queued: 120, failed: 0, err: expect.stringContaining(`--key ${key}`) });
-    expect(await send(note('a'), '--key', key)).toMatchObject({ queued: 121, failed: 0, err: '' });
+    expect(await send(note('a'), '--key', key)).toMatchObject({ queued: 1, unchanged: 120, failed: 0, err: '' });
   });
   const notes = async () => (await Promise.all([...ids, 'held'].map(app.read))).flatMap((each) => each.notes);
   await expect.poll(notes, WITHIN).toEqual(Array(121).fill('a'));

@@ -31,7 +31,7 @@ async function startApp(options: Partial<SystemOptions>, kind: Pick<EntitiesOpti
     for await (const { id, code } of pads.keptMessages.list()) kept.push(`${id} ${code}`);
     return { notes: (await pads.get('1').getSnapshot())?.context.notes, kept };
   }
-  return { system, outcome };
+  return { system, pads, outcome };
 }
 
 it('queues an event for a stopped app, which takes it once or keeps it', async () => {
@@ -63,4 +63,35 @@ it.skipIf(lacksPostgres)('queues events beside a running host, which takes them 
   await send('OTHER');
   await send(note('b'), '--machine-version', '1');
   await expect.poll(outcome, WITHIN).toEqual({ notes: ['ada: a', 'ada: b'], kept: ['1 EVENT_NOT_TAKEN'] });
+});
+
+it.for(['--data', '--postgres'])('skips the entities that have had the key, with %s', async (flag, { skip }) => {
+  if (flag === '--postgres' && lacksPostgres) skip();
+  const place = flag === '--data' ? `${temporaryFile('')}.new` : (await startPostgres()).url;
+  const start = () =>
+    flag === '--data'
+      ? startApp({ storage: createLmdbStorage({ directory: place, cluster: 'shop' }) })
+      : startApp({}, { store: postgresStore(postgresPool(place)) });
+  const send = (...args: string[]) =>
+    synod('entities', 'send', 'pad', ...args, '--key', 'k', flag, place, '--by', 'ada');
+  const remark = expect.stringContaining('A new event needs a new key');
+  const { system, pads } = await start();
+  for (const id of ['3', '4']) await pads.get(id).create();
+  for (const id of ['2', '3']) await pads.get(id).send({ type: 'NOTE' }, { key: 'k' });
+  // Further keys move the receipt to a row of its own.
+  for (let at = 0; at < 20; at++) await pads.get('3').send({ type: 'NOTE' }, { key: `other-${at}` });
+  await system.shutdown();
+
+  expect((await send('1', note('a'))).err).not.toEqual(remark);
+  expect(await send('--all', note('b'))).toMatchObject({
+    code: 0,
+    out: 'queued "NOTE" for 1 entity; 3 had the key before\n',
+    err: remark,
+  });
+  expect(JSON.parse((await send('--all', note('c'), '--json')).out)).toMatchObject({ queued: 0, unchanged: 4 });
+  for (const id of ['1', '2'])
+    expect(await send(id, note('d'))).toMatchObject({ code: 0, out: `queued "NOTE" for pad "${id}"\n`, err: remark });
+  const later = await start();
+  const notesOf = async (id: string) => (await later.pads.get(id).getSnapshot())?.context.notes;
+  await expect.poll(() => Promise.all(['1', '4'].map(notesOf)), WITHIN).toEqual([['ada: a'], ['ada: b']]);
 });

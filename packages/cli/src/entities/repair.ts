@@ -32,6 +32,8 @@ interface Report {
   readonly lead?: string;
   /** The remark after a change. */
   readonly remark?: string;
+  /** The remark if an entity is left as it is. */
+  readonly asIsRemark?: string;
   /** The idempotency key that a repetition of the command needs. */
   readonly key?: string;
 }
@@ -86,6 +88,7 @@ export function runRepair(
     const { changed, ...others } = result;
     output.result(summaryOf(report, result), { kind: name, [report.verb]: changed, ...others, key: report.key });
     if (report.remark && changed > 0) output.remark(report.remark);
+    if (report.asIsRemark && result.unchanged > 0) output.remark(report.asIsRemark);
     if (result.deferred > 0)
       output.remark('Entities that run or would start effects need a host; call migrateAll() in the app.');
     if (signal.aborted)

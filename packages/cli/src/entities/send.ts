@@ -8,13 +8,16 @@ import { printWarning } from './text.ts';
 
 type SendFlags = RepairFlags & { readonly key?: string };
 
+const USED_KEY = 'An entity that has had the key ignores the event. A new event needs a new key.';
+
 export async function runSend(name: string, id: string | undefined, event: { type: string }, flags: SendFlags) {
   const { machineVersion: version, ...filters } = flags;
   const which = selectionOf(id, filters);
   const remark = `${deliveryText(flags)} See the result with "synod entities show", or a rejection with "synod entities kept".`;
   if (typeof which !== 'string') {
     const { key = randomUUID() } = flags;
-    return runRepair({ ...queuedReport('send', event, remark), key }, name, flags, async (kind, options) => {
+    const report = { ...queuedReport('send', event, remark), key, asIs: 'had the key before', asIsRemark: USED_KEY };
+    return runRepair(report, name, flags, async (kind, options) => {
       await printQueryWarnings(kind, filters);
       // The key comes first, because the command may be killed.
       if (flags.key === undefined)
@@ -24,8 +27,11 @@ export async function runSend(name: string, id: string | undefined, event: { typ
   }
   const output = new Output(flags.json === true);
   const options = { by: callerOf(flags), key: flags.key, version };
-  await withStore(flags, 'send', (access) => openKind(access, name, (kind) => queueEvent(kind, which, event, options)));
+  const isRepeated = await withStore(flags, 'send', (access) =>
+    openKind(access, name, (kind) => queueEvent(kind, which, event, options)),
+  );
   const { type } = event;
   output.result(`queued ${JSON.stringify(type)} for ${name} ${JSON.stringify(id)}`, { kind: name, id, queued: type });
-  output.remark(remark);
+  if (isRepeated) printWarning(flags, USED_KEY);
+  else output.remark(remark);
 }

@@ -5,29 +5,35 @@ import { APP } from '../row/app-messages.ts';
 import { resentContent, resentRecordOf } from '../row/kept.ts';
 import { type OutboxMessage, stateIfReadable } from '../row/state.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';
-import { checkEntityId, checkKey, idOfRow, KEPT_PREFIX, keptRowId, rowIdOf } from '../values/ids.ts';
+import { checkEntityId, checkKey, idOfRow, KEPT_PREFIX, keptRowId, receiptRowId, rowIdOf } from '../values/ids.ts';
 import { packArgument, packBytes, packCaller } from '../values/values.ts';
 import { keptKeysOf } from './kept-messages.ts';
 import { forEachRow, pagesOfQuery, type RepairOptions } from './repair.ts';
 import { rowEditor } from './row-editor.ts';
 import type { QueuedEvent, StoredKind } from './store-access.ts';
 
-type Queue = (event: QueuedEvent) => Promise<void>;
+interface Queue {
+  add(event: QueuedEvent): Promise<void>;
+  /** Whether a message with this idempotency key waits for the entity. */
+  has(id: string, key: string): boolean | Promise<boolean>;
+}
+
 type SendOptions = Pick<QueuedEvent, 'key' | 'version'> & { readonly by: unknown };
 
 /** Stores events like resent messages. Those arrive in any order, so only one may wait for each entity. */
 async function resentQueueOf(kind: StoredKind): Promise<Queue> {
   const { name, table } = kind;
   const editor = rowEditor(kind);
-  const waiting = new Map<string, OutboxMessage>();
+  const waiting = new Map<string, OutboxMessage['alias'][]>();
   for (const key of await keptKeysOf(kind, { resent: true })) {
     const content = stateIfReadable(await table.load(KEPT_PREFIX + key));
     const message = content && resentRecordOf(content)?.message;
-    if (message?.name === name) waiting.set(message.id, message);
+    if (message?.name === name) waiting.set(message.id, [...(waiting.get(message.id) ?? []), message.alias]);
   }
-  return async ({ id, event, by, key, version = 0 }) => {
+  const has = (id: string, key: string) => !!waiting.get(id)?.includes(`k${key}`);
+  const add: Queue['add'] = async ({ id, event, by, key, version = 0 }) => {
     const alias = key && `k${key}`;
-    if (alias && waiting.get(id)?.alias === alias) return;
+    if (key && has(id, key)) return;
     if (waiting.has(id))
       throw new SynodError(
         'ENTITY_BUSY',
@@ -41,39 +47,66 @@ async function resentQueueOf(kind: StoredKind): Promise<Queue> {
     };
     await editor.change(rowId, plan, { mayCreate: true });
   };
+  return { add, has };
 }
 
-/** Checks an event, and returns a function that stores it for an entity. */
+async function queueOf(kind: StoredKind): Promise<Queue> {
+  const { addToInbox, isInInbox } = kind.access;
+  if (!addToInbox || !isInInbox) return resentQueueOf(kind);
+  return { add: (event) => addToInbox(kind.name, event), has: (id, key) => isInInbox(kind.name, id, key) };
+}
+
+/** A receipt only moves from the entity's row to one of its own, so the rows are read in that order. */
+async function hasReceipt({ table }: StoredKind, id: string, key: string): Promise<boolean> {
+  const state = stateIfReadable(await table.load(rowIdOf(id)));
+  if (state?.receipts.some((each) => each.key === `k${key}`)) return true;
+  return !!(await table.load(receiptRowId(rowIdOf(id), `k${key}`)));
+}
+
+/** Checks an event, and returns functions that store it for an entity and look for its key there. */
 async function senderOf(kind: StoredKind, event: unknown, { by, key, version }: SendOptions) {
-  const { name, access } = kind;
+  const { name } = kind;
   if (key !== undefined) checkKey(key);
   const values = { event: packArgument(name, 'event', event), by: packCaller(name, by), key, version };
-  const queue = access.addToInbox?.bind(access, name) ?? (await resentQueueOf(kind));
-  return (id: string) => queue({ ...values, id });
+  const queue = await queueOf(kind);
+  return {
+    send: (id: string) => queue.add({ ...values, id }),
+    // A message waits until its receipt is stored, so this order misses none.
+    hasHadKey: async (id: string) => key !== undefined && ((await queue.has(id, key)) || hasReceipt(kind, id, key)),
+  };
 }
 
 /**
  * Stores an event for an existing entity. A host delivers it later, and keeps it if the entity does not take it.
- * `version` is that of the machine for which the event is written.
+ * `version` is that of the machine for which the event is written. Returns whether the entity has had the key.
  * @throws SynodError `ENTITY_INVALID`, `ENTITY_NOT_FOUND`, `ENTITY_BUSY`, `ENTITY_UNSUPPORTED`.
  */
-export async function queueEvent(kind: StoredKind, id: string, event: unknown, options: SendOptions): Promise<void> {
+export async function queueEvent(kind: StoredKind, id: string, event: unknown, options: SendOptions): Promise<boolean> {
   checkEntityId(id);
-  const send = await senderOf(kind, event, options);
+  const { send, hasHadKey } = await senderOf(kind, event, options);
   if (!(await kind.table.load(rowIdOf(id)))?.status) throw entityNotFoundError(entityLabel(kind.name, id));
+  const isRepeated = await hasHadKey(id);
   await send(id);
+  return isRepeated;
 }
 
-/** Like `queueEvent`, for each entity that matches a query. The finished ones are left out. */
+/**
+ * Like `queueEvent`, for each entity that matches a query.
+ * The finished ones are left out, and those that have had the key count as `unchanged`.
+ */
 export async function queueEventForAll(
   kind: StoredKind,
   query: EntityListQuery,
   event: unknown,
   options: SendOptions & RepairOptions,
 ) {
-  const send = await senderOf(kind, event, options);
+  const { send, hasHadKey } = await senderOf(kind, event, options);
   async function* unfinished() {
     for await (const page of pagesOfQuery(kind, query)) yield page.filter(({ status }) => status !== 'done');
   }
-  return forEachRow(unfinished(), options, (rowId) => send(idOfRow(rowId)).then(() => 'changed'));
+  return forEachRow(unfinished(), options, async (rowId) => {
+    if (await hasHadKey(idOfRow(rowId))) return 'unchanged';
+    await send(idOfRow(rowId));
+    return 'changed';
+  });
 }

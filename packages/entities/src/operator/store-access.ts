@@ -42,6 +42,8 @@ export interface StoreAccess {
   deployment?(name: string): Promise<Deployment>;
   /** Missing for a store without an inbox. */
   addToInbox?(name: string, event: QueuedEvent): Promise<void>;
+  /** Whether a message with this idempotency key waits for the entity. */
+  isInInbox?(name: string, id: string, key: string): Promise<boolean>;
 }
 
 /** An existing kind of entities, without its machine. */
@@ -70,6 +72,16 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
   const store = postgresStore(pool, { schema, timeoutMs: CALL_MS });
   const query = createPostgresQuery(connectionsOf(pool), 'rows', CALL_MS);
   const sets = `"${schema}".entity_sets`;
+  let hasInbox: boolean | undefined;
+  async function checkInbox() {
+    if (!hasInbox)
+      [hasInbox] = await query<boolean>('SELECT to_json(to_regclass($1) IS NOT NULL)', `"${schema}".entity_inbox`);
+    if (!hasInbox)
+      throw new SynodError(
+        'ENTITY_UNSUPPORTED',
+        `The schema "${schema}" has no inbox for events yet; upgrade all hosts, or call send() in the app.`,
+      );
+  }
   return {
     system,
     store,
@@ -89,16 +101,18 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
       );
       return { hosts: members.filter(isHostMember), tokens, versions };
     },
-    async addToInbox(name, { id, key = null, version = null, ...values }) {
-      const [hasInbox] = await query<boolean>(
-        'SELECT to_json(to_regclass($1) IS NOT NULL)',
-        `"${schema}".entity_inbox`,
+    async isInInbox(name, id, key) {
+      await checkInbox();
+      const found = await query<boolean>(
+        `SELECT to_json(true) FROM "${schema}".entity_inbox WHERE name = $1 AND id = $2 AND message::jsonb->>'key' = $3 LIMIT 1`,
+        name,
+        id,
+        key,
       );
-      if (!hasInbox)
-        throw new SynodError(
-          'ENTITY_UNSUPPORTED',
-          `The schema "${schema}" has no inbox for events yet; upgrade all hosts, or call send() in the app.`,
-        );
+      return found.length > 0;
+    },
+    async addToInbox(name, { id, key = null, version = null, ...values }) {
+      await checkInbox();
       const json = JSON.stringify({ type: storableText((unpackArgument(values.event) as { type: string }).type) });
       await query(
         `SELECT to_json("${schema}".entity_send($1, $2, $3, key => $4, version => $5, packed => decode($6, 'base64')))`,
