@@ -99,7 +99,9 @@ it('shows, exports, uses and discards the kept results of a stopped app', async 
   const { run } = commandsFor('--data', copy);
   expect(await run('import', file)).toMatchObject({ code: 0 });
   expect((await run('show order kept')).out).toContain('whose result is kept');
-  expect((await run('resume order discarded --discard-results')).out).toBe('resumed 1 entity\n');
+  expect((await run('show order kept')).out).toMatch(/whose result is kept; \d+ failures? in handling that result/);
+  const one = await run('resume order discarded --discard-results');
+  expect([one.out, one.err]).toEqual(['resumed 1 entity\n', expect.not.stringContaining('so far')]);
   expect((await run('resume order --all')).out).toBe('resumed 2 entities\n');
   const { orders } = await startApp(
     onDisk(copy),

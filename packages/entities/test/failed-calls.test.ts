@@ -161,6 +161,43 @@ describe('the record that ends a promise', () => {
     expect((await callsOf(orders))[1]).toEqual(['event', [{ ...failure, actor: 'charge', abandoned: true }]]);
   });
 
+  it('says that an abandoned promise was never called, unless a crash leaves a doubt', async () => {
+    const limited = { actors: { charge: { concurrency: 1 } } };
+    const cancel = async (orders: Entities, id: string) => {
+      await test.settle(orders.get(id).send({ type: 'CANCEL' }));
+      await test.clock.advance(100);
+      return (await historyOf(orders, id)).at(-1)?.calls;
+    };
+    const call = { id: 'pay', actor: 'charge', abandoned: true };
+    const orders = await open(never, limited);
+    for (const id of ['began', 'queued', 'late', 'first', 'second']) await create(orders, [id]);
+    expect(await cancel(orders, 'queued')).toEqual([{ ...call, neverCalled: true }]);
+    expect(await cancel(orders, 'began')).toEqual([call]);
+    await test.clock.advance(31_000);
+    expect(await cancel(orders, 'late')).toEqual([call]);
+    await test.clock.advance(31_000);
+    await test.kill('a');
+    await test.clock.advance(30_000);
+    const restarted = await open(never, limited);
+    for (const id of ['second', 'first']) expect(await cancel(restarted, id)).toEqual([call]);
+  });
+
+  it('says so exactly for the promises without a call, if the next event follows at once', async () => {
+    const called = new Set<string | undefined>();
+    const charge: Charge = ({ input }) => {
+      called.add(input.id);
+      return never();
+    };
+    const orders = await open(charge, { actors: { charge: { concurrency: 3 } } });
+    const ids = range(10).map(String);
+    const createAndCancel = (id: string) => [orders.get(id).create({ id }), orders.get(id).send({ type: 'CANCEL' })];
+    await test.settle(Promise.all(ids.flatMap(createAndCancel)));
+    await test.clock.advance(120_000);
+    expect(called.size).toBe(3);
+    for (const id of ids)
+      expect((await historyOf(orders, id))[1]?.calls?.[0]?.neverCalled, id).toBe(called.has(id) ? undefined : true);
+  });
+
   it('counts only the failures of its own run', async () => {
     const orders = await open(failing('503'));
     await create(orders);

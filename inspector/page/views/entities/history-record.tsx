@@ -66,7 +66,8 @@ function Values({ row, record }: { row: EntityRow; record: EntityRecord }) {
         {row.calls?.map((call) => (
           <Fact key={call.id} name="Call">
             <div>
-              {callText(call)}. {call.abandoned && 'It may have taken effect. '}
+              {callText(call)}.{' '}
+              {call.abandoned && (call.neverCalled ? 'It was never called. ' : 'It may have taken effect. ')}
               {call.error && (
                 <>
                   Last error: <code>{errorWithCause(call)}</code>

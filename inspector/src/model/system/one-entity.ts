@@ -44,6 +44,7 @@ const endedCall = v.object({
   error: words,
   cause: words,
   abandoned: v.optional(v.boolean()),
+  neverCalled: v.optional(v.boolean()),
 });
 export type EndedCall = v.InferOutput<typeof endedCall>;
 

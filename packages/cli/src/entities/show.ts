@@ -8,6 +8,7 @@ import { fieldsText, printRedactWarnings, tableText, timeText } from './text.ts'
 
 type ShowFlags = StoreFlags & { readonly last: number; readonly redact?: readonly string[] };
 type Step = EntityReport['history'][number];
+type Call = NonNullable<Step['calls']>[number];
 
 const valueText = (value: unknown, length: number) =>
   value === undefined ? '' : truncateText(formatCompact(value), length);
@@ -24,13 +25,19 @@ function withPlainValues<T extends object>(source: T, policy: SecretPolicy): T {
 
 const errorText = (error: string, cause: string | undefined) => (cause ? `${error} (cause: ${cause})` : error);
 
+/** The stored count joins the failed calls and the failed steps that took the result. */
+function promiseText({ src, error, cause, failures = 1, hasResult }: EntityReport['waiting']['promises'][number]) {
+  const name = `promise ${src}${hasResult ? ', which has ended and whose result is kept' : ''}`;
+  if (!error) return name;
+  const count = countWithNoun(failures, 'failure');
+  const text = hasResult ? `; ${count} in handling that result or in earlier calls` : `, after ${count}`;
+  return `${name}${text}: ${errorText(error, cause)}`;
+}
+
 function waitingLines({ timers, promises, messages, unsent }: EntityReport['waiting']): string[] {
   return [
     ...timers.map(({ event, dueAt }) => `timer ${event}, due ${timeText(dueAt)}`),
-    ...promises.map(
-      ({ src, error, cause, failures = 1, hasResult }) =>
-        `promise ${src}${hasResult ? ', whose result is kept' : ''}${error ? `, after ${countWithNoun(failures, 'failure')}: ${errorText(error, cause)}` : ''}`,
-    ),
+    ...promises.map(promiseText),
     ...messages.map(({ name, id, type }) => `message ${type} to ${name} ${JSON.stringify(id)}`),
     ...(unsent > messages.length ? [countWithNoun(unsent - messages.length, 'more message')] : []),
   ];
@@ -49,9 +56,10 @@ function eventText({ type, ...payload }: NonNullable<Step['event']>, hasFailed: 
   return `${name} ${valueText(hasFailed ? payload.output : (payload.output ?? payload.error), 60)}`;
 }
 
-function callText({ actor, failures, error, cause, abandoned }: NonNullable<Step['calls']>[number]): string {
+function callText({ actor, failures, error, cause, abandoned, neverCalled }: Call): string {
+  const effect = neverCalled ? '; it was never called' : '; it may have taken effect';
   const facts = [abandoned && 'abandoned', failures && countWithNoun(failures, 'failure')].filter(Boolean);
-  return `promise ${actor}: ${facts.join(' after ')}${error ? `: ${errorText(error, cause)}` : ''}`;
+  return `promise ${actor}: ${facts.join(' after ')}${error ? `: ${errorText(error, cause)}` : ''}${abandoned ? effect : ''}`;
 }
 
 /** Each failed or abandoned promise of a step has a row below it. */

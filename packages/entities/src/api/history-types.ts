@@ -60,8 +60,10 @@ export interface HistoryRecord<TMachine extends AnyStateMachine = AnyStateMachin
     readonly failures?: number;
     readonly error?: string;
     readonly cause?: string;
-    /** Set if its state was left before the machine had its result. A call may have taken effect. */
+    /** Set if its state was left before the machine had its result. */
     readonly abandoned?: true;
+    /** Set if an abandoned promise has surely begun no call. Without it, a call may have taken effect. */
+    readonly neverCalled?: true;
   }[];
   /** The version of the machine. It and the following fields show the entity after the step. */
   readonly version: number;

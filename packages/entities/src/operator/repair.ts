@@ -110,7 +110,7 @@ export async function resumeStored(
   checkEntityId(which);
   const row = await kind.table.load(rowIdOf(which));
   if (!row?.status) throw entityNotFoundError(entityLabel(kind.name, which));
-  return repair(kind, [[row]], plan, options);
+  return repair(kind, [[row]], plan, { ...options, onProgress() {} });
 }
 
 /** Stores the migrations and fields that need no effect. `app` has the app's options of `entities`. */

@@ -16,6 +16,7 @@ export function endedCallsOf(
   { transaction }: ActorStep,
   remaining: readonly RunRecord[] | undefined,
   runOf: Pick<WeakMap<object, string>, 'get'>,
+  mayHaveCalled: Pick<WeakSet<object>, 'has'>,
 ): HistoryEntry['calls'] {
   const { runs, failures: errors, actor: stored } = row.state;
   const remainingIds = new Set(remaining?.map(({ id }) => id));
@@ -38,6 +39,7 @@ export function endedCallsOf(
       ...(failures > 0 && { failures }),
       ...(failures > 0 && last && { error: last.error, ...(last.cause && { cause: last.cause }) }),
       ...(status !== 'done' && status !== 'error' && { abandoned: true as const }),
+      ...(actor && !mayHaveCalled.has(actor) && status !== 'done' && failures === 0 && { neverCalled: true as const }),
     };
   });
   return calls.length > 0 ? calls : undefined;

@@ -186,9 +186,11 @@ export class EntityMachine implements CellDriver {
   take(effects: ActorStep | undefined, previous?: RowStep): void {
     const cell = this.#cell;
     if (!cell || !effects) return;
+    const wasStored = effects.isStart && !!this.read();
     if (effects.isStart && this.#row.state.actor) this.#runner?.results.started(effects.transaction);
     if (effects.isStart) cell.postponeStarts(effects.transaction);
     const step = cell.prepare(effects, () => this.#stageTransition(effects));
+    if (wasStored && effects.promises?.length) this.#promises.noteRestored(effects.promises);
     if (step && cell.unstarted) for (const { actor } of cell.unstarted) this.#promises.held(actor);
     if (step && effects.receipt) for (const actor of effects.transaction.stopped) cancelledActors.add(actor);
     if (previous && !effects.undone) this.#finish(previous);

@@ -44,6 +44,11 @@ export class EntityPromises {
   readonly #resolved = new WeakSet<object>();
   /** The restored actors whose function may have been called without a stored result. */
   readonly #interrupted = new WeakSet<object>();
+  /**
+   * The actors that have begun a call, and all restored ones. The stored `isWaiting` proves nothing, because a call may
+   * begin before it is cleared.
+   */
+  readonly #mayHaveCalled = new WeakSet<object>();
   /** The errors of last attempts, by the id of the run. A restart of the machine gets them again, without a call. */
   readonly #lastErrors = new Map<string, unknown>();
 
@@ -66,7 +71,12 @@ export class EntityPromises {
 
   /** The failed and abandoned promises that a step ends. `remaining` has the runs after it. */
   endedCalls(step: ActorStep, remaining: readonly RunRecord[] | undefined) {
-    return endedCallsOf(this.#row, step, remaining, this.#ids);
+    return endedCallsOf(this.#row, step, remaining, this.#ids, this.#mayHaveCalled);
+  }
+
+  /** Call it with the promises of each restore. A row of an earlier release has no runs for them. */
+  noteRestored(actors: readonly PromiseActor[]): void {
+    for (const actor of actors) this.#mayHaveCalled.add(actor);
   }
 
   /** Stores the runs that a migration or a discard has left without a record. Known runs keep their stored paths. */
@@ -85,6 +95,7 @@ export class EntityPromises {
       if (!actor) continue;
       if (!result) this.memory.checkRepetition(run);
       this.#ids.set(actor, run.id);
+      this.#mayHaveCalled.add(actor);
       if (result) {
         this.results.restore(actor, run, result, migrationsAt(run.path), success);
         this.#resolved.add(actor);
@@ -292,6 +303,7 @@ export class EntityPromises {
 
   #begin(id: string, start: DrivenPromise, timeoutMs?: number): PromiseCall | SqlCall {
     const { host, label } = this.#row;
+    this.#mayHaveCalled.add(start.actor);
     // A call that begins at once cannot wait for this write, because the next event could stop it.
     if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
     const context = this.contexts.of(start.actor) ?? host.context.asyncContext;
