@@ -15,6 +15,7 @@ import {
 import { type EntitiesOptions, type EntityTable, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
+import { STRANDED_ROW_ID } from '../src/values/ids.ts';
 import { range, TestInstances } from './instances.ts';
 
 const MINUTE = 60_000;
@@ -74,7 +75,9 @@ describe('many timers that are due at once', () => {
     const counts = [await active()];
     expect(calls.length).toBe(0);
     for (const _ of range(100)) counts.push(await t.clock.advance(1).then(active));
-    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500, 3_000]);
+    // The metrics read one row of the kind for their summary.
+    expect(loads().filter((id) => !/^\d+$/.test(id))).toEqual([STRANDED_ROW_ID]);
+    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500 + 1, 3_000]);
     expect(writes().filter(({ data }) => stateOfRow({ data } as never, '').attempts).length).toBe(0);
     expect([counts[0], counts.at(-1), t.logs]).toEqual([256, 0, []]);
     expect(Math.max(...counts)).toBeLessThanOrEqual(3 * 256);
