@@ -1,7 +1,7 @@
 /**
  * - `parked`: it has failed, and takes no events until it is resumed.
  * - `stranded`: no host has a version of the machine that can run it. It counts for no other trouble.
- * - `retrying`: a call of its promise has failed, and Synod will try again.
+ * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
 export type EntityTrouble = 'parked' | 'stranded' | 'retrying' | 'overdue';
@@ -15,17 +15,17 @@ export interface TroubleCount {
 
 /** The result of `summary`. */
 export interface TroubleSummary extends Readonly<Record<EntityTrouble, TroubleCount>> {
-  /** Set if more than 10,000 entities are busy, or more than 10,000 late. `retrying` and `overdue` may be too low. */
+  /** Set if over 10,000 entities are busy or retrying, or as many late. `retrying` and `overdue` may be too low. */
   readonly incomplete?: true;
 }
 
-/** A promise that has failed, and that Synod will try again. */
+/** A promise that has failed, and that will be tried again. */
 export interface RetryingPromise {
   /** Its path, as in `waiting.promises`. */
   readonly id: string;
   /** The name of its actor. */
   readonly actor: string;
-  /** The number of its failures in a row, and the last of their errors. */
+  /** The number of its failures from `since` on, and the last of their errors. */
   readonly failures: number;
   readonly error: string;
   /** When it first failed, in milliseconds since 1970. Missing if release 0.7.0 or earlier has stored the failure. */

@@ -1,6 +1,7 @@
 import type { EntityTrouble, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
 import type { DueRow, EntitySummary } from '../contract/store.ts';
+import { PAUSING } from '../row/retention.ts';
 import { entityStatusOf, stateIfReadable } from '../row/state.ts';
 import { firstTimerOf, retryingOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
@@ -24,10 +25,10 @@ export interface TroubledRow extends EntitySummary {
 
 type WakeRange = readonly [from: number, until: number];
 
-/** The `wakeAt` of the rows with work in progress. It hides their timers. */
-export const BUSY: WakeRange = [0, 0];
+/** The `wakeAt` of the rows with work in progress, or in a pause between two calls. It hides their timers. */
+export const BUSY: WakeRange = [0, PAUSING];
 
-export const lateRangeOf = ({ now }: TroubleSource): WakeRange => [1, Math.floor(now - OVERDUE_MS)];
+export const lateRangeOf = ({ now }: TroubleSource): WakeRange => [PAUSING + 1, Math.floor(now - OVERDUE_MS)];
 
 async function inspect(source: TroubleSource, stranding: Stranding, id: string): Promise<TroubledRow | undefined> {
   const row = await source.table.load(id);

@@ -8,7 +8,7 @@ import { entityUnreadableError, isMismatch } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
 import type { ResultFields } from './run-result.ts';
 import type { ScanRecord, StrandedRecord } from './scan.ts';
-import { firstTimerOf, type PromiseFailures } from './unfinished.ts';
+import { firstTimerOf, type PromiseFailures, type RetryLoop } from './unfinished.ts';
 
 // The content of a row, which is stored as MessagePack.
 
@@ -197,6 +197,9 @@ export interface EntityState {
   /** It holds only for the version that it names, because an owner of 0.6.0 does not renew it. */
   readonly readable?: ReadableRange;
   readonly failures?: PromiseFailures | undefined;
+  /** The list holds only for the revision `loopsRevision`, because 0.7.0 does not renew it. */
+  readonly loops?: readonly RetryLoop[] | undefined;
+  readonly loopsRevision?: number;
   readonly attempts?: AttemptsRecord | undefined;
   /** When the entity was created, and the `deletedAt` of that moment. Read it with `creationTimeOf`. */
   readonly creation?: readonly [at: number, deletedAt: number] | undefined;
@@ -260,6 +263,7 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
     if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;
+    if (state.loops && !stillHolds(state.loopsRevision, state)) (state as EntityDraft).loops = undefined;
     if (state.dropped && (!actor || state.droppedAfter !== state.deletedAt)) (state as EntityDraft).dropped = undefined;
     if (stillHolds(state.timedRevision, state)) return state;
     return { ...state, creation: undefined, updatedAt: undefined, enteredAt: undefined };

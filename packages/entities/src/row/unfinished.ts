@@ -14,7 +14,18 @@ export type PromiseFailures = readonly {
   /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
   readonly run?: string;
   readonly since?: number;
+  /** The number of failures from `since` on. Both run on across the runs of a `RetryLoop`. */
+  readonly streak?: number;
 }[];
+
+/** A failed promise that the machine calls again after a timer. */
+export interface RetryLoop {
+  /** The id of its last failure. */
+  readonly id: string;
+  readonly actor: string;
+  /** The ids of the promises that continue the loop. */
+  readonly next: readonly string[];
+}
 
 const NONE: readonly never[] = [];
 
@@ -36,6 +47,7 @@ export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }):
 
 interface PromiseRecords {
   readonly failures?: PromiseFailures | undefined;
+  readonly loops?: readonly RetryLoop[] | undefined;
   readonly runs?: readonly (ResultFields & { readonly id: string; readonly path: readonly string[] })[] | undefined;
 }
 
@@ -51,18 +63,25 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    const { run: _, since: __, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
+    const { run: _, since: __, streak: ___, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
     return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
   });
 }
 
-/** A promise that the machine has invoked anew has another run, so the failures of its predecessor do not count. */
+/** A promise that is invoked anew has another run, so the failures of its predecessor count only in a loop. */
 export function retryingOf({ snapshot }: ActorRecord, records: PromiseRecords): RetryingPromise[] {
-  return promisesOf(snapshot, records).flatMap(({ id, src: actor }) => {
-    const failed = records.failures?.find((each) => each.id === id);
+  const failureOf = (id: string) => records.failures?.find((each) => each.id === id);
+  const running = promisesOf(snapshot, records).flatMap(({ id, src: actor }) => {
+    const failed = failureOf(id);
+    return failed && (failed.run === undefined || records.runs?.some((run) => run.id === failed.run))
+      ? { id, actor }
+      : [];
+  });
+  const pausing = records.loops?.filter((loop) => !running.some(({ id }) => id === loop.id || loop.next.includes(id)));
+  return [...running, ...(pausing ?? NONE)].flatMap(({ id, actor }) => {
+    const failed = failureOf(id);
     if (!failed) return [];
-    const { error, failures, run, since } = failed;
-    if (run !== undefined && !records.runs?.some((each) => each.id === run)) return [];
-    return [{ id, actor, failures, error, ...(since !== undefined && { since }) }];
+    const { error, failures, streak = failures, since } = failed;
+    return { id, actor, failures: streak, error, ...(since !== undefined && { since }) };
   });
 }

@@ -4,7 +4,7 @@ import type { DueRow } from '../../contract/store.ts';
 import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { Slots } from '../../shared/slots.ts';
 import { isSideRowId } from '../../values/ids.ts';
-import type { OwnerContext } from '../context.ts';
+import type { OwnerContext, RowLocation } from '../context.ts';
 
 /** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
 const FULL_SCAN_MS = 300_000;
@@ -59,6 +59,8 @@ export class EntityWaker {
   readonly #sideRows: Lane;
   /** The latest `wakeAt` of a skipped row. */
   #skippedUntil = 0;
+  /** The rows whose `wakeAt` is `PAUSING`, with their true times. Scans read them beside the index of the store. */
+  readonly #hidden = new Map<string, DueRow>();
   #timer: Timer | undefined;
   /** The clock times of the next check and of the next full scan. */
   #checkAt = Infinity;
@@ -91,6 +93,13 @@ export class EntityWaker {
     if (time >= lane.from) return;
     lane.from = time;
     this.#scheduleNext();
+  }
+
+  setHiddenTime({ id, shard }: RowLocation, wakeAt: number | undefined): void {
+    if (wakeAt === this.#hidden.get(id)?.wakeAt) return;
+    if (wakeAt === undefined) return void this.#hidden.delete(id);
+    this.#hidden.set(id, { id, shard, revision: 0, wakeAt });
+    this.wakeBy(wakeAt);
   }
 
   close(): void {
@@ -173,20 +182,43 @@ export class EntityWaker {
     return true;
   }
 
+  /** Returns the time of the first row for which there is no space. */
+  async #wakeAll(lane: Lane, rows: readonly DueRow[]): Promise<number | undefined> {
+    for (const row of rows) {
+      if (this.#skips(lane, row)) continue;
+      await lane.slots.acquire();
+      const woken = this.#target.wake(row, row.revision, lane === this.#backlog ? 'promises' : row.wakeAt);
+      void Promise.resolve(woken).then(() => lane.slots.release());
+      if (!woken) return row.wakeAt;
+    }
+    return undefined;
+  }
+
   /** Returns the time from which the lane must be scanned next. */
   async #scan(lane: Lane, from: number, until: number): Promise<number> {
+    if (this.#hidden.size === 0 || (lane !== this.#timely && lane !== this.#backlog))
+      return this.#scanStore(lane, from, until);
+    const shards = new Set(this.#target.shards);
+    const due: DueRow[] = [];
+    let next = Infinity;
+    for (const row of this.#hidden.values()) {
+      if (!shards.has(row.shard)) this.#hidden.delete(row.id);
+      else if (row.wakeAt >= from && row.wakeAt <= until) due.push(row);
+      else if (row.wakeAt > until && lane === this.#timely) next = Math.min(next, row.wakeAt);
+    }
+    due.sort((a, b) => a.wakeAt - b.wakeAt);
+    next = (await this.#wakeAll(lane, due)) ?? next;
+    return Math.min(next, await this.#scanStore(lane, from, until));
+  }
+
+  async #scanStore(lane: Lane, from: number, until: number): Promise<number> {
     const { table, internals } = this.#context;
     const { shards } = this.#target;
     if (shards.length === 0) return Infinity;
     for (let after: DueRow | undefined; !this.#isClosed; ) {
       const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
-      for (const row of rows) {
-        if (this.#skips(lane, row)) continue;
-        await lane.slots.acquire();
-        const woken = this.#target.wake(row, row.revision, lane === this.#backlog ? 'promises' : row.wakeAt);
-        void Promise.resolve(woken).then(() => lane.slots.release());
-        if (!woken) return row.wakeAt;
-      }
+      const refusedAt = await this.#wakeAll(lane, rows);
+      if (refusedAt !== undefined) return refusedAt;
       if (rows.length < PAGE) break;
       after = rows.at(-1);
       // A store in this process may answer without a turn of the event loop.

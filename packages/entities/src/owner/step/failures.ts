@@ -30,9 +30,13 @@ function withFailure(row: RowView, all: PromiseFailures | undefined, id: string,
   const last = all?.find((each) => each.id === id);
   const failures = 1 + (last?.failures ?? 0);
   const run = row.state.runs?.find(({ path }) => path.join('/') === id)?.id ?? '';
-  const since = (last?.run === run ? last.since : undefined) ?? Math.floor(row.host.context.wallTime());
+  const loops = row.state.loops?.filter(({ next }) => next.includes(id));
+  const loop = loops?.find((each) => each.id === id) ?? loops?.[0];
+  const previous = last?.run === run ? last : all?.find((each) => each.id === loop?.id);
+  const streak = 1 + (previous?.streak ?? 0);
+  const since = previous?.since ?? Math.floor(row.host.context.wallTime());
   const others = all?.filter((each) => each.id !== id) ?? [];
-  return [...others, { id, ...failureTextsOf(row, cause), failures, run, since }].slice(-MAX_FAILURES);
+  return [...others, { id, ...failureTextsOf(row, cause), failures, run, since, streak }].slice(-MAX_FAILURES);
 }
 
 /** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */

@@ -19,6 +19,7 @@ import { failuresAfter } from './failures.ts';
 import { messageRemovedByReport, rejectionOf } from './fates.ts';
 import { checkSize } from './limits.ts';
 import { recordRequest, withoutReceipt } from './receipts.ts';
+import { loopsAfter } from './retry-loops.ts';
 
 // Each function here maps a row and an input to a `RowStep`.
 // None changes its arguments, reads a clock or calls the store.
@@ -105,6 +106,8 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
   if (draft.runs) draft.runsRevision = draft.revision;
+  if (draft.loops && !draft.actor) draft.loops = undefined;
+  if (draft.loops) draft.loopsRevision = draft.revision;
   const { version } = row.host.context;
   if (version > 1 && draft.readable?.[0] !== version && versionOf(draft.actor) === version)
     draft.readable = readableRangeOf(row.host.context);
@@ -166,6 +169,8 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   else if (before.sameRevisions) state.sameRevisions = undefined;
   const failures = failuresAfter(row, effects.causes);
   if (failures) state.failures = failures;
+  const loops = loopsAfter(row, effects, failures);
+  if (loops || before.loops) state.loops = loops;
   const request = isFirst ? cause?.request : undefined;
   const code =
     request?.operation.mustBeTaken && before.actor
@@ -231,6 +236,7 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const sameRevisions = sameRevisionsAt(revision, before);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, sameRevisions, ...receipts };
   if (before.error !== null) Object.assign(change, { error: before.error, parkedBy: before.parkedBy });
+  if (before.loops !== row.state.loops) Object.assign(change, { loops: before.loops });
   if (before.dropped !== row.state.dropped) Object.assign(change, { dropped: before.dropped });
   if (before.importedAfter !== row.state.importedAfter) Object.assign(change, { importedAfter: before.importedAfter });
   return {

@@ -1,0 +1,93 @@
+/** @module-tag slow */
+
+import { expect, test } from 'vitest';
+import { type AnyStateMachine, fromPromise, raise, setup } from 'xstate';
+import { TestInstances } from './instances.ts';
+
+const MINUTE = 60_000;
+const PAUSE = 20 * MINUTE;
+
+const call = { invoke: { src: 'refund', onDone: '#refunded', onError: '#pausing' } };
+const after = (target: string) => ({ after: { [PAUSE]: target } });
+
+async function refunds(pausing: object, others: object = {}, isChild = false) {
+  const t = new TestInstances();
+  const bank = { state: 'down' as 'down' | 'slow' | 'up', calls: [] as number[] };
+  const refund = fromPromise(async () => {
+    bank.calls.push(t.clock.now());
+    if (bank.state === 'down') throw new Error('503');
+    if (bank.state === 'slow') await new Promise(() => {});
+  });
+  const states = { calling: call, pausing: { id: 'pausing', ...pausing }, refunded: { id: 'refunded' }, idle: {} };
+  const on = { CANCEL: '.idle', START: '.calling' };
+  const child = setup({ actors: { refund } }).createMachine({
+    id: 'order',
+    initial: 'calling',
+    on,
+    states: { ...states, ...others },
+  } as never);
+  const parent = setup({ actors: { child } }).createMachine({ id: 'order', invoke: { src: 'child' } });
+  const machine: AnyStateMachine = isChild ? parent : child;
+  const orders = await t.open('a', machine);
+  await t.settle(orders.get('1').create());
+  await t.clock.advance(MINUTE);
+  const list = async (from: typeof orders) => {
+    const all = [];
+    for await (const { retrying = [] } of from.list({ trouble: 'retrying' })) all.push(...retrying);
+    return all;
+  };
+  return { t, bank, machine, orders, retrying: (from = orders) => t.settle(list(from)) };
+}
+
+test.each<[string, object, object?, boolean?]>([
+  ['directly', after('calling')],
+  ['in a child machine', after('calling'), {}, true],
+  ['through an initial state', after('again'), { again: { initial: 'call', states: { call } } }],
+  ['through an eventless transition', after('choice'), { choice: { always: 'calling' } }],
+  ['through a delayed event', { entry: raise({ type: 'START' }, { delay: PAUSE }) }],
+])('an entity is retrying until its call succeeds, if a timer leads back %s', async (_, ...chart) => {
+  const { t, bank, orders, retrying } = await refunds(...chart);
+  const first = await t.settle(orders.summary());
+  expect(first).toMatchObject({ retrying: { count: 1, since: expect.any(Number) }, overdue: { count: 0 } });
+  await t.clock.advance(2 * PAUSE);
+  expect(await retrying()).toMatchObject([{ actor: 'refund', failures: 3, since: first.retrying.since }]);
+  expect(Math.round(((bank.calls[2] ?? 0) - (bank.calls[0] ?? 0)) / 1000)).toBe((2 * PAUSE) / 1000);
+  bank.state = 'up';
+  await t.clock.advance(PAUSE);
+  expect([bank.calls.length, await retrying()]).toEqual([4, []]);
+});
+
+test('an entity is not retrying if its timer leads elsewhere', async () => {
+  expect(await (await refunds(after('idle'))).retrying()).toEqual([]);
+});
+
+test('the failures count while the next call runs, and start anew after the loop was left', async () => {
+  const { t, bank, orders, retrying } = await refunds(after('calling'));
+  const first = await retrying();
+  bank.state = 'slow';
+  await t.clock.advance(PAUSE);
+  expect([bank.calls.length, first.length, await retrying()]).toEqual([2, 1, first]);
+  await t.settle(orders.get('1').send({ type: 'CANCEL' }));
+  expect(await retrying()).toEqual([]);
+  bank.state = 'down';
+  await t.settle(orders.get('1').send({ type: 'START' }));
+  await t.clock.advance(MINUTE);
+  const [second] = await retrying();
+  expect(second?.failures).toBe(1);
+  expect(second?.since).toBeGreaterThan(first[0]?.since ?? Infinity);
+});
+
+test('the next host fires the timer of a pause, and does not write the row before', async () => {
+  const { t, bank, machine, retrying } = await refunds(after('calling'));
+  await t.shutdown('a');
+  const orders = await t.open('b', machine);
+  await t.clock.advance(MINUTE);
+  const rowOf = async () => t.tables.get('order')?.load(['1']);
+  const before = await t.settle(rowOf());
+  expect(before).toHaveLength(1);
+  await t.clock.advance(PAUSE - 4 * MINUTE);
+  expect([bank.calls.length, await t.settle(rowOf())]).toEqual([1, before]);
+  await t.clock.advance(3 * MINUTE);
+  expect(await retrying(orders)).toMatchObject([{ failures: 2 }]);
+  expect(Math.round(((bank.calls[1] ?? 0) - (bank.calls[0] ?? 0)) / 1000)).toBe(PAUSE / 1000);
+});
