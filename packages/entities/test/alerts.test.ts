@@ -65,7 +65,7 @@ it.skipIf(lacksPromtool).for<[string, Record<string, number>, Situation | undefi
   ['a rollback', { EntitiesStranded: 1 }, { event: 'HOLD', first: { version: 2 } }],
   ['a call that is retried', { EntitiesRetrying: 1 }, { event: 'PAY', first: RETRIES, later: RETRIES }],
   ['timers without a host', { EntitiesOverdue: 1 }, { event: 'HOLD', later: { host: false } }],
-  ['failures that the machine handles', { EntityCallsFailing: 1 }, { event: 'POLL' }],
+  ['a call that a timer repeats', { EntitiesRetrying: 1, EntityCallsFailing: 1 }, { event: 'POLL' }],
   ['a store that does not answer', { EntitiesUnknown: 2 }, { event: 'HOLD', isStoreDown: true }],
   ['an app that is down', { EntityMetricsAbsent: 1 }, undefined],
 ])("with %s, the book's rules raise %o", async ([, alerts, situation]) => {
