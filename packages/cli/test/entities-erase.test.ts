@@ -42,6 +42,18 @@ it('erases a field in a stopped app, and fails for a name or an entity that it d
   });
 });
 
+it('asks for --copies if another field has an erased text', async () => {
+  const directory = `${temporaryFile('')}.new`;
+  const storage = createLmdbStorage({ directory, cluster: 'shop' });
+  const system = await createSystem({ node: 'main', log: () => {}, storage });
+  const copying = createMachine({ context: { check: 'confirmed', status: 'confirmed' } });
+  await (await entities({ system, name: 'booking', machine: copying })).get('17').create();
+  await system.shutdown();
+  const run = (...args: string[]) => synod('entities', 'erase', 'booking', '17', 'check', ...args, '--data', directory);
+  expect(await run()).toMatchObject({ code: 1, err: expect.stringContaining('ENTITY_HAS_COPIES') });
+  expect(await run('--copies', 'keep')).toMatchObject({ code: 0, out: expect.stringContaining('"status"') });
+});
+
 it('erases an event that waits to correct a parked entity', async () => {
   const directory = `${temporaryFile('')}.new`;
   const start = async () => {

@@ -14,6 +14,7 @@ import { newDirectory, partsIn } from './stores/support.ts';
 
 const ADDRESS = 'dee@example.com';
 const EMAIL = { fields: ['email'] };
+const WITH_COPIES = { ...EMAIL, copies: 'erase' } as const;
 
 interface Person {
   readonly email?: string;
@@ -105,7 +106,7 @@ describe.each(STORES)('on the %s store', (kind) => {
       expect(has(await dump())).toBe(true);
       const before = await outline(id);
       const status = (await bookings.get(id).getSnapshot())?.status;
-      const result = await bookings.erase(id, { fields: ['email', 'emial'], by: 'ann' });
+      const result = await bookings.erase(id, { fields: ['email', 'emial'], copies: 'erase', by: 'ann' });
       expect(result).toMatchObject({ erased: [{ field: 'email', records: before.length }], missing: ['emial'] });
       expect(result.unreached.join()).not.toContain('was found');
       expect((await outline(id)).slice(0, -1)).toEqual(before);
@@ -124,6 +125,27 @@ describe.each(STORES)('on the %s store', (kind) => {
     for (const text of exported.split('"')) expect(has(Buffer.from(text, 'base64'))).toBe(false);
     // A shutdown would wait for its promise.
     await bookings.get('CALL').delete();
+  });
+
+  it('computes the fields of lists again, or names migrateAll, which does so for a finished entity', async () => {
+    const { app, options, bookings, dump } = await open();
+    await bookings.get('1').create({ email: 'Ann Lee' });
+    await bookings.get('2').create({ email: 'Bob Lee' });
+    const fields = options.fields;
+    const finishing = createMachine({ ...booking.config, output: undefined });
+    const plain: Entities = await app.deploy(finishing, { fields });
+    for (const id of ['1', '2']) await plain.get(id).send({ type: 'END' });
+    expect((await plain.erase('1', EMAIL)).unreached.join()).not.toContain('migrateAll');
+    expect(has(await dump(), 'Ann Lee')).toBe(false);
+    // Like the command, this instance lacks the option.
+    const unaware: Entities = await app.deploy(finishing, {});
+    expect((await unaware.erase('2', EMAIL)).unreached.join()).toContain('migrateAll');
+    expect(has(await dump(), 'Bob Lee')).toBe(true);
+    const aware: Entities = await app.deploy(finishing, { fields });
+    expect((await aware.erase('2', EMAIL)).unreached.join()).toContain('migrateAll');
+    await aware.migrateAll();
+    expect(has(await dump(), 'Bob Lee')).toBe(false);
+    expect(await all(aware.list({ where: { contact: '(erased)' } }))).toHaveLength(2);
   });
 
   it('loses no concurrent event, and keeps the patches of a long history right', async () => {
@@ -154,7 +176,7 @@ describe.each(STORES)('on the %s store', (kind) => {
     const migrate = { 1: { context: ({ email: _, scan: __, ...rest }: Person) => rest } };
     const later: Entities = await app.deploy(booking, { ...options, version: 2, migrate });
     await later.migrateAll();
-    await later.erase('1', EMAIL);
+    await later.erase('1', WITH_COPIES);
     expect(await contextOf(later.get('1'))).toEqual({ count: 0, note: 'to (erased)' });
     expect(has(await dump())).toBe(false);
   });
@@ -164,7 +186,7 @@ it('keeps the type of a field, and leaves short values under other names', async
   const person = { name: 'Dee', age: 41, born: new Date(5), isVip: true, tags: new Set(['a']), phone: null };
   const others = { town: 'Dee', cents: 41, same: person, byMail: { [ADDRESS]: 1 } };
   const { t, claims, entity } = await start({ person, deep: [new Map([['email', ADDRESS]])], ...others });
-  const { unreached } = await t.settle(claims.erase('1', { fields: ['person', 'email'] }));
+  const { unreached } = await t.settle(claims.erase('1', { fields: ['person', 'email'], copies: 'erase' }));
   expect(await t.settle(contextOf(entity))).toEqual({
     person: { name: '(erased)', age: 0, born: new Date(0), isVip: false, tags: new Set(), phone: null },
     deep: [new Map([['email', '(erased)']])],
@@ -207,10 +229,10 @@ it('stays readable after each interrupted write, and completes when it is repeat
     const before = await parts();
     let left = writes;
     t.storeFault = (_, method) => (method === 'commit' && left-- <= 0 ? 'refused' : undefined);
-    isDone = await t.settle(claims.erase('1', EMAIL).then(Boolean, () => false));
+    isDone = await t.settle(claims.erase('1', WITH_COPIES).then(Boolean, () => false));
     t.storeFault = () => undefined;
     expect(await parts()).toEqual(before);
-    await t.settle(claims.erase('1', EMAIL));
+    await t.settle(claims.erase('1', WITH_COPIES));
     expect(await parts()).toEqual(before);
     const records = await Promise.all(
       range(20).map((from) => t.tables.get('claim')?.history?.({ id: '1', from, limit: 1 })),
@@ -254,4 +276,48 @@ it('lets no erasure bring back what a concurrent one has erased', async () => {
   if (phone.status === 'rejected') await t.settle(erase('phone'));
   const stored = [await storedRow(t), await storedRecords(t)];
   expect([has(stored), has(stored, '7946')]).toEqual([false, false]);
+});
+
+it('changes nothing if a field that is not named has an erased text, until the caller decides', async () => {
+  const others = { status: 'confirmed', payment: { customer: 'cus_12345678' }, byMail: { [ADDRESS]: ADDRESS } };
+  const guest = { check: 'confirmed', id: 'cus_12345678', mail: ADDRESS };
+  const { t, claims, entity } = await start({ guest, ...others, note: `to ${ADDRESS}` });
+  await t.settle(entity.send(set({ note: null })));
+  const stored = async () => [await storedRow(t), await storedRecords(t)];
+  const before = await stored();
+  const error = await t.settle(claims.erase('1', { fields: ['guest'] }).catch((thrown) => thrown));
+  expect(error.code).toBe('ENTITY_HAS_COPIES');
+  expect(error.message).toContain('"byMail", "customer", "note", "status"');
+  expect(error.message).not.toMatch(/example|cus_|confirmed/);
+  await expect(claims.erase('1', { ...EMAIL, copies: true as never })).rejects.toMatchObject({
+    code: 'ENTITY_INVALID',
+  });
+  expect(await stored()).toEqual(before);
+  const { unreached } = await t.settle(claims.erase('1', { fields: ['guest', 'note'], copies: 'keep' }));
+  expect(unreached[0]).toContain('"byMail", "customer", "status"');
+  expect(await t.settle(contextOf(entity))).toMatchObject({ guest: { mail: '(erased)' }, ...others });
+  expect((await historyOf(t, entity))[0]?.context).toMatchObject({ note: '(erased)', ...others });
+});
+
+it('treats the bare input of a promise as a field, and erases a cut error and a caller unasked', async () => {
+  const t = new TestInstances();
+  const mail = fromPromise(async ({ input }) => fail(`${'x'.repeat(280)} ${input}`));
+  const machine = createMachine(
+    { id: 'claim', context: { email: ADDRESS }, invoke: { src: 'mail', input: ADDRESS } },
+    { actors: { mail } },
+  );
+  const claims = await t.open('a', machine, { historyMs: HOUR, actors: { mail: { attempts: 9, backoffMs: HOUR } } });
+  await t.settle(claims.get('1').create(undefined, { by: ADDRESS }));
+  await t.settle(claims.get('1').waitFor(({ promises }) => has(promises, 'dee@')));
+  await expect(t.settle(claims.erase('1', EMAIL))).rejects.toThrow('the fields "input" of');
+  await t.settle(claims.erase('1', { fields: ['email', 'input'] }));
+  expect(has([await storedRow(t), await storedRecords(t)], 'dee@')).toBe(false);
+});
+
+it.each(['email', 'guest'])('reports that the history hides earlier values, if %s is redacted', async (name) => {
+  const t = new TestInstances();
+  const claims = await t.open('a', claim, { historyMs: HOUR, redact: [name] });
+  await t.settle(claims.get('1').create({ guest: { email: ADDRESS }, password: 'correct horse' }));
+  for (const _ of range(2))
+    expect((await t.settle(claims.erase('1', EMAIL))).unreached[0]).toContain('earlier values of "email"');
 });

@@ -200,6 +200,12 @@ function addEraseCommand(entities: Command): void {
     .argument('<kind>', KIND)
     .argument('<id>', 'the id of the entity')
     .argument('<fields...>', 'the names of the fields, at any depth; a name that is found nowhere gives status 1')
+    .addOption(
+      new Option(
+        '--copies <action>',
+        'what to do with an erased text in other fields; default: change nothing, and name them',
+      ).choices(['erase', 'keep']),
+    )
     .option(...BY)
     .action(async (kind, id, fields, flags) =>
       (await import('../entities/erase.ts')).runErase(kind, id, fields, flags),

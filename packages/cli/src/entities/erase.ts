@@ -4,14 +4,16 @@ import { createStatusLine } from '@synod/terminal/progress';
 import { callerOf } from './repair.ts';
 import { type StoreFlags, withStore } from './store.ts';
 
-type EraseFlags = StoreFlags & { readonly by?: string };
+type EraseFlags = StoreFlags & { readonly by?: string; readonly copies?: 'erase' | 'keep' };
 
 export async function runErase(name: string, id: string, fields: string[], flags: EraseFlags): Promise<void> {
   const output = new Output(flags.json === true);
   const status = createStatusLine(output);
   const onProgress = (records: number) => status.update(`erasing; ${countWithNoun(records, 'record')} changed so far`);
   const result = await withStore(flags, 'erase', (access) =>
-    openKind(access, name, (kind) => eraseStored(kind, id, { fields, by: callerOf(flags) }, { onProgress })),
+    openKind(access, name, (kind) =>
+      eraseStored(kind, id, { fields, copies: flags.copies, by: callerOf(flags) }, { onProgress }),
+    ),
   ).finally(status.stop);
   const lines = [
     ...result.erased.map(({ field, places, records }) =>

@@ -2,6 +2,11 @@
 export interface EraseOptions {
   /** The exact names of the fields, such as `email`. A name matches at any depth. */
   readonly fields: readonly string[];
+  /**
+   * What to do with an erased text in a field that is not named. Without this option, such a text fails the erasure
+   * with `ENTITY_HAS_COPIES`, and nothing changes.
+   */
+  readonly copies?: 'erase' | 'keep' | undefined;
   /** The caller, for the history. */
   readonly by?: unknown;
 }

@@ -325,9 +325,9 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
    */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
   /**
-   * Erases the named fields of one entity and the copies of their texts, also in its history. This cannot be undone.
+   * Erases the named fields of one entity, also in its history and its errors. This cannot be undone.
    * After a failure, call it again.
-   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
+   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_HAS_COPIES`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
    */
   erase(id: string, options: EraseOptions): Promise<EraseResult>;
   readonly keptMessages: KeptMessages;

@@ -1,8 +1,9 @@
 import { checkOptions } from '@synod/statechart/internal';
 import type { Entities } from '../api/types.ts';
-import { eraseStored } from '../operator/erase/erasure.ts';
+import { type ErasureHooks, eraseStored } from '../operator/erase/erasure.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
+import { computedFieldsOf } from '../row/details.ts';
 import { entitiesClosedError, entityLabel } from '../shared/errors.ts';
 
 /** The method `erase` of an instance. */
@@ -15,10 +16,12 @@ export function eraseMethodOf(kind: EditedKind, server: EntityServer): Entities[
     if (server.serves(shard)) server.revalidate();
     return server.serves(shard);
   };
+  const fieldsOf: ErasureHooks['fieldsOf'] = (rowId, state) =>
+    context.fields && computedFieldsOf(context, rowId, state);
   return async (id, options) => {
-    checkOptions('erase', options, 'fields by', { log: context });
+    checkOptions('erase', options, 'fields copies by', { log: context });
     checkOpen();
-    const result = await eraseStored(kind, id, options, { onProgress: checkOpen, revalidate });
+    const result = await eraseStored(kind, id, options, { onProgress: checkOpen, revalidate, fieldsOf });
     for (const field of result.missing)
       context.warn(
         'ENTITY_INVALID',

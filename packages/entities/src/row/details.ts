@@ -43,19 +43,26 @@ export function stampTimes(
   draft.enteredAt = statePathsOf(draft).map((path) => known?.[paths.indexOf(path)] ?? added);
 }
 
-/**
- * Runs the option `fields` on a copy of the entity, as the current machine would restore it.
- * If it does not fit, its `last` fields stay.
- */
+/** The fields of an entity. If it does not fit the current machine, its `last` fields stay. */
 export function fieldsOf(
   settings: EntitySettings,
   rowId: string,
-  { actor: stored, dropped }: EntityState,
+  state: EntityState,
   last: EntityDetails | undefined,
 ): EntityFields | null {
+  const fields = computedFieldsOf(settings, rowId, state);
+  return fields === undefined ? (last?.fields ?? null) : fields;
+}
+
+/** Runs the option `fields` on a copy of the entity, as the current machine would restore it, if it fits that. */
+export function computedFieldsOf(
+  settings: EntitySettings,
+  rowId: string,
+  { actor: stored, dropped }: EntityState,
+): EntityFields | null | undefined {
   if (!stored || (!settings.fields && versionOf(stored) <= settings.version)) return null;
   const { actor } = viewOf(settings, idOfRow(rowId), stored, dropped);
-  if (!settings.fields || versionOf(actor) !== settings.version) return last?.fields ?? null;
+  if (!settings.fields || versionOf(actor) !== settings.version) return undefined;
   const { value, context } = actor.snapshot;
   try {
     const copy = decodeStored({ value, context }, traitsByKey(actor.traits)?.get('snapshot'));

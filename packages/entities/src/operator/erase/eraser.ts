@@ -1,9 +1,15 @@
-import { SecretCopies } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
 import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
 import { ACTOR, CHILD, ERROR, SENDER } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
 
 const ERASED = '(erased)';
+
+/** A shorter end of an error would begin many texts by chance. */
+const MIN_CUT_LENGTH = 4;
+
+/** The name of the field that holds a value. It is undefined where copies are always erased. */
+type Holder = string | undefined;
 
 const NO_COPIES = new SecretCopies();
 
@@ -27,6 +33,8 @@ export class Eraser {
   /** The names with a value whose copies are not sought, and those that hold an object. */
   readonly withShortValues = new Set<string>();
   readonly withKeys = new Set<string>();
+  /** The other fields in which it has left an erased text. */
+  readonly withCopies = new Set<string>();
   /** Whether it has met a named field that is not empty. */
   hasMetValues = false;
   /** Whether `inspect` has found a text. */
@@ -36,9 +44,22 @@ export class Eraser {
   readonly #fieldOf = new Map<string, string>();
   #copies: SecretCopies | undefined;
   readonly #hits: string[] = [];
+  readonly #erasesCopies: boolean;
+  /** The keys that lead to the current value, those that have led to each name, and those with a redacted value. */
+  readonly #path: unknown[] = [];
+  readonly #keysTo = new Map<string, Set<unknown>>();
+  readonly #redactedKeys = new Set<unknown>();
 
-  constructor(names: readonly string[]) {
+  /** Without `erasesCopies`, the app's other fields stay as they are. */
+  constructor(names: readonly string[], erasesCopies: boolean) {
     this.#names = new Set(names);
+    this.#erasesCopies = erasesCopies;
+  }
+
+  /** The names whose values, or whose surrounding objects, the history hides. */
+  get redacted(): string[] {
+    const isHidden = (key: unknown) => this.#redactedKeys.has(key);
+    return [...this.#keysTo].filter(([, keys]) => [...keys].some(isHidden)).map(([name]) => name);
   }
 
   /** Returns the result of `erase`, and the name of a field for each value that it has changed. Calls may nest. */
@@ -48,11 +69,29 @@ export class Eraser {
     return [result, this.#hits.splice(length)];
   }
 
-  /** Erases the fields and copies in a value of the app. */
+  /** Returns a function that erases a value of the app. A bare text or list counts as a field with this name. */
+  readonly data =
+    (name: string) =>
+    <T>(value: T): T =>
+      (typeof value === 'string' || Array.isArray(value)
+        ? this.#part(name, value, true, name)
+        : this.#walk(value, true, name)) as T;
+
+  /** Erases the fields and all copies in a value that no machine reads. */
   readonly value = <T>(value: T): T => this.#walk(value, true) as T;
 
   /** Erases only copies. It is for values whose names are Synod's own. */
   readonly copies = <T>(value: T): T => this.#walk(value, false) as T;
+
+  /** Erases the copies in the text of an error, which may be cut in the middle of one. */
+  readonly cutError = (text: string): string => {
+    const { parts } = this.#sought;
+    for (let at = Math.max(0, text.length - (parts[0]?.length ?? 0)); at <= text.length - MIN_CUT_LENGTH; at++) {
+      const part = parts.find((each) => each.startsWith(text.slice(at)));
+      if (part && this.#fieldOf.has(part)) return this.#text(text.slice(0, at) + part);
+    }
+    return this.#text(text);
+  };
 
   /** Searches erased data for texts that remain where nothing may change, such as in an id. */
   inspect(data: Uint8Array): void {
@@ -67,16 +106,20 @@ export class Eraser {
     return this.#copies;
   }
 
-  #walk(value: unknown, hasNames: boolean): unknown {
-    if (typeof value === 'string') return this.#text(value);
+  #walk(value: unknown, hasNames: boolean, holder?: Holder): unknown {
+    if (typeof value === 'string') return this.#text(value, holder);
     if (typeof value !== 'object' || value === null || isBytes(value) || isDate(value) || isLink(value)) return value;
-    if (Array.isArray(value)) return mapItems(value, (item) => this.#walk(item, hasNames));
+    if (Array.isArray(value)) return mapItems(value, (item) => this.#walk(item, hasNames, holder));
     const isCollection = isSet(value) || isMap(value);
     const entries: readonly [unknown, unknown][] = isCollection ? [...value.entries()] : Object.entries(value);
     const erased = mapItems(entries, (entry, at): [unknown, unknown] => {
       const [key, part] = entry;
-      const newPart = isSet(value) ? this.#walk(part, hasNames) : this.#part(key, part, hasNames);
-      const newKey = isSet(value) ? newPart : this.#key(key, at, hasNames);
+      // A key with an erased text must not be reported as a name.
+      const inner = holder && typeof key === 'string' && key !== ERROR && this.#isPlain(key) ? key || holder : holder;
+      this.#path.push(key);
+      const newPart = isSet(value) ? this.#walk(part, hasNames, holder) : this.#part(key, part, hasNames, inner);
+      this.#path.pop();
+      const newKey = isSet(value) ? newPart : this.#key(key, at, hasNames, holder);
       return Object.is(key, newKey) && Object.is(part, newPart) ? entry : [newKey, newPart];
     });
     if (erased === entries) return value;
@@ -84,13 +127,17 @@ export class Eraser {
     return isMap(value) ? new Map(erased) : Object.fromEntries(erased);
   }
 
-  #part(key: unknown, value: unknown, hasNames: boolean): unknown {
+  #part(key: unknown, value: unknown, hasNames: boolean, holder: Holder): unknown {
+    if (value === SECRET_PLACEHOLDER) this.#redactedKeys.add(key);
     if (key === SENDER || (key === 'type' && typeof value === 'string')) return value;
     // The name of an error is that of its class.
     if (key === ERROR)
-      return mapFields(value as object, (part, name) => (name === 'name' ? part : this.#part(name, part, hasNames)));
-    if (!hasNames || typeof key !== 'string' || !this.#names.has(key)) return this.#walk(value, hasNames);
+      return mapFields(value as object, (part, name) =>
+        name === 'name' ? part : this.#part(name, part, hasNames, holder),
+      );
+    if (!hasNames || typeof key !== 'string' || !this.#names.has(key)) return this.#walk(value, hasNames, holder);
     this.found.add(key);
+    this.#keysTo.set(key, new Set([...(this.#keysTo.get(key) ?? []), ...this.#path, key]));
     if (this.pass === 'copies') return value;
     const blank = this.#blank(value, key);
     if (Object.is(blank, value)) return value;
@@ -99,17 +146,26 @@ export class Eraser {
     return blank;
   }
 
-  /** The position keeps an erased key distinct. */
-  #key(key: unknown, at: number, hasNames: boolean): unknown {
-    if (typeof key !== 'string') return this.#walk(key, hasNames);
-    return this.#sought.name(key) === key ? key : `${this.#text(key)} #${at + 1}`;
+  #isPlain(key: string): boolean {
+    return this.#sought.name(key) === key;
   }
 
-  #text(text: string): string {
+  /** The position keeps an erased key distinct. */
+  #key(key: unknown, at: number, hasNames: boolean, holder?: Holder): unknown {
+    if (typeof key !== 'string') return this.#walk(key, hasNames, holder);
+    const erased = this.#isPlain(key) ? key : this.#text(key, holder);
+    return erased === key ? key : `${erased} #${at + 1}`;
+  }
+
+  #text(text: string, holder?: Holder): string {
     let erased = text;
     for (const part of this.#sought.parts) {
       const field = erased.includes(part) && this.#fieldOf.get(part);
       if (!field) continue;
+      if (holder && !this.#erasesCopies) {
+        this.withCopies.add(holder);
+        return text;
+      }
       erased = erased.replaceAll(part, ERASED);
       this.#hits.push(field);
     }
@@ -118,7 +174,8 @@ export class Eraser {
 
   /** Returns the empty value of the same type. An object keeps its keys, because the machine may read them. */
   #blank(value: unknown, field: string, isInList = false): unknown {
-    if (!value || value === ERASED) return value;
+    if (typeof value === 'string' && value.includes(SECRET_PLACEHOLDER)) this.#redactedKeys.add(field);
+    if (!value || value === ERASED || value === SECRET_PLACEHOLDER) return value;
     if (typeof value === 'string') {
       this.#learn(value, field);
       return ERASED;

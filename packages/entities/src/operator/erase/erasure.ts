@@ -1,8 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
+import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { EraseOptions, EraseResult } from '../../api/erase-types.ts';
 import { LOAD_PAGE } from '../../catalog/rows.ts';
 import { inboxOf } from '../../contract/inbox.ts';
-import type { EntityRow } from '../../contract/store.ts';
+import type { EntityFields, EntityRow } from '../../contract/store.ts';
 import type { HistoryEntry, HistoryMark } from '../../history/format.ts';
 import { droppedRowsOf } from '../../row/dropped.ts';
 import { keptRows, resentRecordOf } from '../../row/kept.ts';
@@ -22,7 +24,7 @@ import { editWith, erasedRow } from './entity-row.ts';
 import { Eraser } from './eraser.ts';
 import { erasedContent } from './parts.ts';
 import { erasedBatches, erasedChains, type Source } from './records.ts';
-import { unreachedPlaces } from './unreached.ts';
+import { listOf, unreachedPlaces } from './unreached.ts';
 
 /** A busy owner often writes between the load and the write of an edit. */
 const MAX_TRIES = 200;
@@ -32,7 +34,15 @@ export interface ErasureHooks {
   onProgress?(records: number): void;
   /** Makes the owner of a shard drop its copies, and returns true, if that is this instance. */
   revalidate?(shard: number): boolean;
+  /** Computes the fields for lists. It returns undefined if this instance cannot. */
+  fieldsOf?(rowId: string, state: RowContent): EntityFields | null | undefined;
 }
+
+const copiesError = (label: string, names: Iterable<string>) =>
+  new SynodError(
+    'ENTITY_HAS_COPIES',
+    `Nothing was erased, because the fields ${listOf(names)} of ${label} also have a text that would be erased; name those that are copies too, and set the option copies (--copies) to "keep" or "erase" for the others.`,
+  );
 
 const namedSideRows = (state: RowContent): string[] => [
   ...(state.pages ?? []).map(({ id }) => id),
@@ -55,19 +65,21 @@ class Erasure implements Source {
   readonly #kind: EditedKind;
   readonly #id: string;
   readonly #fields: readonly string[];
+  readonly #copies: EraseOptions['copies'];
   readonly #hooks: ErasureHooks;
   readonly #editor: ReturnType<typeof rowEditor>;
   #identity: string | undefined;
   #erasedAt: number | undefined;
 
-  constructor(kind: EditedKind, id: string, fields: readonly string[], hooks: ErasureHooks) {
+  constructor(kind: EditedKind, id: string, { fields, copies }: EraseOptions, hooks: ErasureHooks) {
     this.table = kind.table;
     this.rowId = rowIdOf(id);
     this.label = entityLabel(kind.name, id);
-    this.eraser = new Eraser(fields);
+    this.eraser = new Eraser(fields, copies === 'erase');
     this.#kind = kind;
     this.#id = id;
     this.#fields = fields;
+    this.#copies = copies;
     this.#hooks = hooks;
     this.#editor = rowEditor(kind);
   }
@@ -78,6 +90,11 @@ class Erasure implements Source {
     const state = this.#stateOf(row);
     const kept = await this.#keptRows();
     await this.#survey(row, state, kept);
+    if (eraser.hasMetValues && !this.#copies) {
+      eraser.pass = 'copies';
+      await this.#survey(row, state, kept);
+      if (eraser.withCopies.size > 0) throw copiesError(this.label, eraser.withCopies);
+    }
     if (eraser.hasMetValues)
       try {
         for (const pass of ['copies', 'all'] as const) {
@@ -102,8 +119,15 @@ class Erasure implements Source {
         records: [...this.#records.values()].filter((names) => names.has(field)).length,
       })),
       missing: this.#fields.filter((field) => !found.includes(field)),
-      unreached: unreachedPlaces(eraser, row, state, hasInbox),
+      unreached: unreachedPlaces(eraser, state, hasInbox, await this.#hasOldFields()),
     };
+  }
+
+  /** Whether the stored fields for lists may differ from those of the erased entity. */
+  async #hasOldFields(): Promise<boolean> {
+    const row = await this.table.load(this.rowId);
+    const fields = row?.details?.fields;
+    return !!fields && !isDeepStrictEqual(fields, this.#hooks.fieldsOf?.(this.rowId, this.#stateOf(row)));
   }
 
   /** It throws if the entity is missing, or if another one has taken its id meanwhile. */
@@ -157,7 +181,9 @@ class Erasure implements Source {
     let last: ReturnType<typeof erasedRow> | undefined;
     const outcome = await this.#change(this.rowId, (row, now) => {
       last = erasedRow(row, this.#stateOf(row), this.eraser, now, note);
-      return last.edit;
+      const { details } = last.edit;
+      const fields = details && this.#hooks.fieldsOf?.(this.rowId, last.state);
+      return details && fields !== undefined ? { ...last.edit, details: { ...details, fields } } : last.edit;
     });
     if (outcome !== 'changed' || !last) throw entityNotFoundError(this.label);
     this.#erasedAt = last.state.erasedAt;
@@ -204,11 +230,13 @@ class Erasure implements Source {
 /** Erases fields of one entity in the store, beside its owner. */
 export async function eraseStored(kind: EditedKind, id: string, options: EraseOptions, hooks: ErasureHooks = {}) {
   checkEntityId(id);
-  const { fields, by } = options ?? {};
+  const { fields, copies, by } = options ?? {};
   if (!Array.isArray(fields) || fields.length === 0 || !fields.every((name) => typeof name === 'string' && name))
     throw entityInvalidError('option fields', "give the names of the fields to erase, such as ['email']");
   if (fields.includes('type')) throw entityInvalidError('field "type"', 'events need it, so it cannot be erased');
+  if (copies !== undefined && copies !== 'erase' && copies !== 'keep')
+    throw entityInvalidError('option copies', "give 'erase' or 'keep'");
   const erased = [...new Set(fields)];
   const caller = by === undefined ? undefined : unpackBytes(packCaller(kind.name, by));
-  return new Erasure(kind, id, erased, hooks).run({ kind: 'start', by: caller, erased });
+  return new Erasure(kind, id, { fields: erased, copies }, hooks).run({ kind: 'start', by: caller, erased });
 }

@@ -4,6 +4,7 @@ import type { HistoryEntry } from '../../history/format.ts';
 import { mapFields } from '../../history/redact.ts';
 import type { StoredSnapshot } from '../../requests/requests.ts';
 import type { OutboxMessage, RowContent, RunRecord } from '../../row/state.ts';
+import type { PromiseFailures } from '../../row/unfinished.ts';
 import { packBytes, unpackBytes } from '../../values/values.ts';
 import { type Eraser, mapItems } from './eraser.ts';
 
@@ -37,50 +38,62 @@ function remainingTraits(traits: ValueTraits, before: unknown, after: unknown): 
 const withTraits = <T extends { readonly traits?: ValueTraits | undefined }>(before: T, after: T): T =>
   before === after || !before.traits ? after : { ...after, traits: remainingTraits(before.traits, before, after) };
 
-export function erasedActor(actor: ActorRecord, { value }: Eraser): ActorRecord {
+export function erasedActor(actor: ActorRecord, { data }: Eraser): ActorRecord {
   const snapshot = (stored: ActorRecord['snapshot']): ActorRecord['snapshot'] =>
     changed(stored, {
-      context: value,
-      input: value,
-      output: value,
-      error: value,
+      context: data('context'),
+      input: data('input'),
+      output: data('output'),
+      error: data('error'),
       children: (all) => mapFields(all, (child: (typeof all)[string]) => changed(child, { snapshot })),
     });
-  return withTraits(actor, changed(actor, { snapshot, timers: each({ event: value }) }));
+  return withTraits(actor, changed(actor, { snapshot, timers: each({ event: data('event') }) }));
 }
 
-export function erasedAnswer(snapshot: StoredSnapshot, { value, copies }: Eraser): StoredSnapshot {
-  const promises = each<NonNullable<StoredSnapshot['promises']>[number]>({ error: copies, cause: copies });
-  return withTraits(snapshot, changed(snapshot, { context: value, output: value, error: copies, promises }));
+export function erasedAnswer(snapshot: StoredSnapshot, { data, copies, cutError }: Eraser): StoredSnapshot {
+  const promises = each<NonNullable<StoredSnapshot['promises']>[number]>({ error: cutError, cause: cutError });
+  return withTraits(
+    snapshot,
+    changed(snapshot, { context: data('context'), output: data('output'), error: copies, promises }),
+  );
 }
 
-export const erasedEntry = (entry: HistoryEntry, { value, copies }: Eraser): HistoryEntry =>
+/** A recorded error needs no decision, because no machine reads it again. */
+const erasedEvent = (event: unknown, { data, value }: Eraser) =>
+  String(Object(event).type).startsWith('xstate.error.') ? value(event) : data('event')(event);
+
+export const erasedEntry = (entry: HistoryEntry, eraser: Eraser): HistoryEntry =>
   mapFields(entry, (part, key) => {
+    const { data, copies, cutError } = eraser;
     if (['kind', 'outcome', 'target', 'erased'].includes(key)) return part;
-    if (key === 'further') return each<{ event: unknown }>({ event: value })(part);
+    if (key === 'event') return erasedEvent(part, eraser);
+    if (key === 'further') return each<{ event: unknown }>({ event: (event) => erasedEvent(event, eraser) })(part);
+    if (key === 'calls' && part)
+      return copies(each<{ error?: string; cause?: string }>({ error: cutError, cause: cutError })(part));
     // The caller of an erasure keeps its own fields.
-    return key === 'input' || key === 'event' || (key === 'by' && !entry.erased) ? value(part) : copies(part);
+    const isData = key === 'input' || (key === 'by' && !entry.erased && typeof part !== 'string');
+    return isData ? data(key)(part) : copies(part);
   });
 
 /** Erases an entity's row or one of its side rows, except for the kept answers. */
 export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
-  const { value, copies } = eraser;
-  const packed = (bytes: Uint8Array) => {
+  const { data, copies, cutError } = eraser;
+  const packed = (name: string) => (bytes: Uint8Array) => {
     const stored = unpackBytes(bytes);
-    const erased = value(stored);
+    const erased = data(name)(stored);
     return Object.is(erased, stored) ? bytes : packBytes(erased);
   };
-  const message: Changes<OutboxMessage> = { event: packed, input: packed, by: packed };
+  const message: Changes<OutboxMessage> = { event: packed('event'), input: packed('input'), by: packed('by') };
   return changed(content, {
     actor: (actor) => erasedActor(actor, eraser),
     error: copies,
     errorCause: (cause) => changed(cause, { text: copies }),
-    correction: (correction) => changed(correction, { event: packed, by: packed }),
-    failures: each({ error: copies, cause: copies }),
-    runs: each<RunRecord>({ result: packed }),
+    correction: (correction) => changed(correction, { event: packed('event'), by: packed('by') }),
+    failures: each<PromiseFailures[number]>({ error: cutError, cause: cutError }),
+    runs: each<RunRecord>({ result: packed('result') }),
     outbox: each(message),
-    dropped: each({ fields: value }),
-    droppedFields: value,
+    dropped: each({ fields: data('context') }),
+    droppedFields: data('context'),
     page: (page) => changed(page, { messages: each(message) }),
     kept: (kept) => changed(kept, { message: (own) => changed(own, message) }),
   });

@@ -1,4 +1,3 @@
-import type { EntityRow } from '../../contract/store.ts';
 import type { RowContent } from '../../row/state.ts';
 import type { Eraser } from './eraser.ts';
 
@@ -9,20 +8,29 @@ const ALWAYS = [
   'other entities, and the messages that they hold',
 ];
 
-const listOf = (names: ReadonlySet<string>): string => [...names].map((name) => JSON.stringify(name)).join(', ');
+export const listOf = (names: Iterable<string>): string =>
+  [...names]
+    .sort()
+    .map((name) => JSON.stringify(name))
+    .join(', ');
 
 /** Names the places that may still have an erased value, beginning with those that concern this entity. */
-export function unreachedPlaces(eraser: Eraser, row: EntityRow, state: RowContent, hasInbox: boolean): string[] {
-  const { hasLeftTexts, withShortValues, withKeys } = eraser;
+export function unreachedPlaces(eraser: Eraser, state: RowContent, hasInbox: boolean, hasOldFields: boolean): string[] {
+  const { hasLeftTexts, withShortValues, withKeys, withCopies, redacted } = eraser;
   return [
-    hasLeftTexts && 'an id, a key, a name or binary data of this entity, in which an erased text was found',
+    withCopies.size > 0 && `the fields ${listOf(withCopies)}, which have an erased text and were kept`,
+    // The search of the bytes cannot tell a kept field from another place.
+    hasLeftTexts &&
+      `an id, a key, a name or binary data of this entity, in which an erased text ${withCopies.size > 0 ? 'may also be' : 'was found'}`,
+    redacted.length > 0 &&
+      `copies of earlier values of ${listOf(redacted)} in errors and other fields, because the history has these values redacted`,
     hasInbox && 'the messages that wait for this entity in the inbox',
     state.runs?.length && 'the promises that were running, whose results are stored later',
     withShortValues.size > 0 &&
       `copies of ${listOf(withShortValues)} under other names, unless they are texts of at least 8 characters`,
     withKeys.size > 0 && `the keys of the objects in ${listOf(withKeys)}`,
-    row.details?.fields &&
-      "values that the option fields has computed from them, until the entity's next step or migrateAll",
+    hasOldFields &&
+      'the values that the option fields has computed for lists; call migrateAll in the app to renew them',
     ...ALWAYS,
   ].filter((text) => typeof text === 'string');
 }
