@@ -308,7 +308,8 @@ it('treats the bare input of a promise as a field, and erases a cut error and a 
   );
   const claims = await t.open('a', machine, { historyMs: HOUR, actors: { mail: { attempts: 9, backoffMs: HOUR } } });
   await t.settle(claims.get('1').create(undefined, { by: ADDRESS }));
-  await t.settle(claims.get('1').waitFor(({ promises }) => has(promises, 'dee@')));
+  await t.clock.advance(1000);
+  expect(has(await storedRow(t), 'x dee@')).toBe(true);
   await expect(t.settle(claims.erase('1', EMAIL))).rejects.toThrow('the fields "input" of');
   await t.settle(claims.erase('1', { fields: ['email', 'input'] }));
   expect(has([await storedRow(t), await storedRecords(t)], 'dee@')).toBe(false);
