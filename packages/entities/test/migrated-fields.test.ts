@@ -34,7 +34,7 @@ const HISTORICAL = {
   FiredTimes: 'deadlines schedule',
   ScheduleRecord: 'position',
   SnapshotRecord: 'error',
-  EntityState: 'error errorCause failures history',
+  EntityState: 'error errorCause failures loops history',
   RowContent: 'answers',
   StoredAnswers: 'patches',
   KeyReceipt: 'outcome use',
@@ -51,7 +51,7 @@ const BOOKKEEPING = {
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
     updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation droppedAfter
-    creation sameRevisions scan importedAfter erasedAt stranded`,
+    creation sameRevisions scan importedAfter erasedAt stranded loopsRevision`,
   Correction: 'by tries',
   StrandedRecord: 'running tokens since newer unfit groups failing',
   ScanRecord: 'code at reported',
