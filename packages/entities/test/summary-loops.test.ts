@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { type AnyStateMachine, fromPromise, raise, setup } from 'xstate';
-import { TestInstances } from './instances.ts';
+import { range, TestInstances } from './instances.ts';
 
 const MINUTE = 60_000;
 const PAUSE = 20 * MINUTE;
@@ -90,4 +90,31 @@ test('the next host fires the timer of a pause, and does not write the row befor
   await t.clock.advance(3 * MINUTE);
   expect(await retrying(orders)).toMatchObject([{ failures: 2 }]);
   expect(Math.round(((bank.calls[1] ?? 0) - (bank.calls[0] ?? 0)) / 1000)).toBe(PAUSE / 1000);
+});
+
+test('no timer starves after a restart, if only few of the pausing entities fit into memory', async () => {
+  const t = new TestInstances();
+  const lastCalls = new Map<unknown, number>();
+  const refund = fromPromise(async ({ input }) => {
+    lastCalls.set(input, t.clock.now());
+    await t.sleep(20);
+    throw new Error('503');
+  });
+  const machine: AnyStateMachine = setup({ actors: { refund } }).createMachine({
+    id: 'order',
+    context: ({ input }) => ({ id: input }),
+    initial: 'calling',
+    states: {
+      calling: { invoke: { src: 'refund', input: ({ context }) => context.id, onError: 'pausing' } },
+      pausing: { after: { 3000: 'calling' } },
+    },
+  });
+  const orders = await t.open('a', machine);
+  await t.settle(Promise.all(range(100).map((id) => orders.get(`${id}`).create(id))));
+  await t.clock.advance(300);
+  await t.shutdown('a');
+  await t.open('b', machine, { maxActive: 20 });
+  await t.clock.advance(2 * MINUTE);
+  const starved = [...lastCalls.values()].filter((at) => at < t.clock.now() - MINUTE / 2);
+  expect([lastCalls.size, starved.length]).toEqual([100, 0]);
 });

@@ -167,7 +167,7 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     const { data, wakeAt, hiddenTime } = writes.shift() as RowValues;
     this.revision = data ? this.revision + 1 : 0;
     this.confirmedAt = this.#row.host.context.clock.now();
-    this.#row.host.setHiddenTime(this.#row.location, hiddenTime);
+    this.#row.host.setHiddenTime(this.#row.location, this.revision, hiddenTime);
     if (wakeAt && !hiddenTime) this.#row.host.wakeBy(wakeAt);
     if (writes.length > 0) return this.write();
     this.#commit = undefined;

@@ -215,8 +215,8 @@ export class EntityServer implements ShardServer, EntityHost {
     if (time !== null) this.waker.wakeBy(time);
   }
 
-  setHiddenTime(row: RowLocation, time: number | undefined): void {
-    this.waker.setHiddenTime(row, time);
+  setHiddenTime(row: RowLocation, revision: number, time: number | undefined): void {
+    this.waker.setHiddenTime(row, revision, time);
   }
 
   mayRepeat(caller: string, sequence: number): boolean {

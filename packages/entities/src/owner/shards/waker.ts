@@ -1,7 +1,7 @@
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { DueRow } from '../../contract/store.ts';
-import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
+import { PAUSING, WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { Slots } from '../../shared/slots.ts';
 import { isSideRowId } from '../../values/ids.ts';
 import type { OwnerContext, RowLocation } from '../context.ts';
@@ -28,6 +28,8 @@ interface WakeTarget {
   /** Returns undefined if there is no space for the entity. */
   wake(row: DueRow, revision: number, hold: WakeHold): Promise<unknown> | undefined;
 }
+
+const byTime = (a: DueRow, b: DueRow): number => a.wakeAt - b.wakeAt;
 
 /** One range of wake-up times. Each has its own scan, so that a backlog does not delay timers that are on time. */
 class Lane {
@@ -95,11 +97,10 @@ export class EntityWaker {
     this.#scheduleNext();
   }
 
-  setHiddenTime({ id, shard }: RowLocation, wakeAt: number | undefined): void {
-    if (wakeAt === this.#hidden.get(id)?.wakeAt) return;
+  setHiddenTime({ id, shard }: RowLocation, revision: number, wakeAt: number | undefined): void {
     if (wakeAt === undefined) return void this.#hidden.delete(id);
-    this.#hidden.set(id, { id, shard, revision: 0, wakeAt });
-    this.wakeBy(wakeAt);
+    if (wakeAt !== this.#hidden.get(id)?.wakeAt) this.wakeBy(wakeAt);
+    this.#hidden.set(id, { id, shard, revision, wakeAt });
   }
 
   close(): void {
@@ -135,6 +136,8 @@ export class EntityWaker {
         Math.max(FULL_SCAN_MS, historyMs > 0 || version > 1 ? Math.min(leaseMs, EXPIRY_SCAN_MS) : leaseMs);
       this.#unfinished.include(0);
       this.#timely.include(1);
+      // A full scan trusts only the store, so it loads each pausing row again.
+      this.#hidden.clear();
     }
     // Timers that only wait behind a burst are no backlog.
     const overdue = Math.max(this.#timely.isScanning ? 0 : now - WAKE_AHEAD_MS, Math.min(now, this.#backlogUntil));
@@ -194,30 +197,30 @@ export class EntityWaker {
     return undefined;
   }
 
-  /** Returns the time from which the lane must be scanned next. */
-  async #scan(lane: Lane, from: number, until: number): Promise<number> {
-    if (this.#hidden.size === 0 || (lane !== this.#timely && lane !== this.#backlog))
-      return this.#scanStore(lane, from, until);
+  /** The rows with a hidden time from `from` on, earliest first. */
+  #hiddenRows(lane: Lane, from: number): DueRow[] {
+    if (this.#hidden.size === 0 || (lane !== this.#timely && lane !== this.#backlog)) return [];
     const shards = new Set(this.#target.shards);
-    const due: DueRow[] = [];
-    let next = Infinity;
-    for (const row of this.#hidden.values()) {
-      if (!shards.has(row.shard)) this.#hidden.delete(row.id);
-      else if (row.wakeAt >= from && row.wakeAt <= until) due.push(row);
-      else if (row.wakeAt > until && lane === this.#timely) next = Math.min(next, row.wakeAt);
-    }
-    due.sort((a, b) => a.wakeAt - b.wakeAt);
-    next = (await this.#wakeAll(lane, due)) ?? next;
-    return Math.min(next, await this.#scanStore(lane, from, until));
+    for (const { id, shard } of this.#hidden.values()) if (!shards.has(shard)) this.#hidden.delete(id);
+    return [...this.#hidden.values()].filter(({ wakeAt }) => wakeAt >= from).sort(byTime);
   }
 
-  async #scanStore(lane: Lane, from: number, until: number): Promise<number> {
+  /** Wakes the stored and the hidden times in one order. Returns the time from which the lane must be scanned next. */
+  async #scan(lane: Lane, from: number, until: number): Promise<number> {
     const { table, internals } = this.#context;
     const { shards } = this.#target;
     if (shards.length === 0) return Infinity;
+    let hidden = this.#hiddenRows(lane, from);
     for (let after: DueRow | undefined; !this.#isClosed; ) {
       const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
-      const refusedAt = await this.#wakeAll(lane, rows);
+      const reached = rows[PAGE - 1]?.wakeAt ?? until;
+      // A known pausing row must not take the space of the others again and again.
+      const stored = rows.filter(
+        (row) => row.wakeAt !== PAUSING || this.#hidden.get(row.id)?.revision !== row.revision,
+      );
+      const due = [...stored, ...hidden.filter(({ wakeAt }) => wakeAt <= reached)];
+      hidden = hidden.filter(({ wakeAt }) => wakeAt > reached);
+      const refusedAt = await this.#wakeAll(lane, due.sort(byTime));
       if (refusedAt !== undefined) return refusedAt;
       if (rows.length < PAGE) break;
       after = rows.at(-1);
@@ -227,6 +230,7 @@ export class EntityWaker {
     if (lane === this.#sideRows && this.#skippedUntil > until) return until + 1;
     if (lane !== this.#timely || this.#isClosed) return Infinity;
     const later = { shards, from: until + 1, until: Number.MAX_SAFE_INTEGER, limit: 1 };
-    return (await table.call((store) => store.due(later)))[0]?.wakeAt ?? Infinity;
+    const [next] = await table.call((store) => store.due(later));
+    return Math.min(next?.wakeAt ?? Infinity, hidden[0]?.wakeAt ?? Infinity);
   }
 }

@@ -121,7 +121,7 @@ export class EntityQueue {
     return this.inTurn(async () => {
       await driver.commit();
       if (revision > driver.revision) await driver.confirm();
-      this.#host.setHiddenTime(row.location, hiddenTimeOf(this.#host.context, row.state, row.unsent));
+      this.#host.setHiddenTime(row.location, driver.revision, hiddenTimeOf(this.#host.context, row.state, row.unsent));
       if (row.state.error !== null) await resumeIfRepaired(entity);
       if (isParkedAsUnfit(row.state) && (wakeTimeOf(row.state, 0) ?? Infinity) <= row.now + WAKE_AHEAD_MS)
         this.#host.unfit.add(row.id, row.label);
