@@ -322,3 +322,12 @@ it.each(['email', 'guest'])('reports that the history hides earlier values, if %
   for (const _ of range(2))
     expect((await t.settle(claims.erase('1', EMAIL))).unreached[0]).toContain('earlier values of "email"');
 });
+
+it('finds copies in any letter case', async () => {
+  const t = new TestInstances();
+  const claims = await t.open('a', claim, { historyMs: HOUR });
+  await t.settle(claims.get('1').create({ email: ADDRESS, note: 'To Dee@Example.com or DEE@EXAMPLE.COM' }));
+  await expect(t.settle(claims.erase('1', EMAIL))).rejects.toThrow('the fields "note" of');
+  await t.settle(claims.erase('1', { ...EMAIL, copies: 'erase' }));
+  expect(await t.settle(contextOf(claims.get('1')))).toMatchObject({ note: 'To (erased) or (erased)' });
+});

@@ -1,4 +1,4 @@
-import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
+import { quotationPattern, SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
 import { isBytes, isDate, isMap, isSet } from '@synod/statechart/internal';
 import { ACTOR, CHILD, ERROR, SENDER } from '@synod/statechart/internal/host';
 import { mapFields } from '../../history/redact.ts';
@@ -160,13 +160,13 @@ export class Eraser {
   #text(text: string, holder?: Holder): string {
     let erased = text;
     for (const part of this.#sought.parts) {
-      const field = erased.includes(part) && this.#fieldOf.get(part);
+      const field = erased.toLowerCase().includes(part.toLowerCase()) && this.#fieldOf.get(part);
       if (!field) continue;
       if (holder && !this.#erasesCopies) {
         this.withCopies.add(holder);
         return text;
       }
-      erased = erased.replaceAll(part, ERASED);
+      erased = erased.replace(new RegExp(quotationPattern([part]), 'gi'), ERASED);
       this.#hits.push(field);
     }
     return erased;
