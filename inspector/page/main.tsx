@@ -34,6 +34,7 @@ import './views/why/why.css';
 import './tours/tours.css';
 import './views/app/app.css';
 import './views/app/outcomes.css';
+import './views/app/app-layout.css';
 import './views/entities/entity-panel.css';
 import './ui/hidden-events.css';
 import './ui/names.css';

@@ -1,6 +1,6 @@
 /** @module-tag exhaustive */
 
-import { useBrowser } from '@synod/test-support/browser';
+import { showAppParts, useBrowser } from '@synod/test-support/browser';
 import type { Locator } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
@@ -48,6 +48,7 @@ it('the list keeps whole words and the target state, and the details give each a
   expect(await cells.evaluateAll((all) => all.filter((cell) => cell.scrollWidth > cell.clientWidth))).toEqual([]);
   expect(await page.locator('dt:text-is("Actions") + dd').allInnerTexts()).toEqual(['award\nplay']);
 
+  await showAppParts(page, 'More tools');
   const handle = page.getByRole('separator', { name: 'Width of the event column' });
   for (let step = 0; step < 6; step++) await handle.press('ArrowLeft');
   await lists(names).toEqual([expect.stringMatching(/^…ATTACK_?…$/), '…DEATH_…']);
@@ -68,6 +69,7 @@ it('the list marks the first row after a gap in the recording, also under a filt
   for (const type of ['WAIT', 'GO', 'GO']) actor.send({ type });
   const marked = page.getByRole('option', { name: /after a gap/ });
   await lists(marked.locator('.event-name')).toEqual(['WAIT']);
+  await showAppParts(page, 'More tools');
   await page.getByRole('button', { name: 'Had an effect 3' }).click();
   await lists(marked.locator('.event-text')).toEqual(['Moved: c → a']);
 });

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import { expectAccessible } from '@synod/test-support/axe';
-import { showView, useBrowser } from '@synod/test-support/browser';
+import { showView, showAppParts, useBrowser } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext, vi } from 'vitest';
 import {
@@ -68,6 +68,7 @@ async function debug(context: TestContext, machine: AnyStateMachine) {
   };
   const app = start();
   await page.locator('.app .large').waitFor();
+  await showAppParts(page, 'Timeline', 'More tools');
   const outcomes = page.locator('.app-events .event-text');
   const details = page.locator('.event-details');
   return { page, complaints, outcomes, details, start, ...app };

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { createWebSocketInspector } from '@statelyai/inspect';
-import { showView, useBrowser, viewChoices } from '@synod/test-support/browser';
+import { showView, showAppParts, useBrowser, viewChoices } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { entities } from '@synod/entities';
 import { streamOf } from '@synod/protocol';
 import { createSystem } from '@synod/runtime';
-import { savePicture, useBrowser } from '@synod/test-support/browser';
+import { savePicture, showAppParts, useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { type AnyStateMachine, createActor, createMachine } from 'xstate';
@@ -53,6 +53,7 @@ async function play(context: TestContext, machine: AnyStateMachine, types: reado
   const actor = createActor(machine, { inspect }).start();
   for (const type of types) actor.send({ type });
   await page.locator('.state.active').first().waitFor();
+  await showAppParts(page, 'Timeline', 'More tools');
   return { page, actor, shows: (parts: string) => visible(page, '.explained', parts) };
 }
 

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import { showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/test-support/browser';
+import { showView, untilRecordingLoaded, showAppParts, useBrowser, viewChoices } from '@synod/test-support/browser';
 import type { Locator } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, createMachine } from 'xstate';
@@ -45,6 +45,7 @@ async function openApp(context: TestContext) {
     for (const type of ['close', 'mouse.move']) child?.send({ type });
   const rows = page.locator('.app-events .event');
   await lists(rows).toHaveLength(4);
+  await showAppParts(page, 'More tools');
   return { page, actor, rows };
 }
 

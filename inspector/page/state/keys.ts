@@ -1,6 +1,7 @@
 import { signal } from '@preact/signals';
 import { togglePause } from '../play/speed.ts';
 import { stepCursor, toggleBookmark, togglePlay } from '../timeline/playback.ts';
+import { toolsPart } from './app-layout.ts';
 import { changeEntitySelection } from './entity-selection.ts';
 import { stepStoryLine } from './narration.ts';
 import { chosenViews, isPresenting } from './panes.ts';
@@ -95,8 +96,10 @@ function deselect(): void {
 
 function search(): void {
   const field = '.query input, .app-events input';
-  if (document.querySelector(field)) return focus(field);
-  chosenViews.side.value = 'events';
+  const isPresent = document.querySelector(field) !== null;
+  if (isPresent && toolsPart.isShown()) return focus(field);
+  if (!isPresent) chosenViews.side.value = 'events';
+  if (!toolsPart.isShown()) toolsPart.show(true);
   requestAnimationFrame(() => focus(field));
 }
 

@@ -5,19 +5,10 @@ import { captureElement } from '../pictures/picture.ts';
 import { appEvents, currentEvent } from '../state/app-events.ts';
 import { showsApp, timeOrigin } from '../state/app-runs.ts';
 import { isPlayed } from '../state/play.ts';
-import {
-  cursor,
-  cursorTime,
-  follow,
-  following,
-  loading,
-  recording,
-  seek,
-  storedRecordRange,
-  trace,
-} from '../state/store.ts';
+import { cursor, cursorTime, loading, recording, seek, storedRecordRange, trace } from '../state/store.ts';
 import { SavePicture } from '../ui/save-picture.tsx';
 import { JUMP_TARGETS, type JumpTarget } from './jump.ts';
+import { LiveButton } from './live-button.tsx';
 import {
   bookmarks,
   jumpTarget,
@@ -68,17 +59,7 @@ export function Timeline() {
         )}
         {zoomedRange.value && <Button label="Show the whole run" text="Show all" act={resetZoom} disabled={false} />}
         <span class="space" />
-        {isLive && (
-          <button
-            type="button"
-            class="live"
-            data-unpictured
-            aria-pressed={following.value}
-            onClick={() => follow(!following.value)}
-          >
-            {following.value ? '● Live' : 'Go live'}
-          </button>
-        )}
+        {isLive && <LiveButton />}
         <span class="place">
           {positionText()}
           {cursorTime.value !== undefined &&

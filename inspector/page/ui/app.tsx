@@ -2,6 +2,7 @@ import { computed } from '@preact/signals';
 import { DropZone } from '../open/drop-zone.tsx';
 import { openedFile } from '../open/open-file.ts';
 import { PlayLayout } from '../play/play-layout.tsx';
+import { timelinePart, toolsPart } from '../state/app-layout.ts';
 import { showsApp } from '../state/app-runs.ts';
 import { DASHBOARD_BINDINGS, KEY_BINDINGS } from '../state/keys.ts';
 import { COMPACT_NODE_LIST_THRESHOLD } from '../state/membership.ts';
@@ -51,9 +52,10 @@ export function App() {
       </div>
     );
   const mode = showsStartPage.value ? 'starting' : isPresenting.value && 'presenting';
+  const kind = showsApp.value ? 'app' : isMany.value && 'many';
   return (
     <div
-      class={['page', showsApp.value ? 'app' : isMany.value && 'many', showsWhy.value && 'explaining', mode]
+      class={['page', kind, showsWhy.value && 'explaining', !toolsPart.isShown() && 'few-tools', mode]
         .filter(Boolean)
         .join(' ')}
       style={{
@@ -77,12 +79,14 @@ function RunLayout() {
   return (
     <>
       {tour && <TourBar tour={tour} />}
+      {/* An app's events and their details come first in the Tab order. */}
+      {!isPresenting.value && showsApp.value && <Pane name="side" />}
+      {!isPresenting.value && showsApp.value && <EventDetails />}
       <NarratorBar />
       {!isPresenting.value && (showsApp.value ? <AppSidebar /> : showsWhy.value ? <EvidencePanel /> : <NodeList />)}
       <Pane name="middle">{!showsApp.value && <FaultToolbar />}</Pane>
-      {!isPresenting.value && <Pane name="side" />}
-      {!isPresenting.value && showsApp.value && <EventDetails />}
-      <Timeline />
+      {!isPresenting.value && !showsApp.value && <Pane name="side" />}
+      {timelinePart.isShown() && <Timeline />}
       {!isPresenting.value && <PaneResizers />}
     </>
   );

@@ -1,3 +1,4 @@
+import { toolsPart } from '../state/app-layout.ts';
 import { showsApp } from '../state/app-runs.ts';
 import { isPresenting, type PaneName } from '../state/panes.ts';
 import { type RunKind, runKind } from '../state/run-kind.ts';
@@ -40,6 +41,6 @@ export function tabsOf(pane: PaneName): readonly PaneView[] {
   const beside = pane === 'middle' && !isPresenting.value ? viewInPane('side') : undefined;
   const tabs = (showsApp.value ? APP : recording.value ? PREFERRED[runKind.value] : LIVE)[pane]
     .flatMap((id) => views.filter((view) => view.id === id && view !== beside))
-    .slice(0, MAX_TABS[pane]);
+    .slice(0, toolsPart.isShown() ? MAX_TABS[pane] : 1);
   return !current || tabs.includes(current) ? tabs : [...tabs.slice(0, MAX_TABS[pane] - 1), current];
 }

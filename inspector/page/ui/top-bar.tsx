@@ -4,6 +4,7 @@ import { OpenButton } from '../open/drop-zone.tsx';
 import { closeOpenedFile, openedFile } from '../open/open-file.ts';
 import { isStandalone, savePage } from '../open/standalone.ts';
 import { PlayControls } from '../play/play-controls.tsx';
+import { toolsPart, watchesApp } from '../state/app-layout.ts';
 import { isRunConnected, showsApp } from '../state/app-runs.ts';
 import { shownCaption } from '../state/caption.ts';
 import { goToFirstViolation } from '../state/first-violation.ts';
@@ -23,6 +24,7 @@ import {
 import { theme, toggleTheme } from '../state/theme.ts';
 import { tours, wantsStartPage } from '../state/tours.ts';
 import { showsStartPage } from '../tours/start-page.tsx';
+import { PartSwitches } from '../views/app/part-switches.tsx';
 import { RunPicker } from '../views/app/run-picker.tsx';
 import { DashboardBar } from '../views/entities/dashboard-bar.tsx';
 import { InDoubtButton } from '../views/transactions/transactions.tsx';
@@ -84,15 +86,22 @@ export function TopBar() {
           Tours
         </button>
       )}
-      {!isPlayed.value && <OpenButton />}
-      <button type="button" onClick={() => void savePage()}>
-        Save page
-      </button>
-      <KeysButton />
-      <ThemeButton />
+      {(toolsPart.isShown() || showsStartPage.value) && <PageTools />}
+      {watchesApp.value && !showsStartPage.value && <PartSwitches />}
     </header>
   );
 }
+
+const PageTools = () => (
+  <>
+    {!isPlayed.value && <OpenButton />}
+    <button type="button" onClick={() => void savePage()}>
+      Save page
+    </button>
+    <KeysButton />
+    <ThemeButton />
+  </>
+);
 
 export const DashboardTopBar = () => (
   <header class="top-bar">

@@ -168,6 +168,11 @@ export async function showView(page: Page, title: string, pane: PaneName = 'side
   await choice.and(page.locator('[aria-selected=true]')).waitFor();
 }
 
+/** Shows optional parts of a running app's page, once the app has connected. */
+export async function showAppParts(page: Page, ...parts: readonly ('Timeline' | 'More tools')[]): Promise<void> {
+  for (const name of parts) await page.getByRole('button', { name, exact: true, pressed: false }).click();
+}
+
 /** Saves the picture of a view, through the user interface. */
 export async function savePicture(page: Page, title: string, type: 'svg' | 'png'): Promise<void> {
   await page.getByRole('button', { name: `Save image of ${title}`, exact: true }).click();

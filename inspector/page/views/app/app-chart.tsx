@@ -2,6 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { outcomeOf } from '../../../src/model/app/outcome.ts';
 import { actorHue } from '../../state/actor-status.ts';
 import { currentEvent, shownAppActor } from '../../state/app-events.ts';
+import { toolsPart } from '../../state/app-layout.ts';
 import { shownRun } from '../../state/app-runs.ts';
 import { InteractiveChart } from '../charts/detailed-chart.tsx';
 import { HeatLegend } from '../charts/heat-legend.tsx';
@@ -27,9 +28,11 @@ export function AppChart() {
         aria-label={`Chart of ${actor.address}`}
       >
         <InteractiveChart key={actor.address} actor={actor} highlighted step={step} />
-        <div class="log-options">
-          <HeatLegend />
-        </div>
+        {toolsPart.isShown() && (
+          <div class="log-options">
+            <HeatLegend />
+          </div>
+        )}
       </section>
     </div>
   );

@@ -2,6 +2,7 @@ import { useEffect, useLayoutEffect } from 'preact/hooks';
 import { activeStates } from '../../../src/model/chart/active.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import type { LiveChart } from '../../../widgets/chart/live-chart.ts';
+import { toolsPart } from '../../state/app-layout.ts';
 import { recording } from '../../state/store.ts';
 import { actorClockTime } from './now.ts';
 import { isHeatMapShown } from './options.ts';
@@ -32,7 +33,7 @@ export function useMarks(
     if (step) live?.showTaken(step.taken);
     else live?.flashTaken(highlighted ? actor.lastTransitions : NONE);
   }, [live, actor.lastTransitions, highlighted, step]);
-  const heat = isHeatMapShown.value;
+  const heat = isHeatMapShown.value && toolsPart.isShown();
   useEffect(() => live?.showHeat(actor.chart, heat ? actor.counts : undefined), [live, actor.counts, heat]);
   useEffect(() => live?.showGuards(actor.lastGuards), [live, actor.lastGuards]);
   const { value: isRecording } = recording;

@@ -1,6 +1,7 @@
 import { computed } from '@preact/signals';
 import { causeText, type NarratedLine } from '../../../src/model/narrator/lines.ts';
 import { formatTime } from '../../../src/model/time-text.ts';
+import { timelinePart } from '../../state/app-layout.ts';
 import { showsApp } from '../../state/app-runs.ts';
 import { requestControl } from '../../state/connection.ts';
 import { isShowingLive } from '../../state/faults.ts';
@@ -22,6 +23,7 @@ import { isPlayedRun, timeDigits } from '../../state/play.ts';
 import { runKind } from '../../state/run-kind.ts';
 import { controls, cursor, loading, trace } from '../../state/store.ts';
 import { currentTourStep, tourId } from '../../state/tours.ts';
+import { LiveButton } from '../../timeline/live-button.tsx';
 import { Menu, type MenuItem } from '../../ui/menu.tsx';
 import { showsWhy } from '../../ui/views.ts';
 import { Citations, StorySentence } from './sentence.tsx';
@@ -52,6 +54,7 @@ export function NarratorBar() {
         <button type="button" disabled={!hasNext.value} title="Next line (j)" onClick={() => stepStoryLine(1)}>
           Next ›
         </button>
+        {!timelinePart.isShown() && <LiveButton />}
         <Modes />
       </div>
     </section>
