@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import { expectAccessible } from '@synod/test-support/axe';
-import { showView, showAppParts, useBrowser } from '@synod/test-support/browser';
+import { showAppParts, showView, useBrowser } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext, vi } from 'vitest';
 import {

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { createWebSocketInspector } from '@statelyai/inspect';
-import { showView, showAppParts, useBrowser, viewChoices } from '@synod/test-support/browser';
+import { showAppParts, showView, useBrowser, viewChoices } from '@synod/test-support/browser';
 import type { Locator, Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
@@ -67,6 +67,7 @@ it('every view shows a plain app connected through the real @statelyai/inspect',
   }
 
   house(context, inspector.statelyUrl);
+  await showAppParts(page, 'Timeline', 'More tools');
 
   // Charts: the root actor's chart, with active states highlighted and a small symbol for the history state.
   await view('Chart');

@@ -1,7 +1,7 @@
 /** @module-tag exhaustive */
 
 import type { TraceRecord } from '@synod/protocol';
-import { showView, untilRecordingLoaded, showAppParts, useBrowser, viewChoices } from '@synod/test-support/browser';
+import { showAppParts, showView, untilRecordingLoaded, useBrowser, viewChoices } from '@synod/test-support/browser';
 import type { Locator } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
 import { createActor, createMachine } from 'xstate';
