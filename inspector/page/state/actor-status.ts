@@ -10,6 +10,7 @@ export function actorStatusText(actor: TracedActor | undefined, up: boolean, for
   if (!up) return 'down';
   // A host of entities may run only hidden actors.
   if (!actor && nodesByEntityType.value.size > 0) return 'up';
+  if (actor?.replacedBy !== undefined) return 'replaced';
   if (actor?.phase === 'stopped') return endStatusOf(actor);
   if (actor?.phase !== 'running') return actor?.phase ?? 'starting';
   const warning = leaderWarningOf(actor);
@@ -18,6 +19,7 @@ export function actorStatusText(actor: TracedActor | undefined, up: boolean, for
 
 /** The CSS colour class for an actor's state, leadership warning or termination. */
 export function actorHue(actor: TracedActor | undefined, up: boolean): string {
+  if (up && actor?.replacedBy !== undefined) return 'hue-ended';
   if (up && actor?.phase === 'running')
     return leaderWarningOf(actor) ? 'hue-doubted' : stateHue(actor.chart, activeStates(actor.chart, actor.state));
   return up && actor?.phase === 'stopped' ? 'hue-ended' : 'hue-down';

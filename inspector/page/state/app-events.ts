@@ -1,4 +1,4 @@
-import { batch, computed, signal } from '@preact/signals';
+import { batch, computed, effect, signal } from '@preact/signals';
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../../src/model/app/log.ts';
 import {
@@ -10,7 +10,8 @@ import {
   outcomeOf,
 } from '../../src/model/app/outcome.ts';
 import { narrateAppEntry } from '../../src/model/app/story.ts';
-import { appRuns, isRunConnected, shownRun } from './app-runs.ts';
+import { successorOf } from '../../src/model/system/replaced.ts';
+import { appRuns, isRunConnected, shownRun, showsApp } from './app-runs.ts';
 import { hiddenEvents } from './filter.ts';
 import {
   cursor,
@@ -51,6 +52,13 @@ const entries = computed((): readonly AppLogEntry[] => {
   void appRuns.value;
   const start = appLogStart.value;
   return shownRun.value?.entries.filter(({ index }) => index >= start) ?? [];
+});
+
+/** The events that the list lacks, unless the user has cleared that part. */
+export const appEventLoss = computed(() => {
+  void appRuns.value;
+  const run = shownRun.value;
+  return run?.loss && run.loss.index >= (cleared.value.get(run) ?? 0) ? run.loss : undefined;
 });
 
 export const appEvents = computed(() => entries.value.filter(isAppEvent));
@@ -153,7 +161,7 @@ export const appActors = computed(() => {
 
 /**
  * The selected actor or that of the selected event. Otherwise, it is the machine that had acted last when the page
- * opened, or else the first root machine, preferably a running one.
+ * opened, or else the first root machine, preferably a running one. Such a default gives way to its successor.
  */
 export const shownAppActor = computed(() => {
   const all = appActors.value;
@@ -161,11 +169,20 @@ export const shownAppActor = computed(() => {
   const wanted = selectedActor.value ?? (entry?.index === selectedRecord.value ? entry?.actor : undefined);
   const machines = new Map(all.filter(({ chart }) => !isStatusChart(chart)).map((actor) => [actor.address, actor]));
   const roots = [...machines.values()].filter(({ parent }) => parent === undefined);
-  return (
-    all.find(({ address }) => address === wanted) ??
+  const first =
     machines.get(recentActorsAtOpening.value?.find((address) => machines.has(address)) ?? '') ??
     roots.find(({ phase }) => phase === 'running') ??
     roots[0] ??
-    all[0]
-  );
+    all[0];
+  return all.find(({ address }) => address === wanted) ?? (first && successorOf(first, all));
+});
+
+// The selection follows a hot update of its actor. An actor that was selected after its replacement stays selected.
+let selectedInUse: string | undefined;
+effect(() => {
+  const all = showsApp.value && following.value ? appActors.value : [];
+  const actor = all.find(({ address }) => address === selectedActor.value);
+  const next = actor?.replacedBy !== undefined && actor.address === selectedInUse ? successorOf(actor, all) : actor;
+  selectedInUse = next?.replacedBy === undefined ? next?.address : undefined;
+  if (next && next !== actor) selectedActor.value = next.address;
 });

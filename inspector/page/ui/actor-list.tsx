@@ -44,7 +44,7 @@ export function ActorTree({ rows, selected }: { rows: readonly ActorTreeRow[]; s
 const stateText = (value: unknown): string => statePaths(value).join(', ');
 
 function statusText(actor: TracedActor, regions: number): string {
-  return regions > 1 ? `${regions} regions` : actorStatusText(actor, true, stateText);
+  return regions > 1 && actor.replacedBy === undefined ? `${regions} regions` : actorStatusText(actor, true, stateText);
 }
 
 const Actor = memo(

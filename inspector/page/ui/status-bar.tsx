@@ -3,7 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { isNodeRunning } from '../../src/model/system/state.ts';
 import { openedFile } from '../open/open-file.ts';
 import { isStandalone } from '../open/standalone.ts';
-import { appActors, appEvents, ineffectiveEvents } from '../state/app-events.ts';
+import { appActors, appEventLoss, appEvents, ineffectiveEvents } from '../state/app-events.ts';
 import { isRunConnected, showsApp } from '../state/app-runs.ts';
 import { nodesByEntityType, showsInternalActors } from '../state/entities.ts';
 import {
@@ -79,8 +79,8 @@ function AppCounts() {
         {running} {running === 1 ? 'actor' : 'actors'} running, {appActors.value.length - running} ended
       </span>
       <span>
-        {events.toLocaleString('en')} {events === 1 ? 'event' : 'events'},{' '}
-        {ineffectiveEvents.value.length.toLocaleString('en')} did nothing
+        {events.toLocaleString('en')} {events === 1 ? 'event' : 'events'}
+        {appEventLoss.value && ' kept'}, {ineffectiveEvents.value.length.toLocaleString('en')} did nothing
       </span>
     </>
   );

@@ -22,6 +22,7 @@ import { markInexact } from './inexact-events.ts';
 import { KeptValues } from './kept-values.ts';
 import { machineExportOf, namedActionsOf } from './machine-registry.ts';
 import { isActionMissing, missingActionsOf, watchActions } from './missing-actions.ts';
+import { currentLoad } from './module-load.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
 import { withPassedValue } from './passed-values.ts';
@@ -35,6 +36,7 @@ import { StepRecords } from './step-records.ts';
 interface Settings {
   readonly options: RecordingOptions;
   readonly filter: RecordFilter | undefined;
+  readonly load: ReturnType<typeof currentLoad>;
 }
 
 /** React Native has no `crypto`. */
@@ -84,7 +86,12 @@ export class AppObserver {
           const context = recordedContextOf(describeLogic(actor), actor.getSnapshot());
           this.#changes.set(actor, new ContextChanges(context, options));
           watchActions(actor as AnyActor);
-          return { ...describeActor(actor, isRunning, options), ...describeChart(actor, options) };
+          const load = (actor as AnyActor).options.parent ? undefined : settings?.load;
+          return {
+            ...describeActor(actor, isRunning, options),
+            ...describeChart(actor, options),
+            ...(load && { load }),
+          };
         },
         describeSender,
         isActionMissing,
@@ -115,7 +122,11 @@ export class AppObserver {
       if (this.#latest.get(system) === inspection) return;
       this.#latest.set(system, inspection);
       if (!this.#bySystem.has(system))
-        this.#bySystem.set(system, { options, filter: options.filter && new RecordFilter(options.filter) });
+        this.#bySystem.set(system, {
+          options,
+          filter: options.filter && new RecordFilter(options.filter),
+          load: currentLoad(),
+        });
       if (inspection.type === '@xstate.actor')
         watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
       this.#isInspecting = true;

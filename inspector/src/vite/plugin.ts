@@ -58,10 +58,10 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
         if (how?.ssr || id.includes('/node_modules/')) return null;
         const file = id.replace(/\?.*/, '');
         if (code.includes('createMachine('))
-          return { code: watchLoad(registerMachines(code, file, this.parse(code)), file), map: null };
+          return { code: watchLoad(registerMachines(code, file, this.parse(code)), file, id), map: null };
         // A machine may import what another module of the app has drawn.
         const isImportable = /^[^\0]*\.m?[jt]sx?$/.test(id) && MODULE_SYNTAX.test(code);
-        return isImportable ? { code: watchLoad(code, file), map: null } : null;
+        return isImportable ? { code: watchLoad(code, file, id), map: null } : null;
       },
     },
     {

@@ -23,6 +23,7 @@ import { Resizer } from '../../ui/resizer.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { NameCell, OutcomeCell } from './event-cells.tsx';
+import { LossNotice } from './loss-notice.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 
 /** One event for each value of a field. */
@@ -84,6 +85,7 @@ export function AppEventList() {
         </button>
       </div>
       <HiddenEvents labelOf={hiddenLabel} />
+      <LossNotice />
       <ColumnHeads />
       <VirtualList
         label="Events and their outcomes"

@@ -8,6 +8,7 @@ import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode
 import { formatTime, type TimeUnit } from '../time-text.ts';
 import { type ContextChange, contextChanges } from './changes.ts';
 import { guardsOf } from './guard-results.ts';
+import { type EventLoss, lossAt, withLoss } from './loss.ts';
 import { type Microstep, withoutPreempted } from './microsteps.ts';
 
 /** A line of an app's log. It covers the records from `index` up to `end`. */
@@ -74,6 +75,8 @@ export interface LoggedRun {
   /** Undefined while the app is connected. */
   end: number | undefined;
   entries: AppLogEntry[];
+  /** Set if `entries` may lack events of the run. */
+  loss?: EventLoss;
 }
 
 interface ActorProgress {
@@ -109,6 +112,8 @@ export class AppLog extends TraceScan {
   readonly #actors = new Map<string, ActorProgress>();
   #gaps: TraceStore['gaps'] = [];
   readonly #unit: TimeUnit;
+  /** The index after the last visited record. */
+  #visited = this.trace.first;
 
   constructor(trace: TraceStore, unit: TimeUnit = 'ms') {
     super(trace);
@@ -120,15 +125,25 @@ export class AppLog extends TraceScan {
     const { first, gaps } = this.trace;
     this.#gaps = gaps;
     this.runs = this.runs.filter(({ end = first }) => end >= first);
-    for (const run of this.runs)
-      if (run.entries.length > MAX_ENTRIES || (run.entries[0]?.index ?? first) < first)
-        run.entries = run.entries.slice(-MAX_ENTRIES).filter(({ index }) => index >= first);
+    if (this.#visited < first) this.#resume(first, this.trace.systemAt(first));
+    this.#visited = Math.max(this.#visited, first);
+    for (const run of this.runs) {
+      const start = Math.max(first, run.entries.at(-MAX_ENTRIES)?.index ?? 0);
+      if ((run.entries[0]?.index ?? start) >= start) continue;
+      const count = run.entries.filter((entry) => entry.index < start && isAppEvent(entry)).length;
+      if (count > 0) run.loss = withLoss(run.loss, { index: start, count });
+      run.entries = run.entries.filter(({ index }) => index >= start);
+    }
   }
 
   protected visit(index: number): void {
     for (const gap of this.#gaps) if (gap.index === index) this.#resume(index, gap.world);
     const record = this.trace.peekRecord(index);
     const actor = this.#actors.get(this.trace.actor(index));
+    const run = this.#runOf(record.node);
+    const loss = run && lossAt(index, record, run);
+    if (loss) run.loss = withLoss(run.loss, loss);
+    this.#visited = index + 1;
     if (record.type === 'note') this.#note(index, record);
     else if (record.type === 'spawn') {
       const { chart, state, context, resumed, identity, namedActions, missingActions } = record;
@@ -226,6 +241,7 @@ export class AppLog extends TraceScan {
     for (const { node, about, up, actors } of Object.values(system)) {
       const known = this.#runOf(node);
       const run = known && known.about.run === about.run ? known : this.#connect(index, node, about);
+      if (up || run.end === undefined) run.loss = withLoss(run.loss, { index, hasMore: true });
       run.end = up ? undefined : (run.end ?? index);
       for (const { address, chart, state, context } of Object.values(actors))
         this.#actors.set(address, { chart, state, context });

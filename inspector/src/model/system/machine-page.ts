@@ -26,6 +26,8 @@ export const machineRequestSchema = v.variant('type', [
 export type MachineRequest = v.InferOutput<typeof machineRequestSchema>;
 
 export interface PlayedStep {
+  /** The generated ids that the step names, each with the place in the run at which it appeared. */
+  readonly ids?: readonly (readonly [id: string, place: string])[];
   /** The id of a choice. It stays the same when the machine is loaded again. */
   readonly choice: string;
   readonly value?: PlayedValue | undefined;
@@ -81,6 +83,7 @@ export interface MachineChoice {
 }
 
 export interface ShownStep {
+  readonly ids?: PlayedStep['ids'];
   readonly label: string;
   readonly payload: string;
   readonly outcome: keyof typeof STEP_OUTCOME_LABELS;

@@ -11,6 +11,7 @@ import {
 } from './activity.ts';
 import { entityTypeOfAddress } from './entity-address.ts';
 import { applyMemberEvent, initialSeenMembers, type SeenMembers } from './members.ts';
+import { withStartedActor } from './replaced.ts';
 
 // The system state derived from a trace. Each page computes it, and so does the server for pages that open later.
 
@@ -28,6 +29,10 @@ export interface TracedActor {
   readonly serialized?: true;
   /** The parent actor, if known. */
   readonly parent?: string;
+  /** The load of the module that created this root actor. */
+  readonly load?: NonNullable<Extract<TraceRecord, { type: 'spawn' }>['load']>;
+  /** The root actor that a hot update has started in place of this actor's root. */
+  readonly replacedBy?: string;
   /** The time of the actor's latest update, on its node's clock. */
   readonly at: number;
   /** The most recently taken transitions. */
@@ -156,7 +161,7 @@ type Actors = Readonly<Record<string, TracedActor>>;
 function nextActors(actors: Actors, record: TraceRecord): Actors {
   switch (record.type) {
     case 'spawn': {
-      const { actor: address, protocol, chart, state, context, parent } = record;
+      const { actor: address, protocol, chart, state, context, parent, load } = record;
       const actor: TracedActor = {
         address,
         protocol,
@@ -171,9 +176,10 @@ function nextActors(actors: Actors, record: TraceRecord): Actors {
         timers: noTimers,
         members: initialSeenMembers(asObject(context)),
         ...(parent && { parent }),
+        ...(load && { load }),
         ...(record.serialized && { serialized: true }),
       };
-      return { ...actors, [address]: actor };
+      return withStartedActor(actors, actor);
     }
     case 'transition': {
       const { transitions, state, changed, guards } = record;

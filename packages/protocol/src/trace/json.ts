@@ -144,6 +144,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
         drawingFiles: optional(v.array(text)),
       }),
     ),
+    load: optional(v.object({ module: text, number: v.number() })),
     missingActions: optional(v.array(text)),
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,

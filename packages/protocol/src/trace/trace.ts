@@ -68,6 +68,8 @@ export type TraceEvent =
       readonly parent?: Address;
       readonly identity?: ActorIdentity;
       readonly exported?: MachineExport;
+      /** The module whose top level created this root actor. `number` grows with each hot update of the module. */
+      readonly load?: { readonly module: string; readonly number: number };
       readonly namedActions?: readonly NamedAction[];
       /** The actions that an app's machine names but does not implement. */
       readonly missingActions?: readonly string[];

@@ -40,6 +40,8 @@ interface Refusal {
  */
 export class DeterminismCheck {
   readonly privateFields = new PrivateFieldWatch();
+  /** Whether a step with two results is taken with the first, instead of being rejected. */
+  isLenient = false;
   readonly #machine: AnyStateMachine;
   readonly #keys: StateKeys;
   readonly #hasWritingGuard: boolean;
@@ -80,7 +82,10 @@ export class DeterminismCheck {
     const other = again();
     if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
-      if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) this.#refuse(taken, other, fresh);
+      if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) {
+        if (this.isLenient) return;
+        this.#refuse(taken, other, fresh);
+      }
       taken.world.setTwin(other.world);
       // This step may itself be nondeterministic, so run it twice in future, even from a state without a twin.
       for (const mark of fresh) this.#twinning.add(mark);

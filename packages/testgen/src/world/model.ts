@@ -129,6 +129,11 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     this.#repeats = new DeterminismCheck(machine, this.#keys, hosted);
   }
 
+  /** Takes a step that has two results with the first. A person can play such a machine, but no verdict is possible. */
+  allowNondeterminism(): void {
+    this.#repeats.isLenient = true;
+  }
+
   #appOptions(id: string): WholeAppOptions {
     return {
       id,

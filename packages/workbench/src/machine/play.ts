@@ -20,6 +20,7 @@ import {
 import { type AppSource, loadAppSource } from '../load/app-source.ts';
 import { loadMachineSource } from '../load/machine-source.ts';
 import { type Choice, choicesIn, payloadsOf, stepOfChoice } from './choices.ts';
+import { RunPoint } from './generated-ids.ts';
 import { nameChoices } from './names.ts';
 import { idleMachine, showMachines } from './shown-machines.ts';
 import { hasPayload, payloadOf } from './steps.ts';
@@ -54,6 +55,7 @@ export class PlayedMachine {
   /** The error for which the module's rules, or all options of its check, are left out. */
   #mistake: unknown;
   #calls: GuardCall[] = [];
+  #origin = new RunPoint<{ readonly taken: AppTransition; readonly calls: GuardCall[] }>();
 
   /** If the exports `check` or `properties` have a mistake, loads the machine without them. */
   static async load(module: string, onWork: OnWork): Promise<PlayedMachine> {
@@ -83,7 +85,11 @@ export class PlayedMachine {
   /** `maxEvents` limits a search, not a person. */
   #createApp({ maxEvents: _, ...options }: AppSource['options']): App {
     const app = new App(this.source.subject.machine, options);
-    for (const member of app.members.values()) member.onDecision = (call) => void this.#calls.push(call);
+    for (const member of app.members.values()) {
+      member.onDecision = (call) => void this.#calls.push(call);
+      member.allowNondeterminism();
+    }
+    this.#origin = new RunPoint();
     return app;
   }
 
@@ -103,10 +109,15 @@ export class PlayedMachine {
   /** Takes the steps up to the first that does not fit. @throws SynodError `USAGE` for an invalid input. */
   follow({ input, steps }: PlayedRun): { run: readonly AppTransition[]; shown: readonly ShownStep[] } {
     this.#onWork('The start');
-    let last = startApp(this.app, input === undefined ? this.#inputs[0] : this.#values.read(input, () => this.#inputs));
+    let [point, { taken: last }] = this.#origin.after(input, () => {
+      const value = input === undefined ? this.#inputs[0] : this.#values.read(input, () => this.#inputs);
+      return { taken: startApp(this.app, value), calls: [] };
+    });
     const run = [last];
     this.#values.observe(last);
-    const shown = steps.map((played, index): ShownStep => {
+    const shown = steps.map((given, index): ShownStep => {
+      const played = point.withOwnIds(given);
+      const ids = point.idsIn(played);
       const before = last.state;
       const chosen: Choice = unlessThrown(() => this.#values.stepOf(played.choice)) ?? JSON.parse(played.choice);
       const label = labelOf(unlessThrown(() => this.#stepOf(before, played)) ?? chosen, before, this.#values);
@@ -115,7 +126,11 @@ export class PlayedMachine {
       if (run.length <= index) return { ...unfit, outcome: 'skipped', summary: '' };
       try {
         this.#onWork(`The step "${label}"`);
-        last = this.#take(last, played);
+        const take = () => ({ taken: this.#take(last, played), calls: this.#calls });
+        [point, { taken: last, calls: this.#calls }] = point.after(
+          [played.choice, played.value, played.isIgnored],
+          take,
+        );
       } catch (error) {
         if (isRuleError(error)) throw error;
         const summary = this.#values.message(isSynodError(error) ? titleOfError(error) : describeError(error));
@@ -130,6 +145,7 @@ export class PlayedMachine {
         payload,
         violations,
         skippedActions: skippedIn(last),
+        ...(ids.length > 0 && { ids }),
         ...outcomeOf(this.app, before, last, this.#calls, this.#values),
       };
     });

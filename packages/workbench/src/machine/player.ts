@@ -83,7 +83,7 @@ export class MachinePlayer {
       const view = await this.#ask((player) => player.ask('view', run, VIEW));
       if (request.type === 'take' && view.taken < run.steps.length)
         throw new SynodError('USAGE', `The step was not taken. ${view.steps[view.taken]?.summary}`);
-      this.#setRun(run, isUndo, { view, input: run.input, isRepeated: false });
+      this.#setRun(withIds(run, view), isUndo, { view, input: run.input, isRepeated: false });
       return undefined;
     });
   }
@@ -223,6 +223,15 @@ export class MachinePlayer {
     this.state = { ...this.state, ...change };
     if (!this.#isStopped) this.#onChange();
   }
+}
+
+/** Notes the generated ids that the new steps name, so that a process with other ids can repeat them. */
+function withIds(run: PlayedRun, view: MachineView): PlayedRun {
+  const steps = run.steps.map((step, at) => {
+    const ids = view.steps[at]?.ids;
+    return ids && !step.ids ? { ...step, ids } : step;
+  });
+  return { ...run, steps };
 }
 
 function withEarlierOutcome(step: ShownStep, before: ShownStep | undefined, isSave: boolean): ShownStep {

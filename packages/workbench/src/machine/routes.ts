@@ -73,7 +73,11 @@ export class PageRoutes {
     const given = { input: run[0]?.state.input, steps: run.flatMap(({ step }) => step ?? []) };
     return {
       run,
-      search: new RouteSearch((hooks) => new App(machine, { ...options, ignore: ['stuck', 'deadlock'] }, hooks), given),
+      search: new RouteSearch((hooks) => {
+        const app = new App(machine, { ...options, ignore: ['stuck', 'deadlock'] }, hooks);
+        for (const member of app.members.values()) member.allowNondeterminism();
+        return app;
+      }, given),
     };
   }
 
