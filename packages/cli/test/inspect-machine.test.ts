@@ -37,7 +37,7 @@ async function inspect(folder: string, target: string) {
   const shows = (state: object) => expect.poll(() => seen.state, PATIENT).toMatchObject(state);
   const refuses = (text: string) => expect.poll(() => seen.refused, PATIENT).toContain(text);
   const choice = () => seen.state?.view?.choices[0]?.id ?? '';
-  return { command, origin, cookie, connect, send, shows, refuses, choice };
+  return { command, origin, cookie, connect, send, shows, refuses, choice, seen };
 }
 
 it('follows the files of a folder, keeps the rules of access, and ends its processes', async () => {
@@ -119,4 +119,21 @@ it('shows the guards as they were written, and notices a removed action', async 
   await shows({ view: { taken: 1 } });
   writeFileSync(join(folder, 'door.ts'), text.replace(", actions: 'mail'", ''));
   await shows({ view: { steps: [{ was: 'Handled. Not run: mail' }] } });
+});
+
+it('repeats a step that names a generated id after a save', async () => {
+  const pages = (first: number) =>
+    moduleOf(
+      `{ context: () => ({ byId: { ['page-' + ++count]: 1 } }), initial: 'list', states: { open: {},
+        list: { on: { OPEN: { guard: ({ context, event }) => event.id in context.byId, target: 'open' } } } } }`,
+      `let count = ${first};`,
+    );
+  const folder = appFolder({ 'door.mjs': pages(0) });
+  const { send, shows, choice, seen } = await inspect(folder, 'door.mjs');
+  await shows({ checking: expect.stringMatching(/done|failed/), isLoading: false });
+  const [id] = /page-\d+/.exec(JSON.stringify(seen.state?.view?.machines)) ?? [];
+  send({ type: 'take', choice: choice(), value: JSON.stringify({ id }) });
+  await shows({ view: { steps: [{ outcome: 'moved' }] } });
+  writeFileSync(join(folder, 'door.mjs'), pages(5_000));
+  await shows({ isRepeated: true, view: { steps: [{ outcome: 'moved', payload: expect.stringMatching(/page-5\d{3}/) }] } });
 });

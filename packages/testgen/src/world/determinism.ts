@@ -1,6 +1,12 @@
 import type { SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import { type ActorTreeState, chartError, machineLabel, type PartNames } from '@synod/statechart/internal';
+import {
+  type ActorTreeState,
+  chartError,
+  machineLabel,
+  type PartNames,
+  unlessThrown,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import { functionsByUse } from '../summary/outer-state.ts';
@@ -79,7 +85,9 @@ export class DeterminismCheck {
     if (before && fresh.length > 0) assertKept(this.#machine, before.open, this.#keys, taken);
     if (fresh.length > 0)
       this.privateFields.look([...taken.world.open.actors.values()].map(({ snapshot }) => snapshot.context));
-    const other = again();
+    // The step may name an id that the twin lacks.
+    const other = this.isLenient ? unlessThrown(again) : again();
+    if (!other) return;
     if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
       if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) {

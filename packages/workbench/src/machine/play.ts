@@ -109,7 +109,7 @@ export class PlayedMachine {
   /** Takes the steps up to the first that does not fit. @throws SynodError `USAGE` for an invalid input. */
   follow({ input, steps }: PlayedRun): { run: readonly AppTransition[]; shown: readonly ShownStep[] } {
     this.#onWork('The start');
-    let [point, { taken: last }] = this.#origin.after(input, () => {
+    let [point, { taken: last, calls }] = this.#origin.after(input, () => {
       const value = input === undefined ? this.#inputs[0] : this.#values.read(input, () => this.#inputs);
       return { taken: startApp(this.app, value), calls: [] };
     });
@@ -117,7 +117,7 @@ export class PlayedMachine {
     this.#values.observe(last);
     const shown = steps.map((given, index): ShownStep => {
       const played = point.withOwnIds(given);
-      const ids = point.idsIn(played);
+      const ids = given.ids ? [] : point.idsIn(played);
       const before = last.state;
       const chosen: Choice = unlessThrown(() => this.#values.stepOf(played.choice)) ?? JSON.parse(played.choice);
       const label = labelOf(unlessThrown(() => this.#stepOf(before, played)) ?? chosen, before, this.#values);
@@ -126,11 +126,8 @@ export class PlayedMachine {
       if (run.length <= index) return { ...unfit, outcome: 'skipped', summary: '' };
       try {
         this.#onWork(`The step "${label}"`);
-        const take = () => ({ taken: this.#take(last, played), calls: this.#calls });
-        [point, { taken: last, calls: this.#calls }] = point.after(
-          [played.choice, played.value, played.isIgnored],
-          take,
-        );
+        const take = () => ({ taken: this.#take(last, played), calls: [...this.#calls] });
+        [point, { taken: last, calls }] = point.after([played.choice, played.value, played.isIgnored], take);
       } catch (error) {
         if (isRuleError(error)) throw error;
         const summary = this.#values.message(isSynodError(error) ? titleOfError(error) : describeError(error));
@@ -146,7 +143,7 @@ export class PlayedMachine {
         violations,
         skippedActions: skippedIn(last),
         ...(ids.length > 0 && { ids }),
-        ...outcomeOf(this.app, before, last, this.#calls, this.#values),
+        ...outcomeOf(this.app, before, last, calls, this.#values),
       };
     });
     return { run, shown };

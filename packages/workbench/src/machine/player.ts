@@ -229,7 +229,7 @@ export class MachinePlayer {
 function withIds(run: PlayedRun, view: MachineView): PlayedRun {
   const steps = run.steps.map((step, at) => {
     const ids = view.steps[at]?.ids;
-    return ids && !step.ids ? { ...step, ids } : step;
+    return ids ? { ...step, ids } : step;
   });
   return { ...run, steps };
 }
