@@ -135,5 +135,8 @@ it('repeats a step that names a generated id after a save', async () => {
   send({ type: 'take', choice: choice(), value: JSON.stringify({ id }) });
   await shows({ view: { steps: [{ outcome: 'moved' }] } });
   writeFileSync(join(folder, 'door.mjs'), pages(5_000));
-  await shows({ isRepeated: true, view: { steps: [{ outcome: 'moved', payload: expect.stringMatching(/page-5\d{3}/) }] } });
+  await shows({
+    isRepeated: true,
+    view: { steps: [{ outcome: 'moved', payload: expect.stringMatching(/page-5\d{3}/) }] },
+  });
 });
