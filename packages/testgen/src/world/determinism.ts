@@ -1,6 +1,12 @@
 import type { SynodError } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import { type ActorTreeState, chartError, machineLabel, type PartNames } from '@synod/statechart/internal';
+import {
+  type ActorTreeState,
+  chartError,
+  machineLabel,
+  type PartNames,
+  unlessThrown,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectStep } from '../steps/subject.ts';
 import { functionsByUse } from '../summary/outer-state.ts';
@@ -40,6 +46,8 @@ interface Refusal {
  */
 export class DeterminismCheck {
   readonly privateFields = new PrivateFieldWatch();
+  /** Whether a step with two results is taken with the first, instead of being rejected. */
+  isLenient = false;
   readonly #machine: AnyStateMachine;
   readonly #keys: StateKeys;
   readonly #hasWritingGuard: boolean;
@@ -77,10 +85,15 @@ export class DeterminismCheck {
     if (before && fresh.length > 0) assertKept(this.#machine, before.open, this.#keys, taken);
     if (fresh.length > 0)
       this.privateFields.look([...taken.world.open.actors.values()].map(({ snapshot }) => snapshot.context));
-    const other = again();
+    // The step may name an id that the twin lacks.
+    const other = this.isLenient ? unlessThrown(again) : again();
+    if (!other) return;
     if (isTwin || !isSame(taken, other, this.#keys)) {
       const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
-      if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) this.#refuse(taken, other, fresh);
+      if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) {
+        if (this.isLenient) return;
+        this.#refuse(taken, other, fresh);
+      }
       taken.world.setTwin(other.world);
       // This step may itself be nondeterministic, so run it twice in future, even from a state without a twin.
       for (const mark of fresh) this.#twinning.add(mark);
