@@ -11,8 +11,9 @@ import {
   type XStateInspectionEvent,
 } from '@synod/protocol/internal/observer';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
-import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
+import { IdleActionWatch, isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import { ActorReferences } from './actor-references.ts';
 import { describeChart } from './app-chart.ts';
 import { currentTimeZone } from './clock.ts';
 import { ContextChanges } from './context-changes.ts';
@@ -58,11 +59,13 @@ export class AppObserver {
   readonly #latest = new WeakMap<object, XStateInspectionEvent>();
   /** The logic of XState 6 that has been reported. */
   readonly #refused = new WeakSet<object>();
+  readonly #references = new ActorReferences((actor) => this.#actors.addressOf(actor));
   #listener: ((record: TraceRecord) => void) | undefined;
   #pending = new StepRecords();
   #isInspecting = false;
   /** Whether a promise has resolved. Its records wait for its parent's step, which may hide the result. */
   #awaitsParent = false;
+  #isFlushScheduled = false;
 
   constructor(node: string, run = newRunId()) {
     this.run = run;
@@ -88,6 +91,8 @@ export class AppObserver {
         },
         describeSender,
         isActionMissing,
+        cancelsNothing: (actor) => IdleActionWatch.of(actor)?.cancelsNothing === true,
+        referTo: this.#references.to,
         contextChange: (actor, context) => this.#changes.get(actor)?.next(context),
         guardExplainer: ({ system }) => this.#bySystem.get(system)?.options.guards !== false && explainGuard,
       },
@@ -119,7 +124,11 @@ export class AppObserver {
       if (inspection.type === '@xstate.actor')
         watchMachine(inspection.actorRef, this.#bySystem.get(system)?.options ?? options);
       this.#isInspecting = true;
+      const idle = IdleActionWatch.of(inspection.actorRef);
+      if (inspection.type === '@xstate.event') idle?.receives();
+      if (inspection.type === '@xstate.action') idle?.executes(inspection.action);
       withTapPaused(() => this.#actors.next(inspection));
+      if (inspection.type === '@xstate.snapshot') idle?.endStep();
     } catch (error) {
       this.#actors.fail(error);
     } finally {
@@ -165,7 +174,7 @@ export class AppObserver {
       ?.deref();
     try {
       const options = settings?.options ?? {};
-      const drawn = this.#withDraws(event);
+      const drawn = this.#withIdleActions(this.#withDraws(event));
       const encode = () => {
         const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
         const whole = actor
@@ -178,8 +187,9 @@ export class AppObserver {
           : drawn;
         if (actor && event.type === 'receive') this.#received.set(actor, event.event);
         if (['receive', 'send', 'emit'].includes(event.type)) this.#pending.noteContexts(actor as AnyActor, options);
+        const encoding = { ...options, referTo: this.#references.to };
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
-          const encoded = this.#pending.encode(markInexact(kept, options), options, this.#omitted.keep);
+          const encoded = this.#pending.encode(markInexact(kept, options), encoding, this.#omitted.keep);
           this.#pending.publishers.push(() => this.#publish(encoded, options, kept.type));
         }
       };
@@ -197,13 +207,33 @@ export class AppObserver {
 
   /** The draws and the hidden texts of a step are known only at its end. */
   #flushAfterStep(): void {
-    if (!this.#awaitsParent && this.#pending.publishers.length > 0) afterSteps(() => this.#flush());
+    if (!this.#awaitsParent && this.#pending.publishers.length > 0) afterSteps(() => this.#flushIfNamed());
+  }
+
+  /** Records wait for the actors that they mention to start, but only until the end of this turn. */
+  #flushIfNamed(): void {
+    if (!this.#references.awaitsStart()) this.#flush();
+    else if (!this.#isFlushScheduled) {
+      this.#isFlushScheduled = true;
+      void Promise.resolve().then(() => {
+        this.#isFlushScheduled = false;
+        this.#flush();
+      });
+    }
   }
 
   #flush(): void {
+    this.#references.settle();
     const { publishers } = this.#pending;
     [this.#pending, this.#awaitsParent] = [new StepRecords(), false];
     for (const publish of publishers) publish();
+  }
+
+  #withIdleActions(event: TraceEvent): TraceEvent {
+    if (event.type !== 'transition') return event;
+    const actor = this.#actorAt.get(event.actor)?.deref();
+    const idleActions = actor && IdleActionWatch.of(actor)?.take();
+    return idleActions?.length ? { ...event, idleActions } : event;
   }
 
   #withDraws(event: TraceEvent): TraceEvent {
@@ -229,8 +259,11 @@ export class AppObserver {
   }
 }
 
-const watchMachine = (actor: ActorLike, options: RecordingOptions): boolean =>
-  watchDraws(actor as AnyActor, options, describeLogic(actor).machine !== undefined);
+function watchMachine(actor: ActorLike, options: RecordingOptions): boolean {
+  const { machine } = describeLogic(actor);
+  if (machine) IdleActionWatch.start(actor as AnyActor, machine);
+  return watchDraws(actor as AnyActor, options, machine !== undefined);
+}
 
 function describeActor(
   actor: ActorLike,

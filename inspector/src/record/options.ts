@@ -1,6 +1,7 @@
 import { assert } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import { type SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import type { ActorReference } from '@synod/protocol/internal/trace';
 import type { AnyEventObject } from 'xstate';
 
 /** How much of a value a record holds. The page loads the rest on demand, while the app still has it. */
@@ -44,6 +45,8 @@ export type EncodingOptions = RecordingOptions & {
   readonly copies?: SecretCopies;
   /** An encoder adds the names of the fields that hold a hidden value which is not a text. */
   readonly nonTextFields?: Set<string>;
+  /** Returns a reference with the actor's name. */
+  readonly referTo?: (find: () => unknown) => ActorReference;
 };
 
 /** A class instance counts as this many levels, because it often leads into a framework's internals. */

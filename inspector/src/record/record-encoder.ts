@@ -1,5 +1,5 @@
 import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
-import type { TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
+import type { IdleActionRecord, TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import { isError } from '@synod/statechart/internal';
 import type { AnyActor, EventObject } from 'xstate';
 import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
@@ -81,6 +81,10 @@ export function encodeAppValues(record: TraceEvent, options: EncodingOptions, ke
     sent && !options.filter ? { ...rest, event: event(sent) } : rest;
   const withParams = ({ action, params }: { readonly action: string; readonly params?: unknown }) =>
     options.filter || params === undefined ? { action } : { action, params: fields({ params }, []).params };
+  const idle = ({ action, ...values }: IdleActionRecord) => ({
+    ...(!options.filter && fields(values, ['params'])),
+    action,
+  });
   switch (record.type) {
     case 'spawn': {
       const { input: _, startedWith: input, ...rest } = record;
@@ -98,6 +102,7 @@ export function encodeAppValues(record: TraceEvent, options: EncodingOptions, ke
         ...record,
         changed: fields(record.changed, ['context']),
         ...(record.guards && { guards: record.guards.map(guard) }),
+        ...(record.idleActions && { idleActions: record.idleActions.map(idle) }),
         ...(record.targets && { targets: record.targets.map(target) }),
         ...(record.params && { params: record.params.map(withParams) }),
       };

@@ -3,7 +3,7 @@ import { SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
 import { withTapPaused } from './draw-tap.ts';
-import { policyOf, type RecordingOptions, untracked } from './options.ts';
+import { type EncodingOptions, policyOf, type RecordingOptions, untracked } from './options.ts';
 import { ownValue, readable } from './quiet-reads.ts';
 import { encodeAppValues } from './record-encoder.ts';
 import type { KeepOmitted } from './value-encoder.ts';
@@ -35,7 +35,7 @@ export class StepRecords {
   /**
    * Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since.
    */
-  encode(record: TraceEvent, options: RecordingOptions, keep: KeepOmitted): () => TraceEvent {
+  encode(record: TraceEvent, options: EncodingOptions, keep: KeepOmitted): () => TraceEvent {
     const encode = (): TraceEvent & Pick<TraceRecord, 'hidden'> => {
       const nonTextFields = new Set<string>();
       const shown = encodeAppValues(record, { ...options, copies: this.#copies, nonTextFields }, keep);

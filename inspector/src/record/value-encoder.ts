@@ -162,6 +162,7 @@ export class ValueEncoder {
   #object(value: object, depth: number): EncodedValue {
     const isPlain = Array.isArray(value) || isPlainObject(value);
     const leaf = isPlain ? undefined : encodeLeafObject(value);
+    if (leaf?.$ === 'actor') return this.#options.referTo?.(() => value) ?? leaf;
     if (leaf) return leaf.$ === 'url' ? { ...leaf, text: this.#redacted(leaf.text) } : leaf;
     if (this.#around.includes(value)) return { $: 'cycle' };
     if (depth > this.#limits.depth || this.#left < 0) return this.#omitObject(value);

@@ -28,6 +28,7 @@ import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
 import { CodeLink } from './code-link.tsx';
 import { EventActions, TestCaveats } from './event-actions.tsx';
+import { IdleActions } from './idle-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 import { EffectFacts, Fact } from './step-effects.tsx';
 
@@ -101,6 +102,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           </p>
         </div>
       )}
+      <IdleActions event={event} />
       <dl>
         <Place name="Thrown at" position={crash?.thrownAt} />
         {crash?.error !== undefined && (

@@ -23,6 +23,7 @@ import { Resizer } from '../../ui/resizer.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
 import { type RowProps, VirtualList } from '../../ui/virtual-list.tsx';
 import { NameCell, OutcomeCell } from './event-cells.tsx';
+import { IdleMark } from './idle-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 
 /** One event for each value of a field. */
@@ -155,6 +156,7 @@ function Row({ event, isCurrent, isAfterGap, names, props }: EventRowProps) {
       <NameCell column="event-name" name={eventLabel(event)} among={names.events} />
       <NameCell column="event-actor" name={actorName(event.actor)} among={names.actors} />
       <OutcomeIcon kind={kind} />
+      <IdleMark event={event} />
       <OutcomeCell outcome={outcome} />
       {isAfterGap && (
         <span class="event-gap" title="Some events before this one were not recorded.">

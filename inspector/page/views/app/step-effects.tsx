@@ -1,6 +1,7 @@
 import type { TraceRecord } from '@synod/protocol';
 import type { ComponentChildren } from 'preact';
 import type { AppEvent } from '../../../src/model/app/log.ts';
+import { withPageNames } from '../../../src/model/app/names.ts';
 import { beginsStepOf, recordedEffects } from '../../../src/model/app/step-effects.ts';
 import { formatDelay } from '../../../src/model/time-text.ts';
 import { trace } from '../../state/store.ts';
@@ -31,7 +32,7 @@ function recordsOfStep({ index, actor }: AppEvent): readonly TraceRecord[] {
 /** The events, children, timers and draws of a step. */
 export function EffectFacts({ event, node }: { event: AppEvent; node: string }) {
   const records = event.undelivered ? [] : recordsOfStep(event);
-  const effects = recordedEffects(records, event.actor);
+  const effects = recordedEffects(records.map(withPageNames), event.actor);
   const {
     params = [],
     emitted = [],

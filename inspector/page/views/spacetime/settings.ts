@@ -11,7 +11,7 @@ export const diagramSettings = computed(
   (): DiagramSettings => ({
     ...defaultSettings,
     by: showsActorsAsNodes.value ? 'actor' : 'node',
-    ...(shownRun.value && { node: shownRun.value.node, axis: 'order' }),
+    ...(shownRun.value && { node: shownRun.value.node, axis: 'order', isApp: true }),
     ...chosen.value,
   }),
 );

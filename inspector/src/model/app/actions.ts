@@ -5,6 +5,7 @@ import { transitionsByRef } from '../chart/lookup.ts';
 import { statesIn } from '../chart/states.ts';
 import type { AppEvent } from './log.ts';
 import { exitedBy, type Microstep } from './microsteps.ts';
+import { referencedName } from './names.ts';
 
 /** A microstep's exit, transition and entry actions, in the order in which they run. */
 function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
@@ -35,7 +36,7 @@ function actionNames({ chart, microsteps, actions, error }: AppEvent): readonly 
 /** A step's actions, each with the actor that it concerned: `sendTo(poll)`. */
 export function actionsOf(event: AppEvent): readonly string[] {
   const left = [...event.targets];
-  const label = ({ action, name }: ActionTarget) => `${action}(${name})`;
+  const label = ({ action, name, actor }: ActionTarget) => `${action}(${referencedName(actor, name)})`;
   const labels = actionNames(event).flatMap((name) => {
     const at = left.findIndex(({ action }) => action === name);
     return at < 0 ? name : left.splice(at, 1).map(label);

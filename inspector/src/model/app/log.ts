@@ -1,6 +1,6 @@
 import type { Chart, TraceRecord } from '@synod/protocol';
 import { isStatusChart } from '@synod/protocol/internal/observer';
-import type { ActionTarget, NamedAction, TracedGuard } from '@synod/protocol/internal/trace';
+import type { ActionTarget, IdleActionRecord, NamedAction, TracedGuard } from '@synod/protocol/internal/trace';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
 import { endStatusOf } from '../system/end-status.ts';
@@ -8,6 +8,7 @@ import { NODE_DOWN, NODE_UP, type SystemState, type TracedActor, type TracedNode
 import { formatTime, type TimeUnit } from '../time-text.ts';
 import { type ContextChange, contextChanges } from './changes.ts';
 import { guardsOf } from './guard-results.ts';
+import { idleSentences } from './idle-actions.ts';
 import { type Microstep, withoutPreempted } from './microsteps.ts';
 
 /** A line of an app's log. It covers the records from `index` up to `end`. */
@@ -32,6 +33,10 @@ export interface AppEvent extends LogEntry {
   readonly taken: string[];
   readonly actions: string[];
   readonly targets: ActionTarget[];
+  /** The actions that had no effect. */
+  idleActions?: readonly IdleActionRecord[];
+  /** The address of the actor that sent the event. */
+  sender?: string | undefined;
   readonly namedActions: readonly NamedAction[] | undefined;
   missingActions: readonly string[];
   /** The delay of the timer that sent the event. */
@@ -154,9 +159,10 @@ export class AppLog extends TraceScan {
   }
 
   #advance(index: number, record: TraceRecord, actor: ActorProgress): void {
-    if (record.type === 'receive')
+    if (record.type === 'receive') {
       actor.step = { event: this.#event(index, record.event.type, actor), context: actor.context };
-    else if (record.type === 'transition') this.#transition(index, record, actor);
+      actor.step.event.sender = record.from;
+    } else if (record.type === 'transition') this.#transition(index, record, actor);
     else if (record.type === 'timer.set' || record.type === 'timer.cancelled' || record.type === 'emit') {
       if (record.type === 'timer.set' && record.id.startsWith('xstate.after.'))
         actor.delays = { ...actor.delays, [record.id]: record.delayMs };
@@ -192,7 +198,12 @@ export class AppLog extends TraceScan {
   #transition(index: number, record: TraceRecord & { type: 'transition' }, actor: ActorProgress): void {
     actor.state = record.state;
     actor.context = { ...actor.context, ...record.changed };
-    if (!actor.step) return;
+    if (!actor.step) {
+      // The start of an actor is no event.
+      for (const idle of Array.isArray(record.idleActions) ? record.idleActions : [])
+        this.#remark(index, `has a note: ${idleSentences(Object(idle))}`);
+      return;
+    }
     const { event, context } = actor.step;
     event.end = index + 1;
     // An inferred record lists the transitions of all microsteps.
@@ -207,6 +218,8 @@ export class AppLog extends TraceScan {
     if (Array.isArray(record.missingActions))
       event.missingActions = [...new Set([...event.missingActions, ...record.missingActions])];
     if (Array.isArray(record.targets)) event.targets.push(...record.targets);
+    if (Array.isArray(record.idleActions))
+      event.idleActions = [...(event.idleActions ?? []), ...record.idleActions.map(Object)];
     if (record.inferred || event.inPlace?.length || event.written.length > 0) event.hasWritten = true;
     event.changes = contextChanges(context, actor.context);
     event.refusals =

@@ -20,8 +20,10 @@ import { actionsByResult } from './actions.ts';
 import { changeSummary, changeText } from './changes.ts';
 import { closestEventType } from './closest-event.ts';
 import { explainFalseGuard } from './guard-results.ts';
+import { idleSentences, idleSummary } from './idle-actions.ts';
 import type { AppEvent } from './log.ts';
 import { exitedIn, routeOf, type StepRoute } from './microsteps.ts';
+import { actorName, childEventLabel } from './names.ts';
 import { decodeFieldName } from './values.ts';
 
 /** What can come of an event, with the words for it in the list. */
@@ -57,10 +59,17 @@ export interface EventOutcome extends Narration {
   readonly decidedBy?: readonly GuardRead[];
 }
 
-export const actorName = (address: string): string => address.replace(/@[^@]*$/, '');
+export { actorName };
 
 /** An event's type, with plain words for XState's own events. */
-export function eventLabel({ type, chart, delayMs }: Pick<AppEvent, 'type' | 'chart' | 'delayMs'>): string {
+export function eventLabel({
+  type,
+  chart,
+  delayMs,
+  sender,
+}: Pick<AppEvent, 'type' | 'chart' | 'delayMs' | 'sender'>): string {
+  const ofChild = childEventLabel(type, sender);
+  if (ofChild) return ofChild;
   if (type === 'xstate.init') return 'start';
   // XState names an invocation without an id after its position and state. The chart shows its logic instead.
   const [, prefix, position, state] = /^(xstate\.\w+\.actor\.)(\d+)\.(.+)$/.exec(type) ?? [];
@@ -79,7 +88,7 @@ export function outcomeOf(event: AppEvent): EventOutcome {
   const known = outcomes.get(event);
   const progress = event.end + event.steps.length;
   if (known?.progress === progress) return known.outcome;
-  const outcome = withWarning(describe(event), event);
+  const outcome = withIdleActions(withWarning(describe(event), event), event);
   outcomes.set(event, { progress, outcome });
   return outcome;
 }
@@ -98,6 +107,16 @@ function withWarning(outcome: EventOutcome, { inPlace = [] }: AppEvent): EventOu
   const warning = `${fields} ${inPlace.length > 1 ? 'were' : 'was'} changed in place, in this step or before it.`;
   const detail = [outcome.detail, warning].filter(Boolean).join(' ');
   return { ...outcome, summary: `${outcome.summary} (${inPlace.join(', ')} changed in place)`, detail, warning };
+}
+
+function withIdleActions(outcome: EventOutcome, { idleActions = [] }: AppEvent): EventOutcome {
+  if (idleActions.length === 0) return outcome;
+  const detail = [outcome.detail, ...idleActions.map(idleSentences)].filter(Boolean).join(' ');
+  return {
+    ...outcome,
+    summary: `${outcome.summary} (${[...new Set(idleActions.map(idleSummary))].join(', ')})`,
+    detail,
+  };
 }
 
 const EFFECTIVE: ReadonlySet<OutcomeKind> = new Set(['moved', 'changed', 'handled', 'threw']);

@@ -62,8 +62,10 @@ export const recordedEffects = (records: readonly TraceRecord[], actor: string):
       if (!('actor' in record) || record.actor !== actor) return [];
       if (record.type === 'emit') return [['emitted', record.event]];
       if (record.type === 'timer.cancelled') return effectsOfCancel(record.id);
-      if (record.type === 'timer.set')
-        return [['timers', record.delayMs], ...(record.delayed ? [['delayed', record.delayed] as const] : [])];
+      if (record.type === 'timer.set') {
+        const { actor: _, ...delayed } = record.delayed ?? {};
+        return [['timers', record.delayMs], ...(record.delayed ? [['delayed', delayed] as const] : [])];
+      }
       if (record.type !== 'transition') return [];
       return [
         ...(record.actions ?? []).flatMap((action) => effectsOfAction(action)),

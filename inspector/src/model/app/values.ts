@@ -1,3 +1,4 @@
+import type { ActorReference } from '@synod/protocol/internal/trace';
 import { BUILT_IN_ERRORS, isObject } from '@synod/protocol/internal/values';
 
 /** A value in an app's trace. JSON stands for itself, and any other value is an object with the key `$`. */
@@ -19,9 +20,10 @@ export type OmittedValue = { readonly $: 'more'; readonly id: string; readonly c
 
 export type TaggedValue =
   | OmittedValue
+  | ActorReference
   | { readonly $: 'undefined' | 'cycle' }
   | {
-      readonly $: 'number' | 'bigint' | 'symbol' | 'function' | 'regexp' | 'url' | 'node' | 'actor' | 'opaque';
+      readonly $: 'number' | 'bigint' | 'symbol' | 'function' | 'regexp' | 'url' | 'node' | 'opaque';
       readonly text: string;
     }
   /** `name` is the class, if it is a subclass of `Date`. */

@@ -51,6 +51,7 @@ export interface DrawContext {
   /** The unit of the axis. `traceUnit` is the unit of the records' times. */
   readonly unit: TimeUnit;
   readonly traceUnit: 'ms' | 'step';
+  readonly isApp?: boolean | undefined;
   readonly lanes: readonly DiagramLane[];
   readonly spacing: number;
   readonly spans: readonly FaultSpan[];

@@ -10,6 +10,8 @@ export interface DiagramSettings {
   readonly hidesQuiet: boolean;
   /** The only node whose lanes are shown. */
   readonly node?: string | undefined;
+  /** Whether the run is an app's. In record order, its diagram names every event. */
+  readonly isApp?: boolean;
 }
 
 export const defaultSettings: DiagramSettings = {

@@ -1,5 +1,6 @@
 import type { TraceStore } from '../store/trace-store.ts';
 import { Causality } from './causality.ts';
+import { NAMED_ROW } from './draw/event-names.ts';
 import { type DrawStats, drawLayers } from './draw/layers.ts';
 import { cursorY } from './draw/overlay.ts';
 import { VALUES_HEIGHT } from './draw/values.ts';
@@ -257,6 +258,7 @@ export class SpaceTime {
     const { sends, all } = this.marks;
     const list = sends.length > 0 ? sends : all;
     if (list.length === 0) return;
+    if (this.#settings.isApp && this.#settings.axis === 'order') return this.#showNamedRows();
     const place = Math.min(list.length - 1, list.placeOf(this.shown.cursor ?? this.trace.length));
     if (this.marks.isDone && (this.isOver || place >= READABLE)) this.#isUntouched = false;
     const canFit = this.isOver || this.isSlow;
@@ -270,6 +272,17 @@ export class SpaceTime {
     const least = !this.#isTime ? 1 / 40 : canFit ? 0.001 : LEAST_MS / available;
     const perPx = Math.max((last - first) / available, least);
     this.#view = { from: last - (available + VIEWPORT_MARGIN) * perPx, perPx };
+  }
+
+  /** Shows the records up to the cursor, in rows that are high enough for their names. */
+  #showNamedRows(): void {
+    const { all, isDone } = this.marks;
+    this.#showAll();
+    if (this.#view.perPx * NAMED_ROW <= 1) return;
+    const last = Math.min(all.length - 1, all.placeOf(this.shown.cursor ?? this.trace.length));
+    const from = Math.max(-VIEWPORT_MARGIN, last * NAMED_ROW - this.#high + VIEWPORT_MARGIN) / NAMED_ROW;
+    this.#view = { from, perPx: 1 / NAMED_ROW };
+    if (isDone && this.isOver) this.#isUntouched = false;
   }
 
   /** The point to keep fixed: the cursor if visible, otherwise the centre. */
@@ -295,6 +308,7 @@ export class SpaceTime {
       view: this.#view,
       unit: this.#settings.axis === 'order' ? 'record' : this.unit,
       traceUnit: this.unit,
+      isApp: this.#settings.isApp,
       spans: this.#spans.all,
       causality: this.#causality,
       shown: this.shown,

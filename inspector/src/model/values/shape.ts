@@ -1,4 +1,5 @@
 import { isObject } from '@synod/protocol/internal/values';
+import { referencedName } from '../app/names.ts';
 import { decodeFieldName, isTaggedValue, type OmittedValue, type TaggedValue } from '../app/values.ts';
 
 // Presents a trace's values as a browser's console does.
@@ -32,6 +33,8 @@ function taggedShape(value: TaggedValue): ValueShape | undefined {
   switch (value.$) {
     case 'undefined':
       return { title: 'undefined' };
+    case 'actor':
+      return { title: `Actor ${referencedName(value, value.text)}` };
     case 'cycle':
       return { title: '(cycle)' };
     case 'more':
@@ -64,7 +67,7 @@ function taggedShape(value: TaggedValue): ValueShape | undefined {
 
 function taggedText(tag: string, text: string): string {
   if (tag === 'bigint') return text.replace(/n?$/, 'n');
-  return tag === 'function' ? `ƒ ${text}` : tag === 'actor' ? `Actor ${text}` : text;
+  return tag === 'function' ? `ƒ ${text}` : text;
 }
 
 /** Maximum number of items in a preview, at the top level and in nested values. */

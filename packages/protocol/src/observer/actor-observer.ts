@@ -124,6 +124,11 @@ export class ActorObserver {
     else if (inspection.type === '@xstate.snapshot') this.#snapshot(observed, inspection);
   }
 
+  /** The address that an actor has, or had when it ended. */
+  addressOf(actor: ActorLike): Address | undefined {
+    return this.#actors.get(actor)?.address;
+  }
+
   /** Sends an external event to a running actor. */
   deliver(to: string, event: EventObject): void {
     if (this.#running.wasCollected(to as Address))

@@ -1,5 +1,6 @@
 import type { Address, GuardExplainer } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
+import type { ActorReference } from '../trace/app.ts';
 import type { TraceEvent } from '../trace/trace.ts';
 import type { ActorLike } from './inspection.ts';
 import type { ObservedActor, PendingEvent } from './observed.ts';
@@ -33,6 +34,10 @@ export interface ObserverHost {
     contextChange(actor: ActorLike, context: unknown): ContextChange | undefined;
     /** Whether the action that XState is reporting has no implementation. */
     isActionMissing(actor: ActorLike): boolean;
+    /** Whether the action that XState is reporting is a `cancel` without a timer. */
+    cancelsNothing?(actor: ActorLike): boolean;
+    /** Returns a reference to the actor that `find` returns by the end of the step. */
+    referTo?(find: () => unknown): ActorReference;
     /** Called while an event is being sent, so the sender is on the stack. */
     describeSender(target: ActorLike, source: ActorLike | undefined): Pick<PendingEvent, 'sentFrom' | 'fromSelf'>;
     /** Returns false if the actor's guards must not be recorded. */

@@ -129,9 +129,13 @@ export function recordedContextOf(
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 }
 
+/** Returns the actor that a `sendTo`, `spawnChild` or `stopChild` concerns, or its id until XState has resolved it. */
+export const actionTargetOf = (type: string, params: unknown) =>
+  type === 'xstate.stopChild' ? params : (Object(params).to ?? Object(params).actorRef);
+
 /** Returns the name of the actor that a built-in action sends to, starts or stops. */
 export function actionTargetName(type: string, params: unknown): string | undefined {
   if (!/^xstate\.(sendTo|spawnChild|stopChild)$/.test(type)) return undefined;
-  const target = type === 'xstate.stopChild' ? params : (Object(params).to ?? Object(params).actorRef);
+  const target = actionTargetOf(type, params);
   return typeof target === 'string' ? target : target?.logic && preferredActorName(target);
 }

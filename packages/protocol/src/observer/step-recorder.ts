@@ -10,7 +10,14 @@ import type { EventObject } from 'xstate';
 import { changedFields } from './changed-fields.ts';
 import { isHostedRootActor, type ObserverHost } from './host.ts';
 import type { ActorLike, SnapshotLike, XStateInspectionEvent } from './inspection.ts';
-import { actionTargetName, type ObservedActor, recordedContextOf, recordedStateOf, trackTimer } from './observed.ts';
+import {
+  actionTargetName,
+  actionTargetOf,
+  type ObservedActor,
+  recordedContextOf,
+  recordedStateOf,
+  trackTimer,
+} from './observed.ts';
 import { statusTransitions } from './status-chart.ts';
 
 export const STOP_EVENT = 'xstate.stop';
@@ -36,13 +43,17 @@ export class StepRecorder {
     const { address: actor, actions, effects, timers } = observed;
     const effect = effectOf(action);
     const name = this.#host.app && actionTargetName(action.type, action.params);
+    const reference = name && this.#host.app?.referTo?.(() => actionTargetOf(action.type, action.params));
+    const named = reference && { actor: reference };
     if (effect?.kind === 'setTimer') {
       const { event, delayMs, id = this.#timerId(observed, event) } = effect;
       const timer = trackTimer(observed, event, delayMs, id);
       const isDescribed = this.#host.app && !event.type.startsWith('xstate.after.');
-      effects.push(isDescribed ? { ...timer, delayed: { ...(name && { to: name }), event } } : timer);
+      effects.push(isDescribed ? { ...timer, delayed: { ...(name && { to: name }), ...named, event } } : timer);
     } else if (effect?.kind === 'cancelTimer') {
       const { id } = effect;
+      // `timers` also has the timers without an id, under the types of their events.
+      if (this.#host.app?.cancelsNothing?.(observed.actor)) return;
       if (timers.delete(id)) effects.push({ type: 'timer.cancelled', actor, id });
     } else {
       if (effect && !this.#isRecordedBySystem(observed, effect.event)) {
@@ -50,7 +61,7 @@ export class StepRecorder {
       }
       const type = action.type.replace(/^xstate\./, '');
       const target = name
-        ? { action: type, name, ...(type === 'sendTo' && { event: Object(action.params).event }) }
+        ? { action: type, name, ...named, ...(type === 'sendTo' && { event: Object(action.params).event }) }
         : undefined;
       const isMissing = this.#host.app?.isActionMissing(observed.actor) ?? false;
       const params = this.#host.app && type === action.type ? action.params : undefined;

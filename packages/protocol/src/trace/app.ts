@@ -62,10 +62,23 @@ export interface NamedAction {
   readonly definedAt?: SourcePosition;
 }
 
+/** An actor within a record. `text` is its id, and `name` is its address without the node, if it is recorded. */
+export type ActorReference = { readonly $: 'actor'; readonly text: string; readonly name?: string };
+
+/** A `stopChild` that stopped nobody, or a `cancel` without a timer. With a filter, it has only `action`. */
+export interface IdleActionRecord {
+  readonly action: 'stopChild' | 'cancel';
+  /** The id or the reference that the action got. */
+  readonly given?: unknown;
+  /** The children that were running at a `stopChild`. */
+  readonly running?: unknown;
+}
+
 /** The actor that a `sendTo`, `spawnChild` or `stopChild` action concerned. `name` is as in `ActorIdentity`. */
 export interface ActionTarget {
   readonly action: string;
   readonly name: string;
+  readonly actor?: ActorReference;
   /** The event of a `sendTo`. */
   readonly event?: EventObject;
 }
@@ -79,6 +92,7 @@ export interface ActionParams {
 /** The event and target of a delayed `raise` or `sendTo`. A `raise` has no `to`. With a filter, `event` is absent. */
 export interface DelayedEvent {
   readonly to?: string;
+  readonly actor?: ActorReference;
   readonly event?: EventObject;
 }
 

@@ -11,8 +11,10 @@ export {
 } from './actor-records.ts';
 export type {
   ActionTarget,
+  ActorReference,
   Draws,
   GuardRead,
+  IdleActionRecord,
   MachineExport,
   NamedAction,
   RecordedDraws,

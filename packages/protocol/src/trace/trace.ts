@@ -6,6 +6,7 @@ import type {
   ActionTarget,
   ActorIdentity,
   DelayedEvent,
+  IdleActionRecord,
   MachineExport,
   NamedAction,
   RecordedDraws,
@@ -134,6 +135,7 @@ export type TraceEvent =
       readonly actions?: readonly string[];
       /** In an app: the `actions` that XState skipped, because they have no implementation. */
       readonly missingActions?: readonly string[];
+      readonly idleActions?: readonly IdleActionRecord[];
       readonly targets?: readonly ActionTarget[];
       readonly params?: readonly ActionParams[];
       readonly inferred?: true;

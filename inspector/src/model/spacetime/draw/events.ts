@@ -92,7 +92,7 @@ export function drawEvents(frame: DrawContext): void {
   for (const { kind, dim, marks } of byKind.values()) drawSigns(frame, kind, dim ? 0.5 : 1, marks);
 }
 
-function marksOf(frame: DrawContext): Mark[] {
+export function marksOf(frame: DrawContext): Mark[] {
   const { lanes, scale, marks, xOf, yOf, head, height } = frame;
   const [first, last] = scale.range(...visibleAxisRange(frame));
   const found: Mark[] = [];

@@ -1,6 +1,7 @@
 import type { DrawContext } from '../frame.ts';
 import { drawBackdrop } from './backdrop.ts';
 import { drawSnapshotCuts } from './cuts.ts';
+import { hasRoomForNames, nameEvents } from './event-names.ts';
 import { countVisibleEvents, drawDensity, drawEvents, MAX_DRAWN_EVENTS } from './events.ts';
 import { drawLaneNames } from './header.ts';
 import { drawLanes } from './lanes.ts';
@@ -41,7 +42,9 @@ export function drawLayers(frame: DrawContext): DrawStats {
     drawCursor(frame);
     // State labels come last, because they can move down their lane.
     labelValues(frame, lines);
-    labelMessages(frame, lines, drawMarkedMessages(frame));
+    const marked = drawMarkedMessages(frame);
+    if (hasRoomForNames(frame)) nameEvents(frame, lines);
+    else labelMessages(frame, lines, marked);
     for (const name of names) name();
     frame.labels.draw(pen);
     drawn = { ...drawn, arrows: lines.length, sampled, fates: new Set(lines.map(fateOf)) };

@@ -1,0 +1,33 @@
+import type { TraceRecord } from '@synod/protocol';
+import type { ActorReference } from '@synod/protocol/internal/trace';
+
+/** The name of an actor on the page. */
+export const actorName = (address: string): string => address.replace(/@[^@]*$/, '');
+
+/** The name of a referenced actor. Earlier releases, and actors that are not recorded, have only `otherwise`. */
+export const referencedName = (reference: ActorReference | undefined, otherwise: string): string =>
+  typeof reference?.name === 'string' ? reference.name : otherwise;
+
+/** Replaces the names by which a copied test finds actors with those of the page, which tell namesakes apart. */
+export function withPageNames(record: TraceRecord): TraceRecord {
+  if (record.type === 'spawn' && record.identity)
+    return { ...record, identity: { ...record.identity, name: actorName(record.actor) } };
+  if (record.type === 'timer.set' && record.delayed?.to !== undefined)
+    return { ...record, delayed: { ...record.delayed, to: referencedName(record.delayed.actor, record.delayed.to) } };
+  if (record.type !== 'transition' || !Array.isArray(record.targets)) return record;
+  return {
+    ...record,
+    targets: record.targets.map((each) => ({ ...each, name: referencedName(each.actor, each.name) })),
+  };
+}
+
+/**
+ * Replaces the id in XState's event about a child with the child's name.
+ * An invocation without an id keeps the words of the chart.
+ */
+export function childEventLabel(type: string, sender: string | undefined): string | undefined {
+  const [, how, id = ''] = /^xstate\.(done\.actor|error\.actor|snapshot)\.(.+)$/.exec(type) ?? [];
+  if (!how || !sender || /^\d+\./.test(id)) return undefined;
+  const name = actorName(sender);
+  return how === 'snapshot' ? `snapshot.${name}` : `${name} ${how === 'done.actor' ? 'done' : 'failed'}`;
+}
