@@ -30,8 +30,6 @@ it('the details call a child as the list does, and explain a stopChild that stop
   await details().toMatch(/stopChild\("plums"\) stopped nobody. Running children: row \(id "x:\d+"\), row-3/);
   await expectAccessible(page);
   await showView(page, 'Sequence', 'middle');
-  await page.waitForTimeout(800);
-  await page.screenshot({ path: '/tmp/names.png' }); // SHOT
   await rows('stopChild(row-2)').click();
   await details().toContain('Stoppedrow-2');
   await rows('ADD').last().click();

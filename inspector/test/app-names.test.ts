@@ -35,7 +35,7 @@ function listOf(rows: number) {
 describe("an actor's name", () => {
   it('is the same in contexts, payloads, actions and events, also after its stop', () => {
     const { actor, records, last } = listOf(3);
-    expect(outcomeOf(listedEvents(records).at(-1)!).text).toContain('sets rows[2] to Actor row-3');
+    expect(listedEvents(records).map(outcomeOf).at(-1)?.text).toContain('sets rows[2] to Actor row-3');
     actor.send({ type: 'TELL', at: 1, what: 'FINISH' });
     actor.send({ type: 'STOP', at: 2 });
     const events = listedEvents(records);

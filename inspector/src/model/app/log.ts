@@ -10,6 +10,7 @@ import { type ContextChange, contextChanges } from './changes.ts';
 import { guardsOf } from './guard-results.ts';
 import { idleSentences } from './idle-actions.ts';
 import { type Microstep, withoutPreempted } from './microsteps.ts';
+import type { Sender } from './names.ts';
 
 /** A line of an app's log. It covers the records from `index` up to `end`. */
 interface LogEntry {
@@ -35,8 +36,7 @@ export interface AppEvent extends LogEntry {
   readonly targets: ActionTarget[];
   /** The actions that had no effect. */
   idleActions?: readonly IdleActionRecord[];
-  /** The address of the actor that sent the event. */
-  sender?: string | undefined;
+  sender?: Sender;
   readonly namedActions: readonly NamedAction[] | undefined;
   missingActions: readonly string[];
   /** The delay of the timer that sent the event. */
@@ -83,6 +83,7 @@ export interface LoggedRun {
 
 interface ActorProgress {
   readonly chart: Chart;
+  readonly id?: string | undefined;
   readonly name?: string | undefined;
   readonly namedActions?: AppEvent['namedActions'];
   readonly missingActions?: readonly string[] | undefined;
@@ -143,6 +144,7 @@ export class AppLog extends TraceScan {
         state,
         context: Object(context),
         parent,
+        id: identity?.id,
         name: identity?.name,
         namedActions,
         missingActions,
@@ -161,7 +163,7 @@ export class AppLog extends TraceScan {
   #advance(index: number, record: TraceRecord, actor: ActorProgress): void {
     if (record.type === 'receive') {
       actor.step = { event: this.#event(index, record.event.type, actor), context: actor.context };
-      actor.step.event.sender = record.from;
+      if (record.from) actor.step.event.sender = { address: record.from, id: this.#actors.get(record.from)?.id };
     } else if (record.type === 'transition') this.#transition(index, record, actor);
     else if (record.type === 'timer.set' || record.type === 'timer.cancelled' || record.type === 'emit') {
       if (record.type === 'timer.set' && record.id.startsWith('xstate.after.'))

@@ -21,13 +21,16 @@ export function withPageNames(record: TraceRecord): TraceRecord {
   };
 }
 
-/**
- * Replaces the id in XState's event about a child with the child's name.
- * An invocation without an id keeps the words of the chart.
- */
-export function childEventLabel(type: string, sender: string | undefined): string | undefined {
-  const [, how, id = ''] = /^xstate\.(done\.actor|error\.actor|snapshot)\.(.+)$/.exec(type) ?? [];
-  if (!how || !sender || /^\d+\./.test(id)) return undefined;
-  const name = actorName(sender);
+/** The actor that sent an event, with its id in XState. */
+export interface Sender {
+  readonly address: string;
+  readonly id: string | undefined;
+}
+
+/** Replaces the id in XState's event about a child with the child's name, unless another actor forwarded the event. */
+export function childEventLabel(type: string, sender: Sender | undefined): string | undefined {
+  const [, how, id] = /^xstate\.(done\.actor|error\.actor|snapshot)\.(.+)$/.exec(type) ?? [];
+  if (!how || !sender || sender.id !== id) return undefined;
+  const name = actorName(sender.address);
   return how === 'snapshot' ? `snapshot.${name}` : `${name} ${how === 'done.actor' ? 'done' : 'failed'}`;
 }

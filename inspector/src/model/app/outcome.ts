@@ -68,12 +68,12 @@ export function eventLabel({
   delayMs,
   sender,
 }: Pick<AppEvent, 'type' | 'chart' | 'delayMs' | 'sender'>): string {
-  const ofChild = childEventLabel(type, sender);
-  if (ofChild) return ofChild;
   if (type === 'xstate.init') return 'start';
   // XState names an invocation without an id after its position and state. The chart shows its logic instead.
   const [, prefix, position, state] = /^(xstate\.\w+\.actor\.)(\d+)\.(.+)$/.exec(type) ?? [];
   const logic = chart && state && pathToState(chart, state).at(-1)?.invoke?.[Number(position)]?.src;
+  const ofChild = logic !== '(inline)' && childEventLabel(type, sender);
+  if (ofChild) return ofChild;
   const short = shortEventName(logic && logic !== '(inline)' ? `${prefix}${logic}` : type);
   if (!type.startsWith('xstate.after.')) return short.replace(/^xstate\./, '');
   return delayMs === undefined || /^\d/.test(short) ? `after ${short}` : `after ${formatDelay(delayMs)} (${short})`;

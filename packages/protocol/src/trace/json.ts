@@ -91,6 +91,7 @@ const base = {
 };
 const event = v.looseObject({ type: text });
 const optional = <T extends v.GenericSchema>(schema: T) => v.optional(schema);
+const reference = optional(v.object({ $: v.literal('actor'), text, name: optional(text) }));
 const types = optional(v.array(v.tupleWithRest([v.array(v.union([text, v.number()])), text], v.unknown())));
 
 const position = optional(v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) }));
@@ -183,7 +184,8 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     guards,
     actions: optional(v.array(text)),
     missingActions: optional(v.array(text)),
-    targets: optional(v.array(v.object({ action: text, name: text, event: optional(event) }))),
+    idleActions: optional(v.array(v.looseObject({ action: text }))),
+    targets: optional(v.array(v.object({ action: text, name: text, actor: reference, event: optional(event) }))),
     params: optional(v.array(v.object({ action: text, params: optional(v.unknown()) }))),
     inferred: flag,
   }),
@@ -208,7 +210,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     actor: text,
     id: text,
     delayMs: v.number(),
-    delayed: optional(v.object({ to: optional(text), event: optional(event) })),
+    delayed: optional(v.object({ to: optional(text), actor: reference, event: optional(event) })),
   }),
   v.object({ ...base, type: v.picklist(['timer.fired', 'timer.cancelled']), actor: text, id: text }),
   v.object({
