@@ -60,7 +60,7 @@ export class IdleActionWatch {
   readonly #machine: AnyStateMachine;
   readonly #afterIds: ReadonlySet<string>;
   #found: IdleAction[] = [];
-  /** Whether a timer is pending, for each id that this step has set or cancelled. XState does both at the step's end. */
+  /** Whether a timer is pending, for each id that this step sets or cancels. XState does both at the step's end. */
   readonly #timers = new Map<string, boolean>();
   /** Whether the latest action is a `cancel` without a timer. */
   cancelsNothing = false;
