@@ -13,6 +13,7 @@ import {
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
+import { placesOf } from './action-places.ts';
 import { describeChart } from './app-chart.ts';
 import { currentTimeZone } from './clock.ts';
 import { ContextChanges } from './context-changes.ts';
@@ -29,7 +30,8 @@ import { withoutCopiedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
 import { callerOf } from './stack.ts';
-import { afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
+import { actingActor, afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
+import { StepMarks } from './step-marks.ts';
 import { StepRecords } from './step-records.ts';
 
 interface Settings {
@@ -49,6 +51,7 @@ export class AppObserver {
   readonly #recorder: AppRecorder;
   readonly #bySystem = new WeakMap<object, Settings>();
   readonly #omitted: KeptValues;
+  readonly #marks = new StepMarks();
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
   readonly #received = new WeakMap<ActorLike, EventObject>();
   /** Settings can refer to actors, so only their system keeps them alive. */
@@ -86,7 +89,10 @@ export class AppObserver {
           watchActions(actor as AnyActor);
           return { ...describeActor(actor, isRunning, options), ...describeChart(actor, options) };
         },
-        describeSender,
+        describeSender: (target, source) => ({
+          ...describeSender(target, source),
+          ...this.#marks.describe(source ? source === target && source : actingActor()),
+        }),
         isActionMissing,
         contextChange: (actor, context) => this.#changes.get(actor)?.next(context),
         guardExplainer: ({ system }) => this.#bySystem.get(system)?.options.guards !== false && explainGuard,
@@ -165,7 +171,8 @@ export class AppObserver {
       ?.deref();
     try {
       const options = settings?.options ?? {};
-      const drawn = this.#withDraws(event);
+      const [unmarked, withSender] = this.#marks.take(event, this.#actorAt.get(Object(event).actor)?.deref());
+      const drawn = this.#withDraws(unmarked);
       const encode = () => {
         const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
         const whole = actor
@@ -180,7 +187,8 @@ export class AppObserver {
         if (['receive', 'send', 'emit'].includes(event.type)) this.#pending.noteContexts(actor as AnyActor, options);
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
           const encoded = this.#pending.encode(markInexact(kept, options), options, this.#omitted.keep);
-          this.#pending.publishers.push(() => this.#publish(encoded, options, kept.type));
+          const marked = kept === whole ? () => withSender(encoded(), this.#recorder.nextSeq) : encoded;
+          this.#pending.publishers.push(() => this.#publish(marked, options, kept.type));
         }
       };
       withTapPaused(() => untracked(options, encode));
@@ -251,8 +259,10 @@ function describeActor(
   const hasStart = isRunning || options.snapshot || latestDraws(actor);
   const outer = machine ? outerNamesOf(machine) : [];
   const timeZone = !options.parent && currentTimeZone();
+  const places = placesOf(actor.logic, machine);
   const described = {
     identity,
+    ...(places.length > 0 && { places }),
     ...(watchMachine(actor, recording) && !options.parent && { draws: hasStart ? {} : { omitted: 'start' } }),
     ...(machine && machine !== actor.logic && { simulated: true as const }),
     ...(outer.length > 0 && { outer }),

@@ -20,6 +20,11 @@ export class AppRecorder {
     this.#emit({ seq, at, node: this.#node, clock: { [this.#node]: seq }, ...event });
   };
 
+  /** The `seq` of the next record. */
+  get nextSeq(): number {
+    return this.#seq + 1;
+  }
+
   /** An id for a message between two actors. */
   messageId(): string {
     return `${this.#node}:${++this.#messages}`;

@@ -106,6 +106,8 @@ const latest = new WeakMap<object, StepDraws | undefined>();
 const optionsOf = new WeakMap<object, RecordingOptions>();
 /** The steps that are being computed, the innermost last. */
 const running: StepDraws[] = [];
+/** The actors whose actions are running, the innermost last. */
+const acting: AnyActor[] = [];
 const postponed: (() => void)[] = [];
 
 /** Notes a value that the running steps have produced. */
@@ -164,13 +166,21 @@ export function watchDraws(actor: AnyActor, options?: RecordingOptions, runsMach
   latest.set(actor, undefined);
   wrapActorActions(actor, ({ type, params }, execute) => {
     if (params !== undefined) noteOutput('event', type.startsWith('xstate.') ? Object(params).event : { params });
-    withTap(undefined, execute);
+    acting.push(actor);
+    try {
+      withTap(undefined, execute);
+    } finally {
+      acting.pop();
+    }
   });
   return true;
 }
 
 /** The draws of an actor's running or latest step. */
 export const latestDraws = (actor: object): StepDraws | undefined => latest.get(actor);
+
+/** The actor whose action is running. */
+export const actingActor = (): AnyActor | undefined => acting.at(-1);
 
 /** Calls `work` when no step is being computed. It must not throw. */
 export function afterSteps(work: () => void): void {

@@ -7,6 +7,7 @@ import { CLIENT, CONNECTED, clientPlugins, isDevelopment } from './client.ts';
 import { inspectAllPlugin } from './inspect-all.ts';
 import { INSPECTOR_PATH, mountInspector } from './mount.ts';
 import { registerMachines } from './register-machines.ts';
+import { registerPlaces } from './register-places.ts';
 import { watchLoad } from './watch-load.ts';
 
 export { serveApp } from './serve-app.ts';
@@ -57,8 +58,10 @@ export function synod(options: SynodPluginOptions = {}): { readonly name: string
       transform(code, id, how) {
         if (how?.ssr || id.includes('/node_modules/')) return null;
         const file = id.replace(/\?.*/, '');
-        if (code.includes('createMachine('))
-          return { code: watchLoad(registerMachines(code, file, this.parse(code)), file), map: null };
+        if (code.includes('createMachine(')) {
+          const placed = registerPlaces(code, file, this.parse(code), this.getCombinedSourcemap());
+          return { code: watchLoad(registerMachines(placed, file, this.parse(placed)), file), map: null };
+        }
         // A machine may import what another module of the app has drawn.
         const isImportable = /^[^\0]*\.m?[jt]sx?$/.test(id) && MODULE_SYNTAX.test(code);
         return isImportable ? { code: watchLoad(code, file), map: null } : null;

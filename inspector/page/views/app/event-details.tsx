@@ -26,6 +26,7 @@ import { following, recording, trace } from '../../state/store.ts';
 import { Wrapped } from '../../ui/name.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
+import { CauseChain } from './cause-chain.tsx';
 import { CodeLink } from './code-link.tsx';
 import { EventActions, TestCaveats } from './event-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
@@ -112,6 +113,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
         <Fact name="Payload">
           <ContextTree label="Payload" isCompact node={node} value={payload} />
         </Fact>
+        {sent && <CauseChain event={event} run={run} />}
         <Fact name="Context">
           {contexts ? (
             <ContextTree
@@ -129,8 +131,6 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
         </Fact>
         <UnseenWrites event={event} />
         <EffectFacts event={event} node={node} />
-        {sent?.from && <Fact name="Sent by">{actorName(sent.from)}</Fact>}
-        <Place name="Sent from" position={sent?.sentFrom} />
         <Handlers event={event} />
       </dl>
     </>

@@ -1,3 +1,4 @@
+import { useSignal } from '@preact/signals';
 import { actorName } from '../../../src/model/app/outcome.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { actorTree } from '../../state/actor-tree.ts';
@@ -9,6 +10,7 @@ import { ActorTree } from '../../ui/actor-list.tsx';
 import { Name } from '../../ui/name.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
+import { ValueChanges } from './value-changes.tsx';
 
 /** Maximum number of ended actors in the tree. */
 const MAX_ENDED = 12;
@@ -31,6 +33,7 @@ export function AppSidebar() {
 }
 
 function Context({ actor }: { actor: TracedActor }) {
+  const traced = useSignal<readonly string[] | undefined>(undefined);
   const event = currentEvent.value;
   const reads = event?.actor === actor.address ? event.refusals.flatMap((guard) => guard.reads ?? []) : [];
   const marked = reads.filter(({ path }) => path[0] === 'context').map(({ path }) => path.slice(1));
@@ -50,9 +53,15 @@ function Context({ actor }: { actor: TracedActor }) {
         node={shownRun.value?.node}
         value={actor.context}
         marked={wrong.length > 0 ? wrong : marked}
+        onValue={(keys) => (traced.value = keys)}
       />
       {wrong.length > 0 && <p class="hint breaks-rule">The shaded values break the rule.</p>}
       {wrong.length === 0 && marked.length > 0 && <p class="hint">The guard read the shaded values.</p>}
+      {traced.value && shownRun.value ? (
+        <ValueChanges run={shownRun.value} actor={actor.address} path={traced.value} />
+      ) : (
+        Object.keys(actor.context).length > 0 && <p class="hint">Click a value to see what changed it.</p>
+      )}
     </>
   );
 }

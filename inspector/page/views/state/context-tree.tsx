@@ -2,7 +2,13 @@ import { type Signal, useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import type { OmittedValue } from '../../../src/model/app/values.ts';
 import { fullTextOf, isOmitted, previewOf } from '../../../src/model/values/shape.ts';
-import { type TreeExpansion, type TreeRow, treePathOf, treeRows } from '../../../src/model/values/tree.ts';
+import {
+  keysOfTreePath,
+  type TreeExpansion,
+  type TreeRow,
+  treePathOf,
+  treeRows,
+} from '../../../src/model/values/tree.ts';
 import { CopyButton } from '../../ui/copy-button.tsx';
 import { Name } from '../../ui/name.tsx';
 import { SearchField } from '../../ui/search-field.tsx';
@@ -28,6 +34,8 @@ interface TreeProps {
   readonly marked?: readonly (readonly string[])[];
   /** Called when the user activates a top-level field. */
   readonly onField?: (name: string) => void;
+  /** Called with the keys that lead to a value, when the user activates it. */
+  readonly onValue?: (keys: readonly string[]) => void;
 }
 
 /** The omitted parts of an entity's values have no id. */
@@ -78,6 +86,7 @@ export function ContextTree(props: TreeProps) {
     const omitted = [row.value, row.other].filter(canLoad);
     if (omitted.length > 0) void load(omitted);
     else if (row.name === '…') showsAll.value = true;
+    if (row.name !== '…') props.onValue?.(keysOfTreePath(row.path));
     if (row.depth === 0) onField?.(row.name);
   };
   return (

@@ -6,8 +6,8 @@ import { statesIn } from '../chart/states.ts';
 import type { AppEvent } from './log.ts';
 import { exitedBy, type Microstep } from './microsteps.ts';
 
-/** A microstep's exit, transition and entry actions, in the order in which they run. */
-function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly string[] {
+/** A microstep's exits, transitions and entries, in the order in which they run, each with its actions. */
+function partsOf(chart: Chart, { from, to, taken }: Microstep): readonly (readonly [string, readonly string[]])[] {
   const before = activeStates(chart, from);
   const after = activeStates(chart, to);
   const transitions = taken.flatMap((ref) => transitionsByRef(chart).get(ref) ?? []);
@@ -18,17 +18,21 @@ function declaredActions(chart: Chart, { from, to, taken }: Microstep): readonly
   // A machine that is done exits all its states.
   const ended = isDone(chart, to) ? statesIn(chart.root).filter(({ id }) => after.includes(id)) : [];
   return [
-    ...moved.toReversed().flatMap(({ id, exit }) => (before.includes(id) ? exit : [])),
-    ...transitions.flatMap(({ transition }) => transition.actions),
-    ...moved.flatMap(({ id, entry }) => (after.includes(id) ? entry : [])),
-    ...ended.toReversed().flatMap(({ exit }) => exit),
+    ...moved.toReversed().flatMap(({ id, exit }) => (before.includes(id) ? [[`${id}#exit`, exit] as const] : [])),
+    ...transitions.map(({ transition }) => [transition.ref, transition.actions] as const),
+    ...moved.flatMap(({ id, entry }) => (after.includes(id) ? [[`${id}#entry`, entry] as const] : [])),
+    ...ended.toReversed().map(({ id, exit }) => [`${id}#exit`, exit] as const),
   ];
 }
+
+/** The parts of a machine that a microstep ran, named as in `ActionPlace`. */
+export const ownersOf = (chart: Chart, microstep: Microstep): readonly string[] =>
+  partsOf(chart, microstep).map(([owner]) => owner);
 
 /** The names of a step's actions. XState does not report those made with `assign`, so the chart supplies them. */
 function actionNames({ chart, microsteps, actions, error }: AppEvent): readonly string[] {
   if (!chart || error !== undefined) return actions;
-  const declared = microsteps.flatMap((microstep) => declaredActions(chart, microstep));
+  const declared = microsteps.flatMap((microstep) => partsOf(chart, microstep).flatMap(([, names]) => names));
   return [...declared, ...actions.filter((name) => !declared.includes(name) && name !== '(anonymous)')];
 }
 

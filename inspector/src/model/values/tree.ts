@@ -185,6 +185,13 @@ const childPath = (path: string, name: string): string => `${path}/${name.replac
 /** The path of the row that these field names lead to. */
 export const treePathOf = (names: readonly string[]): string => names.map(encodeFieldName).reduce(childPath, '');
 
+/** The keys that lead to a row, as the trace encodes them. */
+export const keysOfTreePath = (path: string): readonly string[] =>
+  path
+    .split('/')
+    .slice(1)
+    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+
 const matches = (name: string, value: unknown, search: string): boolean =>
   `${name} ${typeof value === 'string' ? value : shapeOf(value).title}`.toLowerCase().includes(search);
 

@@ -103,3 +103,14 @@ export interface RecordedDraws extends Draws {
   /** Why some are missing: `hidden`, `size`, `date` or `start`. */
   readonly omitted?: string;
 }
+
+/** The source position of a part of an app's logic. */
+export interface ActionPlace {
+  /** A transition's reference, `STATE#entry`, `STATE#exit`, or the empty text for the actor's start. */
+  readonly owner: string;
+  /** The name of a built-in action, or `action`, `transition`, `invoke`, `output`, `context` or `logic`. */
+  readonly kind: string;
+  /** The field of the context that this part sets, if its code names one. */
+  readonly field?: string;
+  readonly position: SourcePosition;
+}

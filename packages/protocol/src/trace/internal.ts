@@ -10,6 +10,7 @@ export {
   type TracedSnapshot,
 } from './actor-records.ts';
 export type {
+  ActionPlace,
   ActionTarget,
   Draws,
   GuardRead,

@@ -93,7 +93,8 @@ const event = v.looseObject({ type: text });
 const optional = <T extends v.GenericSchema>(schema: T) => v.optional(schema);
 const types = optional(v.array(v.tupleWithRest([v.array(v.union([text, v.number()])), text], v.unknown())));
 
-const position = optional(v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) }));
+const place = v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) });
+const position = optional(place);
 const flag = optional(v.literal(true));
 const numbers = optional(v.array(v.number()));
 const draws = optional(
@@ -145,6 +146,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
       }),
     ),
     missingActions: optional(v.array(text)),
+    places: optional(v.array(v.object({ owner: text, kind: text, field: optional(text), position: place }))),
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,
     resumed: flag,
@@ -168,6 +170,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     sentFrom: position,
     inexact: optional(text),
     fromSelf: flag,
+    sentDuring: optional(v.number()),
     draws,
     types,
   }),

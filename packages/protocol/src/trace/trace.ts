@@ -3,6 +3,7 @@ import type { EventObject, StateValue } from 'xstate';
 import type { VectorTimestamp } from '../define/envelope.ts';
 import type {
   ActionParams,
+  ActionPlace,
   ActionTarget,
   ActorIdentity,
   DelayedEvent,
@@ -69,6 +70,7 @@ export type TraceEvent =
       readonly identity?: ActorIdentity;
       readonly exported?: MachineExport;
       readonly namedActions?: readonly NamedAction[];
+      readonly places?: readonly ActionPlace[];
       /** The actions that an app's machine names but does not implement. */
       readonly missingActions?: readonly string[];
       /** The app's `serialize` option may have changed the recorded values. */
@@ -107,6 +109,8 @@ export type TraceEvent =
       readonly inexact?: string;
       /** An app's machine sent the event to itself, at once or with a timer. */
       readonly fromSelf?: true;
+      /** In an app, for an event without `from`: the `seq` of the first record of the step that sent it. */
+      readonly sentDuring?: number;
       /** The draws of the step that an app's machine took for the event. */
       readonly draws?: RecordedDraws;
     }

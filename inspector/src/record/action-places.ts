@@ -1,0 +1,87 @@
+import type { ActionPlace, SourcePosition } from '@synod/protocol/internal/trace';
+import { transitionRefs } from '@synod/statechart/internal';
+import type { AnyStateMachine, AnyStateNode } from 'xstate';
+
+/** The name of the global symbol under which the Vite plugin registers the positions of the parts of machines. */
+export const PLACE_REGISTRY = 'synod.places';
+
+interface Registry {
+  /** The positions of the keys of each literal. */
+  readonly keys: WeakMap<object, ReadonlyMap<string, SourcePosition>>;
+  /** The position at which a literal first names each value. */
+  readonly values: WeakMap<object, SourcePosition>;
+}
+
+const registry = (): Registry | undefined => Reflect.get(globalThis, Symbol.for(PLACE_REGISTRY));
+const positionOf = (holder: unknown, key: string) => registry()?.keys.get(Object(holder))?.get(key);
+
+/** The items of a field that holds one value or a list, with their positions. */
+function itemsOf(holder: unknown, key: string): readonly (readonly [unknown, SourcePosition | undefined])[] {
+  const value: unknown = Object(holder)[key];
+  const own = positionOf(holder, key);
+  if (Array.isArray(value)) return value.map((item, at) => [item, positionOf(value, `${at}`) ?? own]);
+  return value === undefined ? [] : [[value, own]];
+}
+
+const placed = (owner: string, kind: string, position: SourcePosition | undefined, field?: string): ActionPlace[] =>
+  position ? [{ owner, kind, position, ...(field !== undefined && { field }) }] : [];
+
+function fieldPlaces(owner: string, kind: string, value: unknown, position: SourcePosition | undefined) {
+  if (typeof value !== 'object' || !value) return placed(owner, kind, position);
+  return Object.keys(value).flatMap((field) => placed(owner, kind, positionOf(value, field) ?? position, field));
+}
+
+function actionPlaces({ implementations }: AnyStateMachine, owner: string, holder: unknown, key: string) {
+  return itemsOf(holder, key).flatMap(([item, mention]) => {
+    const action = Object(typeof item === 'function' ? item : implementations.actions[Object(item).type ?? item]);
+    const position = (action !== item && registry()?.values.get(action)) || mention;
+    const kind = /^xstate\.(\w+)$/.exec(action.type)?.[1] ?? 'action';
+    return fieldPlaces(owner, kind, action.assignment, position);
+  });
+}
+
+/** The part of a state's config that defines its transitions for an event. */
+function handlersOf({ id, config, invoke, after }: AnyStateNode, type: string) {
+  if (config.on && type in config.on) return itemsOf(config.on, type);
+  if (type === `xstate.done.state.${id}`) return itemsOf(config, 'onDone');
+  const delayed = after.find(({ eventType }) => eventType === type);
+  if (delayed) return itemsOf(config.after, String(delayed.delay));
+  const keys = { 'done.actor': 'onDone', 'error.actor': 'onError', snapshot: 'onSnapshot' };
+  return invoke.flatMap((each, at) =>
+    Object.entries(keys).flatMap(([event, key]) =>
+      type === `xstate.${event}.${each.id}` ? itemsOf(itemsOf(config, 'invoke')[at]?.[0], key) : [],
+    ),
+  );
+}
+
+function statePlaces(machine: AnyStateMachine, state: AnyStateNode, refOf: (of: object) => string): ActionPlace[] {
+  const { id, config, transitions, always = [] } = state;
+  const groups = [...transitions].map(([type, all]) => [all, handlersOf(state, type)] as const);
+  return [
+    ...[...groups, [always, itemsOf(config, 'always')] as const].flatMap(([all, handlers]) =>
+      (all.length === handlers.length ? handlers : []).flatMap(([handler, position], at) => {
+        const ref = refOf(Object(all[at]));
+        return [...placed(ref, 'transition', position), ...actionPlaces(machine, ref, handler, 'actions')];
+      }),
+    ),
+    ...['entry', 'exit'].flatMap((key) => actionPlaces(machine, `${id}#${key}`, config, key)),
+    ...itemsOf(config, 'invoke').flatMap(([each, position]) =>
+      placed(`${id}#entry`, 'invoke', positionOf(each, 'input') ?? position),
+    ),
+    ...placed(`${id}#entry`, 'output', positionOf(config, 'output')),
+    ...Object.values(state.states).flatMap((child) => statePlaces(machine, child, refOf)),
+  ];
+}
+
+const known = new WeakMap<AnyStateMachine, readonly ActionPlace[]>();
+
+/** The source positions of an actor's logic, or of a machine's parts. Only the Vite plugin supplies them. */
+export function placesOf(logic: unknown, machine: AnyStateMachine | undefined): readonly ActionPlace[] {
+  if (!machine || !registry()) return placed('', 'logic', registry()?.values.get(Object(logic)));
+  const places = known.get(machine) ?? [
+    ...fieldPlaces('', 'context', machine.config.context, positionOf(machine.config, 'context')),
+    ...statePlaces(machine, machine.root, transitionRefs(machine)),
+  ];
+  known.set(machine, places);
+  return places;
+}
