@@ -90,7 +90,6 @@ it('leads from a wrong value to the lines that caused it', async (context) => {
   await changes.getByRole('button', { name: /list on CHANGED/ }).click();
   await linkedLines(causes).toEqual(['stale payload', 'forward', 'wrong argument']);
   await expectAccessible(page);
-  await page.screenshot({ path: '/tmp/causes.png' }); // TEMP
 
   await causes.getByRole('button', { name: /row on TYPE/ }).click();
   await value('amount').click();

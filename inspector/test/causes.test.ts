@@ -133,3 +133,13 @@ it('names no initial value after a gap', () => {
 it('lists the writes of a secret without its value', () => {
   expect(historyOf(['password'])).toEqual({ writes: [['form LOGIN', '(secret)', '(secret)']], initial: '(secret)' });
 });
+
+it('keeps a history right while the run grows, and when an earlier part is asked for', () => {
+  const { actor, records } = observeApp(form);
+  for (const age of [2, 2, 3, 4]) actor.send({ type: 'SET', user: { age } });
+  const steps = stepsOf(records);
+  const history = valueHistoryOf('form@app', ['user', 'age']);
+  const agesAfter = (count: number) =>
+    history(steps, steps.run.entries[count]?.end ?? 0, 20).writes.map(({ before, after }) => `${before}>${after}`);
+  expect([1, 2, 4, 3].map(agesAfter)).toEqual([['1>2'], ['1>2'], ['3>4', '2>3', '1>2'], ['2>3', '1>2']]);
+});

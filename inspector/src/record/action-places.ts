@@ -28,7 +28,10 @@ const placed = (owner: string, kind: string, position: SourcePosition | undefine
 
 function fieldPlaces(owner: string, kind: string, value: unknown, position: SourcePosition | undefined) {
   if (typeof value !== 'object' || !value) return placed(owner, kind, position);
-  return Object.keys(value).flatMap((field) => placed(owner, kind, positionOf(value, field) ?? position, field));
+  // Only the keys in the code are recorded. A computed key may be a secret.
+  const fields = Object.keys(value);
+  const named = fields.flatMap((field) => placed(owner, kind, positionOf(value, field), field));
+  return named.length < fields.length ? [...named, ...placed(owner, kind, position)] : named;
 }
 
 function actionPlaces({ implementations }: AnyStateMachine, owner: string, holder: unknown, key: string) {

@@ -113,7 +113,6 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
         <Fact name="Payload">
           <ContextTree label="Payload" isCompact node={node} value={payload} />
         </Fact>
-        {sent && <CauseChain event={event} run={run} />}
         <Fact name="Context">
           {contexts ? (
             <ContextTree
@@ -130,6 +129,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           )}
         </Fact>
         <UnseenWrites event={event} />
+        {sent && <CauseChain event={event} run={run} />}
         <EffectFacts event={event} node={node} />
         <Handlers event={event} />
       </dl>

@@ -88,7 +88,8 @@ export function causeOf(steps: RunSteps, effect: AppLogEntry): Cause | Origin {
   const step = steps.entryAt(found.index);
   if (!step) return { ...UNKNOWN, sentFrom };
   const all = steps.placesOf(step);
-  const own = all.filter(({ kind }) => WAYS[found.way].includes(kind));
+  // A context that names its fields is a constant, which starts no actor.
+  const own = all.filter(({ kind, field }) => WAYS[found.way].includes(kind) && !(kind === 'context' && field));
   const places = own.length > 0 ? own : all.filter(({ kind }) => kind === 'transition');
   return { step, way: found.way, places: sentFrom ? [] : places, sentFrom };
 }

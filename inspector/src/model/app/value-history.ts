@@ -2,7 +2,7 @@ import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { ActionPlace } from '@synod/protocol/internal/trace';
 import { isOmitted } from '../values/shape.ts';
 import { childValuesOf, isJsonEqual, isKnownToDiffer } from '../values/tree.ts';
-import { type AppEvent, type AppLogEntry, isAppEvent } from './log.ts';
+import { type AppLogEntry, isAppEvent } from './log.ts';
 import type { RunSteps } from './run-steps.ts';
 import { decodeFieldName } from './values.ts';
 
@@ -35,7 +35,7 @@ const valueAt = (whole: unknown, path: readonly string[]): unknown =>
     return children.has(name) ? children.get(name) : children.get('…');
   }, whole);
 
-function writersOf(places: readonly ActionPlace[], key: string): readonly ActionPlace[] {
+function writersOf(places: readonly ActionPlace[], [key = '']: readonly string[]): readonly ActionPlace[] {
   const writers = places.filter(
     ({ kind, field }) =>
       ['assign', 'enqueueActions', 'context'].includes(kind) && (field === undefined || field === decodeFieldName(key)),
@@ -43,49 +43,54 @@ function writersOf(places: readonly ActionPlace[], key: string): readonly Action
   return writers.length > 0 ? writers : places.filter(({ kind }) => kind === 'transition');
 }
 
-/**
- * Returns a function that lists at most `most` changes of one value of an actor's context, before the record `until`.
- * The function reads each record once, so it can be called again as the run grows.
- */
-export function valueHistoryOf(actor: string, path: readonly string[]) {
-  const [key = '', ...inner] = path;
-  const read = new Map<number, { readonly value: unknown } | undefined>();
-
-  function* assignments(steps: RunSteps, first: number, until: number) {
-    for (const step of steps.run.entries.toReversed()) {
-      if (step.index < first) return;
-      if (step.index >= until || step.actor !== actor || !isAppEvent(step) || !step.written.includes(key)) continue;
-      for (const [at, index] of [...step.steps.entries()].reverse()) {
-        if (!read.has(index)) {
-          const { changed = {} } = Object(steps.trace.peekRecord(index));
-          read.set(index, Object.hasOwn(changed, key) ? { value: valueAt(changed[key], inner) } : undefined);
-        }
-        const written = read.get(index);
-        if (written) yield { step, at, value: written.value };
-      }
+/** The values that an actor's microsteps wrote at a path, from the record `until` back to `first`. */
+function* assignments(steps: RunSteps, actor: string, path: readonly string[], first: number, until: number) {
+  const [key = ''] = path;
+  for (const step of steps.run.entries.toReversed()) {
+    if (step.index < first) return;
+    if (step.index >= until || step.actor !== actor || !isAppEvent(step) || !step.written.includes(key)) continue;
+    for (const [at, index] of [...step.steps.entries()].reverse()) {
+      const { changed = {} } = Object(steps.trace.peekRecord(index));
+      if (Object.hasOwn(changed, key)) yield { step, at, value: valueAt(changed[key], path.slice(1)) };
     }
   }
+}
 
+/** The assignments that changed the value, or may have. */
+function* writesIn(steps: RunSteps, actor: string, path: readonly string[], first: number, until: number) {
+  const all = assignments(steps, actor, path, first, until);
+  const contextAt = (index: number) => steps.trace.systemAt(index)[steps.run.node]?.actors[actor]?.context;
+  for (let later = all.next().value; later; ) {
+    const { step, at, value: after } = later;
+    later = all.next().value;
+    const before = later ? later.value : valueAt(contextAt(step.index), path);
+    if (!isUnreadable(before) && !isUnreadable(after) && isJsonEqual(before, after)) continue;
+    const places = writersOf(steps.placesOf(step, step.microsteps.slice(at, at + 1)), path);
+    yield { step, before, after, places, isUncertain: !isKnownToDiffer(before, after) };
+  }
+}
+
+/**
+ * Returns a function that lists at most `most` changes of one value of an actor's context, before the record `until`.
+ * When the run has grown, the function reads only the new steps.
+ */
+export function valueHistoryOf(actor: string, path: readonly string[]) {
+  let known: { first: number; latest: number; most: number; writes: readonly ValueWrite[] } | undefined;
   return (steps: RunSteps, until: number, most: number): ValueHistory => {
-    const writes: ValueWrite[] = [];
-    const add = ({ step, at, value: after }: { step: AppEvent; at: number; value: unknown }, before: unknown) => {
-      const isOpaque = isUnreadable(before) || isUnreadable(after);
-      if (!isOpaque && isJsonEqual(before, after)) return;
-      const places = writersOf(steps.placesOf(step, step.microsteps.slice(at, at + 1)), key);
-      writes.push({ step, before, after, places, isUncertain: !isKnownToDiffer(before, after) });
-    };
     const step = steps.entryAt(steps.startIndexOf(actor, until - 1));
-    let later: Parameters<typeof add>[0] | undefined;
-    for (const each of assignments(steps, step?.index ?? steps.knownFrom(until - 1), until)) {
-      if (later) add(later, each.value);
-      if (writes.length > most) return { writes: writes.slice(0, most), hasMore: true };
-      later = each;
-    }
-    const contextAt = (index: number) => steps.trace.systemAt(index)[steps.run.node]?.actors[actor]?.context;
-    if (later) add(later, valueAt(contextAt(later.step.index), path));
+    const first = step?.index ?? steps.knownFrom(until - 1);
+    if (known && (known.most !== most || known.first > first || known.latest >= until)) known = undefined;
+    // The latest step is read again, because it may have grown.
+    const from = Math.max(first, known?.latest ?? 0);
+    const writes: ValueWrite[] = [];
+    for (const write of writesIn(steps, actor, path, from, until)) if (writes.push(write) > most) break;
+    writes.push(...(known?.writes.filter(({ step: { index } }) => first <= index && index < from) ?? []));
+    const latest = steps.run.entries.findLast((each) => each.index < until && each.actor === actor && isAppEvent(each));
+    known = { first, latest: latest?.index ?? first, most, writes: writes.slice(0, most + 1) };
+    if (writes.length > most) return { writes: writes.slice(0, most), hasMore: true };
     const start = step && steps.startOf(actor, step.index);
     if (!step || !start || start.resumed) return { writes };
-    const places = writersOf(steps.placesOf(step), key);
+    const places = writersOf(steps.placesOf(step), path);
     return { writes, initial: { step, after: valueAt(start.context, path), places } };
   };
 }
