@@ -26,6 +26,7 @@ import { following, recording, trace } from '../../state/store.ts';
 import { Wrapped } from '../../ui/name.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
+import { CauseChain } from './cause-chain.tsx';
 import { CodeLink } from './code-link.tsx';
 import { EventActions, TestCaveats } from './event-actions.tsx';
 import { IdleActions } from './idle-actions.tsx';
@@ -130,9 +131,8 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           )}
         </Fact>
         <UnseenWrites event={event} />
+        {sent && <CauseChain event={event} run={run} />}
         <EffectFacts event={event} node={node} />
-        {sent?.from && <Fact name="Sent by">{actorName(sent.from)}</Fact>}
-        <Place name="Sent from" position={sent?.sentFrom} />
         <Handlers event={event} />
       </dl>
     </>

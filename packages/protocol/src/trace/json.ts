@@ -94,7 +94,8 @@ const optional = <T extends v.GenericSchema>(schema: T) => v.optional(schema);
 const reference = optional(v.object({ $: v.literal('actor'), text, name: optional(text) }));
 const types = optional(v.array(v.tupleWithRest([v.array(v.union([text, v.number()])), text], v.unknown())));
 
-const position = optional(v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) }));
+const place = v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) });
+const position = optional(place);
 const flag = optional(v.literal(true));
 const numbers = optional(v.array(v.number()));
 const draws = optional(
@@ -147,6 +148,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     ),
     load: optional(v.object({ module: text, number: v.number() })),
     missingActions: optional(v.array(text)),
+    places: optional(v.array(v.object({ owner: text, kind: text, field: optional(text), position: place }))),
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,
     resumed: flag,
@@ -170,6 +172,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     sentFrom: position,
     inexact: optional(text),
     fromSelf: flag,
+    sentDuring: optional(v.number()),
     draws,
     types,
   }),
