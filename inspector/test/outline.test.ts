@@ -41,7 +41,7 @@ it('wraps a long chain, and writes its shared target in each state', async () =>
   expect(namesSize(drawing)).toBeGreaterThan(11);
   expect(layoutDefects(drawing)).toEqual([]);
   expect(arrowsOf(drawing)).toEqual(Array.from({ length: 20 }, (_, at) => `step${at} done step${at + 1}`));
-  expect(drawing.boxes.filter(({ rows }) => textOf(rows) === '→ failed')).toHaveLength(20);
+  expect(drawing.boxes.filter(({ rows }) => textOf(rows) === 'error → failed')).toHaveLength(20);
 });
 
 it('opens nested states as far as their names stay readable, and lists the children of the others', async () => {

@@ -6,8 +6,6 @@ import { CHART_FONTS } from '../../src/model/chart/text.ts';
 
 /** The scale at which a chart's smallest text has 11 pixels. */
 export const READABLE_SCALE = 11.05 / CHART_FONTS.plain.size;
-/** The scale at which the names of states have 8 pixels. */
-export const LEAST_OVERVIEW_SCALE = 8.05 / CHART_FONTS.title.size;
 /** The space around a part that is brought into view. */
 const PADDING = 16;
 

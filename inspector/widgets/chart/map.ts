@@ -4,7 +4,7 @@ import { pathToState } from '../../src/model/chart/lookup.ts';
 import { chartSvgTree } from '../../src/model/chart/picture.ts';
 import { createElement, svgElement } from '../dom.ts';
 import { makeChartAccessible } from './accessibility.ts';
-import { Camera, centreOf, LEAST_OVERVIEW_SCALE, READABLE_SCALE } from './camera.ts';
+import { Camera, centreOf, READABLE_SCALE } from './camera.ts';
 import { LiveChart } from './live-chart.ts';
 import { Minimap } from './minimap.ts';
 import { type Destination, destinationOf, isInButton, landmarkOf, rectsOf, selectorOf } from './parts.ts';
@@ -196,17 +196,19 @@ export class ChartMap {
   #resize(): void {
     if (!this.#shown || this.pane.clientWidth === 0) return;
     const { width, height } = this.#camera.size;
+    const wasWholeOutline = this.#shown.drawing.isOverview && this.#camera.showsAll;
     this.#camera.measure(this.#shown.drawing);
     this.#render();
-    // A text around the pane can gain a line at a step, so a change of height keeps the scale.
-    if (this.#isFollowing && (width !== this.#camera.size.width || height === 0)) this.#start();
+    // A text around the pane can gain a line at a step, so a change of height keeps the scale, unless it cuts an outline.
+    const isCut = wasWholeOutline && !this.#camera.showsAll;
+    if (this.#isFollowing && (width !== this.#camera.size.width || height === 0 || isCut)) this.#start();
     else this.#revealFollowed();
   }
 
-  /** Shows the whole chart if it is readable then, and otherwise the followed or initial state. */
+  /** Shows an outline whole, and the details if they are readable then. Otherwise shows the followed or first state. */
   #start(): void {
     const camera = this.#takeOver();
-    const least = this.#shown?.drawing.isOverview ? LEAST_OVERVIEW_SCALE : this.#options.leastScale;
+    const least = this.#shown?.drawing.isOverview ? 0 : this.#options.leastScale;
     camera.scaleTo(Math.max(camera.fittingScale, least ?? READABLE_SCALE));
     camera.centre(centreOf(camera.bounds));
     const { edges = [], boxes = [] } = this.#shown?.drawing ?? {};

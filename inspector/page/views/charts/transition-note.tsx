@@ -26,8 +26,8 @@ export function TransitionNote({
   if (!found && isOverview)
     return (
       <p class="transition-note hint">
-        Click a state or an arrow for its details. “→ name” is a way out of a state
-        {actor.chart.view ? '.' : ', and “+2” means two more transitions.'}
+        Click a state or an arrow for details. ◇ has a guard, “→ name” leads there, ↩ leads back, “+2” is two more. A
+        frame shares its arrows.
       </p>
     );
   if (!found)

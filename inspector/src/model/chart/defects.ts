@@ -36,10 +36,10 @@ const inset = ({ x, y, width, height }: Rect, by = 2): Rect => ({
 });
 
 /** Lists unrouted and loose edges, overlapping labels, and edges through states. Empty for a valid drawing. */
-export function layoutDefects({ boxes, edges }: Pick<Drawing, 'boxes' | 'edges'>): string[] {
+export function layoutDefects({ boxes, edges, groups = [] }: Pick<Drawing, 'boxes' | 'edges' | 'groups'>): string[] {
   const defects: string[] = [];
   const leaves = boxes.filter((box) => !['compound', 'parallel'].includes(box.kind));
-  const byId = new Map(boxes.map((box) => [box.id, box]));
+  const byId = new Map([...boxes, ...groups].map((box) => [box.id, box]));
   const labelled = edges.flatMap((edge) => (edge.label ? [{ edge, label: edge.label }] : []));
   for (const edge of edges) {
     const name = `${edge.kind} ${edge.from} -> ${edge.to}`;

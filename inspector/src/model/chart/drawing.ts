@@ -69,6 +69,10 @@ export interface StateBox extends Rect {
   readonly rows: readonly TextRow[];
   /** Transitions that are not drawn because of folding or reduced detail. */
   readonly hidden: readonly TransitionRef[];
+  /** Set for the frame around a group of siblings. It has the id of the first of them. */
+  readonly isGroup?: true;
+  /** Set for a state in such a frame, which takes a single line. */
+  readonly isMember?: true;
 }
 
 /** A line from state to state. */
@@ -85,6 +89,8 @@ export interface DrawnEdge {
   readonly label?: EdgeLabel;
   /** Whether the edge has a usual transition. Set only in an overview, among edges of which some have one. */
   readonly isUsual?: boolean;
+  /** Set in an overview if a guard can refuse a transition of the edge. */
+  readonly isGuarded?: true;
   /** The tooltip of an edge without a label. */
   readonly description?: string;
 }
@@ -107,6 +113,8 @@ export interface Drawing {
   readonly boxes: readonly StateBox[];
   readonly edges: readonly DrawnEdge[];
   readonly dots: readonly InitialDot[];
+  /** The frames around siblings that share their edges, in an overview. These edges name the first sibling. */
+  readonly groups?: readonly StateBox[];
   readonly isOverview?: true;
 }
 

@@ -35,8 +35,12 @@ const EDGES = { few: 11, many: 20 };
 /** The number of sources from which a target counts as shared. */
 const SHARED = 4;
 
-/** The edges that get an arrow. Usual edges always do. */
-export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly string[]): readonly OutlineEdge[] {
+/** The edges that get an arrow. Usual edges always do. If room `isScarce`, only few edges lead back. */
+export function arrowsAmong(
+  edges: readonly OutlineEdge[],
+  order: readonly string[],
+  isScarce: boolean,
+): readonly OutlineEdge[] {
   if (edges.length <= EDGES.few) return edges;
   const isBackward = ({ from, to }: OutlineEdge) => order.indexOf(to) < order.indexOf(from);
   // Edges to a shared target go if they lead back or have the same label. A state keeps its least shared edges.
@@ -48,7 +52,7 @@ export function arrowsAmong(edges: readonly OutlineEdge[], order: readonly strin
   const isLeastShared = (edge: OutlineEdge) =>
     edges.every((other) => other.from !== edge.from || sharing(other) >= sharing(edge));
   const kept = edges.filter((edge) => isUsual(edge) || isLeastShared(edge));
-  if (kept.length <= EDGES.many) return kept;
+  if (kept.length <= EDGES.many && !isScarce) return kept;
   // If too many arrows remain, the edges that lead back or skip states become notes.
   const onward = edges.filter((edge) => !isBackward(edge));
   const skips = (edge: OutlineEdge) =>

@@ -33,6 +33,7 @@ const COMMON: LayoutOptions = {
   'elk.layered.spacing.edgeEdgeBetweenLayers': '7',
   'elk.layered.wrapping.additionalEdgeSpacing': '4',
 };
+const ROOM_FOR_MARKS: LayoutOptions = { 'elk.layered.spacing.nodeNodeBetweenLayers': '18' };
 const INLINE: LayoutOptions = { 'elk.edgeLabels.inline': 'true' };
 const DIRECTIONS = ['RIGHT', 'DOWN'];
 
@@ -84,7 +85,7 @@ async function layoutWith(
   const dot: ElkNode[] = edges.length > 0 ? [{ id, width: DOT, height: DOT }] : [];
   const answer = await elk.layout({
     id: '(graph)',
-    layoutOptions: { ...COMMON, ...options },
+    layoutOptions: { ...COMMON, ...(edges.some(({ isGuarded }) => isGuarded) && ROOM_FOR_MARKS), ...options },
     children: [...dot, ...[...blocks].map(([child, block]) => ({ id: child, ...sizeOf(block) }))],
     edges: [...edges, ...ties].map((edge, at) => ({
       id: `(edge ${at})`,

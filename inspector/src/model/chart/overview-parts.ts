@@ -2,8 +2,9 @@ import type { Chart } from '@synod/protocol';
 import type { ChartState, ChartTransition } from '@synod/statechart/internal';
 import type { DrawnEdge, EdgeLabel, StateBox, TextRow } from './drawing.ts';
 import { figureLabel } from './figure.ts';
-import { pathToState, shortStateName } from './lookup.ts';
+import { pathToState, shortStateName, transitionsByRef } from './lookup.ts';
 import { arrowLabel, isUsual, lineBreaks, type OutlineEdge, shortTriggerLabel } from './outline.ts';
+import { conditionText, triggerText, variesByState, type Wording, wayText } from './overview-words.ts';
 import { rowKind } from './rows.ts';
 import { statesIn } from './states.ts';
 import { type MeasureText, truncateName } from './text.ts';
@@ -16,16 +17,26 @@ export interface OverviewContext {
   readonly measure: MeasureText;
 }
 
+export interface WordedContext extends OverviewContext {
+  readonly wording: Wording;
+  /** The event that the root names once, in place of the labels of its arrows. */
+  readonly mainEvent?: string | undefined;
+  /** The ids of the siblings that are members of groups. */
+  readonly grouped?: ReadonlySet<string>;
+}
+
 const LINE = 15;
 const BASELINE = 11.5;
 const ICON = 17;
 const TITLE = 30;
-const SIDE = 12;
+export const SIDE = 12;
 const GAP = 6;
 /** A label with more characters takes two lines. */
 const SHORT_LABEL = 16;
 /** The width of a line of notes or of children's names, unless their state is wider. */
 const NOTES_WIDTH = { least: 130, most: 260 };
+/** A note with more characters takes two lines. */
+const LONG_NOTE = 40;
 const MAX_NOTE_LINES = 4;
 
 /** The tooltip of an arrow or a note. */
@@ -49,13 +60,17 @@ export function textRow(
 }
 
 /** An arrow starts at its state's border, so its label must say if only substates have its transitions. */
-function innerSourceLines({ from, transitions }: OutlineEdge, chart: Chart): string[] {
-  const refs = new Set(transitions.map(({ ref }) => ref));
-  const substates = (pathToState(chart, from).at(-1)?.states ?? []).flatMap(statesIn);
-  const countIn = (state: ChartState) => state.transitions.filter(({ ref }) => refs.has(ref)).length;
-  const sources = substates.filter((each) => countIn(each) > 0);
-  if (sources.reduce((sum, each) => sum + countIn(each), 0) < refs.size) return [];
+function innerSourceLines({ from, transitions }: Pick<OutlineEdge, 'from' | 'transitions'>, chart: Chart): string[] {
+  const depthOf = (id: string) => pathToState(chart, id).length;
+  const sources = [...new Set(transitions.flatMap(({ ref }) => transitionsByRef(chart).get(ref)?.state ?? []))];
+  if (sources.some(({ id }) => depthOf(id) <= depthOf(from))) return [];
   return [`in ${sources.length > 1 ? `${sources.length} substates` : truncateName(sources[0]?.key ?? '', 20)}`];
+}
+
+/** Says if a way belongs only to substates, or if the members of a group take it at different events. */
+function sourceLines(way: Pick<OutlineEdge, 'from' | 'transitions'>, { chart, grouped }: WordedContext): string[] {
+  const varies = grouped?.has(way.from) && variesByState(chart, way.transitions);
+  return [...innerSourceLines(way, chart), ...(varies ? ['(varies by state)'] : [])];
 }
 
 /** One of the arrows between siblings, still without its points and its label. */
@@ -72,34 +87,82 @@ export function labelOf(row: TextRow): EdgeLabel {
   return { x: 0, y: 0, width: row.width + 6, height: row.height + 2, rows: [{ ...row, x: 3, y: 1 }] };
 }
 
-export function overviewLabel(edge: OutlineEdge, { chart, measure }: OverviewContext): EdgeLabel {
+/** The label of an arrow, if the wording leaves it one. `isShared` is true for an arrow of a group. */
+export function overviewLabel(edge: OutlineEdge, isShared: boolean, context: WordedContext): EdgeLabel | undefined {
+  const { chart, measure, wording, mainEvent } = context;
   const { transitions } = edge;
-  const text = overviewText(chart, transitions);
-  const lines = text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text];
-  const plain = textRow([...lines, ...innerSourceLines(edge, chart)], transitions, measure);
-  const spans = plain.spans.map((span) => ({ ...span, x: ICON }));
+  const isMain = triggerText(transitions) === mainEvent;
+  if (!wording.hasLabels && (isMain || mainEvent === undefined)) return undefined;
+  const isListed = isShared && new Set(transitions.map(shortTriggerLabel)).size <= 2;
+  const text = isListed ? triggerText(transitions) : overviewText(chart, transitions);
+  const events = isMain ? [] : brokenIfLong(text);
+  const condition = isMain && wording.guards === 'none' ? '' : conditionText(chart, transitions, wording);
+  const conditions = condition ? brokenIfLong(condition) : [];
+  const lines = [...events, ...conditions, ...sourceLines(edge, context)];
+  if (lines.length === 0) return undefined;
+  const row = textRow(lines, transitions, measure);
+  const spans = row.spans.map((span) => (conditions.includes(span.text) ? { ...span, role: 'guard' as const } : span));
   // The clock carries the countdown ring.
-  const row: TextRow = transitions.every((each) => rowKind(each) === 'after')
-    ? { ...plain, kind: 'after', icon: 'clock', width: plain.width + ICON, spans }
-    : plain;
-  return labelOf(row);
+  if (!transitions.every((each) => rowKind(each) === 'after')) return labelOf({ ...row, spans });
+  const indented = spans.map((span) => ({ ...span, x: ICON }));
+  return labelOf({ ...row, kind: 'after', icon: 'clock', width: row.width + ICON, spans: indented });
 }
 
+const brokenIfLong = (text: string): readonly string[] =>
+  text.length > SHORT_LABEL ? (lineBreaks(text).at(-1) ?? []) : [text];
+
 /** Places rows from left to right in lines. The number of those that find no room ends the last line. */
-function flow(rows: readonly TextRow[], width: number, top: number, measure: MeasureText): TextRow[] {
+export function flow(rows: readonly TextRow[], width: number, top: number, measure: MeasureText): TextRow[] {
   const placed: TextRow[] = [];
   let x = 0;
+  let y = top;
   let line = 0;
   for (const [at, row] of rows.entries()) {
     const isFull = x > 0 && x + row.width > width;
     const isLast = isFull && line === MAX_NOTE_LINES - 1;
-    if (isFull && !isLast) [x, line] = [0, line + 1];
+    if (isFull && !isLast) [x, y, line] = [0, Math.max(...placed.map((each) => each.y + each.height - 1)), line + 1];
     const shown = isLast ? textRow([`+${rows.length - at}`], [], measure) : row;
-    placed.push({ ...shown, x: SIDE + x, y: top + line * LINE });
+    placed.push({ ...shown, x: SIDE + x, y });
     if (isLast) break;
     x += row.width + GAP;
   }
   return placed;
+}
+
+/** The notes for the targets of a state that no arrow shows. `↩` leads back along the only arrow into the state. */
+export function notesOf(
+  { id, transitions }: ChartState,
+  arrows: readonly OutlineEdge[],
+  context: WordedContext,
+): TextRow[] {
+  const { chart, measure, wording } = context;
+  const own = arrows.filter(({ from }) => from === id);
+  const drawn = new Set(own.flatMap((edge) => edge.transitions));
+  const isEntered = (target: string) =>
+    own.some(({ to }) => to === target || pathToState(chart, to).at(-1)?.initial === target);
+  const isShared = (target: string) => context.grouped?.has(target) === true;
+  const [entry, ...otherEntries] = arrows.filter(({ to }) => to === id);
+  const isShort = wording.guards !== 'all' && otherEntries.length === 0;
+  return [...new Set(transitions.flatMap((each) => each.targets))].flatMap((target) => {
+    const way = transitions.filter((each) => each.targets.includes(target));
+    if (target === id || isEntered(target) || (isShared(target) && way.every((each) => drawn.has(each)))) return [];
+    const isReturn = isShort && target === entry?.from && !isShared(target);
+    const siblings = pathToState(chart, target)
+      .at(-2)
+      ?.states.map(({ key }) => key);
+    const end = isReturn ? '↩' : `→ ${truncateName(shortStateName(chart, target), 28, siblings)}`;
+    const start = [wayText(chart, way, wording), ...sourceLines({ from: id, transitions: way }, context)].join(' ');
+    const lines = start.length + end.length > LONG_NOTE ? [start, end] : [`${start} ${end}`];
+    return textRow(lines, way, measure);
+  });
+}
+
+/** A single note of this width stands beside its state's name, if room is scarce. */
+const isShortNote = ({ width }: TextRow): boolean => width <= 70;
+
+function captionRow(text: string, measure: MeasureText): TextRow {
+  const row = textRow([text], [], measure);
+  return { ...row, width: measure(text, 'event'), spans: row.spans.map((span) => ({ ...span, role: 'event' })) };
 }
 
 /**
@@ -110,25 +173,19 @@ export function overviewBox(
   state: ChartState,
   arrows: readonly OutlineEdge[],
   width: number,
-  { chart, measure }: OverviewContext,
+  context: WordedContext,
 ): StateBox {
-  const { id, kind, description, transitions } = state;
+  const { chart, measure, wording, mainEvent } = context;
+  const { id, kind, description } = state;
   const path = pathToState(chart, id);
   const isOpen = state.states.length > 0;
   const inner = isOpen ? [] : (path.at(-1)?.states ?? []);
   const own = arrows.filter(({ from }) => from === id);
-  const isEntered = (target: string) =>
-    own.some(({ to }) => to === target || pathToState(chart, to).at(-1)?.initial === target);
-  const targets = new Set(transitions.flatMap((each) => each.targets));
-  const notes = [...targets]
-    .filter((target) => target !== id && !isEntered(target))
-    .map((target) => {
-      const leading = transitions.filter((each) => each.targets.includes(target));
-      const note = `→ ${truncateName(shortStateName(chart, target), 28)}`;
-      return textRow([isOpen ? `${overviewText(chart, leading)} ${note}` : note], leading, measure);
-    });
+  const notes = notesOf(state, arrows, context);
+  if (id === chart.root.id && mainEvent !== undefined)
+    notes.unshift(captionRow(`Arrows that name no event: ${mainEvent}`, measure));
   const again = (path.at(-1)?.transitions ?? []).filter((each) => each.reenter && each.targets.includes(id));
-  if (again.length > 0) notes.push(textRow([`${overviewText(chart, again)} (reenter)`], again, measure));
+  if (again.length > 0) notes.push(textRow([`${wayText(chart, again, wording)} (reenter)`], again, measure));
   const siblings = path.at(-2)?.states.map(({ key }) => key);
   const key = truncateName(state.key, 32, siblings);
   const children = inner.map((child, at) => ({
@@ -143,8 +200,12 @@ export function overviewBox(
     width - 2 * SIDE,
   );
   const listed = flow(children, room, TITLE - 5, measure);
-  const rows = [...listed, ...flow(notes, room, (listed.at(-1)?.y ?? TITLE - 5 - LINE) + LINE, measure)];
-  const header = Math.max(TITLE, ...rows.map(({ y }) => y + LINE + 6));
+  const isBesideName =
+    wording.guards !== 'all' && listed.length === 0 && notes.length === 1 && notes.every(isShortNote);
+  const rows = isBesideName
+    ? notes.map((note) => ({ ...note, x: SIDE + measure(key, 'title') + GAP, y: 8.5 }))
+    : [...listed, ...flow(notes, room, (listed.at(-1)?.y ?? TITLE - 5 - LINE) + LINE, measure)];
+  const header = Math.max(TITLE, ...rows.map(({ y, height }) => y + height + 5));
   const drawn = [...own.flatMap((edge) => edge.transitions.map(({ ref }) => ref)), ...rows.flatMap(({ refs }) => refs)];
   const all = [state, ...inner.flatMap(statesIn)].flatMap((each) => each.transitions.map(({ ref }) => ref));
   return {

@@ -6,7 +6,15 @@ import { foldStates } from './fold.ts';
 import { type OutlineEdge, outlineOf } from './outline.ts';
 import { arrowsAmong, flowOrder } from './overview-arrows.ts';
 import { costOf, layoutGraph, meanLength, type Size } from './overview-graph.ts';
-import { type OverviewContext, overviewBox, overviewEdge, overviewLabel, overviewText } from './overview-parts.ts';
+import { groupSiblings, layoutGroup } from './overview-groups.ts';
+import {
+  type OverviewContext,
+  overviewBox,
+  overviewEdge,
+  overviewLabel,
+  type WordedContext,
+} from './overview-parts.ts';
+import { isGuarded, mainEventOf, WORDINGS, type Wording, wayText } from './overview-words.ts';
 import { statesIn } from './states.ts';
 
 // Lays out the detail `overview`, which the page calls the outline.
@@ -18,8 +26,7 @@ interface OverviewOptions extends OverviewContext {
   readonly folded: ReadonlySet<string>;
 }
 
-interface Attempt extends OverviewOptions {
-  readonly hasLabels: boolean;
+interface Attempt extends OverviewOptions, WordedContext {
   /** The aspect ratio for nested states. */
   readonly innerRatio: number;
 }
@@ -27,12 +34,14 @@ interface Attempt extends OverviewOptions {
 /** A layout of the chart in which some nested states are open. */
 interface Candidate {
   readonly open: readonly ChartState[];
-  readonly hasLabels: boolean;
+  readonly wording: Wording;
   readonly block: LayoutBlock;
 }
 
 /** The least scales in the pane: for opening a further state, and for what a reader needs most. */
-const LEAST_SCALE = { open: 0.74, needed: 0.66 };
+const LEAST_SCALE = { open: 0.74, needed: 0.6 };
+/** The factor by which a shorter wording must enlarge names that are too small either way. */
+const LEAST_GAIN = 1.05;
 /** A state stays folded if opening it makes the arrows longer than this, on average. */
 const MAX_MEAN_LENGTH = 300;
 /** Limits the time for a chart with many nested states. */
@@ -48,11 +57,11 @@ const scaleIn = (pane: Size, { width, height }: Size): number => Math.min(pane.w
 /** Opens nested states, the outer and larger ones first, as long as the names stay readable in the pane. */
 export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
   const options = { ...given, elk: withCache(given.elk) };
-  let best = await layoutTopLevel(options);
+  let best = await layoutReadable([], WORDINGS, options);
   const groups = [openableChildrenOf(options.chart.root, options)];
   // The loop also visits the groups that it appends.
   for (const [index, group] of groups.entries()) {
-    if (index >= MAX_ATTEMPTS || scaleIn(options.pane, best.block) < LEAST_SCALE.open) break;
+    if (index >= MAX_ATTEMPTS || scaleIn(options.pane, best.block) < LEAST_SCALE.needed) break;
     if (group.length === 0) continue;
     const opened = await tryToOpen(group, best, options);
     if (opened) {
@@ -64,8 +73,13 @@ export async function layoutOverview(given: OverviewOptions): Promise<Drawing> {
       if (parts.length > 1) groups.push(...parts);
     }
   }
-  const { block } = best;
-  return { ...block, boxes: block.boxes.toSorted((a, b) => a.depth - b.depth), isOverview: true };
+  return drawingOf(best.block);
+}
+
+function drawingOf(block: LayoutBlock): Drawing {
+  const boxes = block.boxes.filter(({ isGroup }) => !isGroup).sort((a, b) => a.depth - b.depth);
+  const groups = block.boxes.filter(({ isGroup }) => isGroup);
+  return { ...block, boxes, ...(groups.length > 0 && { groups }), isOverview: true };
 }
 
 /** A state with a single child stays folded, because that child is only listed. */
@@ -78,10 +92,20 @@ function splitBySize(states: readonly ChartState[]): readonly (readonly ChartSta
   return sizes.map((size) => states.filter((state) => sizeOf(state) === size));
 }
 
-/** Lays out the chart with all nested states folded. The arrows get labels if the names stay readable with them. */
-async function layoutTopLevel(options: OverviewOptions): Promise<Candidate> {
-  const labelled = await layoutCandidate([], true, options);
-  return scaleIn(options.pane, labelled.block) >= LEAST_SCALE.needed ? labelled : layoutCandidate([], false, options);
+/** Takes the first wording with which the names are readable. If there is none, text goes only for a real gain. */
+async function layoutReadable(
+  open: readonly ChartState[],
+  wordings: readonly Wording[],
+  options: OverviewOptions,
+): Promise<Candidate> {
+  const scaleOf = ({ block }: Candidate) => scaleIn(options.pane, block);
+  const tried: Candidate[] = [];
+  for (const wording of wordings) {
+    const candidate = await layoutCandidate(open, wording, options);
+    if (scaleOf(candidate) >= LEAST_SCALE.needed) return candidate;
+    tried.push(candidate);
+  }
+  return tried.reduce((best, each) => (scaleOf(each) > scaleOf(best) * LEAST_GAIN ? each : best));
 }
 
 /** Opens a group of states in addition to those of `current`. Returns undefined if the result is too hard to read. */
@@ -92,14 +116,16 @@ async function tryToOpen(
 ): Promise<Candidate | undefined> {
   const scaleOf = ({ block }: Candidate) => scaleIn(options.pane, block);
   const open = [...current.open, ...group];
-  const opened = await layoutCandidate(open, current.hasLabels, options);
-  const fits = scaleOf(opened) >= LEAST_SCALE.open;
-  // A state that hides more than the drawing shows matters more than labels and short arrows.
-  const isNeeded = splitBySize(group).length === 1 && group.some((state) => sizeOf(state) > current.block.boxes.length);
+  // A state that hides most of the chart matters more than text and short arrows.
+  const isNeeded = group.some((state) => 2 * sizeOf(state) > sizeOf(options.chart.root));
+  if (isNeeded && group.length > 1) return undefined;
   if (isNeeded) {
-    const smallest = opened.hasLabels && !fits ? await layoutCandidate(open, false, options) : opened;
-    return scaleOf(smallest) >= LEAST_SCALE.needed ? smallest : undefined;
+    const readable = await layoutReadable(open, WORDINGS.slice(WORDINGS.indexOf(current.wording)), options);
+    return scaleOf(readable) >= LEAST_SCALE.needed ? readable : undefined;
   }
+  if (scaleOf(current) < LEAST_SCALE.open) return undefined;
+  const opened = await layoutCandidate(open, current.wording, options);
+  const fits = scaleOf(opened) >= LEAST_SCALE.open;
   const hasShortArrows = meanLength(opened.block) <= Math.max(MAX_MEAN_LENGTH, meanLength(current.block));
   return fits && hasShortArrows ? opened : undefined;
 }
@@ -107,19 +133,21 @@ async function tryToOpen(
 /** Tries aspect ratios for the nested states until one fits the pane at full size, and keeps the best layout. */
 async function layoutCandidate(
   open: readonly ChartState[],
-  hasLabels: boolean,
+  wording: Wording,
   options: OverviewOptions,
 ): Promise<Candidate> {
   const { chart, pane } = options;
   const ratio = pane.width / pane.height;
   const closed = statesIn(chart.root).flatMap((state) => (open.includes(state) ? [] : state.id));
   const { root } = foldStates(chart, new Set(closed)).chart;
+  const arrows = statesIn(root).flatMap((state) => planOf(state, { ...options, wording }).arrows);
+  const mainEvent = wording.guards === 'all' ? undefined : mainEventOf(arrows);
   const blocks: LayoutBlock[] = [];
   for (const innerRatio of INNER_RATIOS)
     if (blocks.every((block) => scaleIn(pane, block) < 1))
-      blocks.push(await layoutState(root, [], ratio, { ...options, hasLabels, innerRatio }));
+      blocks.push(await layoutState(root, [], ratio, { ...options, wording, mainEvent, innerRatio }));
   const block = blocks.reduce((best, each) => (costOf(each, ratio) < costOf(best, ratio) ? each : best));
-  return { open, hasLabels, block };
+  return { open, wording, block };
 }
 
 /** Most graphs are the same in each attempt. */
@@ -150,24 +178,36 @@ async function layoutState(
   return encloseBlocks(own, own.width, own.header + (contents?.height ?? 0), inner);
 }
 
-async function layoutChildren(state: ChartState, ratio: number, work: Attempt): Promise<LayoutBlock> {
-  const outline = outlineOf(
-    state,
-    state.transitions.filter(({ usual }) => usual),
-  );
+/** Groups and orders the children of a state, and chooses the edges that get an arrow. */
+function planOf(state: ChartState, context: WordedContext) {
+  const inherited = state.transitions.filter(({ usual }) => usual);
+  const outline = groupSiblings(outlineOf(state, inherited), context);
   const order = flowOrder(outline);
-  const arrows = arrowsAmong(outline.edges, order);
+  return { outline, order, arrows: arrowsAmong(outline.edges, order, context.wording.guards === 'none') };
+}
+
+async function layoutChildren(state: ChartState, ratio: number, given: Attempt): Promise<LayoutBlock> {
+  const { outline, order, arrows } = planOf(state, given);
+  const { groups } = outline;
+  const work = { ...given, grouped: new Set([...groups.values()].flat().map(({ id }) => id)) };
   const blocks = new Map<string, LayoutBlock>();
   for (const child of outline.states.toSorted((a, b) => order.indexOf(a.id) - order.indexOf(b.id)))
-    blocks.set(child.id, await layoutState(child, arrows, work.innerRatio, work));
-  const edges = arrows.map(
-    (edge): DrawnEdge => ({
+    blocks.set(
+      child.id,
+      groups.has(child.id)
+        ? layoutGroup(child, outline, arrows, work)
+        : await layoutState(child, arrows, work.innerRatio, work),
+    );
+  const edges = arrows.map((edge): DrawnEdge => {
+    const label = overviewLabel(edge, groups.has(edge.from) || groups.has(edge.to), work);
+    return {
       ...overviewEdge(edge, arrows),
-      ...(work.hasLabels
-        ? { label: overviewLabel(edge, work) }
-        : { description: overviewText(work.chart, edge.transitions) }),
-    }),
-  );
+      ...(isGuarded(work.chart, edge.transitions) && { isGuarded: true }),
+      ...(label
+        ? { label }
+        : { description: wayText(work.chart, edge.transitions, { guards: 'all', hasLabels: true }) }),
+    };
+  });
   if (state.kind !== 'parallel')
     edges.unshift({ kind: 'initial', from: state.id, to: order[0] ?? '', points: [], refs: [] });
   // A target without arrows stands after its last source.

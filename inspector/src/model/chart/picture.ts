@@ -47,12 +47,13 @@ const part = (
 
 /** Builds the SVG tree of a drawing. `label` is for screen readers. */
 export function chartSvgTree(drawing: Drawing, label: string, marks: ChartHighlights = {}): SvgNode {
-  const { boxes, edges, dots } = drawing;
+  const { boxes, edges, dots, groups = [] } = drawing;
   const { x, y, width, height } = boundsOf(drawing);
   const frame = { viewBox: `${x} ${y} ${width} ${height}`, width, height };
   const view = drawing.isOverview && { 'data-overview': '' };
   return part('svg', { xmlns: 'http://www.w3.org/2000/svg', ...frame, role: 'img', 'aria-label': label, ...view }, [
     ...boxes.map((box) => boxPart(box, marks)),
+    ...groups.map((group) => groupPart(group, marks)),
     ...edges.map((edge) => edgePart(edge, marks)),
     ...boxes.map((box) => (isLeaf(box) ? undefined : headingPart(box, marks))),
     ...dots.map(dotPart),
@@ -83,6 +84,7 @@ export function boxPart(box: StateBox, marks: ChartHighlights): SvgNode {
     kind,
     region && 'region',
     isLeaf(box) && 'leaf',
+    box.isMember && 'member',
     depth === 0 && 'outermost',
     marks.active?.includes(id) && 'active',
   ];
@@ -91,6 +93,13 @@ export function boxPart(box: StateBox, marks: ChartHighlights): SvgNode {
   const ring = ringPart(box.hidden, { x: box.width - 3, y: 3 });
   return part('g', { ...attributes, 'data-state': id, transform: at(x, y) }, [tooltip(box), ...children, ring]);
 }
+
+/** The frame around siblings that share their arrows, with the notes that they share. */
+const groupPart = ({ x, y, width, height, rows }: StateBox, marks: ChartHighlights): SvgNode =>
+  part('g', { class: 'siblings', transform: at(x, y) }, [
+    part('rect', { width: round(width), height: round(height), rx: 10 }),
+    ...rows.map((row) => rowPart(row, marks)),
+  ]);
 
 function stateParts(box: StateBox, marks: ChartHighlights): (SvgNode | undefined)[] {
   const { width, height, kind } = box;
@@ -109,7 +118,7 @@ const headingPart = (box: StateBox, marks: ChartHighlights): SvgNode =>
 function headingParts(box: StateBox, marks: ChartHighlights): (SvgNode | undefined)[] {
   const { width, header, rows, descriptionLines = [] } = box;
   return [
-    part('text', { class: 'title', x: 12, y: 20 }, [box.key]),
+    part('text', { class: 'title', ...(box.isMember ? { x: 6, y: 13 } : { x: 12, y: 20 }) }, [box.key]),
     ...badgeParts(box),
     rows.length > 0 ? part('path', { class: 'rule', d: `M0 31H${round(width)}` }) : undefined,
     rows.length > 0 && !isLeaf(box) ? part('path', { class: 'rule', d: `M0 ${header}H${round(width)}` }) : undefined,
@@ -163,6 +172,7 @@ export function edgePart(edge: DrawnEdge, marks: ChartHighlights): SvgNode {
     refs.length > 0 ? part('path', hit) : undefined,
     part('path', { class: 'line', d: roundedPath(points) }),
     part('path', { class: 'arrow', d: arrowheadPath(points) }),
+    edge.isGuarded && part('path', { class: 'guard-mark', d: diamondPath(points) }),
     label ? undefined : points[0] && ringPart(refs, points[0]),
   ]);
 }
@@ -244,6 +254,13 @@ function arrowheadPath(points: readonly Point[]): string {
   const wing = (side: number): string =>
     `${round(tip.x - dx * HEAD - dy * side)} ${round(tip.y - dy * HEAD + dx * side)}`;
   return `M${wing(3)}L${round(tip.x)} ${round(tip.y)} ${wing(-3)}Z`;
+}
+
+/** A diamond at the start of a line, as a path. */
+function diamondPath([start, next]: readonly Point[]): string {
+  if (!start || !next) return '';
+  const { x, y } = toward(start, next, 5);
+  return `M${round(x - 5)} ${round(y)}l5 -5 5 5 -5 5Z`;
 }
 
 /** The point `far` pixels from `corner` towards `other`, at most halfway. */
