@@ -46,7 +46,8 @@ it('a long questionnaire names the way on once, names each way back, and marks e
   const topics = numbered(14, 'question-about-topic-');
   const states = topics.flatMap((topic, at) => {
     const next = topics[at + 1] ?? 'result';
-    const [details, refusal] = [`details-${at}`, `refusal-${at}`];
+    const details = `details-${at}`;
+    const refusal = `refusal-${at}`;
     return [
       [topic, { on: { NEXT: [{ guard: 'saidYes', target: details }, next] } }],
       [details, { on: { NEXT: [{ guard: 'isExcluded', target: refusal }, next], BACK: topic } }],

@@ -199,7 +199,7 @@ export class ChartMap {
     const wasWholeOutline = this.#shown.drawing.isOverview && this.#camera.showsAll;
     this.#camera.measure(this.#shown.drawing);
     this.#render();
-    // A text around the pane can gain a line at a step, so a change of height keeps the scale, unless it cuts an outline.
+    // A text around the pane can gain a line at a step, so a new height keeps the scale, unless it cuts an outline.
     const isCut = wasWholeOutline && !this.#camera.showsAll;
     if (this.#isFollowing && (width !== this.#camera.size.width || height === 0 || isCut)) this.#start();
     else this.#revealFollowed();

@@ -64,3 +64,19 @@ it('opens a large chart with the outline, which plays the machine and leads to t
   await shows('.state:focus', /step12/);
   expect(complaints).toEqual([]);
 });
+
+it('keeps a long outline whole when the window shrinks', async (context) => {
+  const { page, shows } = await openChain(context, 60);
+  await shows(VIEW, /Outline/);
+  await page.setViewportSize({ width: 700, height: 500 });
+  const countOutside = () =>
+    page.locator('.map-area').evaluate((area) => {
+      const pane = area.getBoundingClientRect();
+      const boxes = [...area.querySelectorAll('.state.leaf')].map((state) => state.getBoundingClientRect());
+      return boxes.filter(
+        ({ left, right, top, bottom }) =>
+          left < pane.left || right > pane.right || top < pane.top || bottom > pane.bottom,
+      ).length;
+    });
+  await expect.poll(countOutside).toBe(0);
+});

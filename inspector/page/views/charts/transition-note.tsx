@@ -26,8 +26,8 @@ export function TransitionNote({
   if (!found && isOverview)
     return (
       <p class="transition-note hint">
-        Click a state or an arrow for details. ◇ has a guard, “→ name” leads there, ↩ leads back, “+2” is two more. A
-        frame shares its arrows.
+        Click a state or an arrow for details. ◇ marks a guard, ↩ a way back along the arrow, and “+2” two more
+        transitions. Framed states share arrows.
       </p>
     );
   if (!found)

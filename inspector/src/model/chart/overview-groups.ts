@@ -53,7 +53,8 @@ export function groupSiblings(outline: ChartOutline, context: WordedContext): Gr
   const shownAs = (id: string): string => firsts.get(id) ?? id;
   const edges = new Map<string, OutlineEdge>();
   for (const edge of outline.edges) {
-    const [from, to] = [shownAs(edge.from), shownAs(edge.to)];
+    const from = shownAs(edge.from);
+    const to = shownAs(edge.to);
     const key = JSON.stringify([from, to]);
     const transitions = [...new Set([...(edges.get(key)?.transitions ?? []), ...edge.transitions])];
     edges.set(key, { from, to, transitions });

@@ -31,6 +31,7 @@ const ICON = 17;
 const TITLE = 30;
 export const SIDE = 12;
 const GAP = 6;
+const NOTE_GAP = 18;
 /** A label with more characters takes two lines. */
 const SHORT_LABEL = 16;
 /** The width of a line of notes or of children's names, unless their state is wider. */
@@ -124,7 +125,7 @@ export function flow(rows: readonly TextRow[], width: number, top: number, measu
     const shown = isLast ? textRow([`+${rows.length - at}`], [], measure) : row;
     placed.push({ ...shown, x: SIDE + x, y });
     if (isLast) break;
-    x += row.width + GAP;
+    x += row.width + (row.child === undefined ? NOTE_GAP : GAP);
   }
   return placed;
 }
