@@ -7,7 +7,7 @@ import { layoutDefects } from '../src/model/chart/defects.ts';
 import type { Drawing, TextRow } from '../src/model/chart/drawing.ts';
 
 const draw = (states: object, rest: object = {}) =>
-  drawChart(createMachine({ id: 'm', initial: Object.keys(states)[0], states, ...rest } as never), {
+  drawChart(createMachine({ id: 'm', initial: Object.keys(states)[0] ?? '', states: { ...states }, ...rest }), {
     detail: 'overview',
     ratio: 1.55,
   });
