@@ -56,7 +56,10 @@ describe("an actor's name", () => {
     });
     const { actor, records } = observeApp(
       createMachine({
-        context: ({ spawn }) => ({ a: spawn(parent, { id: 'a' }), b: spawn(parent, { id: 'b', systemId: 'bee' }) }),
+        entry: assign(({ spawn }) => ({
+          a: spawn(parent, { id: 'a' }),
+          b: spawn(parent, { id: 'b', systemId: 'bee' }),
+        })),
       }),
     );
     for (const child of Object.values(actor.getSnapshot().children)) Object(child).send({ type: 'GO' });
@@ -86,8 +89,8 @@ describe('an action without an effect', () => {
 
   it('is a stopChild with an unknown id, however it is written, and its function runs once', () => {
     let calls = 0;
-    const machine = setup({ actions: { named: stopChild('b') } }).createMachine({
-      entry: [stopChild('early'), spawnChild(idle, { id: 'kid' })],
+    const machine = setup({ actors: { idle }, actions: { named: stopChild('b') } }).createMachine({
+      entry: [stopChild('early'), spawnChild('idle', { id: 'kid' })],
       on: {
         GO: {
           actions: [

@@ -1,6 +1,15 @@
 import type { TraceRecord } from '@synod/protocol';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { assign, createMachine, fromCallback, fromPromise, raise, sendParent, sendTo } from 'xstate';
+import {
+  type AnyEventObject,
+  assign,
+  createMachine,
+  fromCallback,
+  fromPromise,
+  raise,
+  sendParent,
+  sendTo,
+} from 'xstate';
 import { causesOf } from '../src/model/app/causes.ts';
 import { AppLog, type AppLogEntry, isAppEvent, type LoggedRun } from '../src/model/app/log.ts';
 import { RunSteps } from '../src/model/app/run-steps.ts';
@@ -43,6 +52,7 @@ const child = createMachine({
 
 const parent = createMachine({
   id: 'parent',
+  types: { events: {} as AnyEventObject },
   invoke: { id: 'child', src: child },
   on: {
     TELL: { actions: [sendTo('child', ({ event }) => ({ type: event.what })), sendTo('child', { type: 'NOISE' })] },
@@ -94,6 +104,7 @@ it('names no cause that a filter or an earlier release did not record', async ()
 
 const form = createMachine({
   id: 'form',
+  types: { events: {} as AnyEventObject },
   context: { user: { age: 1, city: 'Leeds' }, password: 'first-secret' },
   on: {
     SET: { actions: assign({ user: ({ context, event }) => ({ ...context.user, ...event.user }) }) },

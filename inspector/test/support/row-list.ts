@@ -1,4 +1,4 @@
-import { type AnyActorRef, assign, createMachine, sendParent, sendTo, stopChild } from 'xstate';
+import { type AnyActorRef, type AnyEventObject, assign, createMachine, sendParent, sendTo, stopChild } from 'xstate';
 
 const row = createMachine({
   id: 'row',
@@ -12,6 +12,7 @@ const row = createMachine({
 /** A list that spawns its rows without ids. */
 export const rowList = createMachine({
   id: 'list',
+  types: { events: {} as AnyEventObject },
   context: { rows: [] as AnyActorRef[] },
   on: {
     ADD: { actions: assign({ rows: ({ context, spawn }) => [...context.rows, spawn(row)] }) },

@@ -27,7 +27,7 @@ async function refunds(pausing: object, others: object = {}, isChild = false) {
     states: { ...states, ...others },
   } as never);
   const parent = setup({ actors: { child } }).createMachine({ id: 'order', invoke: { src: 'child' } });
-  const machine: AnyStateMachine = isChild ? parent : child;
+  const machine = (isChild ? parent : child) as unknown as AnyStateMachine;
   const orders = await t.open('a', machine);
   await t.settle(orders.get('1').create());
   await t.clock.advance(MINUTE);
