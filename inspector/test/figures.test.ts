@@ -130,11 +130,11 @@ describe('the arrows of a figure', () => {
     );
   });
 
-  it("name their events in the outline of a protocol's node, and count them in that of an app", () => {
+  it("name their events in the outline of a protocol's node, and in that of an app", () => {
     const transitions = chart.root.states[0]?.transitions.slice(0, 2) ?? [];
     expect([chart, chartOf(job)].map((each) => overviewText(each, transitions))).toEqual([
       'START or RETRY',
-      '2 transitions',
+      'START or RETRY',
     ]);
   });
 

@@ -33,7 +33,7 @@ describe('guards', () => {
 
   it('leave a mark on an arrow that has other events too', async () => {
     const drawing = await draw({ a: { on: { GO: { guard: 'isReady', target: 'b' }, FORCE: 'b' } }, b: {} });
-    expect(arrowsOf(drawing)).toEqual(['a ◇ 2 transitions b']);
+    expect(arrowsOf(drawing)).toEqual(['a ◇ GO or FORCE b']);
   });
 
   it('are marked if the remaining branch stays in the state', async () => {

@@ -101,7 +101,7 @@ describe('an arrow for several transitions', () => {
   });
 
   it('shows their number if none is usual', async () => {
-    expect(arrowsOf(await draw({ Late: 'b', Commit: 'b' }))).toContain('a 2 transitions b');
+    expect(arrowsOf(await draw({ Late: 'b', Commit: 'b' }))).toContain('a Late or Commit b');
   });
 
   it('shows the trigger that they share', async () => {

@@ -56,13 +56,14 @@ export const isUsual = ({ transitions }: OutlineEdge): boolean => transitions.so
 
 /**
  * The label for the transitions of one arrow. It is their trigger if they share one. Otherwise it names the usual
- * one, and counts the others: `Commit +2`. Failing that, it is their number.
+ * one, and counts the others: `Commit +2`. Failing that, it names two triggers, or counts more.
  */
 export function arrowLabel(transitions: readonly ChartTransition[]): string {
   const triggers = new Set(transitions.map(shortTriggerLabel));
   if (triggers.size === 1) return [...triggers].join();
   const named = transitions.find(({ usual }) => usual);
-  return named ? `${shortTriggerLabel(named)} +${transitions.length - 1}` : `${transitions.length} transitions`;
+  if (named) return `${shortTriggerLabel(named)} +${transitions.length - 1}`;
+  return triggers.size === 2 ? [...triggers].join(' or ') : `${transitions.length} transitions`;
 }
 
 /** A short label for a transition's trigger: `election timeout`, `AppendEntries`, `has majority`, `done`. */
