@@ -48,7 +48,7 @@ const list = createActor(setup({
 })).start();
 
 document.querySelector('button').onclick = function onClick() {
-  list.send({ type: 'EDIT', amount: 50 }); // wrong argument
+  list.send({ type: 'EDIT', amount: 50, form: { rows: [{ id: 7 }], note: 'n'.repeat(200), last: 1 } }); // wrong argument
 };
 `;
 
@@ -83,6 +83,15 @@ it('leads from a wrong value to the lines that caused it', async (context) => {
   await value('count').click();
   await app.page.getByRole('button').click();
   await linkedLines(changes).toEqual(['wrong assign', 'initial list']);
+  for (const width of [720, 1280]) {
+    await page.setViewportSize({ width, height: 720 });
+    const isInView = (link: Element) => {
+      const { right, bottom } = link.getBoundingClientRect();
+      return document.elementFromPoint(right - 2, bottom - 2) === link;
+    };
+    await expect.poll(() => changes.getByRole('link').first().evaluate(isInView)).toBe(true);
+  }
+  await expectAccessible(page);
 
   await value('sums').click();
   await value('total').click();
@@ -90,6 +99,17 @@ it('leads from a wrong value to the lines that caused it', async (context) => {
   await changes.getByRole('button', { name: /list on CHANGED/ }).click();
   await linkedLines(causes).toEqual(['stale payload', 'forward', 'wrong argument']);
   await expectAccessible(page);
+
+  expect(await causes.textContent()).toContain('{amount: 50, form: {rows: [{id: 7}], note: "nnn');
+  await causes.locator('summary').click();
+  await causes.getByRole('treeitem', { name: /^form/ }).click();
+  await causes.getByRole('treeitem', { name: /^last/ }).waitFor();
+
+  // The way back also leads from the step of another actor.
+  await causes.getByRole('button', { name: /row on TYPE/ }).click();
+  await page.getByRole('button', { name: 'Back to the changes of sums.total' }).click();
+  await changes.getByRole('button', { name: /list on CHANGED/ }).press('Enter');
+  await expect.poll(() => page.locator(':focus').textContent()).toBe('Back to the changes of sums.total');
 
   await causes.getByRole('button', { name: /row on TYPE/ }).click();
   await value('amount').click();

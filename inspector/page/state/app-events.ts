@@ -26,6 +26,7 @@ import {
   system,
   trace,
 } from './store.ts';
+import { listsChanges } from './traced-value.ts';
 
 /** For each cleared run, the index of the first record that is still listed. */
 const cleared = signal<ReadonlyMap<LoggedRun, number>>(new Map());
@@ -138,6 +139,7 @@ export function selectAppEntry({ index }: { readonly index: number }): void {
     goToRecord(entry.end, entry.index);
     follow(false);
     selectNode(undefined);
+    listsChanges.value = false;
   });
 }
 

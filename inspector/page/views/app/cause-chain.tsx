@@ -6,11 +6,11 @@ import { type AppEvent, type AppLogEntry, isAppEvent, type LoggedRun } from '../
 import { actorName, eventLabel } from '../../../src/model/app/outcome.ts';
 import { RunSteps } from '../../../src/model/app/run-steps.ts';
 import { formatTime } from '../../../src/model/time-text.ts';
-import { previewOf } from '../../../src/model/values/shape.ts';
 import { selectAppEntry } from '../../state/app-events.ts';
 import { timeUnit } from '../../state/narration.ts';
 import { trace } from '../../state/store.ts';
 import { CodeLink } from './code-link.tsx';
+import { NestedValue } from './nested-value.tsx';
 import { Fact } from './step-effects.tsx';
 import './causes.css';
 
@@ -54,16 +54,20 @@ export const Places = ({ places }: { places: readonly ActionPlace[] }) => (
 /** The payload of a step's event or the input of its actor, and the events that the step raised. */
 export function StepData({ step }: { step: AppLogEntry }) {
   const store = trace.value;
-  if (step.index < store.first) return null;
-  const record = store.peekRecord(step.index);
-  const { type, ...payload } = record.type === 'receive' ? record.event : { type: '' };
-  const input = record.type === 'spawn' ? record.startedWith : undefined;
+  const data = useMemo(() => {
+    if (step.index < store.first) return undefined;
+    const record = store.peekRecord(step.index);
+    const { type, ...payload } = record.type === 'receive' ? record.event : { type: '' };
+    return { type, payload, input: record.type === 'spawn' ? record.startedWith : undefined };
+  }, [step]);
+  if (!data || step.index < store.first) return null;
+  const { type, payload, input } = data;
   const types = isAppEvent(step) ? step.steps.flatMap((at) => Object(store.peekRecord(at)).event ?? []) : [];
   const raised = [...new Set(types)].filter((each) => each !== type);
   return (
     <>
-      {Object.keys(payload).length > 0 && <code class="step-data">{previewOf(payload)}</code>}
-      {input !== undefined && <code class="step-data">input: {previewOf(input)}</code>}
+      {Object.keys(payload).length > 0 && <NestedValue value={payload} />}
+      {input !== undefined && <NestedValue prefix="input: " value={input} />}
       {raised.length > 0 && <div class="hint">raised {raised.join(', ')}</div>}
     </>
   );

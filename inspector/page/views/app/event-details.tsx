@@ -1,6 +1,6 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
-import { useMemo } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { actionsOf } from '../../../src/model/app/actions.ts';
 import { valuePathText } from '../../../src/model/app/changes.ts';
 import { guardsOf } from '../../../src/model/app/guard-results.ts';
@@ -23,6 +23,7 @@ import { appEvents, currentEvent, selectAppEntry } from '../../state/app-events.
 import { appRuns, isRunConnected, shownRun } from '../../state/app-runs.ts';
 import { timeUnit } from '../../state/narration.ts';
 import { following, recording, trace } from '../../state/store.ts';
+import { listsChanges, tracedValue } from '../../state/traced-value.ts';
 import { Wrapped } from '../../ui/name.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
 import { AskedGuards } from './asked-guards.tsx';
@@ -32,15 +33,36 @@ import { EventActions, TestCaveats } from './event-actions.tsx';
 import { IdleActions } from './idle-actions.tsx';
 import { OutcomeIcon } from './outcome-icon.tsx';
 import { EffectFacts, Fact } from './step-effects.tsx';
+import { tracedName, ValueChanges } from './value-changes.tsx';
 
-/** Everything about the selected or latest event of an app. */
+/** Everything about the selected or latest event of an app, or the changes of a clicked value. */
 export function EventDetails() {
   void appRuns.value;
   const event = currentEvent.value;
   const run = shownRun.value;
+  const traced = tracedValue.value?.run === run ? tracedValue.value : undefined;
+  const listed = listsChanges.value ? traced : undefined;
+  const toggle = useRef<HTMLButtonElement>(null);
+  useLayoutEffect(() => {
+    toggle.current?.parentElement?.scrollTo(0, 0);
+    // A step's link loses the focus when the list closes.
+    if (document.activeElement === document.body) toggle.current?.focus();
+  }, [listed]);
   return (
     <section class="pane event-details" aria-label="Event details">
-      {event && run && event.index >= trace.value.first ? (
+      {traced && (
+        <button
+          type="button"
+          class="text-link changes-switch"
+          ref={toggle}
+          onClick={() => (listsChanges.value = !listed)}
+        >
+          {listed ? 'Close the list' : `Back to the changes of ${tracedName(traced)}`}
+        </button>
+      )}
+      {listed ? (
+        <ValueChanges key={[listed.actor, ...listed.path].join()} traced={listed} />
+      ) : event && run && event.index >= trace.value.first ? (
         <Details key={event.index} event={event} run={run} stepCount={event.steps.length} />
       ) : (
         <p class="empty">Select an event to see its payload, guards, actions and changes.</p>

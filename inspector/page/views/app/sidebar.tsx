@@ -1,4 +1,3 @@
-import { useSignal } from '@preact/signals';
 import { actorName } from '../../../src/model/app/outcome.ts';
 import type { TracedActor } from '../../../src/model/system/state.ts';
 import { actorTree } from '../../state/actor-tree.ts';
@@ -6,11 +5,11 @@ import { appActors, currentEvent, shownAppActor } from '../../state/app-events.t
 import { shownRun } from '../../state/app-runs.ts';
 import { shownExplanation } from '../../state/narration.ts';
 import { cursor } from '../../state/store.ts';
+import { listsChanges, tracedValue } from '../../state/traced-value.ts';
 import { ActorTree } from '../../ui/actor-list.tsx';
 import { Name } from '../../ui/name.tsx';
 import { Notice } from '../../ui/notice.tsx';
 import { ContextTree } from '../state/context-tree.tsx';
-import { ValueChanges } from './value-changes.tsx';
 
 /** Maximum number of ended actors in the tree. */
 const MAX_ENDED = 12;
@@ -33,7 +32,6 @@ export function AppSidebar() {
 }
 
 function Context({ actor }: { actor: TracedActor }) {
-  const traced = useSignal<readonly string[] | undefined>(undefined);
   const event = currentEvent.value;
   const reads = event?.actor === actor.address ? event.refusals.flatMap((guard) => guard.reads ?? []) : [];
   const marked = reads.filter(({ path }) => path[0] === 'context').map(({ path }) => path.slice(1));
@@ -53,15 +51,15 @@ function Context({ actor }: { actor: TracedActor }) {
         node={shownRun.value?.node}
         value={actor.context}
         marked={wrong.length > 0 ? wrong : marked}
-        onValue={(keys) => (traced.value = keys)}
+        onValue={(path) => {
+          const run = shownRun.value;
+          tracedValue.value = run && { run, actor: actor.address, path, clickedAt: cursor.value };
+          listsChanges.value = true;
+        }}
       />
       {wrong.length > 0 && <p class="hint breaks-rule">The shaded values break the rule.</p>}
       {wrong.length === 0 && marked.length > 0 && <p class="hint">The guard read the shaded values.</p>}
-      {traced.value && shownRun.value ? (
-        <ValueChanges run={shownRun.value} actor={actor.address} path={traced.value} />
-      ) : (
-        Object.keys(actor.context).length > 0 && <p class="hint">Click a value to see what changed it.</p>
-      )}
+      {Object.keys(actor.context).length > 0 && <p class="hint">Click a value to see what changed it.</p>}
     </>
   );
 }

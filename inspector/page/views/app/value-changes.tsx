@@ -2,33 +2,40 @@ import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { causeOf } from '../../../src/model/app/causes.ts';
 import { valuePathText } from '../../../src/model/app/changes.ts';
-import type { LoggedRun } from '../../../src/model/app/log.ts';
 import { RunSteps } from '../../../src/model/app/run-steps.ts';
 import { valueHistoryOf } from '../../../src/model/app/value-history.ts';
 import { decodeFieldName } from '../../../src/model/app/values.ts';
 import { previewOf } from '../../../src/model/values/shape.ts';
 import { appRuns } from '../../state/app-runs.ts';
 import { cursor, trace } from '../../state/store.ts';
+import type { TracedValue } from '../../state/traced-value.ts';
+import { Wrapped } from '../../ui/name.tsx';
 import { CauseText, PAGE_SIZE, Places, StepData, StepLink } from './cause-chain.tsx';
 
 const valueText = (value: unknown): string => (value === undefined ? 'absent' : previewOf(value, 60));
 
+export const tracedName = ({ path }: TracedValue): string => valuePathText(path.map(decodeFieldName));
+
 /** The steps that changed a value of an actor's context, the newest first. */
-export function ValueChanges({ run, actor, path }: { run: LoggedRun; actor: string; path: readonly string[] }) {
+export function ValueChanges({ traced }: { traced: TracedValue }) {
+  const { run, actor, path, clickedAt } = traced;
   void appRuns.value;
   const most = useSignal(PAGE_SIZE);
   const store = trace.value;
   const historyOf = useMemo(() => valueHistoryOf(actor, path), [actor, path]);
   const steps = new RunSteps(store, run);
+  const moment = Math.max(clickedAt, cursor.value);
   // A later actor may have the same address.
   const successor = run.entries.find(
-    (each) => each.index >= cursor.value && each.actor === actor && store.kind(each.index) === 'spawn',
+    (each) => each.index >= moment && each.actor === actor && store.kind(each.index) === 'spawn',
   );
   const { writes, initial, hasMore } = historyOf(steps, successor?.index ?? run.end ?? store.length, most.value);
-  const title = `Changes of ${valuePathText(path.map(decodeFieldName))}`;
+  const title = `Changes of ${tracedName(traced)}`;
   return (
     <section class="value-changes" aria-label={title}>
-      <h2>{title}</h2>
+      <h2>
+        <Wrapped text={title} />
+      </h2>
       <ol class="step-list">
         {writes.map(({ step, before, after, isUncertain, places }, at) => (
           <li
@@ -40,8 +47,8 @@ export function ValueChanges({ run, actor, path }: { run: LoggedRun; actor: stri
             </code>
             {isUncertain && <div class="hint">Written; hidden or omitted parts are not compared.</div>}
             <StepLink step={step} />
-            <StepData step={step} />
             <Places places={places} />
+            <StepData step={step} />
           </li>
         ))}
         {initial && (
@@ -49,8 +56,8 @@ export function ValueChanges({ run, actor, path }: { run: LoggedRun; actor: stri
             <code class="step-data">
               Initially <strong>{valueText(initial.after)}</strong>
             </code>
-            <StepData step={initial.step} />
             <Places places={initial.places} />
+            <StepData step={initial.step} />
             <CauseText cause={causeOf(steps, initial.step)} />
           </li>
         )}
@@ -61,7 +68,7 @@ export function ValueChanges({ run, actor, path }: { run: LoggedRun; actor: stri
         </button>
       )}
       {!hasMore && !initial && <p class="hint">Earlier steps are not in the trace.</p>}
-      {steps.startOf(actor, cursor.value - 1)?.filtered && <p class="hint">The app's filter may omit steps.</p>}
+      {steps.startOf(actor, moment - 1)?.filtered && <p class="hint">The app's filter may omit steps.</p>}
     </section>
   );
 }

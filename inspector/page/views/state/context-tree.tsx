@@ -231,7 +231,11 @@ function Row({ row, names, props, beside, isCurrent, isMarked, onEnter }: RowOf)
       title={`${name}: ${previewOf(value)}`}
       onClick={onEnter}
     >
-      <span class="twist" style={{ marginLeft: `${Math.min(depth, 12) * 14}px` }} aria-hidden="true">
+      <span
+        class="twist"
+        style={{ marginLeft: `calc(${Math.min(depth, 12)} * var(--tree-indent, 14px))` }}
+        aria-hidden="true"
+      >
         {isOpen === undefined ? '' : isOpen ? '▾' : '▸'}
       </span>
       <span class="field-name">
