@@ -34,6 +34,26 @@ describe('a timeline lane', () => {
     expect(named()).toMatchObject({ region: undefined, at: [0] });
   });
 
+  it.each([
+    ['its only region', { user: 'out' }, { user: 'in' }],
+    ['its only region, with substates', { user: { out: 'idle' } }, { user: { in: 'idle' } }],
+    ['its only region, with regions', { user: { out: { a: 'x', b: 'y' } } }, { user: { in: { a: 'x', b: 'y' } } }],
+    ['one of two regions', { theme: 'dark', user: 'out' }, { theme: 'dark', user: 'in' }],
+  ])('of an app follows a parallel machine in %s', (_, first, second) => {
+    const trace = new TraceStore();
+    const scan = new TopStateScan(trace, true);
+    trace.append(
+      lines([
+        { ...fakeSpawn('n1'), state: first },
+        { ...fakeStep('n1', 'red', 1), state: second },
+      ]),
+    );
+    scan.go();
+    const all = scan.history.of(trace.names.number('light@n1')) ?? phases([]);
+    const { state, keys } = namedStates(all, (id) => trace.states.text(id), Object.keys(first));
+    expect(state.map((id) => keys.get(id))).toEqual(['out', 'in']);
+  });
+
   it('tracks the top-level states and crash of an actor as records are appended and evicted', () => {
     const trace = new TraceStore({ maxBytes: 4 * BLOCK_SIZE * 200 });
     const scan = new TopStateScan(trace);

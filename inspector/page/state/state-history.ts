@@ -7,7 +7,10 @@ import { trace } from './store.ts';
 const scan = computed(() => new TopStateScan(trace.value, showsApp.value));
 const read = runInSlices(scan);
 
-/** The top-level states of all actors over time, and their colours. Updates as more records are scanned. */
+/**
+ * The top-level states of all actors over time, and their colours. An app's actors have their whole states. Updates as
+ * more records are scanned.
+ */
 export const stateHistory = computed(() => {
   void read.value;
   const { history, hues } = scan.value;

@@ -12,13 +12,13 @@ export class TopStateScan extends TraceScan {
   readonly hues: HueCache;
   readonly #keys = new Map<number, string>();
   readonly #byKey = new Map<string, number>();
-  readonly #keepsRegions: boolean;
+  readonly #keepsSubstates: boolean;
   #first: number;
 
-  /** With `keepsRegions`, the states of parallel regions are not merged. */
-  constructor(trace: TraceStore, keepsRegions = false) {
+  /** With `keepsSubstates`, no states are merged. A state's text does not show whether its machine is parallel. */
+  constructor(trace: TraceStore, keepsSubstates = false) {
     super(trace);
-    this.#keepsRegions = keepsRegions;
+    this.#keepsSubstates = keepsSubstates;
     this.#first = trace.first;
     this.hues = new HueCache(trace, this.history);
     this.history.begin(trace);
@@ -34,7 +34,8 @@ export class TopStateScan extends TraceScan {
   }
 
   #outer(state: number, actor: number): number {
-    const hue = !this.#keepsRegions && this.hues.hasMeanings(actor) ? this.hues.state(actor, state) : '';
+    if (this.#keepsSubstates) return state;
+    const hue = this.hues.hasMeanings(actor) ? this.hues.state(actor, state) : '';
     const key = this.#keyOf(state) + hue;
     const outer = this.#byKey.get(key) ?? state;
     this.#byKey.set(key, outer);
@@ -44,8 +45,7 @@ export class TopStateScan extends TraceScan {
   #keyOf(state: number): string {
     const known = this.#keys.get(state);
     if (known !== undefined) return known;
-    const text = this.trace.states.text(state);
-    const key = this.#keepsRegions && text.includes(', ') ? text : JSON.stringify(topStateValue(text));
+    const key = JSON.stringify(topStateValue(this.trace.states.text(state)));
     this.#keys.set(state, key);
     return key;
   }
