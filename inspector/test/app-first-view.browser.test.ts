@@ -58,6 +58,17 @@ it('starts with at most 25 controls, and with a large chart on a laptop', async 
   expect(complaints).toEqual([]);
 });
 
+it('counts running actors and events, and no records', async (context) => {
+  const { page, play } = await watch(context, 1280, 720);
+  await play();
+  await expect
+    .poll(() => page.locator('.status-bar > span').allTextContents())
+    .toEqual(expect.arrayContaining(['5 actors running', '3 events, 1 did nothing']));
+  await showView(page, 'Sequence', 'middle');
+  await page.locator('.spacetime-foot').waitFor({ state: 'attached' });
+  expect(await page.locator('.spacetime-foot').textContent()).not.toMatch(/before|after/);
+});
+
 it('shows the timeline and the tools on request, and remembers each choice', async (context) => {
   const { page } = await watch(context, 1280, 720);
   const parts = [

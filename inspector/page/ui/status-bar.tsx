@@ -76,7 +76,7 @@ function AppCounts() {
   return (
     <>
       <span>
-        {running} {running === 1 ? 'actor' : 'actors'} running, {appActors.value.length - running} ended
+        {running} {running === 1 ? 'actor' : 'actors'} running
       </span>
       <span>
         {events.toLocaleString('en')} {events === 1 ? 'event' : 'events'}

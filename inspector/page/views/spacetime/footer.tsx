@@ -6,6 +6,7 @@ import {
   lineStyleNotes,
   omissionNotes,
 } from '../../../widgets/spacetime/footer-notes.ts';
+import { showsApp } from '../../state/app-runs.ts';
 import { recording } from '../../state/store.ts';
 import type { DiagramBinding } from './binding.ts';
 
@@ -16,7 +17,8 @@ import type { DiagramBinding } from './binding.ts';
 export function SpaceTimeFooter({ binding }: { binding: DiagramBinding }) {
   void binding.version.value;
   const { spaceTime } = binding.diagram;
-  const relations = causalityNotes(spaceTime);
+  // The causal counts are of records, and an app's event has several.
+  const relations = showsApp.value ? [] : causalityNotes(spaceTime);
   return (
     <div class="spacetime-foot">
       <ul class="message-hues" aria-label="Message colours">
