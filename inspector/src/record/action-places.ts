@@ -1,5 +1,5 @@
-import type { ActionPlace, SourcePosition } from '@synod/protocol/internal/trace';
-import { transitionRefs } from '@synod/statechart/internal';
+import type { ActionPlace, EnqueuedAction, SourcePosition } from '@synod/protocol/internal/trace';
+import { IdleActionWatch, transitionRefs } from '@synod/statechart/internal';
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 
 /** The name of the global symbol under which the Vite plugin registers the positions of the parts of machines. */
@@ -34,13 +34,36 @@ function fieldPlaces(owner: string, kind: string, value: unknown, position: Sour
   return named.length < fields.length ? [...named, ...placed(owner, kind, position)] : named;
 }
 
+const kindOf = (action: { type: string }) => /^xstate\.(\w+)$/.exec(action.type)?.[1] ?? 'action';
+
 function actionPlaces({ implementations }: AnyStateMachine, owner: string, holder: unknown, key: string) {
   return itemsOf(holder, key).flatMap(([item, mention]) => {
     const action = Object(typeof item === 'function' ? item : implementations.actions[Object(item).type ?? item]);
     const position = (action !== item && registry()?.values.get(action)) || mention;
-    const kind = /^xstate\.(\w+)$/.exec(action.type)?.[1] ?? 'action';
-    return fieldPlaces(owner, kind, action.assignment, position);
+    return fieldPlaces(owner, kindOf(action), action.assignment, position);
   });
+}
+
+function describeEnqueued(item: unknown, name: string, action: ReturnType<typeof Object>): EnqueuedAction {
+  const kind = kindOf(action);
+  if (action === item) return { name: kind === 'action' ? action.name || '(anonymous)' : kind };
+  const definedAt = registry()?.values.get(action);
+  const places = fieldPlaces('', kind, action.assignment, definedAt).map((place) => ({ ...place, name }));
+  return { name, ...(definedAt && { definedAt, places }) };
+}
+
+/** The actions that an actor has enqueued since the last call, in the order in which they ran. */
+export function takeEnqueued(actor: object, machine: AnyStateMachine | undefined): readonly EnqueuedAction[] {
+  const lists = IdleActionWatch.of(actor)?.takeEnqueued() ?? [];
+  const takeList = (): EnqueuedAction[] =>
+    (lists.shift() ?? []).flatMap((item) => {
+      const name = String(typeof item === 'string' ? item : Object(item).type);
+      const action = Object(typeof item === 'function' ? item : machine?.implementations.actions[name]);
+      return [describeEnqueued(item, name, action), ...(kindOf(action) === 'enqueueActions' ? takeList() : [])];
+    });
+  const all: EnqueuedAction[] = [];
+  while (lists.length > 0) all.push(...takeList());
+  return all;
 }
 
 /** The part of a state's config that defines its transitions for an event. */

@@ -13,7 +13,7 @@ import {
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { IdleActionWatch, isXState6, relayFunctionOf, xstate6Error } from '@synod/statechart/internal';
 import type { AnyActor, AnyMachineSnapshot, EventObject } from 'xstate';
-import { placesOf } from './action-places.ts';
+import { placesOf, takeEnqueued } from './action-places.ts';
 import { ActorReferences } from './actor-references.ts';
 import { describeChart } from './app-chart.ts';
 import { currentTimeZone } from './clock.ts';
@@ -192,7 +192,7 @@ export class AppObserver {
     try {
       const options = settings?.options ?? {};
       const [unmarked, withSender] = this.#marks.take(event, this.#actorAt.get(Object(event).actor)?.deref());
-      const drawn = this.#withIdleActions(this.#withDraws(unmarked));
+      const drawn = this.#withWatchedActions(this.#withDraws(unmarked));
       const encode = () => {
         const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
         const whole = actor
@@ -248,11 +248,13 @@ export class AppObserver {
     for (const publish of publishers) publish();
   }
 
-  #withIdleActions(event: TraceEvent): TraceEvent {
+  #withWatchedActions(event: TraceEvent): TraceEvent {
     if (event.type !== 'transition') return event;
     const actor = this.#actorAt.get(event.actor)?.deref();
-    const idleActions = actor && IdleActionWatch.of(actor)?.take();
-    return idleActions?.length ? { ...event, idleActions } : event;
+    if (!actor) return event;
+    const idleActions = IdleActionWatch.of(actor)?.take() ?? [];
+    const enqueued = takeEnqueued(actor, describeLogic(actor).machine);
+    return { ...event, ...(idleActions.length > 0 && { idleActions }), ...(enqueued.length > 0 && { enqueued }) };
   }
 
   #withDraws(event: TraceEvent): TraceEvent {
@@ -303,7 +305,8 @@ function describeActor(
   const hasStart = isRunning || options.snapshot || latestDraws(actor);
   const outer = machine ? outerNamesOf(machine) : [];
   const timeZone = !options.parent && currentTimeZone();
-  const places = placesOf(actor.logic, machine);
+  const enqueued = isRunning ? [] : takeEnqueued(actor, machine);
+  const places = [...placesOf(actor.logic, machine), ...enqueued.flatMap((action) => action.places ?? [])];
   const described = {
     identity,
     ...(places.length > 0 && { places }),

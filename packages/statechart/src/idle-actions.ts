@@ -48,18 +48,19 @@ function wrap(candidate: unknown): void {
       return resolve(scope, snapshot, args, params, { ...action, actorRef: () => given }, extra);
     }
     const result = resolve(scope, snapshot, args, params, action, extra);
-    if (watch) for (const enqueued of result[2] ?? []) wrap(enqueued);
+    watch?.enqueues(result[2] ?? []);
     return result;
   };
   Reflect.set(candidate, 'resolve', watched);
 }
 
-/** Finds the `stopChild` and `cancel` actions of a running machine that have no effect. */
+/** Finds the `stopChild` and `cancel` actions of a running machine that have no effect, and the enqueued actions. */
 export class IdleActionWatch {
   readonly #actor: AnyActorRef;
   readonly #machine: AnyStateMachine;
   readonly #afterIds: ReadonlySet<string>;
   #found: IdleAction[] = [];
+  #enqueued: (readonly unknown[])[] = [];
   /** Whether a timer is pending, for each id that this step sets or cancels. XState does both at the step's end. */
   readonly #timers = new Map<string, boolean>();
   /** Whether the latest action is a `cancel` without a timer. */
@@ -91,6 +92,16 @@ export class IdleActionWatch {
     for (const action of Object.values(this.#machine.implementations.actions)) wrap(action);
   }
 
+  enqueues(actions: readonly unknown[]): void {
+    for (const action of actions) wrap(action);
+    this.#enqueued.push(actions);
+  }
+
+  /** Returns a list of actions for each `enqueueActions` that ran since the last call, an outer one first. */
+  takeEnqueued(): (readonly unknown[])[] {
+    return this.#enqueued.splice(0);
+  }
+
   stops(given: unknown, children: Readonly<Record<string, AnyActorRef | undefined>>): void {
     const all = Object.values(children).filter((child) => child !== undefined);
     const target = (typeof given === 'string' ? children[given] : given) as AnyActorRef | undefined;
@@ -119,6 +130,7 @@ export class IdleActionWatch {
 
   endStep(): void {
     this.#found = [];
+    this.#enqueued = [];
     this.#timers.clear();
   }
 }

@@ -40,10 +40,11 @@ export const StepLink = ({ step }: { step: AppLogEntry }) => (
 
 export const Places = ({ places }: { places: readonly ActionPlace[] }) => (
   <>
-    {places.map(({ kind, field, position }, at) => (
+    {places.map(({ name, kind, field, position }, at) => (
       <div key={at}>
         <CodeLink position={position} isShort />{' '}
         <span class="hint">
+          {name && `${name}: `}
           {kind} {field}
         </span>
       </div>

@@ -1,7 +1,7 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
 import { useMemo } from 'preact/hooks';
-import { actionsOf } from '../../../src/model/app/actions.ts';
+import { actionsOf, definitionOf } from '../../../src/model/app/actions.ts';
 import { valuePathText } from '../../../src/model/app/changes.ts';
 import { guardsOf } from '../../../src/model/app/guard-results.ts';
 import type { AppEvent, LoggedRun } from '../../../src/model/app/log.ts';
@@ -194,7 +194,7 @@ function receivingStateText(event: AppEvent): string {
 
 function Actions({ event }: { event: AppEvent }) {
   const actions = actionsOf(event).map((action, at) => {
-    const position = event.namedActions?.find(({ name }) => name === action)?.definedAt;
+    const position = definitionOf(event, action);
     return (
       <div key={at} class="step-action">
         <span>

@@ -30,10 +30,13 @@ function partsOf(chart: Chart, { from, to, taken }: Microstep): readonly (readon
 export const ownersOf = (chart: Chart, microstep: Microstep): readonly string[] =>
   partsOf(chart, microstep).map(([owner]) => owner);
 
-/** The names of a step's actions. XState does not report those made with `assign`, so the chart supplies them. */
+/** The names of a step's actions. XState does not report those made with `assign`, so other data supplies them. */
 function actionNames({ chart, microsteps, actions, error }: AppEvent): readonly string[] {
   if (!chart || error !== undefined) return actions;
-  const declared = microsteps.flatMap((microstep) => partsOf(chart, microstep).flatMap(([, names]) => names));
+  const declared = microsteps.flatMap((microstep) => [
+    ...partsOf(chart, microstep).flatMap(([, names]) => names),
+    ...(microstep.enqueued ?? []).map(({ name }) => name).filter((name) => name !== '(anonymous)'),
+  ]);
   return [...declared, ...actions.filter((name) => !declared.includes(name) && name !== '(anonymous)')];
 }
 
@@ -46,6 +49,12 @@ export function actionsOf(event: AppEvent): readonly string[] {
     return at < 0 ? name : left.splice(at, 1).map(label);
   });
   return [...labels, ...left.map(label)];
+}
+
+/** The position of a named action that a step ran. */
+export function definitionOf({ namedActions = [], microsteps }: AppEvent, action: string) {
+  const known = [...namedActions, ...microsteps.flatMap(({ enqueued = [] }) => enqueued)];
+  return known.find(({ name, definedAt }) => name === action && definedAt)?.definedAt;
 }
 
 /** Divides a step's actions. XState reports an action without an implementation, but skips it. */

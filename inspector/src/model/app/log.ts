@@ -225,7 +225,8 @@ export class AppLog extends TraceScan {
     event.end = index + 1;
     // An inferred record lists the transitions of all microsteps.
     const taken = record.inferred ? record.transitions : withoutPreempted(actor.chart, event.to, record.transitions);
-    event.microsteps.push({ from: event.to, to: record.state, taken });
+    const enqueued = Array.isArray(record.enqueued) && { enqueued: record.enqueued.map(Object) };
+    event.microsteps.push({ from: event.to, to: record.state, taken, ...enqueued });
     event.to = record.state;
     event.steps.push(index);
     event.taken.push(...taken);

@@ -1,4 +1,5 @@
 import type { Chart } from '@synod/protocol';
+import type { EnqueuedAction } from '@synod/protocol/internal/trace';
 import type { ChartState } from '@synod/statechart/internal';
 import { activeStates } from '../chart/active.ts';
 import { activeLeaves, type PlacedTransition, pathToState, transitionsByRef } from '../chart/lookup.ts';
@@ -8,6 +9,7 @@ export interface Microstep {
   readonly from: unknown;
   readonly to: unknown;
   readonly taken: readonly string[];
+  readonly enqueued?: readonly EnqueuedAction[];
 }
 
 const isWithin = (chart: Chart, id: string, outer: ChartState): boolean => pathToState(chart, id).includes(outer);

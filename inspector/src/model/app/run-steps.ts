@@ -61,9 +61,13 @@ export class RunSteps {
   placesOf(step: AppLogEntry, microsteps?: readonly Microstep[]): readonly ActionPlace[] {
     const { chart, state, places } = this.startOf(step.actor, step.index) ?? {};
     if (!chart || !Array.isArray(places)) return [];
+    const ran = isAppEvent(step) ? (microsteps ?? step.microsteps) : [];
+    const enqueued = ran.flatMap((microstep) => microstep.enqueued ?? []).flatMap((action) => action.places ?? []);
     const owners = isAppEvent(step)
-      ? (microsteps ?? step.microsteps).flatMap((microstep) => ownersOf(chart, microstep))
+      ? ran.flatMap((microstep) => ownersOf(chart, microstep))
       : ['', ...activeStates(chart, state).map((id) => `${id}#entry`)];
-    return [...new Set(owners)].flatMap((owner) => places.filter((place) => place.owner === owner));
+    const declared = [...new Set(owners)].flatMap((owner) => places.filter((place) => place.owner === owner));
+    // An action may have been enqueued several times.
+    return [...new Map([...declared, ...enqueued].map((place) => [JSON.stringify(place), place])).values()];
   }
 }

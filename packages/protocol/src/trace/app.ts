@@ -126,5 +126,14 @@ export interface ActionPlace {
   readonly kind: string;
   /** The field of the context that this part sets, if its code names one. */
   readonly field?: string;
+  /** The name by which an action was enqueued. Its `owner` is the empty text. */
+  readonly name?: string;
   readonly position: SourcePosition;
+}
+
+/** An action that an `enqueueActions` enqueued. Only a named action has positions. */
+export interface EnqueuedAction {
+  readonly name: string;
+  readonly definedAt?: SourcePosition;
+  readonly places?: readonly ActionPlace[];
 }

@@ -14,6 +14,7 @@ export type {
   ActionTarget,
   ActorReference,
   Draws,
+  EnqueuedAction,
   GuardRead,
   IdleActionRecord,
   MachineExport,

@@ -96,6 +96,9 @@ const types = optional(v.array(v.tupleWithRest([v.array(v.union([text, v.number(
 
 const place = v.object({ file: text, line: v.number(), column: v.number(), name: optional(text) });
 const position = optional(place);
+const places = optional(
+  v.array(v.object({ owner: text, kind: text, field: optional(text), name: optional(text), position: place })),
+);
 const flag = optional(v.literal(true));
 const numbers = optional(v.array(v.number()));
 const draws = optional(
@@ -148,7 +151,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     ),
     load: optional(v.object({ module: text, number: v.number() })),
     missingActions: optional(v.array(text)),
-    places: optional(v.array(v.object({ owner: text, kind: text, field: optional(text), position: place }))),
+    places,
     namedActions: optional(v.array(v.object({ name: text, code: optional(text), definedAt: position }))),
     serialized: flag,
     resumed: flag,
@@ -188,6 +191,7 @@ export const traceRecordSchema: v.GenericSchema = v.variant('type', [
     guards,
     actions: optional(v.array(text)),
     missingActions: optional(v.array(text)),
+    enqueued: optional(v.array(v.object({ name: text, definedAt: position, places }))),
     idleActions: optional(v.array(v.looseObject({ action: text }))),
     targets: optional(v.array(v.object({ action: text, name: text, actor: reference, event: optional(event) }))),
     params: optional(v.array(v.object({ action: text, params: optional(v.unknown()) }))),

@@ -7,6 +7,7 @@ import type {
   ActionTarget,
   ActorIdentity,
   DelayedEvent,
+  EnqueuedAction,
   IdleActionRecord,
   MachineExport,
   NamedAction,
@@ -141,6 +142,7 @@ export type TraceEvent =
       readonly actions?: readonly string[];
       /** In an app: the `actions` that XState skipped, because they have no implementation. */
       readonly missingActions?: readonly string[];
+      readonly enqueued?: readonly EnqueuedAction[];
       readonly idleActions?: readonly IdleActionRecord[];
       readonly targets?: readonly ActionTarget[];
       readonly params?: readonly ActionParams[];
