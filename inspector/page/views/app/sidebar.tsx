@@ -24,7 +24,7 @@ export function AppSidebar() {
     <nav class="nodes app-sidebar" aria-label="Actors and context">
       <ActorTree rows={actorTree(all, (actor) => !hidden.has(actor))} selected={shown?.address} />
       {all.length === 0 && <p class="empty">No actor has started yet.</p>}
-      {hidden.size > 0 && <p class="empty">{hidden.size} more ended earlier.</p>}
+      {hidden.size > 0 && <p class="empty">{hidden.size} more have ended, and are not shown.</p>}
       {shown && <Context key={`${shownRun.value?.start} ${shown.address}`} actor={shown} />}
       <Notice />
     </nav>
