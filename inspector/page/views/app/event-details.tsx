@@ -1,12 +1,7 @@
 import { isStatusChart } from '@synod/protocol/internal/observer';
 import type { SourcePosition } from '@synod/protocol/internal/trace';
-<<<<<<< HEAD
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
-import { actionsOf } from '../../../src/model/app/actions.ts';
-=======
-import { useMemo } from 'preact/hooks';
 import { actionsOf, definitionOf } from '../../../src/model/app/actions.ts';
->>>>>>> fix1
 import { valuePathText } from '../../../src/model/app/changes.ts';
 import { guardsOf } from '../../../src/model/app/guard-results.ts';
 import type { AppEvent, LoggedRun } from '../../../src/model/app/log.ts';
