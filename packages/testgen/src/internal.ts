@@ -51,6 +51,7 @@ export { stimulusOf } from './explore/stimuli.ts';
 export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { namedParts, partNamedIn, STUCK } from './findings/place.ts';
+export { goalsOfProperties } from './generate/goals.ts';
 export { inventedCasesOf } from './generate/invented.ts';
 export { type ChartPart, ChartSource } from './load/chart-source.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';

@@ -27,7 +27,8 @@ Kinds of coverage:
   guards       every guard is true once and false once, as is each condition of a combined guard
   regions      every combination of the states of parallel regions
   delays       every delayed transition is taken after its delay, and not a millisecond earlier
-  sometimes    every "sometimes" property of the protocol is reached
+  sometimes    every "sometimes" property of the protocol is reached, and those of a machine
+               if --coverage names this kind
   refusals     every event that a state does not handle, or that a guard refuses, changes nothing
   boundaries   both sides of every comparison in a guard, and every given case
   history      steps after different earlier transitions, and repeated cycles
@@ -133,7 +134,9 @@ export function addGenerateCommand(program: Command): void {
         const { runGenerate } = await import('../generate/run.ts');
         const isDefault = options.adapter !== undefined && command.getOptionValueSource('coverage') === 'default';
         const coverage = isDefault ? ADAPTER_COVERAGE : options.coverage;
-        process.exitCode = await runGenerate(machine, { ...options, coverage }, output);
+        const isList = options.coverage !== DEFAULT_COVERAGE && options.coverage !== COVERAGE_KINDS;
+        const namesSometimes = isList && coverage.includes('sometimes');
+        process.exitCode = await runGenerate(machine, { ...options, coverage, namesSometimes }, output);
       }
     });
 }

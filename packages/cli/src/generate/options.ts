@@ -5,6 +5,8 @@ import type { TestRunner } from '@synod/testgen/internal';
 export interface GenerateCommandOptions {
   readonly role?: string;
   readonly coverage: readonly CoverageKind[];
+  /** Whether the value of `--coverage` has the word `sometimes`. */
+  readonly namesSometimes?: boolean;
   readonly out?: string;
   readonly seed: number;
   readonly cases?: string;

@@ -30,6 +30,7 @@ import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
 import { formatGenerateReport, generateReportToJson, withoutCredentials } from './report.ts';
+import { withOwnGoals } from './sometimes.ts';
 import { loadStartingPoint } from './starting-point.ts';
 
 /** The default of `--values` for a protocol: how many payloads to try per event in each explored state. */
@@ -136,7 +137,7 @@ async function loadAndGenerate(
   options: SearchOptions,
   output: Output,
 ): Promise<{ readonly source: MachineSource; readonly generated: GeneratedSuite }> {
-  const source = await loadMachineSource(machine, options);
+  const source = withOwnGoals(await loadMachineSource(machine, options), options);
   warnOfEffects(source, output);
   const hasNewDom = async (errors: readonly unknown[]) =>
     !source.isProtocol && installDomFor(source.subjects.module, errors);

@@ -13,9 +13,11 @@ import type { ConformanceKind, CoverageTarget, DetailKind } from '../targets/tar
 import { structuralKey } from '../values/identity.ts';
 import { describeCaller, displayValueOnOneLine } from '../values/literal.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { BoundarySearch, type BoundarySide } from './boundaries.ts';
+import { BoundarySearch, type BoundarySide, lastResultOf } from './boundaries.ts';
+import { offsetFromBoundary } from './comparisons.ts';
 import { effectOfEdge, outlastedTimers } from './features.ts';
 import { extendPath, lastEdgeOf, type ModelEdge, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
+import { previousRunOf } from './previous-runs.ts';
 import { keepShortest, type ModelSurvey } from './survey.ts';
 import { BiasedWalker } from './walker.ts';
 
@@ -41,6 +43,8 @@ export interface SuiteRequest {
   readonly kinds: readonly ConformanceKind[];
   readonly seed: number;
   readonly previous: readonly PreviousTest[];
+  /** The previous tests that are possible and have valid values. */
+  readonly allowed: readonly PreviousTest[];
 }
 
 export const targetOf = (kind: ConformanceKind | DetailKind, id: string, title: string): CoverageTarget => ({
@@ -50,8 +54,29 @@ export const targetOf = (kind: ConformanceKind | DetailKind, id: string, title: 
   actor: '',
 });
 
+/** Names the refusals that a run checks. Its last step counts if the run checks which callers are accepted. */
+function refusalsIn({ edges }: ModelPath): string {
+  const refused = edges.filter(({ isRefused }) => isRefused);
+  const isOfCallers = refused.length === 0 || edges.some(({ stimulus }) => stimulus.by !== undefined);
+  const checked = isOfCallers ? [...refused, ...edges.slice(-1)] : refused;
+  return [...new Set(checked.map(({ behaviour, stimulus }) => behaviour + describeCaller(stimulus)))].sort().join();
+}
+
+/** Yields the runs of refusals. A previous run stays if it checks the same ones. */
+function* refusals({ survey, allowed }: SuiteRequest): CandidateSearch {
+  const orPrevious = (run: CandidateRun): CandidateRun => {
+    const isAsGood = (path: ModelPath) => refusalsIn(path) === refusalsIn(run.path);
+    for (const target of run.targets) {
+      const path = previousRunOf(run.path, target, { graph: survey.graph, allowed }, isAsGood);
+      if (path) return { ...run, path, targets: [target, ...run.targets.filter((each) => each !== target)] };
+    }
+    return run;
+  };
+  for (const run of freshRefusals(survey)) yield run && orPrevious(run);
+}
+
 /** In each state, sends every event that the state does not handle or that a guard refuses. */
-function* refusals({ survey }: SuiteRequest): CandidateSearch {
+function* freshRefusals(survey: ModelSurvey): Generator<CandidateRun | undefined> {
   const { graph } = survey;
   const index = chartIndexOf(graph.subject.machine);
   const places = new Map<string, ModelPath>();
@@ -90,7 +115,7 @@ function* refusals({ survey }: SuiteRequest): CandidateSearch {
 }
 
 /** Sends the event of each transition as each caller. The refused callers share a test with the first accepted one. */
-function* accessRules(survey: ModelSurvey): CandidateSearch {
+function* accessRules(survey: ModelSurvey): Generator<CandidateRun> {
   const covered = new Set<string>();
   for (const path of survey.behaviours.values()) {
     const all = survey.byEachCaller(lastEdgeOf(path));
@@ -129,8 +154,20 @@ function targetOfSide({ comparison: { id, text, title }, outcome, witness }: Bou
   return targetOf('boundaries', `${id}=${outcome}`, `${text} is ${outcome}${gap}: ${title}`);
 }
 
+/** Returns the previous run to a side, if it comes as near to the boundary as the run that the search has found. */
+function previousRunOfSide(side: BoundarySide, { graph }: ModelSurvey, allowed: readonly PreviousTest[]) {
+  const { comparison, outcome, witness } = side;
+  const isAsGood = (path: ModelPath) => {
+    const result = lastResultOf(path, comparison);
+    if (result?.outcome !== outcome || offsetFromBoundary(result, outcome) !== witness?.offset) return false;
+    return !witness?.decides || graph.decides(lastEdgeOf(path), result);
+  };
+  return witness && previousRunOf(witness.path, targetOfSide(side), { graph, allowed }, isAsGood);
+}
+
 /** Yields a run to each side of a comparison that can decide a step, but does so in none of `tests`. */
-export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests: readonly TestCase[]) {
+export function* untestedSides(survey: ModelSurvey, tests: readonly TestCase[], allowed: readonly PreviousTest[]) {
+  const { graph, given, boundaries } = survey;
   const tested = new BoundarySearch(graph, given, Infinity);
   const add = (path: ModelPath | undefined) => {
     if (path) for (const edge of path.edges) tested.record({ ...path, edges: [edge] });
@@ -139,14 +176,17 @@ export function* untestedSides({ graph, given, boundaries }: ModelSurvey, tests:
   for (const [at, side] of boundaries.sides.entries()) {
     const best = side.witness;
     const known = tested.sides[at]?.witness;
-    if (!best?.decides || (known?.decides && (known.offset === 0 || best.offset !== 0))) continue;
-    add(best.path);
-    yield { path: best.path, targets: [targetOfSide(side)] };
+    if (!best?.decides) continue;
+    const isTested = known?.decides && (known.offset === 0 || best.offset !== 0);
+    const path = previousRunOfSide(side, survey, allowed) ?? (isTested ? undefined : best.path);
+    if (!path) continue;
+    add(path);
+    yield { path, targets: [targetOfSide(side)] };
   }
 }
 
 /** Tests both sides of each comparison, values near valid ones, and each of the user's cases. */
-function* boundaries({ survey }: SuiteRequest): CandidateSearch {
+function* boundaries({ survey, allowed }: SuiteRequest): CandidateSearch {
   for (const side of survey.boundaries.sides) {
     const { comparison, outcome, witness, nearest, masked } = side;
     const target = targetOfSide(side);
@@ -154,7 +194,7 @@ function* boundaries({ survey }: SuiteRequest): CandidateSearch {
       const title = `${comparison.text} is ${outcome}, hidden by another condition: ${comparison.title}`;
       yield { path: masked.path, targets: [targetOf('boundaries', `${comparison.id}=${outcome} masked`, title)] };
     }
-    if (witness) yield { path: witness.path, targets: [target] };
+    if (witness) yield { path: previousRunOfSide(side, survey, allowed) ?? witness.path, targets: [target] };
     // Other conditions, such as `list || []`, often have only one possible outcome.
     else if (comparison.operator !== '' && !comparison.isOptional)
       yield nearest

@@ -1,5 +1,6 @@
 import { minimiseSteps } from '../explore/minimise.ts';
 import { StateSearch } from '../explore/search.ts';
+import type { PreviousTest } from '../previous/file.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
@@ -13,6 +14,7 @@ import { effectOfEdge } from './features.ts';
 import { lastEdgeOf, type ModelEdge, ModelGraph, type ModelPath, pathBefore, stimuliOfPath } from './graph.ts';
 import { itemChangesOf, missedCollectionsOf } from './item-changes.ts';
 import { NearbyRuns } from './nearby-runs.ts';
+import { previousRunOf } from './previous-runs.ts';
 import { ModelSurvey } from './survey.ts';
 
 /** A step that covers a target, or comes near to it. */
@@ -85,8 +87,11 @@ export class DetailSearch {
     }
   }
 
-  /** Returns runs for the targets that the runs of other tests leave, and the targets that those cover. */
-  runsBeside(tests: readonly StimulusScript[]) {
+  /**
+   * Returns runs for the targets that the runs of other tests leave, and the targets that those cover.
+   * A previous test in `allowed` stays while it covers its target.
+   */
+  runsBeside(allowed: readonly PreviousTest[], tests: readonly StimulusScript[]) {
     const covered = new Set<CoverageTarget>();
     const claim = (path: ModelPath | undefined) =>
       prefixesOf(path)
@@ -98,8 +103,13 @@ export class DetailSearch {
         });
     const tested = tests.flatMap(({ input, stimuli }) => claim(this.#survey.graph.run(input, stimuli)));
     const runs = [...this.#targets.values()].flatMap((target): CandidateRun[] => {
-      const path = this.#witnesses.get(target);
-      if (!path || covered.has(target)) return [];
+      const found = this.#witnesses.get(target);
+      if (!found) return [];
+      const covers = (run: ModelPath) =>
+        this.#attemptsAt(run).some((each) => each.target === target && each.succeeds());
+      const old = previousRunOf(found, target, { graph: this.#survey.graph, allowed }, covers);
+      if (covered.has(target)) return old ? [{ path: old, target, targets: claim(old) }] : [];
+      const path = old ?? found;
       covered.add(target);
       return [{ path, targets: [target, ...claim(path)] }];
     });

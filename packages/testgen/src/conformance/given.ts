@@ -2,10 +2,11 @@ import type { PayloadSource } from '../payloads/create.ts';
 import { withoutType } from '../payloads/events.ts';
 import { classifyValueSource, schemasOf } from '../payloads/options.ts';
 import { payloadValidatorOf } from '../payloads/schema/standard.ts';
+import { coerceToType } from '../payloads/types/coerce.ts';
 import { matchesType } from '../payloads/types/fits.ts';
 import type { TypeShape } from '../payloads/types/shape.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
-import type { Stimulus } from '../steps/test-case.ts';
+import type { AnyEvent, Stimulus } from '../steps/test-case.ts';
 import { splitInput } from '../values/guarded-input.ts';
 import { structuralKey } from '../values/identity.ts';
 import { toPureStepInput } from '../world/subject.ts';
@@ -33,6 +34,32 @@ export class GivenValues {
 
   hasCases(stimulus: Stimulus, world: SubjectState): boolean {
     return Array.isArray(this.#declarationOf(stimulus, world).source);
+  }
+
+  get hasDeclaredInput(): boolean {
+    return Boolean(this.#schemas.input ?? this.#options?.types?.input);
+  }
+
+  isDeclared(stimulus: Stimulus, world: SubjectState): boolean {
+    return Object.values(this.#declarationOf(stimulus, world)).some(Boolean);
+  }
+
+  /** Changes the parts of an input that do not match its type. */
+  coercedInput(input: unknown): unknown {
+    const type = this.#options?.types?.input;
+    const isTyped = type && !this.#options?.inputs && !this.#schemas.input && splitInput(input).input === input;
+    return isTyped ? coerceToType(input, type) : input;
+  }
+
+  /** Changes the parts of a payload that do not match its type. Returns `stimulus` if there are none. */
+  coerced(stimulus: Stimulus, world: SubjectState): Stimulus {
+    const { source, schema, type } = this.#declarationOf(stimulus, world);
+    if (!type || source || schema || this.allows(stimulus, world)) return stimulus;
+    const ofEvent = (event: AnyEvent) => ({ type: event.type, ...(coerceToType(withoutType(event), type) as object) });
+    if ('send' in stimulus) return { ...stimulus, send: ofEvent(stimulus.send) };
+    if ('relay' in stimulus) return { ...stimulus, event: ofEvent(stimulus.event) };
+    if ('done' in stimulus) return { ...stimulus, output: coerceToType(stimulus.output, type) };
+    return 'next' in stimulus ? { ...stimulus, value: coerceToType(stimulus.value, type) } : stimulus;
   }
 
   allowsInput(input: unknown): boolean {

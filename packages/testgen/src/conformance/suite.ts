@@ -80,8 +80,8 @@ export class ConformanceSuite {
   }
 
   /** Adds the runs of a search for the targets that neither `others` nor this suite's tests cover. */
-  addDetails(search: DetailSearch, others: readonly GeneratedTest[]): void {
-    const { runs, tested } = search.runsBeside([
+  addDetails(search: DetailSearch, others: readonly GeneratedTest[], allowed: readonly PreviousTest[]): void {
+    const { runs, tested } = search.runsBeside(allowed, [
       ...others.map(({ input, steps }) => ({ input, stimuli: steps.map(stimulusOfStep) })),
       ...[...this.#candidates.values()].map(({ path }) => ({ input: path.input, stimuli: stimuliOfPath(path) })),
     ]);

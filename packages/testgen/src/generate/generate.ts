@@ -30,7 +30,10 @@ import {
 import { CoverageTracker, type ReachabilityGoal } from '../targets/tracker.ts';
 import { asRecord } from '../values/as-record.ts';
 import { toTestSubject, withEventOrder } from '../world/subject.ts';
+import { allowedTests } from './allowed.ts';
 import { keepPreviousTests } from './keep.ts';
+import { mendValues } from './mend.ts';
+import { placeLikePrevious } from './place.ts';
 
 export const GENERATE_OPTIONS = 'coverage bounds from lateTimers payloads previous seed sendToChildren sometimes';
 export const WITHIN_GENERATE = { bounds: 'depth patience seconds values work worlds' } as const;
@@ -70,7 +73,7 @@ export interface GenerateOptions {
 
 /** Generated tests with their coverage. */
 export interface GeneratedSuite {
-  /** The tests, in document order of their targets. */
+  /** The tests, in document order of their targets. Those of `previous` keep their order. */
   readonly tests: readonly GeneratedTest[];
   /** One count for each requested kind of coverage. */
   readonly coverage: readonly CoverageCount[];
@@ -130,14 +133,17 @@ function* generating(
   const coverage = new CoverageTracker(subject, kinds, options.sometimes);
   const timed = options.lateTimers ? withLateTimers(subject) : subject;
   const searched = yield* searchForCoverage(timed, payloads, coverage, bounds, options);
-  const previous = readPreviousFile(options.previous, asRecord(values).options).tests;
+  const generation = { subject, payloads, coverage, bounds };
+  const fresh = buildTestSuite(subject, coverage, searched);
+  const previous = mendValues(readPreviousFile(options.previous, asRecord(values).options).tests, generation);
+  const allowed = allowedTests(previous, fresh, generation);
   let { ended } = searched;
   const conformance = new ConformanceSuite();
   const wanted = CONFORMANCE_KINDS.filter((kind) => kinds.includes(kind));
   const progress = { worlds: searched.worlds, covered: coverage.coveredCount, targets: coverage.targets.length };
   if (wanted.length > 0 && ended !== 'aborted') {
     const survey = new ModelSurvey(subject, payloads, bounds);
-    const request = { survey, kinds: wanted, seed: options.seed ?? 1, previous };
+    const request = { survey, kinds: wanted, seed: options.seed ?? 1, previous, allowed };
     const phases = [
       survey.explore(searched.witnesses.values()),
       conformance.collect(request),
@@ -147,8 +153,7 @@ function* generating(
     for (const work of phases)
       if (ended !== 'aborted') ended = (yield* runPhase(work, bounds, () => progress, options.signal)) ?? ended;
   }
-  const fresh = buildTestSuite(subject, coverage, searched);
-  const kept = keepPreviousTests(previous, fresh, { subject, payloads, coverage, bounds });
+  const kept = keepPreviousTests(allowed, fresh, generation);
   const wantsSides = kinds.includes('guards') && kinds.includes('effects') && !kinds.includes('boundaries');
   const brief =
     wantsSides && !subject.hosted && !INTERRUPTED.includes(ended) && new ModelSurvey(subject, payloads, bounds);
@@ -156,16 +161,16 @@ function* generating(
     const work = brief.findBoundaries(new Set(searched.witnesses.values()));
     const stop = yield* runPhase(work, { ...bounds, work: SIDES_WORK }, () => progress, options.signal);
     if (stop && INTERRUPTED.includes(stop)) ended = stop;
-    else for (const run of untestedSides(brief, kept)) conformance.add(run);
+    else for (const run of untestedSides(brief, kept, allowed)) conformance.add(run);
   }
   if (DETAIL_KINDS.some((kind) => kinds.includes(kind)) && !subject.hosted && !INTERRUPTED.includes(ended)) {
     const details = new DetailSearch(subject, payloads, bounds, kinds);
     const work = details.explore([...new Set(searched.witnesses.values())].map((node) => scriptOf(node)));
     const stop = yield* runPhase(work, { ...bounds, work: DETAILS_WORK }, () => progress, options.signal);
     if (stop && INTERRUPTED.includes(stop)) ended = stop;
-    else conformance.addDetails(details, kept);
+    else conformance.addDetails(details, kept, allowed);
   }
-  const tests = conformance.appendTo(kept, subject, coverage);
+  const tests = placeLikePrevious(conformance.appendTo(kept, subject, coverage), previous);
   return {
     tests,
     coverage: countsOf(coverage, conformance, kinds),

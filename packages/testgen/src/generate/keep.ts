@@ -1,20 +1,18 @@
 import { recordModelRun } from '../conformance/suite.ts';
-import { possibleInputs, possibleStimuli, stimulusKey } from '../explore/stimuli.ts';
+import { stimulusKey } from '../explore/stimuli.ts';
 import { headingOf, type PreviousTest } from '../previous/file.ts';
 import type { SearchStep, SharedSearch } from '../search/run.ts';
 import { stimulusOfStep } from '../steps/step.ts';
-import type { SubjectState } from '../steps/subject.ts';
 import type { Stimulus, TestCase } from '../steps/test-case.ts';
 import { candidateTestOf } from '../suite/candidates.ts';
 import { nameOfTest, uniqueTestNames } from '../suite/name.ts';
 import type { GeneratedTest } from '../suite/suite.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
 import { structuralKey } from '../values/identity.ts';
-import { stepOrErrorCode } from '../world/try-step.ts';
 
 type Generation = Omit<SharedSearch, 'notes'>;
 
-/** Keeps the previous tests that are still valid, and adds those of `fresh` that check something else. */
+/** Keeps the allowed previous tests that are still valid, and adds those of `fresh` that check something else. */
 export function keepPreviousTests(
   previous: readonly PreviousTest[],
   fresh: readonly GeneratedTest[],
@@ -52,39 +50,28 @@ export function keepPreviousTests(
     .sort((a, b) => order.indexOf(a.target.id) - order.indexOf(b.target.id));
 }
 
-/**
- * Returns the tests that still do what their titles say, with values that the search would try.
- * Their expectations are computed anew.
- */
+/** Returns the tests that still do what their titles say. Their expectations are computed anew. */
 function validTests(previous: readonly PreviousTest[], fresh: readonly GeneratedTest[], generation: Generation) {
-  const { subject, payloads, coverage, bounds } = generation;
-  const keysOf = ({ steps }: TestCase) => steps.map((step) => stimulusKey(stimulusOfStep(step)));
-  const runOf = (test: TestCase, heading: string) => `${heading} ${structuralKey(test.input)} ${keysOf(test)}`;
-  const sameRuns = new Map(fresh.map((test) => [runOf(test, headingOf(test.target)), test]));
-  const inputs = new Set([...possibleInputs(subject, payloads), ...fresh.map(({ input }) => input)].map(structuralKey));
-  const used = new Set(fresh.flatMap(keysOf));
-  const isTried = (stimulus: Stimulus, world: SubjectState) =>
-    used.has(stimulusKey(stimulus)) ||
-    possibleStimuli(subject, payloads, world, bounds.values).map(stimulusKey).includes(stimulusKey(stimulus));
+  const runOf = (heading: string, input: unknown, stimuli: readonly Stimulus[]) =>
+    `${heading} ${structuralKey(input)} ${stimuli.map(stimulusKey)}`;
+  const sameRuns = new Map(
+    fresh.map((test) => [runOf(headingOf(test.target), test.input, test.steps.map(stimulusOfStep)), test]),
+  );
   return previous.flatMap((old): readonly GeneratedTest[] => {
-    const targets = coverage.targets.filter((each) => headingOf(each) === old.heading);
-    if (targets.length === 0 || !inputs.has(structuralKey(old.input))) return [];
-    if (typeof stepOrErrorCode(() => subject.start(old.input)) === 'string') return [];
-    const { start, steps, test, covers, name } = replay(old, generation);
+    const targets = generation.coverage.targets.filter((each) => headingOf(each) === old.heading);
+    if (targets.length === 0) return [];
+    const { test, covers, name } = replay({ input: old.input, steps: old.stimuli }, generation);
     const oldName = withoutInternalIds(old.name);
     const hasName = oldName.startsWith(name) && /^( \(.*\))?(, \d+)*$/s.test(oldName.slice(name.length));
-    const same = sameRuns.get(runOf(old, old.heading));
+    const same = sameRuns.get(runOf(old.heading, old.input, old.stimuli));
     if (same) return [hasName ? { ...same, name: old.name } : same];
     const target = targets.find(({ id }) => covers.has(id));
-    const isPossible =
-      steps.length === old.steps.length &&
-      steps.every(({ stimulus }, at) => isTried(stimulus, (steps[at - 1]?.taken ?? start).world));
-    return target && hasName && isPossible ? [{ name: old.name, ...test, target, also: [] }] : [];
+    return target && hasName ? [{ name: old.name, ...test, target, also: [] }] : [];
   });
 }
 
 /** Takes a test on the model. `splits` names the delayed transitions that it checks not to fire early. */
-function replay({ input, steps: given }: TestCase, { subject, coverage }: Generation) {
+function replay({ input, steps: given }: Omit<TestCase, 'name'>, { subject, coverage }: Generation) {
   const { start, steps, test } = recordModelRun(subject, input, given.map(stimulusOfStep), true);
   const { covers } = candidateTestOf(coverage, { input, taken: start, covers: [] }, steps);
   const isEarly = (at: number) =>
@@ -93,7 +80,7 @@ function replay({ input, steps: given }: TestCase, { subject, coverage }: Genera
     isEarly(at - 1) ? taken.transitions.map(({ actor, transition }) => `split|${actor}|${transition}`) : [],
   );
   const whole = steps.filter((_, at) => !isEarly(at));
-  return { start, steps, test, covers, splits, name: nameOfTest(start.world, whole, coverage) };
+  return { test, covers, splits, name: nameOfTest(start.world, whole, coverage) };
 }
 
 const waitOf = (step: SearchStep | undefined): number => (step && 'wait' in step.stimulus ? step.stimulus.wait : 0);

@@ -81,7 +81,7 @@ function causeOf(stimulus: Stimulus, { transitions }: SearchStep['taken'], cover
 }
 
 /** Formats a test's last payload, to distinguish tests with the same name. */
-export function lastPayloadText(steps: readonly SearchStep[]): string {
+export function lastPayloadText(steps: readonly Pick<SearchStep, 'stimulus'>[]): string {
   const last = steps.findLast(({ stimulus }) => !('wait' in stimulus))?.stimulus;
   if (!last) return '';
   const carried =
