@@ -33,12 +33,12 @@ it('leaves them out by default, and the command in the header of such a file pas
   const { generate, read } = await project();
   await generate();
   expect(await read()).toContain(`--coverage ${DEFAULT}`);
-  expect(await read()).not.toContain('Can sell out');
+  expect(await read()).not.toContain('of 2 sometimes');
   const { code, err } = await generate('--coverage', DEFAULT, '--check');
   expect(code).toBe(0);
   expect(err).toContain('The file does not cover the "sometimes" properties');
   await generate('--coverage', DEFAULT);
-  expect(await read()).toContain('Can sell out');
+  expect(await read()).toContain('1 of 2 sometimes');
   expect((await generate('--check')).code).toBe(0);
 });
 
