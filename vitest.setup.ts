@@ -15,6 +15,7 @@ beforeEach(({ skip }) => skip(vi.getRealSystemTime() > (inject('deadline') ?? In
 
 // The commands that tests run must not annotate Synod's own workflow.
 delete process.env.GITHUB_ACTIONS;
+delete process.env.GITHUB_STEP_SUMMARY;
 
 // An embedded library must not print, so console output fails the test that caused it.
 const methods = ['log', 'info', 'warn', 'error', 'debug'] as const;

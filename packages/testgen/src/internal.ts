@@ -35,6 +35,8 @@ export {
   titleOfActor,
 } from './app/steps/step-payload.ts';
 export { startApp, takeAppStep } from './app/steps/transition.ts';
+export type { BehaviourChange } from './changes/change.ts';
+export { compareWithFile, type FileComparison } from './changes/compare.ts';
 export { searchApp } from './check/check.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';

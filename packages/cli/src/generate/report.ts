@@ -15,6 +15,7 @@ import {
   withoutInternalIds,
 } from '@synod/testgen/internal';
 import type { MachineSource } from '@synod/workbench/load/machine-source';
+import { type BehaviourReport, describeChanges } from './changes.ts';
 import { describeThrown, inventedIn } from './errors.ts';
 import type { GenerateCommandOptions } from './options.ts';
 
@@ -34,6 +35,8 @@ export interface GenerateReport {
   readonly file?: string;
   /** Whether the content of the file changes. */
   readonly changed: boolean;
+  /** Undefined if there was no file to compare with. */
+  readonly behaviour: BehaviourReport | undefined;
 }
 
 /** Hides the credentials of the cases in the texts of a report. `remarks` names the secrets that the tests keep. */
@@ -71,7 +74,7 @@ export function withoutCredentials(
 
 /** The summary as text: coverage, uncovered targets with reasons, and whether the file was written. */
 export function formatGenerateReport(
-  { source, generated, written, failing, file, changed }: GenerateReport,
+  { source, generated, written, failing, file, changed, behaviour }: GenerateReport,
   options: GenerateCommandOptions,
 ): string {
   const { tests, coverage, unreached, thrown, worlds, steps } = generated;
@@ -111,7 +114,9 @@ export function formatGenerateReport(
         `${paint('yellow', 'not written', process.stdout)} ${name}: ${unwritable.map(({ place, what }) => `${place} is ${what}`).join(', ')}; use plain data in the cases`,
     ),
   ];
-  return [...lines, ...describeFileChange(file, changed, options.check === true)].join('\n');
+  return [...lines, ...describeChanges(behaviour), ...describeFileChange(file, changed, options.check === true)].join(
+    '\n',
+  );
 }
 
 /**
@@ -193,11 +198,13 @@ export function generateReportToJson({
   failing,
   file,
   changed,
+  behaviour,
 }: GenerateReport): unknown {
   const { tests, coverage, unreached, thrown, worlds, steps, ended } = generated;
   return {
     machine,
     ...(file !== undefined && { file, changed }),
+    ...(behaviour && { behaviour }),
     ended,
     worlds,
     steps,

@@ -25,6 +25,7 @@ import { CHART_COVERAGE, COVERAGE_KINDS, DEFAULT_COVERAGE, DETAIL_KINDS } from '
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
 import { exportedOptionsOf } from '@synod/workbench/test-files/exported';
 import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
+import { addToJobSummary, changesSince } from './changes.ts';
 import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
@@ -72,6 +73,7 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   const isAccepted =
     options.check === true &&
     (differsOnlyInLayout(previous ?? '', written.source) || hasOnlyCopiedCredentials(generated, fileOptions, output));
+  const replaced = options.out === undefined ? '' : plainText(readExisting(options.out));
   const changed = !isAccepted && (await writeGenerated(written, options, output));
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const isJudged = !source.isProtocol && generated.ended !== 'aborted';
@@ -83,8 +85,10 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     ...withoutCredentials({ ...generated, thrown }, failing, values),
     ...(options.out !== undefined && { file: options.out }),
     changed,
+    behaviour: changesSince(replaced, changed, source, generated),
   };
   printGenerated(written, options, output, formatGenerateReport(report, options), generateReportToJson(report));
+  addToJobSummary(report, output);
   for (const note of [...source.notes, ...metaTests, ...missingIn(generated), ...report.remarks])
     output.remark(forTerminal(note));
   if (generated.ended === 'aborted') return EXIT.unknown;

@@ -1,0 +1,105 @@
+import { expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { compareWithFile } from '../../src/changes/compare.ts';
+import { createSubject, generateTests, writeTests } from '../../src/index.ts';
+
+type Config = Parameters<typeof createMachine>[0];
+
+const fileOf = (machine: AnyStateMachine, options = {}) =>
+  writeTests(generateTests(machine, options), { module: './machine.ts', name: 'machine' }).source;
+
+function compare(file: string, config: object) {
+  const machine = createMachine(config as Config);
+  return compareWithFile(file, createSubject(machine), generateTests(machine).tests)?.changes;
+}
+
+const changes = (before: object, after: object, options = {}) =>
+  compare(fileOf(createMachine(before as Config), options), after)?.map(
+    ({ kind, places, detail }) => `${kind}: ${places.join('; ')}${detail && `: ${detail}`}`,
+  );
+
+const form = (states: object = {}, rest: object = {}) => ({
+  context: { drafts: 0 },
+  initial: 'name',
+  on: { KEEP: { actions: assign({ drafts: 1 }) } },
+  states: {
+    name: { on: { NEXT: 'address' } },
+    address: { on: { BACK: 'name', NEXT: 'review' } },
+    review: { on: { SEND: 'sent' }, after: { 5000: 'name' } },
+    sent: { type: 'final' },
+    ...states,
+  },
+  ...rest,
+});
+
+it('finds nothing in an unchanged machine', () => {
+  expect(changes(form(), form())).toEqual([]);
+});
+
+it('names a lost transition of a parent once, with a run', () => {
+  expect(compare(fileOf(createMachine(form() as Config)), form({}, { on: {} }))).toEqual([
+    { kind: 'lost', places: ['the machine stays on KEEP'], detail: '', run: ['start', "send { type: 'KEEP' }"] },
+  ]);
+});
+
+it('omits what is unreachable behind a loss, but not a second loss', () => {
+  expect(changes(form(), form({ name: {} }))).toEqual(['lost: name → address on NEXT']);
+  expect(changes(form(), form({ name: {}, address: { on: { BACK: 'name' } } }))).toEqual([
+    'lost: name → address on NEXT',
+    'lost: address → review on NEXT',
+  ]);
+});
+
+it('names another target, a guard that refuses, and a later timer', () => {
+  expect(changes(form(), form({ address: { on: { BACK: 'sent', NEXT: 'review' } } }))).toEqual([
+    'target: address → sent on BACK: ends in sent instead of name',
+  ]);
+  expect(changes(form(), form({ name: { on: { NEXT: { target: 'address', guard: () => false } } } }))).toEqual([
+    expect.stringMatching(/^lost: name → address on NEXT: the guard is false/),
+  ]);
+  expect(changes(form(), form({ review: { on: { SEND: 'sent' }, after: { 8000: 'name' } } }))?.[0]).toBe(
+    'lost: review → name after 5000 ms: the next timer is due 3000 ms later',
+  );
+});
+
+it('lists other values and actions, and a new field only once', () => {
+  const on = { KEEP: { actions: [assign({ drafts: 2 }), 'save'] } };
+  expect(changes(form(), form({}, { context: { drafts: 0, step: 1 }, on }))).toEqual([
+    'effect: the start: now sets the field step, first to 1',
+    'effect: the machine stays on KEEP: sets drafts: 1 → 2',
+    'effect: the machine stays on KEEP: now calls save',
+  ]);
+});
+
+it('goes on after a renamed state', () => {
+  const { name: _, ...states } = form({ address: { on: { NEXT: 'review' } }, review: { on: { SEND: 'sent' } } }).states;
+  const found = changes(form(), { ...form(), initial: 'who', states: { ...states, who: { on: { NEXT: 'address' } } } });
+  expect(found).toContain('target: the start: ends in who instead of name');
+  expect(found).toContain('lost: address → name on BACK');
+});
+
+it('calls a transition new only if the previous tests took all transitions', () => {
+  const after = form({ name: { on: { NEXT: 'address', SKIP: 'review' } } });
+  expect(changes(form(), after)).toEqual(['new: name → review on SKIP']);
+  const partial = changes(form(), after, { coverage: ['states'] });
+  expect(partial).toContain('newly-tested: address → name on BACK');
+  expect(partial?.filter((line) => line.startsWith('new:'))).toEqual([]);
+});
+
+it('reports an error, and hides secrets', () => {
+  const fails = assign(() => {
+    throw new Error('full');
+  });
+  expect(changes(form(), form({}, { on: { KEEP: { actions: fails } } }))).toEqual([
+    expect.stringMatching(/^throws: .*full/),
+  ]);
+  const found = changes(
+    ...(['hunter-one', 'hunter-two'].map((password) => ({ ...form(), context: { password } })) as [object, object]),
+  );
+  expect(found).toEqual([expect.stringMatching(/^effect: the start: sets password/)]);
+  expect(found?.join()).not.toContain('hunter');
+});
+
+it('does not compare with a file that it cannot read', () => {
+  expect(compare(`<<<<<<<\n${fileOf(createMachine(form() as Config))}`, form())).toBeUndefined();
+});
