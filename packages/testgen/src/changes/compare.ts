@@ -92,11 +92,11 @@ function removedTransitions(replays: readonly ReplayedTest[], versions: Versions
 
 /** Maps each target that tests cover to the shortest run that covers it. */
 function coveredBy(tests: readonly TakenTest[], { coverage }: Versions) {
-  const covered = new Map<string, { readonly test: TestCase; readonly at: number }>();
+  const covered = new Map<string, TakenTest & { readonly at: number }>();
   for (const { test, taken } of tests)
     for (const [at, step] of taken.entries())
       for (const id of coverage.take(undefined, test.steps[at - 1], step, taken[at - 1]?.world).covers)
-        if (at < (covered.get(id)?.at ?? Infinity)) covered.set(id, { test, at });
+        if (at < (covered.get(id)?.at ?? Infinity)) covered.set(id, { test, taken, at });
   return covered;
 }
 
@@ -110,6 +110,7 @@ function additions(
   const before = coveredBy(replays, versions);
   const now = coveredBy(current, versions);
   const rest = replays.flatMap((each) => each.rest);
+  const uncertain = replays.flatMap((each) => each.uncertain);
   const header = previous.split(/^import /m)[0] ?? '';
   const [, total] = /\b(\d+) of \1 transitions\b/.exec(header) ?? [];
   const replayed = [...before.keys()].filter((id) => id.startsWith('transitions|')).length;
@@ -123,7 +124,12 @@ function additions(
     const title = versions.titleOf(target);
     const name = parseTitle(title);
     const isTransition = target.kind === 'transitions';
-    const isSkipped = name && rest.some((step) => versions.mayHaveTaken(step, name));
+    // A recorded step does not show the transitions that follow its first, nor those of child machines.
+    const [first] = found.taken[found.at]?.transitions ?? [];
+    const isHidden = target.actor !== '' || (first !== undefined && first.transition !== target.transition);
+    const isSkipped =
+      (isTransition && isHidden && rest.length > 0) ||
+      (name && uncertain.some((step) => versions.triggers(step, name)));
     const isNamed = isTransition && versions.oldTransitions.some((each) => each.title === title);
     const isRepeated = listed.has(title);
     listed.add(title);

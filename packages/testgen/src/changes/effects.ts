@@ -15,6 +15,8 @@ export interface EffectDifference {
   readonly detail: string;
   /** Whether the difference is the same change wherever it appears. */
   readonly isGlobal?: boolean;
+  /** The field of the context, for a difference in its value. */
+  readonly field?: string;
 }
 
 /** Lists the paths of the smallest parts in which two values differ. */
@@ -60,7 +62,10 @@ export class EffectComparison {
     this.#was = after(this.#was, was);
     this.#is = after(this.#is, is);
     const lasting = [...this.#context(), ...this.#actors()];
-    const fresh = lasting.filter(({ topic }) => !this.#differing.includes(topic));
+    const isSetByOne = (field: string) => field in (was.context ?? {}) !== field in (is.context ?? {});
+    const fresh = lasting.filter(
+      ({ topic, field }) => !this.#differing.includes(topic) || (field !== undefined && isSetByOne(field)),
+    );
     this.#differing = lasting.map(({ topic }) => topic);
     const end = ({ status = 'active', output }: Expectation) => ({ status, output });
     return [
@@ -90,7 +95,9 @@ export class EffectComparison {
     const { context: is = {} } = this.#is;
     return Object.keys({ ...was, ...is })
       .filter((field) => !this.#isOneSided(field))
-      .flatMap((field) => this.#values('sets', { [field]: was[field] }, { [field]: is[field] }));
+      .flatMap((field) =>
+        this.#values('sets', { [field]: was[field] }, { [field]: is[field] }).map((each) => ({ ...each, field })),
+      );
   }
 
   #fields({ context = {} }: Expectation, describe: (field: string) => string): readonly EffectDifference[] {

@@ -3,10 +3,10 @@ import type { PreviousTest } from '../previous/file.ts';
 import { isRefusal } from '../steps/step.ts';
 import type { SubjectStep } from '../steps/subject.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
-import { runOf } from '../world/try-step.ts';
 import type { Occurrence } from './change.ts';
 import { EffectComparison } from './effects.ts';
 import { hasEffect, innermost, type RecordedStep, recordedSteps, statePaths, triggerOf, without } from './recorded.ts';
+import { rerun } from './rerun.ts';
 import { shownTest } from './shown.ts';
 import type { Versions } from './versions.ts';
 
@@ -16,6 +16,8 @@ export interface Replay {
   readonly taken: readonly SubjectStep[];
   /** The steps after the one at which the versions went separate ways. */
   readonly rest: readonly RecordedStep[];
+  /** The steps from the first difference on. The previous machine may have covered other targets in them. */
+  readonly uncertain: readonly RecordedStep[];
 }
 
 type Found = Omit<Occurrence, 'run'>;
@@ -23,7 +25,7 @@ type Found = Omit<Occurrence, 'run'>;
 /** Takes a previous test on the current machine, as long as both are in the same states. */
 export function replay(test: PreviousTest, versions: Versions, isSharedField: (field: string) => boolean): Replay {
   const recorded = recordedSteps(test);
-  const results = [...runOf(versions.subject, test.input, test.stimuli)];
+  const results = rerun(test, versions.subject);
   const { show, lines, copies } = shownTest(
     test,
     results.map((each) => !isSynodError(each) && each.seen),
@@ -34,6 +36,7 @@ export function replay(test: PreviousTest, versions: Versions, isSharedField: (f
   const note = (at: number, ...found: readonly Found[]) =>
     occurrences.push(...found.map((each) => ({ ...each, run: lines.slice(0, at + 1) })));
   let end = 0;
+  let agreed = 0;
   for (const [at, result] of results.entries()) {
     const step = recorded[at] as RecordedStep;
     end = at + 1;
@@ -52,11 +55,18 @@ export function replay(test: PreviousTest, versions: Versions, isSharedField: (f
       missing.some((path) => versions.states.includes(path)) || extra.some((path) => versions.oldStates.includes(path));
     const place = placeOf(step, result, versions);
     taken.push(result);
+    if (agreed === at && !isFresh && differences.every(({ isGlobal }) => isGlobal)) agreed++;
     if (at > 0 && isRefusal(result) && hasEffect(step) && (isFresh || differences.length > 0)) {
       note(at, loss(step, whyNotTaken(step, result, versions), versions));
     } else {
       if (isFresh) {
-        const detail = `${describeTargets(missing, extra)}${isElsewhere ? refusingGuards(result, versions, '; ') : ''}`;
+        const detail = [
+          describeTargets(missing, extra),
+          isElsewhere && refusingGuards(result, versions),
+          at > 0 && !hasEffect(step) && 'before, this step did nothing',
+        ]
+          .filter(Boolean)
+          .join('; ');
         note(at, { kind: 'target', place, cause: `${place} ${missing} ${extra}`, detail });
       }
       // The effects of another target are no separate change.
@@ -68,7 +78,7 @@ export function replay(test: PreviousTest, versions: Versions, isSharedField: (f
   }
   for (const [at, step] of recorded.entries())
     if (at >= end && hasEffect(step) && versions.isUnhandled(step)) note(at, loss(step, '', versions));
-  return { occurrences, taken, rest: recorded.slice(end) };
+  return { occurrences, taken, rest: recorded.slice(end), uncertain: recorded.slice(agreed) };
 }
 
 function describeTargets(missing: readonly string[], extra: readonly string[]): string {
@@ -83,10 +93,10 @@ function placeOf({ stimulus, from }: RecordedStep, taken: SubjectStep | undefine
   return [...titles].join(', then ') || `${innermost(from) || versions.root} ${triggerOf(stimulus)}`;
 }
 
-function refusingGuards({ guards }: SubjectStep, versions: Versions, prefix = ''): string {
+function refusingGuards({ guards }: SubjectStep, versions: Versions): string {
   const refusing = guards.filter(({ condition, outcome }) => condition === '' && !outcome);
   const titles = [...new Set(refusing.map((each) => versions.titleOf(each)))];
-  return titles.length === 0 ? '' : `${prefix}the guard is false for ${titles.join(', and for ')}`;
+  return titles.length === 0 ? '' : `the guard is false for ${titles.join(', and for ')}`;
 }
 
 function whyNotTaken({ stimulus }: RecordedStep, taken: SubjectStep, versions: Versions): string {
@@ -102,7 +112,8 @@ function loss(step: RecordedStep, detail: string, versions: Versions): Found {
   const titles = [...new Set(versions.oldTransitionsOf(step).map(({ title }) => title))];
   const source = innermost(entered === '' ? from : without(from, to)) || versions.root;
   const [title] = titles.length === 1 ? titles : [];
-  return { kind: 'lost', place: title ?? `${source} ${rest}`, cause: title ?? `${rest} ${detail}`, detail };
+  const reason = detail === `the guard is false for ${title}` ? 'its guard is now false in this run' : detail;
+  return { kind: 'lost', place: title ?? `${source} ${rest}`, cause: title ?? `${rest} ${detail}`, detail: reason };
 }
 
 function failure(step: RecordedStep, code: SynodError['code'], message: string, versions: Versions): Found {

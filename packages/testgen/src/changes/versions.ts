@@ -52,13 +52,6 @@ export class Versions {
     return stimulus !== undefined && trigger === triggerOf(stimulus) && [this.root, ...from].includes(source);
   }
 
-  /** Whether a recorded step may have taken a current transition. It does not show one without a trigger. */
-  mayHaveTaken(step: RecordedStep, name: TransitionName): boolean {
-    if (without(name.targets, this.oldStates).length > 0) return false;
-    const isEventless = name.trigger === 'always' || name.trigger === `on ${name.source} done`;
-    return isEventless ? [...step.from, ...step.to].includes(name.source) : this.triggers(step, name);
-  }
-
   /** Returns the previous transitions that fit a recorded step. */
   oldTransitionsOf(step: RecordedStep): readonly TransitionName[] {
     const { from, to } = step;

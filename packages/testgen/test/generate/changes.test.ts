@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
 import { compareWithFile } from '../../src/changes/compare.ts';
 import { createSubject, generateTests, writeTests } from '../../src/index.ts';
 
@@ -55,7 +55,7 @@ it('names another target, a guard that refuses, and a later timer', () => {
     'target: address → sent on BACK: ends in sent instead of name',
   ]);
   expect(changes(form(), form({ name: { on: { NEXT: { target: 'address', guard: () => false } } } }))).toEqual([
-    expect.stringMatching(/^lost: name → address on NEXT: the guard is false/),
+    expect.stringMatching(/^lost: name → address on NEXT: its guard is now false/),
   ]);
   expect(changes(form(), form({ review: { on: { SEND: 'sent' }, after: { 8000: 'name' } } }))?.[0]).toBe(
     'lost: review → name after 5000 ms: the next timer is due 3000 ms later',
@@ -76,6 +76,22 @@ it('goes on after a renamed state', () => {
   const found = changes(form(), { ...form(), initial: 'who', states: { ...states, who: { on: { NEXT: 'address' } } } });
   expect(found).toContain('target: the start: ends in who instead of name');
   expect(found).toContain('lost: address → name on BACK');
+});
+
+it('follows an unnamed actor whose id has changed', () => {
+  const loader = (id: string, target: string) => ({
+    id,
+    initial: 'loading',
+    states: {
+      loading: { invoke: { src: fromPromise(async () => 1), onDone: target, onError: 'bad' } },
+      good: {},
+      bad: {},
+    },
+  });
+  expect(changes(loader('old', 'good'), loader('renamed', 'good'))).toEqual([]);
+  expect(changes(loader('old', 'good'), loader('renamed', 'bad'))).toEqual([
+    'target: loading → bad on the actor of loading done: ends in bad instead of good',
+  ]);
 });
 
 it('calls a transition new only if the previous tests took all transitions', () => {
