@@ -55,7 +55,7 @@ it('names another target, a guard that refuses, and a later timer', () => {
     'target: address → sent on BACK: ends in sent instead of name',
   ]);
   expect(changes(form(), form({ name: { on: { NEXT: { target: 'address', guard: () => false } } } }))).toEqual([
-    expect.stringMatching(/^lost: name → address on NEXT: its guard is now false/),
+    expect.stringMatching(/^lost: name → address on NEXT: the guard is false/),
   ]);
   expect(changes(form(), form({ review: { on: { SEND: 'sent' }, after: { 8000: 'name' } } }))?.[0]).toBe(
     'lost: review → name after 5000 ms: the next timer is due 3000 ms later',
