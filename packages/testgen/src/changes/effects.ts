@@ -61,7 +61,7 @@ export class EffectComparison {
     });
     this.#was = after(this.#was, was);
     this.#is = after(this.#is, is);
-    const lasting = [...this.#context(), ...this.#actors()];
+    const lasting = [...this.#context(is), ...this.#actors()];
     const isSetByOne = (field: string) => field in (was.context ?? {}) !== field in (is.context ?? {});
     const fresh = lasting.filter(
       ({ topic, field }) => !this.#differing.includes(topic) || (field !== undefined && isSetByOne(field)),
@@ -77,9 +77,9 @@ export class EffectComparison {
     ];
   }
 
-  #values(verb: string, was: unknown, is: unknown): readonly EffectDifference[] {
+  #values(verb: string, was: unknown, is: unknown, topic = verb): readonly EffectDifference[] {
     return differingPaths(was, is).map((path) => ({
-      topic: `${verb} ${path.map((key) => key.replace(/^\d+$/, '*'))}`,
+      topic: `${topic} ${path.map((key) => key.replace(/^\d+$/, '*'))}`,
       detail: `${`${verb} ${path.join('.')}`.trim()}: ${this.#show(was, path)} → ${this.#show(is, path)}`,
     }));
   }
@@ -90,13 +90,18 @@ export class EffectComparison {
     return !isInBoth && !this.#isSharedField(field);
   }
 
-  #context(): readonly EffectDifference[] {
+  #context({ context: changed = {} }: Expectation): readonly EffectDifference[] {
     const { context: was = {} } = this.#was;
     const { context: is = {} } = this.#is;
     return Object.keys({ ...was, ...is })
       .filter((field) => !this.#isOneSided(field))
       .flatMap((field) =>
-        this.#values('sets', { [field]: was[field] }, { [field]: is[field] }).map((each) => ({ ...each, field })),
+        this.#values(
+          field in changed ? 'sets' : 'no longer changes',
+          { [field]: was[field] },
+          { [field]: is[field] },
+          'context',
+        ).map((each) => ({ ...each, field })),
       );
   }
 

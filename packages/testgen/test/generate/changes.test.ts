@@ -71,6 +71,13 @@ it('lists other values and actions, and a new field only once', () => {
   ]);
 });
 
+it('says that a step no longer changes a field', () => {
+  expect(changes(form(), form({}, { on: { KEEP: {} } }))?.join()).toMatch(/stays on KEEP/);
+  expect(changes(form(), form({}, { on: { KEEP: { actions: 'save' } } }))).toContain(
+    'effect: the machine stays on KEEP: no longer changes drafts: 1 → 0',
+  );
+});
+
 it('goes on after a renamed state', () => {
   const { name: _, ...states } = form({ address: { on: { NEXT: 'review' } }, review: { on: { SEND: 'sent' } } }).states;
   const found = changes(form(), { ...form(), initial: 'who', states: { ...states, who: { on: { NEXT: 'address' } } } });
