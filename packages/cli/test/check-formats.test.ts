@@ -34,11 +34,11 @@ function run(folder: string, args: readonly string[], env = {}) {
 describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
   const check = (text: string, ...flags: string[]) => run(appFolder({ 'a.mjs': text }), ['check', target, ...flags]);
 
-  it('prints the finding first and once, and then one line for each kind of assumption', async () => {
+  it('prints the finding first and once, and then counts the assumptions', async () => {
     const { out } = await check(THROWS);
     expect(out).toMatch(/^(a.mjs#app\n)?✗ "No errors are thrown" is violated/);
     expect(out.match(/100%/g)).toHaveLength(1);
-    expect(out).toMatch(/in full\):\n {2}events .*GO.\n {2}code {4}1 custom action not run. Guards .*\n(?! {3})/);
+    expect(out).toMatch(/\nThe verdict rests on 3 assumptions, which --assumptions lists.\n(?! |✓)/);
     expect((await check(THROWS, '--assumptions')).out).toMatch(/not run: greet at a.mjs:2.\n {10}Guards/);
   });
 

@@ -56,7 +56,8 @@ it('passes with a warning, whatever a module prints or leaves running', async ()
       "console.log(noise); setInterval(() => {}, 9); process.send?.('up'); Promise.reject();",
     ),
   });
-  const { code, out } = await startCommand(['check', 'src', '--setup', 'setup.mjs'], undefined, folder).ended;
+  const { code, out } = await startCommand(['check', 'src', '--setup', 'setup.mjs', '--assumptions'], undefined, folder)
+    .ended;
   expect(out).toMatch(/^src\/a.mjs#app\nWarning: SET is dropped .*\n {2}at src\/a.mjs:3\n {2}0\. start/);
   expect(out).toMatch(
     /\napp +src\/a.mjs:2 +holds +\d+ +1 +reached 2 of 2 states and 3 of 3 transitions\nOnly the built-in rules.*\n.*\nVerdict: holds \(1 machine: 1 holds; 1 warning.*\n?$/,

@@ -6,7 +6,7 @@ export type { AppSnapshot } from './app/model/options.ts';
 export type { AppFailure, AppRun } from './app/model/result.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/model/state.ts';
 export { inspectRun, replayRun } from './app/report/replay.ts';
-export { propertyNamesOf, strictFailureOf } from './app/report/summary.ts';
+export { BUILT_IN_RULES, propertyNamesOf, RULE_NOT_NEEDED, strictFailureOf } from './app/report/summary.ts';
 export { followSteps, withTimes } from './app/search/confirm.ts';
 export {
   contextsOf,

@@ -4,50 +4,34 @@ import { describeAssumption } from '@synod/testgen/internal';
 
 type Assumption = AppResult['assumptions'][number];
 
-const SHOWN_NAMES = 6;
 const SHOWN_BOUNDS = 20;
 
-/** Short forms of the assumptions that most checks have, by their text. Any other assumption keeps its words. */
-const SHORT_FORMS = new Map<string, (count: (noun: string) => string) => string>([
-  ['Custom actions that were not run', (count) => `${count('custom action')} not run.`],
-  ['Actors that were not run', (count) => `${count('actor')} not run.`],
-  ['Guards and assign really ran, many times.', () => 'Guards and assign really ran.'],
-  ['Calls that were not followed, and are taken as pure', (count) => `${count('call')} taken as pure.`],
-  [
-    'Skipped code that passes context on, and is taken not to change it',
-    (count) => `${count('skipped function')} taken not to change context.`,
-  ],
-  [
-    'A callback sends what its code can send, and fails only with "fail" cases.',
-    () => 'Callbacks fail only with cases.',
-  ],
-  ['Taken as constant', (count) => `${count('outer value')} taken as constant.`],
-  ['No sample makes', (count) => `${count('condition')} tried with only one result.`],
-  ['Timers fire on time; "lateMs" lets them be late.', () => 'Timers fire on time.'],
-  ['Context that decides nothing, and was left out', (count) => `${count('irrelevant field')} of context left out.`],
-]);
-
-const rowOf = (kind: string, text: string): string => `  ${kind.padEnd(7)} ${text}`;
+/** The beginnings of the bounds that the verdict's line repeats, or that most checks have. All others are printed. */
+const ORDINARY_BOUNDS = [
+  'A run has at most',
+  'Only some runs were taken',
+  'Timers fire',
+  'Context that decides nothing',
+];
 
 /** Formats each assumption on its own line, with all its places. */
 export const listAssumptions = (all: readonly Assumption[]): readonly string[] =>
-  all.map((each, at) => rowOf(each.kind === all[at - 1]?.kind ? '' : each.kind, describeAssumption(each)));
+  all.map(
+    (each, at) => `  ${(each.kind === all[at - 1]?.kind ? '' : each.kind).padEnd(7)} ${describeAssumption(each)}`,
+  );
 
-/** Formats the assumptions of one or more checks, with one line for each kind. The unusual ones come first. */
+/** Counts the assumptions of one or more checks, and names the limits among them. */
 export function summariseAssumptions(all: readonly Assumption[]): readonly string[] {
   const byText = new Map<string, Assumption>();
-  for (const each of all)
-    byText.set(each.text, { ...each, places: [...(byText.get(each.text)?.places ?? []), ...each.places] });
-  const merged = [...byText.values()].sort((a, b) => Number(SHORT_FORMS.has(a.text)) - Number(SHORT_FORMS.has(b.text)));
-  return [...new Set(all.map(({ kind }) => kind))].map((kind) => {
-    const sentences = merged.filter((each) => each.kind === kind).map(shorten);
-    return rowOf(kind, sentences.join(' '));
-  });
+  for (const each of all) {
+    const names = each.places.map(({ name }) => ({ name }));
+    byText.set(each.text, { ...each, places: [...(byText.get(each.text)?.places ?? []), ...names] });
+  }
+  const limits = [...byText.values()]
+    .filter(({ kind, text }) => kind === 'bounds' && !ORDINARY_BOUNDS.some((start) => text.startsWith(start)))
+    .map((each) => describeAssumption(each, SHOWN_BOUNDS));
+  return [
+    `The verdict rests on ${countWithNoun(byText.size, 'assumption')}, which --assumptions lists.`,
+    ...(limits.length > 0 ? [limits.join(' ')] : []),
+  ];
 }
-
-const shorten = ({ kind, text, places }: Assumption): string =>
-  SHORT_FORMS.get(text)?.((noun) => countWithNoun(places.length, noun)) ??
-  describeAssumption(
-    { kind, text, places: places.map(({ name }) => ({ name })) },
-    kind === 'bounds' ? SHOWN_BOUNDS : SHOWN_NAMES,
-  );

@@ -28,7 +28,7 @@ export const withAppOptions = (command: Command): Command =>
       wholeNumber(1, 10_000),
     )
     .option('--strict', "exit with status 1 on warnings too, and on a machine's unreached states")
-    .option('--assumptions', 'print each assumption with its places, instead of one line for each kind')
+    .option('--assumptions', 'print the full report, with each assumption and each built-in rule')
     .addOption(
       new Option('--lines', 'print only the findings, as "file:line: message", for editors').conflicts([
         'json',

@@ -1,5 +1,5 @@
 import { forTerminal } from '@synod/terminal/escape';
-import { countWithNoun, failureLine, paint, shellQuote, successLine } from '@synod/terminal/output';
+import { countWithNoun, failureLine, paint, shellQuote } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
   countBrokenRules,
@@ -8,7 +8,6 @@ import {
   describeAppFailure,
   describePropertyExplanation,
   describeReach,
-  describeRule,
   describeStory,
   describeUnreached,
 } from '@synod/testgen/internal';
@@ -16,10 +15,9 @@ import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
 import { listAssumptions, summariseAssumptions } from './assumptions.ts';
 import { warningsOf } from './diagnostics.ts';
+import { describeRules } from './rules.ts';
 
 export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
-
-export const ASSUMPTIONS_HINT = ' (--assumptions lists them in full)';
 
 export const RULE_EXAMPLE = `  export const properties = [{ name: 'Not negative', kind: 'always', holds: (s) => s.context.count >= 0 }];`;
 const NO_RULE = [
@@ -29,17 +27,15 @@ const NO_RULE = [
 
 export const describeGaps = ({ gaps }: AppResult): readonly string[] => forTerminal(gaps);
 
-function describeAssumptions({ runs, states, steps, assumptions }: AppResult, isFull = false): readonly string[] {
-  const size = [
-    runs && countWithNoun(runs, 'random run'),
-    countWithNoun(states, 'state'),
-    countWithNoun(steps, 'step'),
-  ];
-  return [
-    `${size.filter(Boolean).join(', ')}. The verdict rests on these assumptions${isFull ? '' : ASSUMPTIONS_HINT}:`,
-    ...(isFull ? listAssumptions(assumptions) : summariseAssumptions(assumptions)),
-  ];
-}
+const describeSize = ({ runs, states, steps }: AppResult): string =>
+  [runs && countWithNoun(runs, 'random run'), countWithNoun(states, 'state'), countWithNoun(steps, 'step')]
+    .filter(Boolean)
+    .join(', ');
+
+const describeAssumptions = (result: AppResult, isFull = false): readonly string[] =>
+  isFull
+    ? [`${describeSize(result)}. The verdict rests on these assumptions:`, ...listAssumptions(result.assumptions)]
+    : summariseAssumptions(result.assumptions);
 
 /** Leaves out the states and transitions that have a warning. */
 const unexplained = (report: AppReport): AppResult => ({
@@ -50,8 +46,9 @@ const unexplained = (report: AppReport): AppResult => ({
 
 /** Formats what the user must act on, most important first. */
 export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
+  ...(report.verdict === 'unknown' ? describeGaps(report) : []),
   ...describeFindings(report, flags),
-  ...describeGaps(report),
+  ...(report.verdict === 'unknown' ? [] : describeGaps(report)),
   // After a violation, the search may have ended before it could reach a state.
   ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)))),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
@@ -72,14 +69,6 @@ export function adviceOnCases(reports: readonly AppReport[]): readonly string[] 
   ]);
 }
 
-function describeProperty(property: AppResult['properties'][number]): readonly string[] {
-  const { verdict, isBrokenInWarning } = property;
-  const text = describeRule(property);
-  if (verdict === 'violated') return [];
-  if (isBrokenInWarning) return [`${paint('yellow', '!', process.stdout)} ${text}`];
-  return [verdict === 'unknown' ? `? ${text}` : successLine(text)];
-}
-
 /** Formats the result of one machine. */
 export function describeAppReport(report: AppReport, options: AppOptions, flags: AppCommandOptions): readonly string[] {
   const problems = describeProblems(report, flags);
@@ -90,11 +79,23 @@ export function describeAppReport(report: AppReport, options: AppOptions, flags:
     ...(problems.length > 0 ? [''] : []),
     ...describeAssumptions(report, flags.assumptions).map(dim),
     ...(isViolated ? [] : [`Reached ${countReached(report)} of the chart.`]),
-    ...forTerminal(report.properties).flatMap(describeProperty),
-    ...(report.hasRules || isViolated ? [] : NO_RULE),
+    ...describeRules(report, flags.assumptions),
+    ...(flags.assumptions && !report.hasRules && !isViolated ? NO_RULE : []),
     describeVerdict(report, options),
   ];
 }
+
+/** Formats what a check had done when Ctrl-C stopped it. The advice of its gaps would be wrong after that. */
+export const describeInterrupted = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
+  ...describeFindings(report, flags),
+  `Interrupted after ${describeSize(report)}. Reached ${countReached(report)} of the chart.`,
+  ...(flags.assumptions ? describeAssumptions(report, true).map(dim) : []),
+  verdictLine(report.verdict, [
+    'interrupted',
+    countWithNoun(report.states, 'state'),
+    report.strictFailure !== undefined && 'the strict check fails',
+  ]),
+];
 
 /** The field `verdict` of a result with `seeds` says `holds`, but a report never calls random runs that. */
 export const shownVerdictOf = ({ verdict, runs }: AppResult): AppResult['verdict'] =>

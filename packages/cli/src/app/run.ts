@@ -15,7 +15,7 @@ import { type AppSource, loadAppSource } from '@synod/workbench/load/app-source'
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
 import { diagnosticsOf, printReport } from './diagnostics.ts';
-import { describeAppReport } from './report.ts';
+import { describeAppReport, describeInterrupted } from './report.ts';
 
 const DEFAULT_SEEDS = '1..200';
 
@@ -37,7 +37,11 @@ export async function runAppCheck(
   const { save: wanted = true } = flags;
   const save = wanted === true ? `synod-${command}-${fileNameOf(source)}.json` : wanted;
   const begun = performance.now();
+  let isAborted = false;
   const found = await interruptible(async (signal) => {
+    signal.addEventListener('abort', () => {
+      isAborted = true;
+    });
     const status = createStatusLine(output);
     const onProgress = (states: number) =>
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
@@ -54,7 +58,13 @@ export async function runAppCheck(
   });
   const report = shownReport(found, source, flags);
   await showModuleOutput();
-  const lines = describeAppReport(report, { ...appOptionsOf(source, flags), ...random }, flags);
-  printReport({ lines, json: report, diagnostics: diagnosticsOf(report) }, flags, output);
+  if (isAborted && flags.writeCases && !source.casesFile?.exists) output.remark('No file of cases was written.');
+  // A search that had ended before Ctrl-C keeps its report.
+  const isInterrupted = isAborted && report.gaps.length > 0;
+  const lines = isInterrupted
+    ? describeInterrupted(report, flags)
+    : describeAppReport(report, { ...appOptionsOf(source, flags), ...random }, flags);
+  const diagnostics = diagnosticsOf(isInterrupted ? { ...report, omissions: [] } : report);
+  printReport({ lines, json: report, diagnostics }, flags, output);
   return report.strictFailure === undefined ? VERDICT_EXIT[report.verdict] : EXIT.failed;
 }

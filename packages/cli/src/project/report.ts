@@ -8,15 +8,7 @@ import type { MachineOutcome } from '@synod/workbench/check/process';
 import { INTERRUPTED } from '@synod/workbench/process/task-process';
 import { listAssumptions, summariseAssumptions } from '../app/assumptions.ts';
 import { type Diagnostic, diagnosticsOf, warningsOf } from '../app/diagnostics.ts';
-import {
-  ASSUMPTIONS_HINT,
-  adviceOnCases,
-  describeGaps,
-  describeProblems,
-  dim,
-  RULE_EXAMPLE,
-  shownVerdictOf,
-} from '../app/report.ts';
+import { adviceOnCases, describeGaps, describeProblems, dim, RULE_EXAMPLE, shownVerdictOf } from '../app/report.ts';
 import { verdictLine } from '../verdict.ts';
 
 export type MachineRow = FoundMachine & MachineOutcome;
@@ -41,8 +33,15 @@ export function diagnosticsOfRow(row: MachineRow): readonly Diagnostic[] {
   return reason === INTERRUPTED ? [] : [{ severity: 'error', file, line, message: `Not checked: ${reason}` }];
 }
 
-/** Formats the findings of each machine, the assumptions, the table, and the verdict. */
-export function describeProject(report: ProjectReport, flags: AppCommandOptions): readonly string[] {
+/**
+ * Formats the findings of each machine, the assumptions, the table, and the verdict.
+ * `searched` has the last number of states that each search has reported, by the index of its machine.
+ */
+export function describeProject(
+  report: ProjectReport,
+  flags: AppCommandOptions,
+  searched: readonly number[],
+): readonly string[] {
   const { folder, verdict, files, excluded, machines } = report;
   const counts = ['holds', 'passed', 'violated', 'unknown', 'unchecked'].flatMap((name) => {
     const { length } = machines.filter((each) => verdictOfRow(each) === name);
@@ -51,7 +50,7 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
   const checked = machines.filter((each) => each.verdict !== 'unchecked');
   const warnings = checked.flatMap(warningsOf).length;
   const bare = checked.filter(({ hasRules }) => !hasRules).length;
-  const noRule = `Only the built-in rules were checked for ${countWithNoun(bare, 'machine')}. Export your own beside a machine:`;
+  const noRule = `Only the built-in rules were checked for ${countWithNoun(bare, 'machine')}.`;
   return [
     ...machines.toSorted((a, b) => urgencyOf(b) - urgencyOf(a)).flatMap((row) => describeMachine(row, flags)),
     ...describeAssumptions(checked, flags).map(dim),
@@ -60,7 +59,8 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
       : forTerminal(`No file below ${folder} calls createMachine, and the folder has no specification of a protocol.`),
     ...(excluded.length > 0 ? [dim(`Left out as tests, stories or build output: ${excluded.join(', ')}.`)] : []),
     ...adviceOnCases(checked),
-    ...(bare > 0 ? [noRule, RULE_EXAMPLE] : []),
+    ...(bare === 0 ? [] : flags.assumptions ? [`${noRule} Export your own beside a machine:`, RULE_EXAMPLE] : [noRule]),
+    ...describeInterruption(machines, searched),
     verdictLine(verdict, [
       machines.length > 0
         ? `${countWithNoun(machines.length, 'machine')}: ${counts.join(', ')}`
@@ -74,6 +74,17 @@ export function describeProject(report: ProjectReport, flags: AppCommandOptions)
   ];
 }
 
+function describeInterruption(machines: readonly MachineRow[], searched: readonly number[]): readonly string[] {
+  const done = machines.filter(({ reason }) => reason !== INTERRUPTED).length;
+  if (done === machines.length) return [];
+  const begun = machines.flatMap((row, at) =>
+    row.reason === INTERRUPTED && searched[at]
+      ? `The search of ${titleOf(row)} had reached ${countWithNoun(searched[at], 'state')}.`
+      : [],
+  );
+  return forTerminal([`Interrupted after ${done} of ${countWithNoun(machines.length, 'machine')}.`, ...begun]);
+}
+
 /** Violations come first, then the other causes of a failing status, then warnings. */
 function urgencyOf(row: MachineRow): number {
   if (row.verdict === 'violated') return 3;
@@ -85,11 +96,7 @@ function describeAssumptions(rows: readonly (FoundMachine & AppReport)[], flags:
   if (rows.length === 0) return [];
   if (flags.assumptions)
     return rows.flatMap((row) => [`Assumptions of ${titleOf(row)}:`, ...listAssumptions(row.assumptions), '']);
-  return [
-    `Each verdict rests on some of these assumptions${ASSUMPTIONS_HINT}:`,
-    ...summariseAssumptions(rows.flatMap(({ assumptions }) => assumptions)),
-    '',
-  ];
+  return [...summariseAssumptions(rows.flatMap(({ assumptions }) => assumptions)), ''];
 }
 
 const titleOf = (row: MachineRow): string => (row.name === undefined ? placeOf(row) : `${row.file}#${row.name}`);

@@ -30,11 +30,12 @@ export async function runProjectCheck(folder: string, flags: AppCommandOptions, 
   const first = new CheckProcess();
   remoteCompiler.compile = compileForOthers;
   const { machines: found, files, excluded } = findMachines(folder);
-  const machines = await interruptible((signal) => checkAll(found, first, flags, signal, output));
+  const searched: number[] = [];
+  const machines = await interruptible((signal) => checkAll(found, first, flags, signal, output, searched));
   const verdict = verdictOfFolder(machines);
   const report: ProjectReport = { folder, verdict, files, excluded, machines };
   const diagnostics = machines.flatMap(diagnosticsOfRow);
-  printReport({ lines: describeProject(report, flags), json: report, diagnostics }, flags, output);
+  printReport({ lines: describeProject(report, flags, searched), json: report, diagnostics }, flags, output);
   return machines.some(failsStrictly) ? EXIT.failed : VERDICT_EXIT[verdict];
 }
 
@@ -52,6 +53,7 @@ async function checkAll(
   flags: AppCommandOptions,
   signal: AbortSignal,
   output: Output,
+  searched: number[],
 ): Promise<readonly MachineRow[]> {
   const bar = createProgressBar(output, machines.length, 'machines');
   const types = startTypes(machines, flags);
@@ -64,6 +66,7 @@ async function checkAll(
     const module = name === undefined ? file : `${file}#${name}`;
     bar.update(done, `loading ${file}`);
     return checker.check({ module, flags: { ...flags, save } }, types, ({ states, warning }) => {
+      if (states !== undefined) searched[machines.indexOf(machine)] = states;
       if (states !== undefined) bar.update(done, `${name ?? file}, ${countWithNoun(states, 'state')}`);
       if (warning !== undefined) output.remark(forTerminal(`${file}: ${warning}`));
     });

@@ -24,9 +24,17 @@ export async function searchCompletely(app: App, check = new CheckProgress()): P
     app.updateKeys();
     if (!app.isStale) noteUncontrolled(app);
     if (!app.isStale) return outcome;
+    if (app.options.signal?.aborted) return withoutSuspects(outcome);
     app.forgetRuns();
   }
 }
+
+/** An aborted search cannot start again. It keeps its numbers, but not the findings that a new start would check. */
+export const withoutSuspects = ({ states, runs }: SearchOutcome): SearchOutcome => ({
+  suspects: new Map(),
+  states,
+  runs,
+});
 
 /** Calls `work` until it returns false, and yields to the event loop in between. */
 export async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {

@@ -14,7 +14,7 @@ import { stepsTo } from '../explore/search.ts';
 import { Budget } from '../world/work.ts';
 import { addPauses, needsDraws, needsPauses, restsOnEarlyReading, samplesTime } from './ambient.ts';
 import { ChartSearch } from './chart-search.ts';
-import { repeat, searchCompletely, settleDoubts } from './complete.ts';
+import { repeat, searchCompletely, settleDoubts, withoutSuspects } from './complete.ts';
 import { Quantities, type Sizes } from './quantities.ts';
 import { type CompleteModel, SmallModel } from './small-model.ts';
 import type { CheckProgress } from './work.ts';
@@ -39,6 +39,7 @@ export async function searchInStages(app: App, check: CheckProgress): Promise<St
     const mustPin =
       !app.time.pinsReadings && [...outcome.suspects.values()].some((each) => restsOnEarlyReading(app, each));
     if (!app.hasImpossibleRuns && !mustPin) return outcome;
+    if (app.options.signal?.aborted) return withoutSuspects(outcome);
     if (mustPin) app.time.pinReadings();
     check.isPartial = isPartial;
     app.forgetRuns();

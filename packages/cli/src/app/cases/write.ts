@@ -49,12 +49,16 @@ export async function writeCases(
   let before = await withDomForSearch(source, control, search);
   const suspects = entriesIn(app, before.failures, recorded).filter(({ hasStandIns }) => hasStandIns);
   recorded = leftOut(recorded, suspects, 'a run with their stand-ins fails');
-  if (suspects.length > 0) before = await search();
+  if (suspects.length > 0 && !control.signal.aborted) before = await search();
   let used = usedEntriesOf(app, before).filter(({ path }) => !recorded.some((each) => `${each.path}` === `${path}`));
   for (;;) {
     const entries = [...recorded, ...used];
     const report = await check(sourceWith(entries));
-    if (control.signal.aborted) return { source, report };
+    if (control.signal.aborted) {
+      // The numbers are those of the search that got further.
+      const { states, steps, reached } = before.steps > report.steps ? before : report;
+      return { source, report: { ...report, states, steps, reached } };
+    }
     const kept = used.filter(({ reason }) => reason === undefined);
     if (kept.length === 0 || outcomeOf(report) === outcomeOf(before)) {
       const firstEvents = before.warnings.flatMap((each) => each.firstEvents ?? []);

@@ -39,6 +39,11 @@ const BUILT_IN = {
   stuck: NO_STUCK_STATES,
 };
 
+export const BUILT_IN_RULES: readonly string[] = Object.values(BUILT_IN);
+
+/** The caveat of a built-in rule that applied to no run. */
+export const RULE_NOT_NEEDED = 'no run needed this rule';
+
 /** Returns the names of the user's properties, and then those of the built-in checks. */
 export const propertyNamesOf = ({ properties, options }: App): readonly string[] => [
   ...properties.map(({ name }) => name),
@@ -132,7 +137,7 @@ function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name
   if (name === NO_ERRORS) return unseen.join('; ') || undefined;
   if (name === NO_STUCK_STATES && undecided) return `a way out of ${undecided} is only assumed`;
   const isIdle = [NO_STOPPED_RECEIVERS, NO_DEADLOCK].includes(name) && !coverage.used.has(name);
-  return isIdle ? 'no run needed this rule' : undefined;
+  return isIdle ? RULE_NOT_NEEDED : undefined;
 }
 
 /** Says why a result fails the option `strict`. Undefined if it does not. */
@@ -208,7 +213,9 @@ function finishesAtStart(app: App): boolean {
 
 function* gapsOf(app: App, extent?: Extent): Generator<string> {
   const { coverage, options, members, relevance, time } = app;
-  if (coverage.steps === 0 && !finishesAtStart(app))
+  // A signal can also end the trials of other values, which record no gap.
+  if (options.signal?.aborted && app.gaps.size === 0) yield 'The search was cut off.';
+  if (coverage.steps === 0 && !options.signal?.aborted && !finishesAtStart(app))
     yield 'No step was possible; list the events that come from outside in "outside".';
   if (coverage.readsClock && relevance.needsClock && !time.waits) yield CLOCK_GAP;
   if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent) yield CHANCE_GAP;
