@@ -213,7 +213,7 @@ function finishesAtStart(app: App): boolean {
 
 function* gapsOf(app: App, extent?: Extent): Generator<string> {
   const { coverage, options, members, relevance, time } = app;
-  // A signal can also end the trials of other values, which record no gap.
+  // An aborted search never gives a pass, at whichever point it has stopped.
   if (options.signal?.aborted && app.gaps.size === 0) yield 'The search was cut off.';
   if (coverage.steps === 0 && !options.signal?.aborted && !finishesAtStart(app))
     yield 'No step was possible; list the events that come from outside in "outside".';
