@@ -74,6 +74,17 @@ export const list = setup({ types: { context: {} as { name: string }, events: {}
   .createMachine({ id: 'list', context: { name: '' }, on: { PICK: { actions: assign({ name: ({ event }) => event.items[0].name }) } } });
 `;
 
+/** No sample opens the guard of TRY, and KNOCK counts outside the context. */
+const SAFE = `import { setup } from 'xstate';
+let knocks = 0;
+const hashOf = (text: string) => [...text].reduce((sum, each) => (sum * 31 + each.charCodeAt(0)) % 1000003, 7);
+export const safe = setup({ types: { events: {} as { type: 'TRY'; code: string } | { type: 'KNOCK'; force: number } } })
+  .createMachine({ id: 'safe', initial: 'shut', states: {
+    shut: { on: { TRY: { guard: ({ event }) => hashOf(event.code) === 424242, target: 'a' },
+      KNOCK: [{ guard: () => knocks > 2 }, { actions: () => knocks++ }] } },
+    a: { on: { KNOCK: { guard: ({ event }) => event.force > 1, target: 'b' } } }, b: {} } });
+`;
+
 function project(files: Record<string, string>) {
   const folder = appFolder({ 'package.json': '{ "type": "module" }', ...files });
   const synod = async (...args: string[]) => {
@@ -123,14 +134,33 @@ describe('synod check --write-cases', () => {
     expect(read('order.synod-cases.ts')).toBe(text);
   });
 
-  it('is named once by a report with a doubtful value, which stays a comment', async () => {
+  it('is named once by a report with a doubtful value, which becomes a draft', async () => {
     const { synod, read } = project({ 'list.ts': DOUBTFUL });
     expect((await synod('check', 'list.ts')).out.match(/synod check list.ts --write-cases/g)).toHaveLength(1);
     await synod('check', 'list.ts', '--write-cases');
-    expect(read('list.synod-cases.ts')).toMatch(/may never produce it:\n {4}\/\/ PICK: /);
+    expect(read('list.synod-cases.ts')).toMatch(/drafts.*may never produce it:\n {4}PICK: .*const cases/s);
     const { code, out } = await synod('check', 'list.ts');
     expect(out).toContain('Give the values that your app produces in list.synod-cases.ts.');
     expect([code, out.includes('--write-cases')]).toEqual([0, false]);
+  });
+
+  it('puts first what blocks the search, as typed code that changes no verdict', async () => {
+    const { synod, path, read } = project({ 'safe.ts': SAFE });
+    const resultOf = async (...args: string[]) => JSON.parse((await synod('check', 'safe.ts', '--json', ...args)).out);
+    const { verdict, gaps, states } = await resultOf('--write-cases');
+    expect(verdict).toBe('unknown');
+    expect(await resultOf()).toMatchObject({ verdict, gaps, states });
+    const [drafts = '', samples] = read('safe.synod-cases.ts').split('export const cases');
+    expect(drafts).toMatch(/^ {4}\/\/ No value makes .*\n {4}TRY: \[/m);
+    expect(drafts).toMatch(/^ {4}\/\/ The machine reads and changes .*\n {4}'variable:knocks',/m);
+    expect([drafts.includes('KNOCK: '), samples?.includes('KNOCK: ')]).toEqual([false, true]);
+    expect(typeErrorsIn(path('tsconfig.json'))).toBe('');
+
+    const [, entry = ''] = /assume: (\[.*\])$/m.exec((await synod('check', 'safe.ts')).out) ?? [];
+    writeFileSync(path('cases.json'), `{ "assume": ${entry.replaceAll("'", '"').replace('[', '["clock", ')} }`);
+    const { code, out } = await synod('check', 'safe.ts', '--cases', 'cases.json', '--assumptions');
+    expect(out).toMatch(/Note: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: holds/s);
+    expect(code).toBe(0);
   });
 
   it('gives each machine of a JavaScript module its own file', async () => {

@@ -5,6 +5,8 @@ export { App } from './app/model/app.ts';
 export type { AppSnapshot } from './app/model/options.ts';
 export type { AppFailure, AppRun } from './app/model/result.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/model/state.ts';
+export { adviceOnGaps } from './app/report/accepted-gaps.ts';
+export { closedGuardsOf } from './app/report/closed-guards.ts';
 export { inspectRun, replayRun } from './app/report/replay.ts';
 export { propertyNamesOf, strictFailureOf } from './app/report/summary.ts';
 export { followSteps, withTimes } from './app/search/confirm.ts';

@@ -2,6 +2,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, paint, shellQuote, successLine } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  adviceOnGaps,
   countBrokenRules,
   countReached,
   DEFAULT_RUN_LENGTH,
@@ -52,6 +53,7 @@ const unexplained = (report: AppReport): AppResult => ({
 export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
   ...describeFindings(report, flags),
   ...describeGaps(report),
+  ...forTerminal([...adviceOnGaps(report), ...(report.unmatchedNames ?? []).map((note) => `Note: ${note}`)]),
   // After a violation, the search may have ended before it could reach a state.
   ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)))),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),

@@ -11,9 +11,10 @@ import {
   loadingNotesOf,
   shownReport,
 } from '@synod/workbench/check/app';
-import { type AppSource, loadAppSource } from '@synod/workbench/load/app-source';
+import { loadAppSource } from '@synod/workbench/load/app-source';
 import { fileNameOf } from '@synod/workbench/saved-runs/save';
 import { VERDICT_EXIT } from '../verdict.ts';
+import type { Check } from './cases/write.ts';
 import { diagnosticsOf, printReport } from './diagnostics.ts';
 import { describeAppReport } from './report.ts';
 
@@ -42,15 +43,15 @@ export async function runAppCheck(
     const onProgress = (states: number) =>
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
     const control = { ...random, signal, onProgress };
-    const check = (each: AppSource, file: typeof save = false) =>
-      checkAppSource(module, each, { ...flags, save: file }, control, output).finally(status.stop);
-    if (!flags.writeCases) return check(source, save);
+    const check: Check = (each, { saves = true, onSearched } = {}) =>
+      checkAppSource(module, each, { ...flags, save: saves && save }, control, output, onSearched).finally(status.stop);
+    if (!flags.writeCases) return check(source);
     const { writeCases } = await import('./cases/write.ts');
     const written = await writeCases(source, flags, control, check).finally(status.stop);
     source = written.source;
     if (!source.casesFile?.exists) return { ...written.report, casesFile: source.casesFile };
     output.remark(forTerminal(`Wrote ${source.casesFile.path}, and checked the machine with its cases.`));
-    return save && written.report.failures.length > 0 ? check(source, save) : written.report;
+    return written.report;
   });
   const report = shownReport(found, source, flags);
   await showModuleOutput();

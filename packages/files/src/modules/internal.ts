@@ -22,7 +22,14 @@ export {
   importedFile,
   remoteCompiler,
 } from './compiler.ts';
-export { installDom, installDomFor, isDomInstalled, missingGlobalAdvice, withDomIfNeeded } from './dom.ts';
+export {
+  installDom,
+  installDomFor,
+  isDomInstalled,
+  missingGlobalAdvice,
+  missingGlobalOf,
+  withDomIfNeeded,
+} from './dom.ts';
 export { describeUserCause, isLibrary, originOf, userPlaceOf, withUserCause } from './failure.ts';
 export { forgetModules } from './forget.ts';
 export { replaceMissingGlobal } from './missing-globals.ts';

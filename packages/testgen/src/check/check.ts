@@ -6,6 +6,7 @@ import { App } from '../app/model/app.ts';
 import { isInStages } from '../app/model/limits.ts';
 import type { AppOptions } from '../app/model/options.ts';
 import type { AppResult } from '../app/model/result.ts';
+import { adviceOnGaps } from '../app/report/accepted-gaps.ts';
 import { withDecidingStep } from '../app/report/passing.ts';
 import { strictFailureOf, summarise } from '../app/report/summary.ts';
 import { describeAppCoverage, describeAppFailure } from '../app/search/describe.ts';
@@ -64,17 +65,18 @@ export async function checkMachine<TMachine extends AnyStateMachine, TShared>(
 ): Promise<AppResult> {
   const result = await searchMachine(machine, options);
   const warnings = result.warnings.map(({ message }) => `Warning: ${message}`);
+  const notes = (result.unmatchedNames ?? []).map((note) => `Note: ${note}`);
   if (result.verdict === 'violated') throw new Error(joinEscaped(result.failures.flatMap(describeAppFailure)));
   if (result.verdict === 'unknown')
     throw new SynodError(
       'CHECK_INCOMPLETE',
-      joinEscaped([...result.gaps, ...warnings, ...describeAppCoverage(result)]),
+      joinEscaped([...result.gaps, ...adviceOnGaps(result), ...notes, ...warnings, ...describeAppCoverage(result)]),
     );
   if (result.verdict === 'passed' && !options.allowPassed)
     throw new SynodError('CHECK_INCOMPLETE', joinEscaped([ONLY_PASSED, ...warnings, ...describeAppCoverage(result)]));
   const strictFailure = options.strict && strictFailureOf(result);
   if (strictFailure) throw new Error(joinEscaped([strictFailure, ...warnings, ...describeAppCoverage(result)]));
   // biome-ignore lint/suspicious/noConsole: a passing test has no other output
-  for (const warning of warnings) console.warn(joinEscaped([`synod: ${warning}`]));
+  for (const warning of [...notes, ...warnings]) console.warn(joinEscaped([`synod: ${warning}`]));
   return result;
 }

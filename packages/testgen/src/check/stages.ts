@@ -133,7 +133,7 @@ class Stages {
     const app = this.#app;
     const isGuessed = (suspect: Suspect) => app.offRecord(() => guessOf(app, suspect));
     app.dropCutOffs();
-    if (this.#isStopped || this.#check.isPartial || app.gaps.size > 0) return false;
+    if (this.#isStopped || this.#check.isPartial || app.hasOpenGaps) return false;
     return [...this.#outcome.suspects.values()].every(isGuessed);
   }
 

@@ -29,10 +29,12 @@ export async function searchLoadedMachine(
   machine: AnyStateMachine,
   { module, name }: { readonly module: string; readonly name: string },
   options: AppOptions,
+  onSearched?: (app: App) => void,
 ): Promise<AppFindings> {
   const samples = new PromiseSamples();
   const app = new App(machine, options, { visited: samples });
   const result = await searchApp(app);
+  onSearched?.(app);
   const source = new ChartSource(module, name);
   const locate = (place: ChartPart | SourceLine = { state: machine.root, keys: [] }): SourceLine => {
     const { file, line } = 'state' in place ? source.locate(place) : place;

@@ -48,6 +48,8 @@ export interface PayloadOptions {
    * the id of an `invoke`. If it has a fake, it begins when the fake runs. The event can then come at any time.
    */
   readonly onlyAfter?: Readonly<Record<string, string | undefined>>;
+  /** The names of the gaps that a check takes as assumptions, as its report prints them, such as `variable:cache`. */
+  readonly assume?: readonly string[];
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
   readonly callers?: readonly unknown[];
   /** Values by actor id, path or name. */
@@ -58,7 +60,7 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
-export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter callers actors schemas types';
+export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter assume callers actors schemas types';
 
 /** Extracts the payload options from wider options. */
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
@@ -155,8 +157,10 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
  */
 export function rejectUnknownPayloads(
   machine: AnyStateMachine,
-  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {} }: PayloadOptions,
+  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {}, assume = [] }: PayloadOptions,
 ): void {
+  if (!Array.isArray(assume) || assume.some((name) => typeof name !== 'string'))
+    throw new SynodError('PAYLOAD_INVALID', '"assume" must be a list of names of gaps, such as ["variable:cache"].');
   checkFirstEvents(firstEvents, events);
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));

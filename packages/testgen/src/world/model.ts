@@ -210,21 +210,28 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
 
   /** Describes where the steps so far may differ from those of the real app. */
   get gaps(): readonly string[] {
-    const senders = [...this.#skippedSenders].map(
-      (name) =>
-        `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
-    );
+    return this.namedGaps.map(({ text }) => text);
+  }
+
+  /** The same gaps, with their names for `assume`. */
+  get namedGaps(): readonly { readonly name: string; readonly text: string }[] {
+    const senders = [...this.#skippedSenders].map((name) => ({
+      name: `action:${name}`,
+      text: `The action "${name}" can send to an actor, but was not run because it may have other effects; send with sendTo, and pass only data to other functions.`,
+    }));
     const ofData = this.#decidingChanges.filter(({ isLive }) => !isLive);
-    const changes = ofData.map(
-      ({ name, field }) =>
-        `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
-    );
-    const variables = outerStateOf(this.options.original ?? this.machine).map(
-      (name) => `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
-    );
-    const classes = [...this.#repeats.privateFields.changed].map(
-      (name) => `A step changes the private fields of an instance of ${name}; assign a new instance instead.`,
-    );
+    const changes = ofData.map(({ name, field }) => ({
+      name: `change:context.${field}`,
+      text: `The ${name} changes "context.${field}", but was not run because it may have other effects; make the change with assign.`,
+    }));
+    const variables = outerStateOf(this.options.original ?? this.machine).map((name) => ({
+      name: `variable:${name}`,
+      text: `The machine reads and changes "${name}", which is outside its context; keep it in the context.`,
+    }));
+    const classes = [...this.#repeats.privateFields.changed].map((name) => ({
+      name: `class:${name}`,
+      text: `A step changes the private fields of an instance of ${name}; assign a new instance instead.`,
+    }));
     return [...senders, ...changes, ...variables, ...classes];
   }
 

@@ -2,6 +2,7 @@ import { describeLoading, installDomFor, isDomInstalled, withDomIfNeeded } from 
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  type App,
   type AppFindings,
   type PayloadSource,
   savedRunOf,
@@ -68,13 +69,14 @@ export async function checkAppSource(
   flags: AppCommandOptions,
   control: Pick<AppOptions, 'seeds' | 'signal' | 'onProgress'>,
   output: Output,
+  onSearched?: (app: App) => void,
 ): Promise<AppReport> {
   deepenStacks();
   const { machine } = source.subject;
   const { save } = flags;
   const begun = performance.now();
   const options = appOptionsOf(source, flags);
-  const search = () => searchLoadedMachine(machine, source.subjects, { ...options, ...control });
+  const search = () => searchLoadedMachine(machine, source.subjects, { ...options, ...control }, onSearched);
   const result = await withDomForSearch(source, control, search);
   const wallSeconds = (performance.now() - begun) / 1_000;
   const dom = isDomInstalled() && !source.subjects.needsDom && { dom: true };
@@ -116,7 +118,7 @@ export function shownReport(report: AppReport, source: AppSource, flags: AppComm
 }
 
 /** If the start or a step misses a global that the project's DOM has, searches again with that DOM. */
-export async function withDomForSearch<T extends AppResult>(
+async function withDomForSearch<T extends AppResult>(
   { subjects }: AppSource,
   { signal }: Pick<AppOptions, 'signal'>,
   search: () => Promise<T>,

@@ -7,6 +7,7 @@ import {
   allChoices,
   casesKeyOf,
   chosenInput,
+  closedGuardsOf,
   distinctByValue,
   eventDescriptorsOf,
   followSteps,
@@ -26,6 +27,8 @@ export interface CasesEntry {
   readonly values: readonly unknown[];
   /** Why the entry is only a comment. */
   readonly reason?: string | undefined;
+  /** Why the search needs the entry, as a sentence without its full stop. */
+  readonly need?: string | undefined;
   /** Whether recorded values have stand-ins for secrets or missing parts. Unset for inferred values. */
   readonly hasStandIns?: boolean;
 }
@@ -33,7 +36,9 @@ export interface CasesEntry {
 const MAX_VALUES = 8;
 /** The characters of a value that is still pleasant to edit. */
 export const MAX_LENGTH = 400;
-export const DOUBTFUL = 'a run with one of them fails, but your app may never produce it';
+const MAX_DRAFT_VALUES = 3;
+const DOUBTFUL = 'A run fails with an inferred value, but your app may never produce it';
+const THROWS = 'Code throws on the inferred values that were left out';
 
 /** Says why the source of values would not be plain data. */
 export function whyUnwritable(values: readonly unknown[]): string | undefined {
@@ -51,17 +56,36 @@ const isEmpty = (value: unknown, isEvent: boolean) =>
 const differ = (lists: readonly (readonly unknown[])[]): boolean =>
   distinctByValue(lists, (list) => distinctByValue(list).map(structuralKey).sort().join()).length > 1;
 
+/** Keeps a few values that are easy to edit. */
+function draftOf(path: readonly string[], all: readonly unknown[], need: string): CasesEntry {
+  const plain = all.filter((each) => !whyUnwritable([each]));
+  const short = plain.filter((each) => literal(each).text.length <= MAX_LENGTH);
+  return { path, values: short.length > 0 ? short.slice(0, MAX_DRAFT_VALUES) : plain.slice(0, 1), need };
+}
+
+/** Lists the first events that the runs lack, and the gaps that can be accepted. */
+export function settingEntriesOf({ warnings, namedGaps = [] }: AppResult): readonly CasesEntry[] {
+  const firstEvents = [...new Set(warnings.flatMap((each) => each.firstEvents ?? []))];
+  const first = { path: ['firstEvents'], values: firstEvents, need: 'A run fails unless it begins with these events' };
+  const gaps = distinctByValue(namedGaps, ({ name }) => name);
+  return [
+    ...(firstEvents.length > 0 ? [first] : []),
+    ...gaps.map(({ name, text }) => ({ path: ['assume'], values: [name], need: text.replace(/\.$/, '') })),
+  ];
+}
+
 /** Lists the payloads without cases or a schema, each with the values that the check has given it. */
 export function usedEntriesOf(app: App, { warnings }: AppResult): readonly CasesEntry[] {
-  const doubted = warnings.map(({ cases }) => cases);
+  const needs = new Map<string | undefined, string>([
+    ...closedGuardsOf(app).flatMap(({ keys, cause }) => keys.map((key) => [key, `No value makes ${cause}`] as const)),
+    ...warnings.map(({ cases }) => [cases, DOUBTFUL] as const),
+  ]);
+  const throwing = app.main.payloads.slots.namesWithSamplesLeftOut();
   const entryOf = (path: readonly string[], key: string, values: readonly unknown[], own?: string | false) => {
+    const need = needs.get(key);
+    if (need) return draftOf(path, values, need);
     const isLong = values.length > MAX_VALUES || values.some((each) => literal(each).text.length > MAX_LENGTH);
-    const reasons = [
-      doubted.includes(key) && DOUBTFUL,
-      own,
-      whyUnwritable(values),
-      isLong && 'they are too many or too long to list',
-    ];
+    const reasons = [own, whyUnwritable(values), isLong && 'they are too many or too long to list'];
     return { path, values, reason: reasons.find((each) => typeof each === 'string') };
   };
   const { tried, space } = chosenInput(app);
@@ -75,7 +99,8 @@ export function usedEntriesOf(app: App, { warnings }: AppResult): readonly Cases
     const { type, slot } = first;
     const used = lists.map((list) => list.map(({ value }) => (slot.isEvent ? withoutType(value) : value)));
     const values = distinctByValue(used.flat());
-    if (values.every((each) => isEmpty(each, slot.isEvent))) return [];
+    if (throwing.includes(slot.what) && !needs.has(casesKeyOf(first))) needs.set(casesKeyOf(first), THROWS);
+    if (!needs.has(casesKeyOf(first)) && values.every((each) => isEmpty(each, slot.isEvent))) return [];
     const varies = differ(used) || slot.lists.size >= MAX_SAMPLE_LISTS || differ([...slot.lists]);
     const isWild = slot.isEvent && wildcards.some((each) => fitsDescriptor(type, each));
     const own = (varies && 'they depend on the state') || (isWild && 'a wildcard gets only the events that have cases');

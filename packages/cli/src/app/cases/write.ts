@@ -1,26 +1,30 @@
 import { writeFile } from 'node:fs/promises';
 import { unwritable } from '@synod/files/internal';
 import { SynodError } from '@synod/protocol';
-import type { AppResult } from '@synod/testgen';
-import { App, searchApp } from '@synod/testgen/internal';
-import { type AppCommandOptions, type AppReport, appOptionsOf, withDomForSearch } from '@synod/workbench/check/app';
+import { App } from '@synod/testgen/internal';
+import { type AppCommandOptions, type AppReport, appOptionsOf } from '@synod/workbench/check/app';
 import type { AppSource } from '@synod/workbench/load/app-source';
-import { type CasesEntry, casesOfEntries, DOUBTFUL, entriesIn, usedEntriesOf } from './entries.ts';
+import { type CasesEntry, casesOfEntries, entriesIn, settingEntriesOf, usedEntriesOf } from './entries.ts';
 import { casesSourceOf } from './source.ts';
 
-const leftOut = (entries: readonly CasesEntry[], blamed: readonly CasesEntry[], reason: string) =>
-  entries.map((each) => (blamed.includes(each) ? { ...each, reason } : each));
+/** Checks a machine. It saves the violations as the flags say, unless `saves` is false. */
+export type Check = (
+  source: AppSource,
+  options?: { readonly saves?: boolean; readonly onSearched?: (app: App) => void },
+) => Promise<AppReport>;
+
+const STAND_INS_FAIL = 'a run with their stand-ins fails';
 
 /**
- * Writes a machine's file of cases. An entry that would change the result of the check becomes a comment, unless it was
- * recorded. Returns the machine with the file's cases, and what `check` has found with them.
+ * Checks a machine, and writes its file of cases. Only recorded values take effect, so the file cannot change the
+ * result. Returns the machine with the file's cases, and what `check` has found with them.
  * @throws SynodError `CASES_EXIST`, `FILE_UNWRITABLE`, or an error of `recordedEntriesOf`.
  */
 export async function writeCases(
   source: AppSource,
   flags: AppCommandOptions,
-  control: { readonly signal: AbortSignal; onProgress(states: number): void },
-  check: (source: AppSource) => Promise<AppReport>,
+  control: { readonly signal: AbortSignal },
+  check: Check,
 ): Promise<{ readonly source: AppSource; readonly report: AppReport }> {
   const { casesFile, subject, subjects } = source;
   const [occupied] = source.filesWithoutCases ?? [];
@@ -38,40 +42,30 @@ export async function writeCases(
     casesFile: { ...casesFile, exists: true },
     options: { ...source.options, cases: { ...source.options.cases, ...casesOfEntries(entries) } },
   });
-  const appWith = (entries: readonly CasesEntry[]) =>
-    new App(subject.machine, { ...appOptionsOf(sourceWith(entries), flags), ...control });
-  let app = appWith([]);
-  let recorded = flags.from === undefined ? [] : (await import('./recorded.ts')).recordedEntriesOf(flags.from, app);
-  const search = () => {
-    app = appWith(recorded);
-    return searchApp(app);
-  };
-  let before = await withDomForSearch(source, control, search);
-  const suspects = entriesIn(app, before.failures, recorded).filter(({ hasStandIns }) => hasStandIns);
-  recorded = leftOut(recorded, suspects, 'a run with their stand-ins fails');
-  if (suspects.length > 0) before = await search();
-  let used = usedEntriesOf(app, before).filter(({ path }) => !recorded.some((each) => `${each.path}` === `${path}`));
-  for (;;) {
-    const entries = [...recorded, ...used];
-    const report = await check(sourceWith(entries));
-    if (control.signal.aborted) return { source, report };
-    const kept = used.filter(({ reason }) => reason === undefined);
-    if (kept.length === 0 || outcomeOf(report) === outcomeOf(before)) {
-      const firstEvents = before.warnings.flatMap((each) => each.firstEvents ?? []);
-      const text = casesSourceOf(entries, [...new Set(firstEvents)], subjects, casesFile.path);
-      await writeFile(casesFile.path, text, { flag: 'wx' }).catch((cause) =>
-        Promise.reject(unwritable(casesFile.path, cause)),
-      );
-      return { source: sourceWith(entries), report };
-    }
-    const added = report.failures.filter((each) => !before.failures.map(failureKeyOf).includes(failureKeyOf(each)));
-    const blamed = entriesIn(appWith(entries), added, kept);
-    used = blamed.length > 0 ? leftOut(used, blamed, DOUBTFUL) : leftOut(used, kept, 'it finds more without a list');
+  const newApp = () => new App(subject.machine, appOptionsOf(source, flags));
+  let recorded =
+    flags.from === undefined ? [] : (await import('./recorded.ts')).recordedEntriesOf(flags.from, newApp());
+  let app!: App;
+  const search = (saves: boolean) =>
+    check(sourceWith(recorded), {
+      saves,
+      onSearched: (searched) => {
+        app = searched;
+      },
+    });
+  const isTrial = recorded.some(({ hasStandIns }) => hasStandIns);
+  let report = await search(!isTrial);
+  // A stand-in must not cause a violation, so its entry becomes a comment.
+  if (isTrial && report.failures.length > 0 && !control.signal.aborted) {
+    const suspects = entriesIn(app, report.failures, recorded).filter(({ hasStandIns }) => hasStandIns);
+    recorded = recorded.map((each) => (suspects.includes(each) ? { ...each, reason: STAND_INS_FAIL } : each));
+    report = await search(true);
   }
+  if (control.signal.aborted) return { source, report };
+  const used = usedEntriesOf(app, report).filter(({ path }) => !recorded.some((each) => `${each.path}` === `${path}`));
+  const text = casesSourceOf(recorded, [...used, ...settingEntriesOf(report)], subjects, casesFile.path);
+  await writeFile(casesFile.path, text, { flag: 'wx' }).catch((cause) =>
+    Promise.reject(unwritable(casesFile.path, cause)),
+  );
+  return { source: sourceWith(recorded), report };
 }
-
-const failureKeyOf = ({ property, place }: AppResult['failures'][number]): string => `${property} ${place}`;
-
-/** After a violation, a search may end before it has reached all that it can. */
-const outcomeOf = ({ verdict, failures, unreached, untaken }: AppResult): string =>
-  JSON.stringify([verdict, verdict === 'violated' ? failures.map(failureKeyOf).sort() : [unreached, untaken]]);

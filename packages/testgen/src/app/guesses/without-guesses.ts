@@ -56,6 +56,7 @@ export async function settleGuesses(
     open = add(other, outcome.suspects);
     covered = outcome.depth === undefined ? depth : Math.min(outcome.depth, depth ?? Infinity);
     gaps = [...other.gaps];
+    for (const [gap, name] of other.gapNames) app.gapNames.set(gap, name);
     // A value that was left out may be the way out of a state.
     allowAll();
     repeated = other;
@@ -63,7 +64,7 @@ export async function settleGuesses(
     // The verdict is known, and a default check must not take much longer.
     if (isInStages(app.options) && [...suspects.values()].some(({ guess }) => !guess)) break;
   }
-  if (app.gaps.size === 0) for (const gap of gaps) app.gaps.add(gap);
+  if (!app.hasOpenGaps) for (const gap of gaps) app.gaps.add(gap);
   // A stand-in has only one result, so the runs with it are not all runs.
   const blocked = [...avoided.values()].filter(
     ({ repair, cases = '', service }) => service || (repair && !passed.has(cases)),
@@ -81,11 +82,17 @@ export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
   const { states, transitions } = app.coverage.chart.summary(app.machines).reached;
   const missesMost = 2 * states.reached < states.total;
   const mayPass = isInStages(app.options) && transitions.reached > 0;
-  for (const { text, isAssumed, service } of guesses)
-    if (missesMost || !(isAssumed || mayPass)) app.gaps.add(`The machine fails with ${text}.`);
+  for (const { text, isAssumed, service, cases } of guesses)
+    if (missesMost || !(isAssumed || mayPass)) addGapOfGuess(app, `The machine fails with ${text}.`, service ?? cases);
     else if (service) app.assumptions.add('outer', 'Services that got a stand-in', service);
     else app.assumptions.add('values', 'Runs end where the machine fails with', text.replace(/; (.*)/, ' ($1)'));
   return guesses.some(({ isAssumed }) => !isAssumed);
+}
+
+/** A key of the cases such as `actors["pay"].done` gives the name `guess:actors.pay.done`. */
+function addGapOfGuess(app: App, gap: string, key: string | undefined): void {
+  if (key === undefined) app.gaps.add(gap);
+  else app.addNamedGap(`guess:${key.replace(/\["(.*)"\]/, '.$1')}`, gap);
 }
 
 /**

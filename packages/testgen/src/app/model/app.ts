@@ -59,6 +59,8 @@ export class App {
   readonly relevance: Relevance;
   /** The gaps that concern only one property, by its name. */
   readonly undecided = new Map<string, string>();
+  /** The names of the gaps that the cases can accept, by their texts. */
+  readonly gapNames = new Map<string, string>();
   /** The actors whose events are assumed, by the keys of `senders.ts`. With any, the verdict cannot be `holds`. */
   readonly senders = new Set<string>();
   readonly assumptions = new Assumptions();
@@ -189,6 +191,24 @@ export class App {
     const hasChanged = this.relevance.update();
     this.#isStale ||= hasChanged;
     return hasChanged;
+  }
+
+  /** Adds a gap that the cases can accept. Its name must not change with the lines or the size of the machine. */
+  addNamedGap(name: string, gap: string): void {
+    this.gaps.add(gap);
+    this.gapNames.set(gap, name);
+  }
+
+  /** The names in `assume` of all the cases. */
+  get assumedNames(): readonly string[] {
+    const all = [this.options, ...(this.options.deploy ?? [])];
+    return [...new Set(all.flatMap(({ cases }) => cases?.assume ?? []))];
+  }
+
+  /** Whether the search has a gap that the cases do not accept. */
+  get hasOpenGaps(): boolean {
+    const { assumedNames, gapNames } = this;
+    return [...this.gaps].some((gap) => !assumedNames.some((name) => name === gapNames.get(gap)));
   }
 
   /** Adds a gap that only comes from the size of the search. */

@@ -37,6 +37,8 @@ export interface DecisionRecord {
 /** An outcome that no tried value gives a condition. */
 export interface MissingOutcome {
   readonly text: string;
+  /** The keys of the cases whose values may give the outcome. */
+  readonly keys: readonly string[];
   readonly decision: Decision;
   readonly record: ConditionRecord;
   /** Whether the tried values stand for all others, so that a run which needs the outcome is stuck. */

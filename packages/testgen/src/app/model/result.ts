@@ -76,6 +76,10 @@ export interface AppResult {
   readonly bounds: readonly string[];
   /** The parts that the search left out, with advice. Any entry prevents the verdicts `holds` and `passed`. */
   readonly gaps: readonly string[];
+  /** The entries of `gaps` that `assume` of the cases can accept, with their names. Only set if there are any. */
+  readonly namedGaps?: readonly { readonly name: string; readonly text: string }[];
+  /** Notes on the names in `assume` that match no gap, if there are any. They fail no check. */
+  readonly unmatchedNames?: readonly string[];
   /** The ids of the outermost states that no run entered. */
   readonly unreached: readonly string[];
   /** The same states with titles that name their machines. Only set if one is in a child machine without an id. */

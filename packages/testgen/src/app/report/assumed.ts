@@ -138,7 +138,8 @@ function noteMissingImplementations(app: App): void {
       for (const name of missing) {
         const meant = unused.find((each) => isMisspelling(name, each));
         if (meant)
-          app.gaps.add(
+          app.addNamedGap(
+            `missing:${name}`,
             `The ${kind} "${name}" has no implementation, and "${meant}" is never used; correct the name, or provide the ${kind}.`,
           );
       }

@@ -4,6 +4,7 @@ import { stateNodesOf } from '../../code/machine-parts.ts';
 import { chartIndexOf, type IndexedTransition, idsOf } from '../../targets/chart-index.ts';
 import type { App } from '../model/app.ts';
 import { statesBelow, untakenTitle } from '../model/reach.ts';
+import type { Gap } from './accepted-gaps.ts';
 
 const MAX_NAMED = 3;
 
@@ -21,22 +22,23 @@ export function closedGuardsOf(app: App) {
       const guards = settled.filter(([each]) => each.machine.id === machine.id && listOf(each.place) === listOf(ref));
       if (guards.length === 0) return [];
       const neverPasses = guards.some(([{ place }, { outcomes }]) => place === ref && outcomes.has(false));
-      const cause = unsampled.find(({ decision }) => guards.some(([each]) => each === decision))?.text;
+      const missing = unsampled.find(({ decision }) => guards.some(([each]) => each === decision));
       const title = untakenTitle(machine, untaken, machines);
       const hidden = statesBehind(app, machine, untaken);
-      return { machine, ref, title, hidden, neverPasses, cause };
+      return { machine, ref, title, hidden, neverPasses, cause: missing?.text, keys: missing?.keys ?? [] };
     }),
   );
 }
 
 /** Returns a gap if most states lie behind guards that another sample might open. */
-export function gapOfClosedGuards(app: App): string | undefined {
+export function gapOfClosedGuards(app: App): Gap | undefined {
   const blocked = closedGuardsOf(app).filter(({ cause, hidden }) => cause && hidden.length > 0);
   const count = new Set(blocked.flatMap(({ hidden }) => hidden)).size;
   const total = app.machines.flatMap(stateIdsOf).length;
   if (2 * count <= total) return undefined;
   const named = blocked.sort((a, b) => b.hidden.length - a.hidden.length).slice(0, MAX_NAMED);
-  return `Guards hide ${count} of ${total} states, because no run takes ${named.map(({ title }) => `"${title}"`).join(' or ')}. No sample makes ${named[0]?.cause}.`;
+  const text = `Guards hide ${count} of ${total} states, because no run takes ${named.map(({ title }) => `"${title}"`).join(' or ')}. No sample makes ${named[0]?.cause}.`;
+  return { name: `guard:${listOf(named[0]?.ref ?? '')}`, text };
 }
 
 /** Returns the unreached states to which a transition leads, with those of the machines that they invoke. */

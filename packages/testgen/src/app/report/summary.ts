@@ -23,6 +23,7 @@ import { NO_STOPPED_RECEIVERS } from '../steps/draft.ts';
 import { warningsOfEffects } from '../steps/effects.ts';
 import { returnedActionsOf } from '../steps/returned-actions.ts';
 import { startsOf } from '../steps/transition.ts';
+import { acceptGaps, type Gap } from './accepted-gaps.ts';
 import { noteAssumptions, SKIPPED } from './assumed.ts';
 import { gapOfClosedGuards } from './closed-guards.ts';
 import { withPackageNote } from './package-errors.ts';
@@ -77,9 +78,11 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   const endsEarly = noteUnavoidable(app, unavoidable);
   const hasSenders = app.senders.size > 0 || !!repeated?.senders.size;
   const success = endsEarly || hasSenders || extent?.isComplete === false ? 'passed' : 'holds';
-  const general = [...app.gaps, ...gapsOf(app, extent), ...gapsOfDelays(app, extent)];
+  const found: Gap[] = [...app.gaps].map((text) => ({ name: app.gapNames.get(text), text }));
+  found.push(...gapsOf(app, extent), ...[...gapsOfDelays(app, extent)].map((text) => ({ text })));
   const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app);
-  if (closed) general.push(closed);
+  if (closed) found.push(closed);
+  const { gaps: general, ...gapNames } = acceptGaps(app, found);
   const assumptions = app.assumptions.list();
   const gaps = [...general, ...undecided.values()];
   const properties = names.map((name): AppResult['properties'][number] => {
@@ -104,6 +107,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
       ...(isViolated(NO_ERRORS) ? app.main.payloads.notes : []),
     ],
     gaps,
+    ...gapNames,
     ...app.coverage.chart.summary(app.machines),
   };
 }
@@ -206,15 +210,24 @@ function finishesAtStart(app: App): boolean {
   return roots.length > 0 && roots.every(({ snapshot }) => snapshot.status === 'done');
 }
 
-function* gapsOf(app: App, extent?: Extent): Generator<string> {
+function* gapsOf(app: App, extent?: Extent): Generator<Gap> {
   const { coverage, options, members, relevance, time } = app;
   if (coverage.steps === 0 && !finishesAtStart(app))
-    yield 'No step was possible; list the events that come from outside in "outside".';
-  if (coverage.readsClock && relevance.needsClock && !time.waits) yield CLOCK_GAP;
-  if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent) yield CHANCE_GAP;
+    yield { text: 'No step was possible; list the events that come from outside in "outside".' };
+  if (coverage.readsClock && relevance.needsClock && !time.waits) yield { name: 'clock', text: CLOCK_GAP };
+  if (coverage.drawsRandom && relevance.needsRandom && !options.draws && !extent)
+    yield { name: 'random', text: CHANCE_GAP };
   if (coverage.isNondeterministic)
-    yield 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.';
-  yield* new Set([...members.values()].flatMap(({ gaps, callers }) => [...gaps, ...(callers?.gaps ?? [])]));
+    yield {
+      name: 'outside-state',
+      text: 'A context depends on something outside its machine, such as a counter of its module; keep that in the context.',
+    };
+  const ofMembers = [...members.values()].flatMap(({ namedGaps, callers }) => [
+    ...namedGaps,
+    ...(callers?.gaps ?? []).map((text) => ({ name: 'callers', text })),
+  ]);
+  yield* distinctByValue(ofMembers, ({ text }) => text);
   for (const name of Object.keys(options.fakes ?? {}))
-    if (!coverage.used.has(name)) yield `No run started a promise "${name}", which has a fake; check its name.`;
+    if (!coverage.used.has(name))
+      yield { text: `No run started a promise "${name}", which has a fake; check its name.` };
 }

@@ -1,4 +1,4 @@
-import { missingGlobalAdvice } from '@synod/files/internal/modules';
+import { missingGlobalAdvice, missingGlobalOf } from '@synod/files/internal/modules';
 import { isSynodError } from '@synod/protocol';
 import { titleOfError, VirtualEnvironment } from '@synod/statechart/internal';
 import { type RunNode, StateSearch, stepsTo } from '../../explore/search.ts';
@@ -111,7 +111,8 @@ export function tryAppStep(
     const gap = `A step was left out: ${titleOfError(error)}`;
     if (!advice) app.gaps.add(gap);
     // The advice names the global, so each global gets one gap.
-    else if (![...app.gaps].some((each) => each.endsWith(advice))) app.gaps.add(`${gap} ${advice}`);
+    else if (![...app.gaps].some((each) => each.endsWith(advice)))
+      app.addNamedGap(`global:${missingGlobalOf(error)}`, `${gap} ${advice}`);
   }
   return { isCertain: false };
 }

@@ -161,8 +161,15 @@ function* settleOutcomes(app: App, coverage: AppCoverage, mayAdd: boolean, cause
       const isCopied = sampled.every(({ type }) => sources.get(type));
       isSimple &&= isCopied && sampled.every(({ space }) => record.condition.isSimple && !space?.isOpaque);
       if (!isOpen(record)) continue;
+      const keys = sampled.map(({ cases }) => cases);
       const miss = (why: Partial<MissingOutcome>) =>
-        missing.push({ ...why, record, decision: decision.first.decision, text: describeOutcome(record, sampled) });
+        missing.push({
+          ...why,
+          keys,
+          record,
+          decision: decision.first.decision,
+          text: describeOutcome(record, sampled),
+        });
       const search = new ValueSearch(decision, record, calls);
       const endless = sampled.filter(({ space }) => !space?.all);
       const listed = sampled.flatMap((each) => (each.space?.all ?? []).map((value) => [each, value] as const));

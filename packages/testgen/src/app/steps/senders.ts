@@ -34,7 +34,8 @@ export function noteSender(app: App, member: AppMember, actor: PureActorState, p
   if (app.isOffRecord || !(isKnown || maySend(app, actor))) return;
   const name = titleOfActor(actor);
   if (!parent || !isInStages(app.options))
-    app.gaps.add(
+    app.addNamedGap(
+      `actor:${name}`,
       `The code of ${name} can send to an actor, and is not run; give the events for its parent as "relay" cases, or [] if it sends none.`,
     );
   if (isKnown || !parent) return;

@@ -91,7 +91,8 @@ const isFrozen = (read: Reference): boolean =>
   !read.resolve().some(isObject);
 
 /** Finds the sources of time and chance that the app has stored before the search could replace them. */
-function noteStoredGlobals({ options, gaps }: App, fn: Callable, contexts: readonly unknown[]): void {
+function noteStoredGlobals(app: App, fn: Callable, contexts: readonly unknown[]): void {
+  const { options } = app;
   const all = summaryOf(fn).calls.flatMap(({ kind, callee, passed }) =>
     kind === 'foreign' ? [callee ?? [], passed].flat() : [],
   );
@@ -105,7 +106,8 @@ function noteStoredGlobals({ options, gaps }: App, fn: Callable, contexts: reado
     .filter(isNative)
     .map(({ name }) => name);
   const add = (name: string) =>
-    gaps.add(
+    app.addNamedGap(
+      `stored:${name}`,
       `The app uses a stored reference to ${name}, which the check cannot control; store "() => ${name}()" instead.`,
     );
   if (names.includes('now') && options.waits?.length !== 0) add('Date.now');

@@ -1,0 +1,44 @@
+// Turns the gaps that `assume` of the cases names into assumptions.
+import { stringLiteral } from '@synod/protocol/internal/values';
+import type { App } from '../model/app.ts';
+import type { AppResult } from '../model/result.ts';
+
+/** A part that a search has left out. Without a name, it cannot be accepted. */
+export interface Gap {
+  readonly name?: string | undefined;
+  readonly text: string;
+}
+
+type GapFields = Pick<AppResult, 'gaps' | 'namedGaps' | 'unmatchedNames'>;
+
+/** Records the accepted gaps as assumptions, and returns the others. */
+export function acceptGaps(app: App, all: readonly Gap[]): GapFields {
+  const { assumedNames, assumptions, options } = app;
+  const refusal = options.signal?.aborted ? 'the search was interrupted' : !hasMoved(app) && 'no run took a transition';
+  const named = refusal ? [] : all.flatMap(({ name, text }) => (name === undefined ? [] : { name, text }));
+  const accepted = named.filter(({ name }) => assumedNames.includes(name));
+  for (const { name } of accepted) assumptions.add('code', 'Gaps that the cases accept', name);
+  const names = [...new Set(named.map(({ name }) => name))];
+  const known = names.length > 0 ? `the names are ${names.map(stringLiteral).join(', ')}` : 'no gap has a name';
+  const unmatchedNames = assumedNames
+    .filter((name) => !names.includes(name))
+    .map((name) => `${stringLiteral(name)} in "assume" accepts no gap; ${refusal || known}.`);
+  const namedGaps = named.filter((each) => !accepted.includes(each));
+  return {
+    gaps: all.map(({ text }) => text).filter((text) => !accepted.some((each) => each.text === text)),
+    ...(namedGaps.length > 0 && { namedGaps }),
+    ...(unmatchedNames.length > 0 && { unmatchedNames }),
+  };
+}
+
+function hasMoved({ coverage, machines }: App): boolean {
+  const { reached, total } = coverage.chart.summary(machines).reached.transitions;
+  return reached > 0 || total === 0;
+}
+
+/** Says what to add to the cases to accept the open gaps that have names. */
+export function adviceOnGaps({ verdict, namedGaps = [] }: AppResult): readonly string[] {
+  const names = [...new Set(namedGaps.map(({ name }) => stringLiteral(name)))];
+  if (verdict !== 'unknown' || names.length === 0) return [];
+  return [`To accept a gap as an assumption, add its name to the cases: assume: [${names.join(', ')}]`];
+}
