@@ -2,6 +2,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, paint, shellQuote } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  adviceOnGaps,
   countBrokenRules,
   countReached,
   DEFAULT_RUN_LENGTH,
@@ -44,11 +45,16 @@ const unexplained = (report: AppReport): AppResult => ({
   untaken: report.untaken.filter((title) => !report.omissions.some(({ transition }) => transition === title)),
 });
 
+const describeGapsWithAdvice = (report: AppReport): readonly string[] => [
+  ...describeGaps(report),
+  ...forTerminal([...adviceOnGaps(report), ...(report.unmatchedNames ?? []).map((note) => `Note: ${note}`)]),
+];
+
 /** Formats what the user must act on, most important first. */
 export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
-  ...(report.verdict === 'unknown' ? describeGaps(report) : []),
+  ...(report.verdict === 'unknown' ? describeGapsWithAdvice(report) : []),
   ...describeFindings(report, flags),
-  ...(report.verdict === 'unknown' ? [] : describeGaps(report)),
+  ...(report.verdict === 'unknown' ? [] : describeGapsWithAdvice(report)),
   // After a violation, the search may have ended before it could reach a state.
   ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)))),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
