@@ -50,7 +50,7 @@ it('the list keeps whole words and the target state, and the details give each a
 
   await showAppParts(page, 'More tools');
   const handle = page.getByRole('separator', { name: 'Width of the event column' });
-  for (let step = 0; step < 6; step++) await handle.press('ArrowLeft');
+  for (let step = 0; step < 5; step++) await handle.press('ArrowLeft');
   await lists(names).toEqual([expect.stringMatching(/^…ATTACK_?…$/), '…DEATH_…']);
   await lists(outcomes).toContain('Moved: ApplyingCardEffects → BetweenRounds');
   await handle.press('End');
