@@ -81,13 +81,6 @@ export const withLens = (field: FieldTerm, lens: FieldLens): FieldTerm => ({
   through: [...field.through, lens],
 });
 
-/** Inverts a field's lenses: returns the field values for which the expression equals one of `values`. */
-export const invertLenses = (field: FieldTerm, values: readonly unknown[], look: ContextLookup): readonly unknown[] =>
-  field.through.reduceRight<readonly unknown[]>(
-    (wanted, lens) => wanted.flatMap((value) => lens.back(value, look)),
-    values,
-  );
-
 /** Evaluates an expression of a context field. */
 export const evaluateField = (field: FieldTerm, look: ContextLookup): readonly unknown[] =>
   field.through.reduce<readonly unknown[]>(

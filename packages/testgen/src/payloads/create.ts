@@ -2,7 +2,7 @@ import { checkSupported, machineAndDescendants } from '@synod/statechart/interna
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { comparisonsOfMachines } from '../code/comparisons.ts';
 import type { Payloads } from '../steps/subject.ts';
-import { membersUsedBy, membersUsedByFunction } from '../summary/used.ts';
+import { membersUsedBy, membersUsedByFunction, unlistedMachinesOf } from '../summary/used.ts';
 import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { type Predicates, predicatesOf } from './callers/analyse.ts';
 import { createCallers } from './callers/callers.ts';
@@ -53,8 +53,9 @@ export function createCheckPayloads(
   properties: readonly Predicates[] = [],
   mayGrow: ItemLimits['mayGrow'] = () => true,
 ): CheckPayloads {
+  const ofMachines = [machine, ...unlistedMachinesOf(machine)].map((each) => membersUsedBy(each));
   const names = new Set(
-    [membersUsedBy(machine), ...predicatesOf(properties).map(membersUsedByFunction)].flatMap((each) => [...each]),
+    [...ofMachines, ...predicatesOf(properties).map(membersUsedByFunction)].flatMap((each) => [...each]),
   );
   const written = writtenEventsOf(machine);
   const comparisons = comparisonsOfMachines(machineAndDescendants(machine), predicatesOf(properties));

@@ -47,15 +47,17 @@ function drawFromPool(
   fields: ReadonlySet<string>,
   pool: Map<string, unknown>,
 ): readonly unknown[] {
-  const held: unknown[] = [];
+  // A lookup returns the same array for each use of a path.
+  const read = new Set<readonly unknown[]>();
   const values = draw((path) => {
     const found = look(path);
-    if (fields.has('*') || fields.has(path[0] ?? '*')) held.push(...found.flatMap(withMembers));
+    if (fields.has('*') || fields.has(path[0] ?? '*')) read.add(found);
     return found;
   });
-  if (held.length === 0) return values;
+  const held = new Set([...read].flat().flatMap(withMembers));
+  if (held.size === 0) return values;
   return values.flatMap((value) => {
-    if (value === USE_DEFAULT_VALUE || held.includes(value)) return [value];
+    if (value === USE_DEFAULT_VALUE || held.has(value)) return [value];
     const key = structuralKey(value);
     if (pool.size < MAX_DERIVED) pool.set(key, value);
     return pool.has(key) ? [value] : [...pool.values()];

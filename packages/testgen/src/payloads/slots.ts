@@ -27,6 +27,7 @@ import {
 } from './options.ts';
 import { payloadValidatorOf } from './schema/standard.ts';
 import type { PayloadSlot } from './slot.ts';
+import { receiverOf } from './spawned.ts';
 import type { TypeShape } from './types/shape.ts';
 import { payloadSamplesOfType } from './types/values.ts';
 import { drawValues, validateCases } from './values.ts';
@@ -112,16 +113,22 @@ export class PayloadSlots {
     const what = `event "${type}"`;
     const given = classifyValueSource(this.#options.events?.[type], this.#schemas.events?.[type], what);
     const validate = payloadValidatorOf(given.schema, what);
-    return this.#slot(what, given, this.#options.types?.events.get(type), {
+    const { types } = this.#options;
+    // Only a check looks into spawned machines, so that generated files stay as they are.
+    const { machine, declared } = this.#use.names
+      ? receiverOf(this.#machine, types, type)
+      : { machine: this.#machine, declared: types?.events.get(type) };
+    const own: Partial<PayloadSlot> = {
       type,
-      model: this.#model(type, []),
-      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(this.#machine, type), this.#use.callers),
+      model: this.#model(type, [], machine),
+      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(machine, type), this.#use.callers),
       isEvent: true,
       // A schema may describe the event with or without its `type`.
       validate: validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event)))),
       shape: (value) => eventFromCase(type, value, what),
       eventOf: errorClassesUsedBy(this.#machine).size === 0 ? same : (event) => withErrorClasses(this.#machine, event),
-    });
+    };
+    return this.#slot(what, given, declared, own, machine);
   }
 
   #actor(kind: ActorValueKind, { path, src }: ActorView): PayloadSlot | undefined {
@@ -146,12 +153,18 @@ export class PayloadSlots {
   }
 
   /** Completes the parts of a slot with the given values, or else with samples of the `declared` type. */
-  #slot(what: string, given: SuppliedValues, declared: TypeShape | undefined, own: Partial<PayloadSlot>): PayloadSlot {
+  #slot(
+    what: string,
+    given: SuppliedValues,
+    declared: TypeShape | undefined,
+    own: Partial<PayloadSlot>,
+    machine = this.#machine,
+  ): PayloadSlot {
     const { cases, schema, arbitrary } = given;
     const { model = EMPTY_MODEL, shape = same, validate = payloadValidatorOf(schema, what) } = own;
     const { seed = 0 } = this.#options;
     const source = schema ?? arbitrary;
-    const typed = declared && !cases && !source ? payloadSamplesOfType(declared, model, this.#machine) : undefined;
+    const typed = declared && !cases && !source ? payloadSamplesOfType(declared, model, machine) : undefined;
     return {
       evaluators: { guards: [], assigns: [], later: [] },
       isEvent: false,
@@ -174,11 +187,11 @@ export class PayloadSlots {
     };
   }
 
-  #model(type: string, at: readonly string[]): PayloadModel {
+  #model(type: string, at: readonly string[], machine = this.#machine): PayloadModel {
     const { isBounded, callers, predicates } = this.#use;
-    const model = modelWithCallers(inferEventModel(this.#machine, type, at, this.#context, predicates), callers);
+    const model = modelWithCallers(inferEventModel(machine, type, at, this.#context, predicates), callers);
     if (!isBounded) return model;
-    return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, this.#machine, this.#contexts);
+    return withFiniteValues(at[0] === 'error' ? withTextMessage(model) : model, machine, this.#contexts);
   }
 }
 

@@ -83,20 +83,31 @@ export const constantsComparedIn = (functions: readonly unknown[]): readonly obj
     .flatMap(([own, other, isOrdered]) => (isOrdered || isOnly(other, ...PRIMITIVE) ? [] : referencesIn(own)))
     .flatMap((each) => (each.origin === 'outer' ? each.resolve().filter(isObject) : []));
 
+const invocationsAndActionsOf = (machine: AnyStateMachine): readonly unknown[] => [
+  ...stateNodesOf(machine.root).flatMap(({ invoke }) => invoke),
+  ...allActionsOf(machine),
+];
+
+/** Returns the machines that the code of a machine or of its descendants refers to, but that no `actors` lists. */
+export const unlistedMachinesOf = memoizeWeak((root: AnyStateMachine): readonly AnyStateMachine[] => {
+  const listed = machineAndDescendants(root);
+  const machines = new Set(listed);
+  for (const machine of machines) {
+    const logics: unknown[] = invocationsAndActionsOf(machine).map((part) => Object(part).src);
+    for (const [node, fn] of nodesRunBy(machine)) logics.push(outerValueOf(node, fn));
+    for (const child of logics.filter(isMachine).flatMap(machineAndDescendants)) machines.add(child);
+  }
+  return [...machines].slice(listed.length);
+});
+
 /** The system ids that a machine and its children give to actors. Undefined stands for a computed one. */
 const systemIdsOf = memoizeWeak((root: AnyStateMachine): readonly unknown[] => {
-  const machines = new Set(machineAndDescendants(root));
   const ids: unknown[] = [];
-  for (const machine of machines) {
-    const parts = [...stateNodesOf(machine.root).flatMap(({ invoke }) => invoke), ...allActionsOf(machine)];
-    ids.push(...parts.flatMap((part) => Object(part).systemId ?? []));
-    const logics: unknown[] = parts.map((part) => Object(part).src);
-    for (const [node, fn] of nodesRunBy(machine)) {
-      logics.push(outerValueOf(node, fn));
+  for (const machine of [...machineAndDescendants(root), ...unlistedMachinesOf(root)]) {
+    ids.push(...invocationsAndActionsOf(machine).flatMap((part) => Object(part).systemId ?? []));
+    for (const [node, fn] of nodesRunBy(machine))
       if (node.type === 'Property' && propertyKeyName(node.key) === 'systemId')
         ids.push(node.value.type === 'Literal' ? node.value.value : outerValueOf(node.value, fn));
-    }
-    for (const child of logics.filter(isMachine).flatMap(machineAndDescendants)) machines.add(child);
   }
   return ids;
 });

@@ -13,6 +13,7 @@ import { functionsByUse } from '../summary/outer-state.ts';
 import { summaryOf } from '../summary/summary.ts';
 import { valueText } from '../values/cycles.ts';
 import type { StateKeys } from './key.ts';
+import type { OpaqueObjects } from './opaque-objects.ts';
 import { PrivateFieldWatch } from './private-fields.ts';
 import { maskNondeterminism } from './twin.ts';
 import type { LazySubjectState, LazySubjectStep } from './world.ts';
@@ -48,6 +49,9 @@ export class DeterminismCheck {
   readonly privateFields = new PrivateFieldWatch();
   /** Whether a step with two results is taken with the first, instead of being rejected. */
   isLenient = false;
+  /** Whether twins have differed in more than opaque objects. */
+  hasVaryingValues = false;
+  readonly #opaque: OpaqueObjects | undefined;
   readonly #machine: AnyStateMachine;
   readonly #keys: StateKeys;
   readonly #hasWritingGuard: boolean;
@@ -56,7 +60,8 @@ export class DeterminismCheck {
   /** The transitions whose two runs gave different values, and so produced twin states. */
   readonly #twinning = new Set<unknown>();
 
-  constructor(machine: AnyStateMachine, keys: StateKeys, isPure: boolean) {
+  constructor(machine: AnyStateMachine, keys: StateKeys, isPure: boolean, opaque?: OpaqueObjects) {
+    this.#opaque = opaque;
     this.#machine = machine;
     this.#keys = keys;
     this.#hasWritingGuard = !isPure && functionsByUse(machine).guards.some((fn) => summaryOf(fn).changes.size > 0);
@@ -89,10 +94,13 @@ export class DeterminismCheck {
     const other = this.isLenient ? unlessThrown(again) : again();
     if (!other) return;
     if (isTwin || !isSame(taken, other, this.#keys)) {
-      const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
-      if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) {
-        if (this.isLenient) return;
-        this.#refuse(taken, other, fresh);
+      if (this.isLenient || !this.#opaque?.mask(taken, other)) {
+        const mayDiffer = isTwin || !before || statesOf(before) !== statesOf(taken.world);
+        if (!mayDiffer || !maskNondeterminism(taken, other, this.#keys.values)) {
+          if (this.isLenient) return;
+          this.#refuse(taken, other, fresh);
+        }
+        this.hasVaryingValues = true;
       }
       taken.world.setTwin(other.world);
       // This step may itself be nondeterministic, so run it twice in future, even from a state without a twin.

@@ -34,6 +34,7 @@ import { canStillArrive, newDueEvents } from './first-events.ts';
 import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.ts';
 import { type OpenState, StateKeys } from './key.ts';
 import { eventsKeptBackBy, eventsReleasedBy, type OnlyAfter } from './only-after.ts';
+import { OpaqueObjects } from './opaque-objects.ts';
 import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -57,6 +58,8 @@ interface ModelOptions {
   readonly constants?: readonly object[];
   /** As for `StateKeys`. */
   readonly reachesReplaced?: boolean;
+  /** Whether instances may differ when a step is repeated. The caller must then judge `opaqueObjects`. */
+  readonly allowsOpaque?: boolean;
   /** As in the cases. They do not apply to a starting point. `App` keeps its own list. */
   readonly firstEvents?: readonly string[] | undefined;
   /** As `firstEvents`. */
@@ -103,6 +106,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly #escapes: SkippedChange[] = [];
   readonly skippedChanges: SkippedChange[] = [];
   readonly #skippedSenders = new Set<string>();
+  readonly opaqueObjects: OpaqueObjects | undefined;
   readonly #pure: PureMachine;
   readonly #keys: StateKeys;
   readonly #repeats: DeterminismCheck;
@@ -126,7 +130,13 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     // A protocol's rules are pure and compare by value. Interpreting them would take seconds.
     const constants = [...(hosted ? [] : constantsComparedBy(original)), ...(options.constants ?? [])];
     this.#keys = new StateKeys({ constants, reachesReplaced });
-    this.#repeats = new DeterminismCheck(machine, this.#keys, hosted);
+    this.opaqueObjects = options.allowsOpaque ? new OpaqueObjects(this.#keys.values) : undefined;
+    this.#repeats = new DeterminismCheck(machine, this.#keys, hosted, this.opaqueObjects);
+  }
+
+  /** Whether two runs of a step have given different values, apart from opaque objects. */
+  get hasVaryingValues(): boolean {
+    return this.#repeats.hasVaryingValues;
   }
 
   /** Takes a step that has two results with the first. A person can play such a machine, but no verdict is possible. */

@@ -14,9 +14,9 @@ export function maskNondeterminism(one: LazySubjectStep, other: LazySubjectStep,
   const others = [...other.world.open.actors.values()];
   const common = [...one.world.open.actors.values()].map(({ snapshot: { context } }, at) => ({
     context,
-    settled: commonOf(context, others[at]?.snapshot.context, values),
+    settled: commonOf(context, others[at]?.snapshot.context, values, maskPrimitive),
   }));
-  const changed = commonOf(one.seen.context, other.seen.context, values);
+  const changed = commonOf(one.seen.context, other.seen.context, values, maskPrimitive);
   if (changed === DIFFERENT || common.some((each) => each.settled === DIFFERENT)) return false;
   for (const each of common)
     if (each.settled !== each.context) maskedContexts.set(each.context as object, each.settled);
@@ -24,7 +24,7 @@ export function maskNondeterminism(one: LazySubjectStep, other: LazySubjectStep,
   return true;
 }
 
-const besideContexts = ({ world, transitions, guards, seen }: LazySubjectStep): unknown => [
+export const besideContexts = ({ world, transitions, guards, seen }: LazySubjectStep): unknown => [
   { ...seen, context: undefined },
   [...world.open.actors.values()].map(({ path, started, snapshot: { status, value } }) => [
     path,
@@ -37,20 +37,27 @@ const besideContexts = ({ world, transitions, guards, seen }: LazySubjectStep): 
   guards,
 ];
 
-const DIFFERENT = Symbol('different');
+export const DIFFERENT = Symbol('different');
 
-/**
- * Returns `a` with `anything` wherever `b` has a different string or number,
- * or `DIFFERENT` if they differ in any other way.
- */
-function commonOf(a: unknown, b: unknown, values: ValueInterner): unknown {
+/** The fields and the indices that lead to a part of a value. */
+export type ValuePath = readonly (string | number)[];
+
+/** Returns a replacement for two parts that differ, or `DIFFERENT`. */
+type Mask = (a: unknown, b: unknown, path: ValuePath) => unknown;
+
+const maskPrimitive: Mask = (a, b) =>
+  typeof a === typeof b && (typeof a === 'string' || typeof a === 'number') ? anything : DIFFERENT;
+
+/** Returns `a` with a mask wherever `b` differs, or `DIFFERENT` if some difference cannot be masked. */
+export function commonOf(a: unknown, b: unknown, values: ValueInterner, mask: Mask, path: ValuePath = []): unknown {
   if (values.of(a) === values.of(b)) return a;
-  if (typeof a !== typeof b) return DIFFERENT;
-  if (typeof a === 'string' || typeof a === 'number') return anything;
-  if (!isPlain(a) || !isPlain(b) || Array.isArray(a) !== Array.isArray(b)) return DIFFERENT;
+  if (!isPlain(a) || !isPlain(b)) return mask(a, b, path);
   const keys = Object.keys(a);
-  if (keys.length !== Object.keys(b).length || !keys.every((key) => key in b)) return DIFFERENT;
-  const parts = keys.map((key) => [key, commonOf(a[key], b[key], values)] as const);
+  const isList = Array.isArray(a);
+  if (isList !== Array.isArray(b) || keys.length !== Object.keys(b).length || !keys.every((key) => key in b))
+    return DIFFERENT;
+  const partAt = (key: string) => commonOf(a[key], b[key], values, mask, [...path, isList ? Number(key) : key]);
+  const parts = keys.map((key) => [key, partAt(key)] as const);
   if (parts.some(([, part]) => part === DIFFERENT)) return DIFFERENT;
-  return Array.isArray(a) ? parts.map(([, part]) => part) : Object.fromEntries(parts);
+  return isList ? parts.map(([, part]) => part) : Object.fromEntries(parts);
 }

@@ -37,6 +37,8 @@ export const OVERHEAD = {
   read: 1 / 128,
   /** One value within an event or a result. Each is copied, outlined and compared. */
   payloadValue: 1 / 32,
+  /** One value that is derived from a condition, to propose a payload. */
+  derivedValue: 1 / 128,
   /** One step that is listed as possible. */
   choice: 1 / 16,
   /** One value that is tried for a guard's other outcome. */

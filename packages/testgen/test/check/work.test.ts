@@ -10,8 +10,10 @@ import { Allowance } from '../../src/interpreter/allowance.ts';
 import { ModuleSyntax } from '../../src/load/module-syntax.ts';
 import { canReject, showsRejection } from '../../src/summary/rejections.ts';
 import { summaryOf } from '../../src/summary/summary.ts';
+import { inferEventModel } from '../../src/payloads/infer/model.ts';
+import { contextLookup } from '../../src/payloads/lookup.ts';
 import { returns } from '../../src/values/returns.ts';
-import { WORK } from '../../src/world/work.ts';
+import { Budget, WORK } from '../../src/world/work.ts';
 
 /** Returns the steps and the counted work of a check whose two states are soon searched, unlike its values. */
 async function searchLock(work: typeof DEFAULT_WORK) {
@@ -47,6 +49,19 @@ it('gives that search only the work that the check has left', async () => {
     all: 0,
   });
   expect(steps).toBeLessThan(100 / WORK.step);
+});
+
+it('limits and counts the values that it derives from arithmetic with the items of a list', () => {
+  type Args = { context: { at: number[] }; event: { n: number } };
+  const guard = ({ context: { at }, event }: Args) =>
+    ((event.n - (at[0] as number)) * (at[1] as number) - (at[2] as number)) * (at[3] as number) + (at[4] as number) > 0;
+  const context = { at: [1, 2, 3, 4, 5, 6, 7, 8] };
+  const { ways } = inferEventModel(createMachine({ context, on: { ADD: { guard } } } as never), 'ADD', [], context);
+  const budget = new Budget({ work: 1e6, countsOverhead: true });
+  const counts = budget.charge(() => ways.flat(2).map(({ draw }) => draw(contextLookup(context)).length));
+  expect(Math.max(...counts)).toBeGreaterThan(8);
+  expect(Math.max(...counts)).toBeLessThan(1_000);
+  expect(budget.spent).toBeGreaterThan(0);
 });
 
 it('resolves an import once, however often code uses it', () => {

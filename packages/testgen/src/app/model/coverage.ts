@@ -130,14 +130,14 @@ export class AppCoverage {
     this.chart.add(before, members);
     if (isStep) this.steps++;
     this.readsClock ||= readsClock;
-    for (const { world, result } of members) {
+    for (const { member, world, result } of members) {
       if (!world || !result) continue;
       for (const { type, hasRun } of result.actions) if (!hasRun) this.skippedActions.add(actionTitle(type));
       this.hasTimers ||= world.open.timers.length > 0;
       for (const { event, dueMs } of world.open.timers) entryOf(this.firstDelays, event.type, () => Math.trunc(dueMs));
       for (const timer of world.open.timers) if (!isDeadline(timer)) this.#addDelay(timer.event.type, timer.dueMs);
       this.drawsRandom ||= world.open.drawn > 0;
-      this.isNondeterministic ||= world.twin !== undefined;
+      this.isNondeterministic ||= world.twin !== undefined && member.hasVaryingValues;
       for (const actor of world.open.actors.values())
         if (this.#actors.size < MAX_LOGICS) this.#actors.set(actor.ref.logic, actor);
     }

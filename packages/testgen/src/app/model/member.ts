@@ -66,7 +66,8 @@ export class AppMember extends MachineModel<MemberInput> {
     const actor = place && 'address' in place ? place : undefined;
     const entity = place && 'entity' in place ? place : undefined;
     const name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
-    super(machine, { appId: actor ? actorOf(name as Address) : name || machine.id, reachesReplaced: true, constants });
+    const appId = actor ? actorOf(name as Address) : name || machine.id;
+    super(machine, { appId, reachesReplaced: true, allowsOpaque: true, constants });
     this.name = name;
     this.node = actor ? nodeOf(this.name as Address) : this.name;
     this.isEntity = entity !== undefined;

@@ -28,6 +28,7 @@ import { mayReadKey } from '../../summary/summary.ts';
 import { orderedKey } from '../../values/identity.ts';
 import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import type { StateKeys } from '../../world/key.ts';
+import type { OpaqueObject } from '../../world/opaque-objects.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import { missingKeyOf } from './missing-reads.ts';
 import type { AppOptions, AppSnapshot } from './options.ts';
@@ -100,6 +101,11 @@ export class Relevance {
     if (inner === ANY_FIELD || this.#needs(INPUTS)) return true;
     const running = [...this.#flows.values()].flatMap(({ functions }) => functions.map(({ given }) => given.fn));
     return [...running, ...predicatesOf(this.#options.properties ?? [])].some((fn) => mayReadKey(fn, field, inner));
+  }
+
+  /** Whether the parts of an object that differ from run to run may decide anything. */
+  looksInto({ machine, path, stableFields }: OpaqueObject): boolean {
+    return this.#projections.get(machine)?.keepsMoreThan(stableFields, path) ?? true;
   }
 
   /** Whether two events of one type differ only in parts that decide nothing for a machine. */

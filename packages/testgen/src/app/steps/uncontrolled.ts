@@ -13,6 +13,7 @@ import { outerReadsOf, summaryOf } from '../../summary/summary.ts';
 import { referencesIn } from '../../summary/usage.ts';
 import { titleOf } from '../../summary/usage-interpreter.ts';
 import { isErrorClass } from '../../summary/used.ts';
+import type { OpaqueObject } from '../../world/opaque-objects.ts';
 import type { App } from '../model/app.ts';
 
 /** Records the gaps and assumptions that come from code and state outside the search. */
@@ -28,6 +29,7 @@ export function noteUncontrolled(app: App): void {
   for (const member of members.values()) {
     for (const { name } of member.assignmentsSkipped) coverage.skippedActions.add(actionTitle(name));
     for (const fn of member.actionsRun) noteOuterReads(app, fn);
+    for (const each of member.opaqueObjects?.places ?? []) noteOpaqueObject(app, each);
     for (const { name, code } of member.decidingEscapes)
       assumptions.add('code', 'Skipped code that passes context on, and is taken not to change it', name, code);
   }
@@ -46,6 +48,16 @@ export function noteUncontrolled(app: App): void {
   for (const value of objectsWithin(contexts))
     for (const name of hiddenStateOf(value))
       assumptions.add('outer', 'States are compared without the hidden state of', name);
+}
+
+function noteOpaqueObject({ relevance, gaps, assumptions }: App, object: OpaqueObject): void {
+  const path = object.path.map((key) => (typeof key === 'number' ? '[]' : `.${key}`)).join('');
+  const name = `the ${object.className || 'object'} in context${path}`;
+  if (relevance.looksInto(object))
+    gaps.add(
+      `Code may depend on parts of ${name} that differ when a step is repeated; keep the values that decide in fields of their own.`,
+    );
+  else assumptions.add('outer', 'Objects that differ from run to run, in parts that are taken to decide nothing', name);
 }
 
 /** Other code may hold an object that comes from the input, or that the config gives and no step replaces. */

@@ -1,5 +1,6 @@
 import type { ContextLookup } from '../../code/lens.ts';
-import { type FieldRoot, type FieldTerm, invertLenses } from '../../code/term.ts';
+import type { FieldRoot, FieldTerm } from '../../code/term.ts';
+import { addOverhead, OVERHEAD } from '../../world/work.ts';
 
 /** Requires a field to have one of the values that `draw` returns. */
 export interface FieldConstraint {
@@ -36,3 +37,16 @@ export const constrainField = (
   path: field.path,
   draw: (look) => invertLenses(field, values(look), look),
 });
+
+/** The most values that one operation gives. Each operation with the items of a list multiplies their number. */
+const MAX_INVERTED = 256;
+
+/** Inverts a field's lenses: returns field values for which the expression equals one of `values`. */
+export function invertLenses(field: FieldTerm, values: readonly unknown[], look: ContextLookup): readonly unknown[] {
+  return field.through.reduceRight((wanted, lens) => {
+    const found: unknown[] = [];
+    for (const value of wanted) if (found.length < MAX_INVERTED) found.push(...lens.back(value, look));
+    addOverhead(OVERHEAD.derivedValue * found.length);
+    return found;
+  }, values);
+}

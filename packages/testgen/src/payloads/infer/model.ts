@@ -10,18 +10,11 @@ import { ARGUMENTS_TERM, argumentsTerm, termFromValue } from '../../code/bind.ts
 import { calledWith } from '../../code/called.ts';
 import { type ContextLookup, IDENTITY_LENS } from '../../code/lens.ts';
 import { type Callable, finalResultOf, isCallable, parseFunction } from '../../code/source.ts';
-import {
-  encodeFieldPath,
-  evaluateField,
-  type FieldRoot,
-  type FieldTerm,
-  invertLenses,
-  type SymbolicTerm,
-} from '../../code/term.ts';
+import { encodeFieldPath, evaluateField, type FieldRoot, type FieldTerm, type SymbolicTerm } from '../../code/term.ts';
 import { distinctByValue } from '../../values/identity.ts';
 import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import { collectionKeys, contextLookup } from '../lookup.ts';
-import type { ConditionSolutions, FieldConstraint } from './constraints.ts';
+import { type ConditionSolutions, type FieldConstraint, invertLenses } from './constraints.ts';
 import { type DataFlow, type FieldFacts, kindOf, pathStartsWith, SourceFacts } from './facts.ts';
 import { recordReads } from './record.ts';
 import { resolveTerm } from './resolve.ts';

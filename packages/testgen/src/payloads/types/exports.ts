@@ -10,6 +10,7 @@ import {
   unionShape,
   withoutUndefined,
 } from './shape.ts';
+import { spawnedLogicsIn } from './spawns.ts';
 import { UnresolvedNames, unresolvedPartsOf } from './unresolved.ts';
 
 type Compiler = typeof import('typescript/sync');
@@ -60,6 +61,12 @@ async function readFrom(program: Program, { of, file, name, used }: TypeRequest)
     for (const { id, logic } of inlineInvocationsIn(syntax, source)) readActor(id, checker.getTypeAtLocation(logic));
     if (types.events.size === 0) nameUnresolved(types, 'events', unresolved.ofSetup(source, 'events'));
     if (!types.input) nameUnresolved(types, 'input', unresolved.ofSetup(source, 'input'));
+    const spawned = new Set(spawnedLogicsIn(syntax, program).flatMap((each) => checker.getTypeAtLocation(each) ?? []));
+    for (const logic of [...spawned].filter(isMachine)) {
+      const own: FoundTypes = { events: new Map(), actors: new Map(), notes: [] };
+      readersInto(own, checker, shapes).readMachine(logic, true);
+      types.spawnedEvents = [...(types.spawnedEvents ?? []), own.events];
+    }
     return { types };
   } catch (error) {
     return { types, error };
@@ -69,6 +76,7 @@ async function readFrom(program: Program, { of, file, name, used }: TypeRequest)
 /** The types that have been read so far. */
 interface FoundTypes extends MachineTypes {
   input?: TypeShape;
+  spawnedEvents?: readonly ReadonlyMap<string, TypeShape>[];
   unresolved?: readonly UnresolvedType[];
   readonly events: Map<string, TypeShape>;
   readonly actors: Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;

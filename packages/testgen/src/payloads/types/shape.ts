@@ -51,6 +51,8 @@ export interface MachineTypes {
   readonly input?: TypeShape;
   /** Payload types by event type, without the `type` field. */
   readonly events: ReadonlyMap<string, TypeShape>;
+  /** Like `events`, for each machine that is passed directly to `spawn` or `spawnChild`. */
+  readonly spawnedEvents?: readonly ReadonlyMap<string, TypeShape>[];
   /** The types of outputs and yielded values, by actor name. */
   readonly actors: ReadonlyMap<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
   /** Explanations for types that could not be read. */
