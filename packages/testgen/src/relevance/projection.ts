@@ -39,12 +39,9 @@ export class Projection implements Selection {
     return Array.isArray(value) ? keys.map(partOf) : Object.fromEntries(keys.map((key) => [key, partOf(key)]));
   }
 
-  /** Whether anything but `fields` is kept of the value at a path. Without `fields`, the value itself counts. */
-  keepsMoreThan(fields: readonly PlaceKey[] | undefined, [key, ...rest]: readonly PropertyKey[]): boolean {
-    if (this.#at(WHOLE)) return true;
-    if (key !== undefined) return this.at(key)?.keepsMoreThan(fields, rest) ?? false;
-    const children = this.#places.flatMap((place) => [...place.children]);
-    return !fields || children.some(([name, place]) => this.#kept.has(place) && !fields.includes(name));
+  /** Whether some part of the value at a path is kept. */
+  keeps([key, ...rest]: readonly PropertyKey[]): boolean {
+    return key === undefined || this.#at(WHOLE) !== undefined || this.at(key)?.keeps(rest) === true;
   }
 
   #keptOf(names: readonly string[]): readonly (string | symbol)[] {

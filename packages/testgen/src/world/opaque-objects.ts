@@ -3,6 +3,7 @@ import { isMachine } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { instance } from '../values/instance.ts';
 import type { ValueInterner } from '../values/interner.ts';
+import { memoizeWeak } from '../values/memoize.ts';
 import { maskedContexts } from './masked.ts';
 import { besideContexts, commonOf, DIFFERENT, type ValuePath } from './twin.ts';
 import type { LazySubjectStep } from './world.ts';
@@ -12,8 +13,6 @@ export interface OpaqueObject {
   readonly machine: AnyStateMachine;
   readonly path: ValuePath;
   readonly className: string;
-  /** The own fields that do not differ. Undefined if code can read the rest without naming a member. */
-  readonly stableFields: readonly string[] | undefined;
 }
 
 /**
@@ -23,6 +22,8 @@ export interface OpaqueObject {
 export class OpaqueObjects {
   readonly #values: ValueInterner;
   readonly #places = new Map<string, OpaqueObject>();
+  /** Two machines can have the same `id`. */
+  readonly #idOf = memoizeWeak((_: AnyStateMachine) => this.#places.size);
   /** The ids of the masked instances. Actions, inputs and events may pass these on. */
   readonly #masked = new Set<number>();
 
@@ -43,11 +44,10 @@ export class OpaqueObjects {
       const masked = commonOf(context, others[at]?.snapshot.context, this.#values, (a, b, path) => {
         if (!isMachine(machine) || !isInstance(a) || !isInstance(b) || a.constructor !== b.constructor)
           return DIFFERENT;
-        const stable = this.#stableFieldsOf(a, b);
         const className = a.constructor?.name ?? '';
-        found.push({ machine, path, className, stableFields: showsItself(a) ? undefined : Object.keys(stable) });
+        found.push({ machine, path, className });
         this.#masked.add(this.#values.of(a));
-        return instance(className, stable);
+        return instance(className, this.#stableFieldsOf(a, b));
       });
       return { context, masked };
     });
@@ -56,7 +56,7 @@ export class OpaqueObjects {
     if (commonOf(restOf(one), restOf(other), this.#values, passedOn) === DIFFERENT) return false;
     for (const { context, masked } of contexts) if (masked !== context) maskedContexts.set(context as object, masked);
     for (const each of found)
-      this.#places.set(JSON.stringify([each.machine.id, each.path, each.className, each.stableFields]), each);
+      this.#places.set(JSON.stringify([this.#idOf(each.machine), each.path, each.className]), each);
     return true;
   }
 
@@ -68,13 +68,6 @@ export class OpaqueObjects {
 }
 
 const isInstance = (value: unknown): value is object => isObject(value) && !isPlain(value);
-
-/** Whether an operator or a loop gets at the contents of an object, as with a `Date` or a `Map`. */
-const showsItself = (value: object): boolean =>
-  Symbol.iterator in value ||
-  Symbol.toPrimitive in value ||
-  value.toString !== Object.prototype.toString ||
-  value.valueOf !== Object.prototype.valueOf;
 
 const restOf = (step: LazySubjectStep): unknown => [
   besideContexts(step),

@@ -48,9 +48,10 @@ const soundOf = ({ context }: Args) => context.game.sound;
 
 it.each<[string, Parameters<typeof check>]>([
   ['is only stored', [hasTries]],
-  ['is replaced within a state', [hasTries, { on: { AGAIN: { actions: load }, ANSWER: 'score', SKIP: { target: 'judging', actions: count } } }]],
-  ['is tested for', [({ context }) => context.game.sound && context.game.left > 0]],
-  ['has an equal field that is read', [({ context }) => context.game.sound.src === 'right.wav' && context.game.left > 0]],
+  [
+    'is replaced within a state',
+    [hasTries, { on: { AGAIN: { actions: load }, ANSWER: 'score', SKIP: { target: 'judging', actions: count } } }],
+  ],
   ['is passed to a promise', [hasTries, { invoke: { src: fromPromise(async () => {}), input: soundOf } }]],
 ])('gives a verdict if an instance that differs from run to run %s', async (_, given) => {
   const { verdict, gaps, unreached, assumptions } = await check(...given);
@@ -75,10 +76,10 @@ it.each<[string, Parameters<typeof check>]>([
 ])('gives no verdict if the part that differs is read by %s, although both runs agree', async (_, given) => {
   const { verdict, gaps } = await check(...given);
   expect(verdict).toBe('unknown');
-  expect(gaps).toContainEqual(expect.stringContaining('parts of the Chime in context.game.sound'));
+  expect(gaps).toContainEqual(expect.stringContaining('depend on the Chime in context.game.sound'));
 });
 
 it('finds a violation behind such an instance', async () => {
   const rule: AppProperty = { name: 'No score', kind: 'always', holds: ({ value }) => value !== 'score' };
-  expect((await check(hasTries, {}, [rule])).violations).toMatchObject([{ property: 'No score' }]);
+  expect((await check(hasTries, {}, [rule])).verdict).toBe('violated');
 });

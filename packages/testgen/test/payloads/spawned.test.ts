@@ -26,8 +26,15 @@ import { child } from './child.ts';
 export const machine = createMachine({ entry: ${action} });`;
     const file = join(appFolder({ 'parent.ts': parent, 'child.ts': CHILD }), 'parent.ts');
     const { machine } = await loadMachine(file);
-    const isLarge = { name: 'Large', kind: 'sometimes', holds: (state: { actors: readonly { value?: unknown }[] }) => state.actors.some(({ value }) => value === 'large') } as const;
+    const isLarge = {
+      name: 'Large',
+      kind: 'sometimes',
+      holds: (state: { actors: readonly { value?: unknown }[] }) => state.actors.some(({ value }) => value === 'large'),
+    } as const;
     const cases = { types: await loadTypes(file, machine) };
-    expect(await searchMachine(machine, { cases, properties: [isLarge] })).toMatchObject({ verdict: 'holds', warnings: [] });
+    expect(await searchMachine(machine, { cases, properties: [isLarge] })).toMatchObject({
+      verdict: 'holds',
+      warnings: [],
+    });
   },
 );

@@ -103,9 +103,9 @@ export class Relevance {
     return [...running, ...predicatesOf(this.#options.properties ?? [])].some((fn) => mayReadKey(fn, field, inner));
   }
 
-  /** Whether the parts of an object that differ from run to run may decide anything. */
-  looksInto({ machine, path, stableFields }: OpaqueObject): boolean {
-    return this.#projections.get(machine)?.keepsMoreThan(stableFields, path) ?? true;
+  /** Whether an object may decide anything. The analysis does not tell the parts of an instance apart. */
+  dependsOn({ machine, path }: OpaqueObject): boolean {
+    return this.#projections.get(machine)?.keeps(path) ?? true;
   }
 
   /** Whether two events of one type differ only in parts that decide nothing for a machine. */

@@ -53,11 +53,11 @@ export function noteUncontrolled(app: App): void {
 function noteOpaqueObject({ relevance, gaps, assumptions }: App, object: OpaqueObject): void {
   const path = object.path.map((key) => (typeof key === 'number' ? '[]' : `.${key}`)).join('');
   const name = `the ${object.className || 'object'} in context${path}`;
-  if (relevance.looksInto(object))
+  if (relevance.dependsOn(object))
     gaps.add(
-      `Code may depend on parts of ${name} that differ when a step is repeated; keep the values that decide in fields of their own.`,
+      `Code may depend on ${name}, whose insides differ when a step is repeated; keep what guards and properties need in other fields.`,
     );
-  else assumptions.add('outer', 'Objects that differ from run to run, in parts that are taken to decide nothing', name);
+  else assumptions.add('outer', 'Objects whose insides differ from run to run, and are taken to decide nothing', name);
 }
 
 /** Other code may hold an object that comes from the input, or that the config gives and no step replaces. */
