@@ -8,10 +8,10 @@ import { searchInStages } from '../../src/check/stages.ts';
 import { CheckProgress, DEFAULT_WORK } from '../../src/check/work.ts';
 import { Allowance } from '../../src/interpreter/allowance.ts';
 import { ModuleSyntax } from '../../src/load/module-syntax.ts';
-import { canReject, showsRejection } from '../../src/summary/rejections.ts';
-import { summaryOf } from '../../src/summary/summary.ts';
 import { inferEventModel } from '../../src/payloads/infer/model.ts';
 import { contextLookup } from '../../src/payloads/lookup.ts';
+import { canReject, showsRejection } from '../../src/summary/rejections.ts';
+import { summaryOf } from '../../src/summary/summary.ts';
 import { returns } from '../../src/values/returns.ts';
 import { Budget, WORK } from '../../src/world/work.ts';
 
