@@ -39,6 +39,11 @@ export class Projection implements Selection {
     return Array.isArray(value) ? keys.map(partOf) : Object.fromEntries(keys.map((key) => [key, partOf(key)]));
   }
 
+  /** Whether some part of the value at a path is kept. */
+  keeps([key, ...rest]: readonly PropertyKey[]): boolean {
+    return key === undefined || this.#at(WHOLE) !== undefined || this.at(key)?.keeps(rest) === true;
+  }
+
   #keptOf(names: readonly string[]): readonly (string | symbol)[] {
     const last = this.#last.names;
     if (names.length !== last.length || names.some((name, at) => name !== last[at]))
