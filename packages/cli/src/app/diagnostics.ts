@@ -21,14 +21,36 @@ export interface Diagnostic {
 }
 
 /** The warnings of a report, with those about the parts of the chart that no run has reached. */
-export const warningsOf = (report: AppReport): readonly AppReport['warnings' | 'omissions'][number][] => [
+export const warningsOf = (report: AppReport): readonly AppReport['warnings' | 'obstacles'][number][] => [
   ...report.warnings,
-  ...report.omissions.filter(({ kind }) => kind !== 'gap'),
+  ...report.obstacles,
 ];
 
-export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: AppReport): readonly Diagnostic[] {
+/** Leaves out the states and transitions that a warning explains. */
+export function unexplained(report: AppReport): AppReport {
+  const explained = new Set(report.obstacles.flatMap(({ states, transitions }) => [...states, ...transitions]));
+  const all = report.unreachedTitles ?? report.unreached.map((id) => ({ id, title: id }));
+  const unreachedTitles = all.filter(({ title }) => !explained.has(title));
+  const untaken = report.untaken.filter((title) => !explained.has(title));
+  return { ...report, unreached: unreachedTitles.map(({ id }) => id), unreachedTitles, untaken };
+}
+
+/** Formats the notes on declared events that no state handles. */
+export const describeUnhandledEvents = ({ unhandledEvents }: AppReport): readonly string[] =>
+  forTerminal(
+    unhandledEvents.map(
+      ({ type, file, line }) => `Note: No state handles the declared event ${type} (${file}:${line}).`,
+    ),
+  );
+
+export function diagnosticsOf({
+  failures,
+  warnings,
+  omissions,
+  obstacles,
+  strictFailure,
+}: AppReport): readonly Diagnostic[] {
   const severity = strictFailure === undefined ? 'warning' : 'error';
-  const severities = { gap: 'error', unreached: severity, untaken: 'warning' } as const;
   return [
     ...failures.map((failure): Diagnostic => {
       const [message = '', ...details] = describeAppFailure(failure);
@@ -43,7 +65,8 @@ export function diagnosticsOf({ failures, warnings, omissions, strictFailure }: 
         details: describeStory(story),
       }),
     ),
-    ...omissions.map(({ kind, ...rest }): Diagnostic => ({ severity: severities[kind], ...rest })),
+    ...omissions.filter(({ kind }) => kind === 'gap').map((gap): Diagnostic => ({ severity: 'error', ...gap })),
+    ...obstacles.map((each): Diagnostic => ({ severity: each.states.length > 0 ? severity : 'warning', ...each })),
   ];
 }
 

@@ -15,7 +15,7 @@ import {
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
 import { listAssumptions, summariseAssumptions } from './assumptions.ts';
-import { warningsOf } from './diagnostics.ts';
+import { describeUnhandledEvents, unexplained, warningsOf } from './diagnostics.ts';
 
 export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 
@@ -40,13 +40,6 @@ function describeAssumptions({ runs, states, steps, assumptions }: AppResult, is
     ...(isFull ? listAssumptions(assumptions) : summariseAssumptions(assumptions)),
   ];
 }
-
-/** Leaves out the states and transitions that have a warning. */
-const unexplained = (report: AppReport): AppResult => ({
-  ...report,
-  ...(report.omissions.some(({ kind }) => kind === 'unreached') && { unreached: [] }),
-  untaken: report.untaken.filter((title) => !report.omissions.some(({ transition }) => transition === title)),
-});
 
 /** Formats what the user must act on, most important first. */
 export const describeProblems = (report: AppReport, flags: AppCommandOptions): readonly string[] => [
@@ -122,6 +115,7 @@ function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOp
       ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
     ]),
     ...forTerminal(report.changesInPlace ?? []).map((note) => `Note: ${note}`),
+    ...describeUnhandledEvents(report),
   ];
 }
 

@@ -1,3 +1,4 @@
+import { asWritten } from '@synod/files/internal/modules';
 import { redactThrown, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, formatTable, paint } from '@synod/terminal/output';
@@ -178,7 +179,7 @@ export function uncoveredTargetLines(all: readonly (readonly [isDead: boolean, t
     .slice(0, MOST_SHOWN)
     .map(
       ([isDead, text]) =>
-        `${paint(isDead ? 'red' : 'yellow', isDead ? 'dead' : 'not covered', process.stdout)} ${forTerminal(text)}`,
+        `${paint(isDead ? 'red' : 'yellow', isDead ? 'dead' : 'not covered', process.stdout)} ${forTerminal(asWritten(text))}`,
     );
   const more = all.length - lines.length;
   return more > 0 ? [...lines, `and ${formatCount(more)} more; --json lists all`] : lines;

@@ -141,6 +141,19 @@ export const findDecoratorsPlugin = (found: () => void) => (): object => ({
   pre: ({ path }: File) => path.traverse({ Decorator: found }),
 });
 
+/** Calls `found` for each use of an import, with its compiled form, such as `_limits.MAX`, and its written name. */
+export const importedNamesPlugin = (found: (compiled: string, written: string) => void) => (): object => ({
+  name: 'imported-names',
+  post: ({ path }: File) =>
+    path.traverse({
+      MemberExpression({ node }) {
+        // Babel gives the expression the location of the identifier that it replaces.
+        const written = (node.loc as { readonly identifierName?: string } | undefined)?.identifierName;
+        if (written) found(`${(node.object as Node).name}.${(node.property as Node).name}`, written);
+      },
+    }),
+});
+
 /** Moves compiled code back to the lines of its source. */
 export const originalLinesPlugin = (map: SourceMap) => (): object => ({
   name: 'original-lines',

@@ -19,6 +19,7 @@ import {
   fieldDecoratorsPlugin,
   findDecoratorsPlugin,
   globPlugin,
+  importedNamesPlugin,
   originalLinesPlugin,
   viteConfigPlugin,
 } from './babel.ts';
@@ -29,6 +30,7 @@ import { isLibrary } from './failure.ts';
 import { mainPathsOf } from './package-main.ts';
 import { tsProjectOf } from './tsconfig.ts';
 import { isViteConfig } from './vitest-projects.ts';
+import { noteWrittenNames } from './written-names.ts';
 
 /** The stubs for asset imports, by virtual module name. */
 const assets = Object.create(null) as Record<string, { readonly default: unknown }>;
@@ -55,6 +57,8 @@ export type CompileRequest = Omit<TransformOptions, 'babel'>;
 interface Compiled {
   code: string;
   readonly targets: Map<string, string>;
+  /** The written name of each compiled use of an import. */
+  readonly names: Map<string, string>;
   env?: object;
   hasDecorators?: boolean;
 }
@@ -81,8 +85,9 @@ const compiler: Jiti = createJiti(import.meta.url, {
   }),
   transform(request) {
     const remote = hasGlob(request) ? undefined : remoteCompiler.compile?.(request);
-    const { code, hasDecorators } = remote && appliesHere(remote, request) ? remote : compile(request);
+    const { code, names, hasDecorators } = remote && appliesHere(remote, request) ? remote : compile(request);
     const { filename = '' } = request;
+    if (!isLibrary(filename)) noteWrittenNames(filename, names);
     if (hasDecorators && usesStandardDecorators(filename)) recordOf(filename).lacksDecoratorCompiler = true;
     const isOfApp = isLoadingApp() && !isLibrary(filename) && !code.startsWith(FAILED);
     return { code: isOfApp ? withAppImports(code, filename, request.async) : code };
@@ -131,7 +136,7 @@ function compile(request: CompileRequest): Compiled {
 }
 
 function compileWithBabel(request: CompileRequest, map?: SourceMap): Compiled {
-  const compiled: Compiled = { code: '', targets: new Map() };
+  const compiled: Compiled = { code: '', targets: new Map(), names: new Map() };
   const recordTarget = (specifier: string, importer: string) => {
     const target = targetOf(specifier, importer);
     compiled.targets.set(specifier, target);
@@ -146,6 +151,7 @@ function compileWithBabel(request: CompileRequest, map?: SourceMap): Compiled {
     fieldDecoratorsPlugin,
     ...(hasGlob(request) ? [globPlugin] : []),
     bundlerPlugin(recordTarget, (file) => (compiled.env ??= importMetaEnv(file))),
+    importedNamesPlugin((use, name) => compiled.names.set(use, name)),
   ];
   const { prepareStackTrace } = Error;
   compiled.code = babel.transform({ ...request, babel: { sourceFileName: request.filename, plugins, comments: !map } });

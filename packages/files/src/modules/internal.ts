@@ -31,3 +31,4 @@ export { ownXStateSpecifier } from './old-xstate.ts';
 export { type ExportReference, referenceOf, referenceText } from './reference.ts';
 export { type FileSyntax, isEsModule, syntaxOfFile } from './syntax.ts';
 export { forgetTsProjects, tsconfigPathsOf } from './tsconfig.ts';
+export { asWritten } from './written-names.ts';

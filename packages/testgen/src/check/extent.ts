@@ -1,3 +1,4 @@
+import { asWritten } from '@synod/files/internal/modules';
 import { truncateText } from '@synod/protocol/internal/trace';
 import type { App } from '../app/model/app.ts';
 import type { AssumedPlace } from '../app/model/assumptions.ts';
@@ -16,7 +17,7 @@ export function noteExtent({ assumptions, coverage }: App, extent: NonNullable<S
   if (!isComplete) assumptions.add('bounds', 'Only some runs were taken, chosen to cover the chart.');
   else for (const [quantity, size] of sizes) assumptions.add('bounds', 'Small model', describeBound(quantity, size));
   const addMissed = (text: string, place: AssumedPlace) =>
-    assumptions.add('bounds', 'Comparisons beyond the bounds', `"${truncateText(text, 60)}"`, place);
+    assumptions.add('bounds', 'Comparisons beyond the bounds', `"${truncateText(asWritten(text), 60)}"`, place);
   for (const [quantity, size] of sizes)
     for (const { text, fn } of [...quantities.missedAt(quantity, size), ...quantities.patternsOn(quantity)])
       addMissed(text, fn);

@@ -12,9 +12,11 @@ import { returnedActionsOf } from '../app/steps/returned-actions.ts';
 import { searchApp } from '../check/check.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
 import { blameOf } from './blame.ts';
+import { type ChartObstacle, obstaclesOf } from './obstacles.ts';
 import { type Omission, omissionsOf } from './omissions.ts';
 import { partOfPlace, placeOfRun } from './place.ts';
 import { findRaisedEvents } from './raised-event.ts';
+import { type UnhandledEvent, unhandledEventsOf } from './unhandled-events.ts';
 import { PromiseSamples } from './warnings.ts';
 
 /** A result whose findings have a line, and a file relative to the working directory. */
@@ -22,6 +24,9 @@ export interface AppFindings extends AppResult {
   readonly failures: readonly (AppFailure & SourceLine)[];
   readonly warnings: readonly (AppWarning & SourceLine)[];
   readonly omissions: readonly Omission[];
+  /** The omitted states and guards, grouped by their cause. */
+  readonly obstacles: readonly ChartObstacle[];
+  readonly unhandledEvents: readonly UnhandledEvent[];
 }
 
 /** Like `searchMachine`, for a machine that was loaded from a module. Adds warnings, and the place of each finding. */
@@ -43,6 +48,10 @@ export async function searchLoadedMachine(
     return part && locate(part);
   });
   const omissions = omissionsOf(app, result, locate);
+  const ofChart = {
+    obstacles: obstaclesOf(app, result, locate),
+    unhandledEvents: unhandledEventsOf(app, module, locate),
+  };
   const onTry = () => options.onProgress?.(result.states);
   const failures = result.failures.map((found) => {
     const failure = withDecidingStep(machine, options, found, onTry);
@@ -65,5 +74,5 @@ export async function searchLoadedMachine(
     ...reportOf(run),
   }));
   const properties = markBroken(result.properties, guesses);
-  return { ...result, assumptions, properties, failures, warnings: [...guesses, ...races], omissions };
+  return { ...result, assumptions, properties, failures, warnings: [...guesses, ...races], omissions, ...ofChart };
 }

@@ -16,7 +16,14 @@ export interface Omission extends SourceLine {
   readonly transition?: string;
 }
 
-/** Locates what a check has not covered. A search that has ended early says nothing about the rest of the chart. */
+/** Whether a search has ended early, and so says nothing about the rest of the chart. */
+export function isCutShort({ options, budget }: App, { depth }: AppResult): boolean {
+  const { maxEvents, seeds, signal, strict } = options;
+  // The option `strict` fails on unreached states within any bounds.
+  return !strict && ((depth ?? maxEvents ?? seeds ?? budget.exceeded) !== undefined || signal?.aborted === true);
+}
+
+/** Locates what a check has not covered. */
 export function omissionsOf(
   app: App,
   result: AppResult,
@@ -24,10 +31,7 @@ export function omissionsOf(
 ): readonly Omission[] {
   if (result.verdict === 'violated') return [];
   const gaps = result.gaps.map((gap): Omission => ({ kind: 'gap', message: `No verdict: ${gap}`, ...locate() }));
-  const { maxEvents, seeds, signal, strict } = app.options;
-  const isBounded = (result.depth ?? maxEvents ?? seeds ?? app.budget.exceeded) !== undefined || signal?.aborted;
-  // The option `strict` fails on unreached states within any bounds.
-  if (isBounded && !strict) return gaps;
+  if (isCutShort(app, result)) return gaps;
   const left = new Set(app.coverage.chart.unreachedIn(app.machines));
   const closed = closedGuardsOf(app).filter(({ neverPasses }) => neverPasses);
   const guards = closed.map(({ machine, ref, title, hidden }): Omission => {

@@ -119,6 +119,9 @@ export const untakenTitle = (machine: AnyStateMachine, each: IndexedTransition, 
   (machine === machines[0] ? '' : `${nameOfChild(machine, machines) ?? machine.id}: `) +
   transitionTitle(chartIndexOf(machine), each);
 
+export const stateTitleIn = (machine: AnyStateMachine, state: IndexedState, machines: readonly AnyStateMachine[]) =>
+  titleInChild(state, nameOfChild(machine, machines));
+
 /** Names a child without an id by its key in its parent's `actors`, or by its invocation. */
 function nameOfChild(child: AnyStateMachine, machines: readonly AnyStateMachine[]): string | undefined {
   if (child === machines[0] || child.config.id) return undefined;

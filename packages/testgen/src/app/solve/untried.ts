@@ -1,3 +1,4 @@
+import { asWritten } from '@synod/files/internal/modules';
 import { truncateText } from '@synod/protocol/internal/trace';
 import type { StepCause } from '../../steps/app-step.ts';
 import { asRecord } from '../../values/as-record.ts';
@@ -215,5 +216,5 @@ const pathOfCases = ({ cases, member }: ChosenPayload): string =>
 
 function describeOutcome({ condition, outcomes }: ConditionRecord, sampled: readonly ChosenPayload[]): string {
   const keys = [...new Set(sampled.map(pathOfCases))].slice(0, MAX_KEYS);
-  return `"${truncateText(condition.text, 60)}" ${outcomes.has(false)} (give ${keys.join(' or ')})`;
+  return `"${truncateText(asWritten(condition.text), 60)}" ${outcomes.has(false)} (give ${keys.join(' or ')})`;
 }

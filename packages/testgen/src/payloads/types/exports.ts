@@ -38,7 +38,7 @@ export async function readExportTypes(programs: TypeScriptPrograms, request: Typ
 }
 
 async function readFrom(program: Program, { of, file, name, used }: TypeRequest): Promise<TypeAnswer> {
-  const types: FoundTypes = { events: new Map(), actors: new Map(), notes: [] };
+  const types: FoundTypes = { events: new Map(), eventLines: new Map(), actors: new Map(), notes: [] };
   try {
     // The compiler is large, so it is loaded on demand.
     const compiler = await import('typescript/sync');
@@ -71,6 +71,7 @@ interface FoundTypes extends MachineTypes {
   input?: TypeShape;
   unresolved?: readonly UnresolvedType[];
   readonly events: Map<string, TypeShape>;
+  readonly eventLines: Map<string, { readonly file: string; readonly line: number }>;
   readonly actors: Map<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
 }
 
@@ -164,7 +165,9 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
     const shape = names.length > 0 ? shapes.shapeOf(type) : undefined;
     if (shape?.kind !== 'object') return;
     const payload = { ...shape, fields: new Map([...shape.fields].filter(([key]) => key !== 'type')) };
+    const place = lineOfType(checker, type);
     for (const name of names.filter((each) => !each.startsWith('xstate.'))) {
+      if (place && !found.eventLines.has(name)) found.eventLines.set(name, place);
       addUnresolved(found, payload, 'events', name);
       found.events.set(name, unionShape([found.events.get(name) ?? [], payload].flat()));
     }
@@ -181,6 +184,14 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
   }
 
   return { readMachine, readActor };
+}
+
+/** Returns the line on which the app declares the field `type` of an event. */
+function lineOfType(checker: Checker, event: Type) {
+  const declarations = checker.getPropertyOfType(event, 'type')?.declarations ?? [];
+  const node = declarations.find(({ path }) => !path.includes('/node_modules/'))?.resolve();
+  const source = node?.getSourceFile();
+  return node && source && { file: source.fileName, line: source.text.slice(0, node.getStart()).split('\n').length };
 }
 
 const textOf = (type: Type | undefined): string | undefined => (type?.isStringLiteralType() ? type.value : undefined);

@@ -51,6 +51,8 @@ export interface MachineTypes {
   readonly input?: TypeShape;
   /** Payload types by event type, without the `type` field. */
   readonly events: ReadonlyMap<string, TypeShape>;
+  /** The line that declares each event. */
+  readonly eventLines?: ReadonlyMap<string, { readonly file: string; readonly line: number }>;
   /** The types of outputs and yielded values, by actor name. */
   readonly actors: ReadonlyMap<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
   /** Explanations for types that could not be read. */

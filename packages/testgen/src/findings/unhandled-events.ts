@@ -1,0 +1,65 @@
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { fitsDescriptor, functionsIn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+import type { App } from '../app/model/app.ts';
+import { typesComparedIn } from '../code/event-types.ts';
+import { actorCodeOf, allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
+import type { SourceLine } from '../load/chart-source.ts';
+import { schemasOf } from '../payloads/options.ts';
+import { eventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
+import { eventDescriptorsOf } from '../world/unhandled.ts';
+
+/** An event of a machine's types or schemas that no state handles, at the line of its declaration. */
+export interface UnhandledEvent extends SourceLine {
+  readonly type: string;
+}
+
+/** Finds the declared events that no state of an app handles, and that are not meant for another receiver. */
+export function unhandledEventsOf(
+  app: App,
+  module: string,
+  locateMachine: () => SourceLine,
+): readonly UnhandledEvent[] {
+  const { machine, options } = app;
+  const { types } = options.cases ?? {};
+  const declared = new Set([...(types?.events.keys() ?? []), ...Object.keys(schemasOf(machine).events ?? {})]);
+  if (declared.size === 0) return [];
+  const used = [
+    ...app.rootsAndSpawned.flatMap(machineAndDescendants).flatMap(typesUsedBy),
+    ...sentEventTypesOf(machine).up,
+  ];
+  // A declared type can be a wildcard too.
+  const isUsed = (type: string) => used.some((each) => fitsDescriptor(type, each) || fitsDescriptor(each, type));
+  return [...declared]
+    .filter((type) => !type.startsWith('xstate.') && !isUsed(type))
+    .map((type) => {
+      const { file, line } = types?.eventLines?.get(type) ?? lineOfKey(module, type) ?? locateMachine();
+      return { type, file: relative('', file), line };
+    });
+}
+
+/** Lists the events that a machine handles, emits or sends to other actors, and those that its actors test for. */
+function typesUsedBy(machine: AnyStateMachine): readonly string[] {
+  const { self, up, down, remote } = sentEventTypesOf(machine);
+  const emitted = allActionsOf(machine).flatMap((action) => {
+    const { type, event, collect } = Object(action);
+    if (type === 'xstate.emit') return eventTypesOf(event);
+    return eventTypesOf(collect).filter((each) => !self.includes(each) && !up.includes(each));
+  });
+  // XState tries eventless transitions after every event.
+  const eventless = stateNodesOf(machine.root).flatMap(({ always = [] }) => always);
+  const tests = [
+    ...eventless.flatMap((each) => functionsIn(machine, each)).map(({ fn }) => fn),
+    ...actorCodeOf(machine),
+  ];
+  return [...eventDescriptorsOf(machine), ...emitted, ...down, ...remote, ...tests.flatMap(typesComparedIn)];
+}
+
+/** Returns the first line of a module that has a property with the name of a schema. */
+function lineOfKey(file: string, key: string): SourceLine | undefined {
+  const lines = unlessThrown(() => readFileSync(file, 'utf8').split('\n')) ?? [];
+  const forms = [` ${key}:`, `'${key}':`, `"${key}":`];
+  const index = lines.findIndex((line) => forms.some((form) => line.includes(form)));
+  return index < 0 ? undefined : { file, line: index + 1 };
+}
