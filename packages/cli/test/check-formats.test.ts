@@ -45,7 +45,7 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
   it('says what it has reached, and fails on the rest if the module is strict', async () => {
     const { code, out } = await check(`${UNREACHED}export const check = { strict: true };`);
     expect(out).toContain(
-      'Warning: No run reached the state door.lost.\n  at a.mjs:3\n✗ The strict check fails on 1 unreached state.',
+      'Warning: No run can reach the state door.lost: no path of the chart leads there.\n  at a.mjs:3\n✗ The strict check fails on 1 unreached state.',
     );
     expect(out).toMatch(/reached 2 of 3 states and 1 of 1 transition/i);
     expect(code).toBe(1);
@@ -53,19 +53,29 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
 
   it.each([
     [THROWS, [], 1, /^a.mjs:3: error: "No errors are thrown" is violated .*$/],
-    [UNREACHED, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
-    [UNREACHED, ['--strict'], 1, /^a.mjs:3: error: No run reached the state door.lost.$/],
-    [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: No run passed the guard of "a → b on TRY.*".$/],
-    [closed('c'), [], 0, /^a.mjs:3: warning: No run passed the guard of "a → c .*", or reached door.c behind it.$/],
+    [UNREACHED, [], 0, /^a.mjs:3: warning: No run can reach the state door.lost: no path of the chart leads there.$/],
+    [
+      UNREACHED,
+      ['--strict'],
+      1,
+      /^a.mjs:3: error: No run can reach the state door.lost: no path of the chart leads there.$/,
+    ],
+    [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: The search did not pass the guard of "a → b on TRY.*".$/],
+    [
+      closed('c'),
+      [],
+      0,
+      /^a.mjs:3: warning: The search did not pass the guard of "a → c .*". Not reached behind it: door.c.$/,
+    ],
     [closed('c'), ['--max-events', '1'], 0, /^$/],
     [LAST_TRY, ['--strict'], 0, /^a.mjs:\d: warning: Nothing leaves the state b .*$/],
     [
       LAST_TRY.replace('\n  } }', '\n  lost: {} } }'),
       ['--strict'],
       1,
-      /^a.mjs:\d: warning: Nothing leaves the state b .*\na.mjs:4: error: No run reached .*$/,
+      /^a.mjs:\d: warning: Nothing leaves the state b .*\na.mjs:4: error: No run can reach .*$/,
     ],
-    [TWICE, [], 0, /^a.mjs:3: warning: No run reached the state door.lost.$/],
+    [TWICE, [], 0, /^a.mjs:3: warning: No run can reach the state door.lost: no path of the chart leads there.$/],
     [CRASHES, [], 0, /^a.mjs:3: warning: The action .* context.link, .*$/],
     [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],
   ])('prints only the findings with --lines: case %#', async (text, flags, status, line) => {

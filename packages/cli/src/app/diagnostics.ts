@@ -20,10 +20,11 @@ export interface Diagnostic {
   readonly details?: readonly string[];
 }
 
-/** The warnings of a report, with those about the parts of the chart that no run has reached. */
+/** The warnings of a report, with those about the parts of the chart that no run has reached. Proofs come first. */
 export const warningsOf = (report: AppReport): readonly AppReport['warnings' | 'obstacles'][number][] => [
+  ...report.obstacles.filter(({ isProved }) => isProved),
   ...report.warnings,
-  ...report.obstacles,
+  ...report.obstacles.filter(({ isProved }) => !isProved),
 ];
 
 /** Leaves out the states and transitions that a warning explains. */

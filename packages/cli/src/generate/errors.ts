@@ -1,4 +1,4 @@
-import { withUserCause } from '@synod/files/internal/modules';
+import { asWritten, withUserCause } from '@synod/files/internal/modules';
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { inventedCasesOf, type JudgedError, withoutInternalIds } from '@synod/testgen/internal';
@@ -15,7 +15,7 @@ export const adviceOnInvented = (cases: readonly string[]): string =>
 
 /** Copies an error with a message that has no internal ids, and ends in `advice`. */
 export const readableError = ({ code, message, cause, details }: SynodError, advice = ''): SynodError =>
-  new SynodError(code, withoutInternalIds(message) + advice, { cause, details });
+  new SynodError(code, asWritten(withoutInternalIds(message)) + advice, { cause, details });
 
 /** Describes the errors of a search. Those that invented values cause in one transition and line are one finding. */
 export function describeThrown(source: MachineSource, thrown: readonly JudgedError[]): readonly string[] {

@@ -1,4 +1,10 @@
-import { describeLoading, installDomFor, isDomInstalled, withDomIfNeeded } from '@synod/files/internal/modules';
+import {
+  asWritten,
+  describeLoading,
+  installDomFor,
+  isDomInstalled,
+  withDomIfNeeded,
+} from '@synod/files/internal/modules';
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
@@ -104,14 +110,15 @@ export async function checkAppSource(
   };
 }
 
-/** Returns a report without the secrets of its runs, to be printed. */
+/** Returns a report without the secrets of its runs and the names of compiled code, to be printed. */
 export function shownReport(report: AppReport, source: AppSource, flags: AppCommandOptions): AppReport {
   const { machine } = source.subject;
   const options = appOptionsOf(source, flags);
+  const written = <T extends { readonly message: string }>(each: T) => ({ ...each, message: asWritten(each.message) });
   return {
     ...report,
-    failures: report.failures.map((each) => shownAppRun(each, machine, options)),
-    warnings: report.warnings.map((each) => shownAppRun(each, machine, options)),
+    failures: report.failures.map((each) => written(shownAppRun(each, machine, options))),
+    warnings: report.warnings.map((each) => written(shownAppRun(each, machine, options))),
   };
 }
 

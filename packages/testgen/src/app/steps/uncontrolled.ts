@@ -1,3 +1,4 @@
+import { asWritten } from '@synod/files/internal/modules';
 import { isObject, isPlain } from '@synod/protocol/internal/values';
 import { contextFactoryOf, isDate, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
@@ -81,7 +82,7 @@ function noteOuterReads({ assumptions }: App, fn: Callable): void {
     if (isFrozen(read) || calls.some(({ kind, callee }) => kind === 'foreign' && callee === read)) continue;
     const isInLibrary = position?.isInXState || unfollowed.some(({ title }) => title === position?.title);
     if (position?.fn !== fn && isInLibrary) continue;
-    if (read.origin !== 'global') add(titleOf([read.name]).split('.')[0] ?? '');
+    if (read.origin !== 'global') add(titleOf([asWritten(read.name)]).split('.')[0] ?? '');
     else add(String(read.path[0]) in globalThis ? read.name : `the global ${read.name}`);
   }
 }
