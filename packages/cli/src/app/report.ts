@@ -15,7 +15,7 @@ import {
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
 import { listAssumptions, summariseAssumptions } from './assumptions.ts';
-import { warningsOf } from './diagnostics.ts';
+import { describeUnhandledEvents, unexplained, warningsOf } from './diagnostics.ts';
 import { describeRules } from './rules.ts';
 
 export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
@@ -37,13 +37,6 @@ const describeAssumptions = (result: AppResult, isFull = false): readonly string
   isFull
     ? [`${describeSize(result)}. The verdict rests on these assumptions:`, ...listAssumptions(result.assumptions)]
     : summariseAssumptions(result.assumptions);
-
-/** Leaves out the states and transitions that have a warning. */
-const unexplained = (report: AppReport): AppResult => ({
-  ...report,
-  ...(report.omissions.some(({ kind }) => kind === 'unreached') && { unreached: [] }),
-  untaken: report.untaken.filter((title) => !report.omissions.some(({ transition }) => transition === title)),
-});
 
 const describeGapsWithAdvice = (report: AppReport): readonly string[] => [
   ...describeGaps(report),
@@ -129,6 +122,7 @@ function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOp
       ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
     ]),
     ...forTerminal(report.changesInPlace ?? []).map((note) => `Note: ${note}`),
+    ...describeUnhandledEvents(report),
   ];
 }
 

@@ -53,6 +53,8 @@ export interface MachineTypes {
   readonly events: ReadonlyMap<string, TypeShape>;
   /** Like `events`, for each machine that is passed directly to `spawn` or `spawnChild`. */
   readonly spawnedEvents?: readonly ReadonlyMap<string, TypeShape>[];
+  /** The line that declares each event. */
+  readonly eventLines?: ReadonlyMap<string, { readonly file: string; readonly line: number }>;
   /** The types of outputs and yielded values, by actor name. */
   readonly actors: ReadonlyMap<string, { readonly done?: TypeShape; readonly next?: TypeShape }>;
   /** Explanations for types that could not be read. */
