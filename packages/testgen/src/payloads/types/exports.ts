@@ -63,7 +63,7 @@ async function readFrom(program: Program, { of, file, name, used }: TypeRequest)
     if (!types.input) nameUnresolved(types, 'input', unresolved.ofSetup(source, 'input'));
     const spawned = new Set(spawnedLogicsIn(syntax, program).flatMap((each) => checker.getTypeAtLocation(each) ?? []));
     for (const logic of [...spawned].filter(isMachine)) {
-      const own: FoundTypes = { events: new Map(), actors: new Map(), notes: [] };
+      const own: FoundTypes = { events: new Map(), eventLines: new Map(), actors: new Map(), notes: [] };
       readersInto(own, checker, shapes).readMachine(logic, true);
       types.spawnedEvents = [...(types.spawnedEvents ?? []), own.events];
     }
