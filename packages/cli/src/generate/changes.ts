@@ -69,7 +69,7 @@ export function describeChanges(report: BehaviourReport | undefined): readonly s
   if (!report) return [];
   if (!report.compared) return [`Changes of behaviour are unknown, because ${report.reason}.`];
   const { changes, skippedSteps } = report;
-  if (changes.length === 0) return ['The tests show no change of behaviour.'];
+  if (changes.length === 0) return ['The tests show no change of behaviour. They do not record tags or meta.'];
   const lines = Object.keys(LABELS).flatMap((kind) => {
     const all = changes.filter((change) => change.kind === kind);
     const more = all.length > MAX_CHANGES ? [`  and ${all.length - MAX_CHANGES} more; --json lists all`] : [];

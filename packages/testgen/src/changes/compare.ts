@@ -125,7 +125,9 @@ function additions(
     const name = parseTitle(title);
     const isTransition = target.kind === 'transitions';
     // A recorded step does not show the transitions that follow its first, nor those of child machines.
-    const [first] = found.taken[found.at]?.transitions ?? [];
+    const [first, second] = found.taken[found.at]?.transitions ?? [];
+    // An effect belongs to the whole step, so it cannot be attributed to one of several transitions.
+    if (target.kind === 'effects' && second) return [];
     const isHidden = target.actor !== '' || (first !== undefined && first.transition !== target.transition);
     const isSkipped =
       (isTransition && isHidden && rest.length > 0) ||

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromPromise, raise } from 'xstate';
 import { compareWithFile } from '../../src/changes/compare.ts';
 import { createSubject, generateTests, writeTests } from '../../src/index.ts';
 
@@ -125,4 +125,10 @@ it('reports an error, and hides secrets', () => {
 
 it('does not compare with a file that it cannot read', () => {
   expect(compare(`<<<<<<<\n${fileOf(createMachine(form() as Config))}`, form())).toBeUndefined();
+});
+
+it('does not give a raised transition the effect of the one that has raised it', () => {
+  const before = { context: { drafts: 0 }, initial: 'a', states: { a: { on: { SHOW: 'b' } }, b: {} } };
+  const on = { KEEP: { actions: [assign({ drafts: 1 }), raise({ type: 'SHOW' })] } };
+  expect(changes(before, { ...before, on })).toEqual(['new: the machine stays on KEEP']);
 });
