@@ -74,8 +74,9 @@ it.each<[string, Parameters<typeof check>]>([
   ['a copy', [({ context }) => ({ ...context.game.sound }).voice > 1e9]],
   ['a property', [hasTries, {}, [isEarly]]],
 ])('gives no verdict if the part that differs is read by %s, although both runs agree', async (_, given) => {
-  const { verdict, gaps } = await check(...given);
+  const { verdict, gaps, namedGaps } = await check(...given);
   expect(verdict).toBe('unknown');
+  expect(JSON.stringify(namedGaps)).toContain('"object:context.game.sound"');
   expect(gaps).toContainEqual(expect.stringContaining('depend on the Chime in context.game.sound'));
 });
 

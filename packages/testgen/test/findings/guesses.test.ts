@@ -310,7 +310,13 @@ describe('a spawned actor', () => {
     const result = await check(
       createMachine({ context: ({ spawn }: Args) => ({ child: spawn(child, { id: 'child' }) }) }),
     );
-    expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'events["SAVE"]') });
+    const listed = await check(createMachine({ invoke: { id: 'child', src: child } }));
+    expect(result).toMatchObject({ failures: [], warnings: listed.warnings });
+    expect(result.assumptions).toContainEqual({
+      kind: 'values',
+      text: 'Guessed samples on which code throws were left out; give cases for',
+      places: [{ name: 'event "SAVE"' }],
+    });
   });
 
   it.each([

@@ -51,11 +51,13 @@ export function noteUncontrolled(app: App): void {
       assumptions.add('outer', 'States are compared without the hidden state of', name);
 }
 
-function noteOpaqueObject({ relevance, gaps, assumptions }: App, object: OpaqueObject): void {
+function noteOpaqueObject(app: App, object: OpaqueObject): void {
+  const { relevance, assumptions } = app;
   const path = object.path.map((key) => (typeof key === 'number' ? '[]' : `.${key}`)).join('');
   const name = `the ${object.className || 'object'} in context${path}`;
   if (relevance.dependsOn(object))
-    gaps.add(
+    app.addNamedGap(
+      `object:context${path}`,
       `Code may depend on ${name}, whose insides differ when a step is repeated; keep what guards and properties need in other fields.`,
     );
   else assumptions.add('outer', 'Objects whose insides differ from run to run, and are taken to decide nothing', name);
