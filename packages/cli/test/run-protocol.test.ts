@@ -50,6 +50,13 @@ describe('synod run PROTOCOL', { tags: 'exhaustive' }, () => {
     await stopAndValidate();
   });
 
+  it('prints what runs before the hint, which waits for a leader', async () => {
+    const { launcher, command } = await runProtocol('raft', '--nodes', '3');
+    await launcher.saw(/^Try +synod fault kill n\d/m);
+    expect(await command('stop')).toMatchObject({ code: 0 });
+    expect((await launcher.ended).out).toMatch(/^Simulation .*^Validate .*^Try /ms);
+  });
+
   it('runs the output of synod new, whose server recovers from its disk after kill -9', async () => {
     // The template's imports resolve only inside the package.
     const parent = await mkdtemp(fileURLToPath(new URL('../dist/new-', import.meta.url)));

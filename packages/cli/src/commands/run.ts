@@ -141,13 +141,14 @@ function addProtocol(run: Command): void {
       if (options.play) return play(protocol, options);
       const { nodesOf, protocolKind } = await import('@synod/cluster/launcher/protocol');
       const { planRun } = await import('../run/plan.ts');
-      const { announceProtocol } = await import('../run/announce-protocol.ts');
+      const { announceProtocol, suggestFault } = await import('../run/announce-protocol.ts');
       const { findVictim } = await import('../run/victim.ts');
       const plan = await planRun(protocol, options);
       const nodes = nodesOf(plan.configuration).length;
       await runCluster({ ...options, nodes }, protocolKind(plan), async (cluster, output, url, ended) => {
+        announceProtocol(output, plan, url(), options.trace);
         const victim = await Promise.race([findVictim(cluster, plan), ended]);
-        if (victim) announceProtocol(output, plan, url(), { ...options, victim });
+        if (victim) suggestFault(output, plan, victim, options.data);
       });
     });
 }

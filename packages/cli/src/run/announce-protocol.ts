@@ -6,27 +6,22 @@ import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
 import { describeNotes } from '../verdict.ts';
 import { label } from './announce.ts';
 
-/** Prints what runs, the address of the inspector, and commands to try. */
+/** Prints what runs, and the address of the inspector. */
 export function announceProtocol(
   output: Output,
   { specification, configuration, notes = [], run }: ProtocolPlan,
   url: string | null,
-  { data, trace, victim }: { readonly data: string; readonly trace?: string; readonly victim: string },
+  trace: string | undefined,
 ): void {
-  const { crashStop } = configuration;
-  const faults = Array.isArray(configuration.faults) ? configuration.faults : undefined;
+  const faults = survivedFaults(configuration);
   const { simulation, parameters } = run;
   const nodes = nodesOf(configuration);
-  const survivesCrashes = faults?.includes('crash') ?? true;
-  const tries = survivesCrashes ? ['kill', ...(crashStop ? [] : ['restart'])] : ['pause', 'resume'];
-  const where = data === DEFAULT_DATA.protocol ? '' : ` --data ${shellQuote(data)}`;
   const traces = trace === undefined ? [] : nodes.map((node) => traceFileOf(trace, node));
   const lines = [
     ...(url ? [`${label('Inspector')} ${url}`] : []),
     `${label('Simulation')} ${simulation}, with seed ${parameters.seed}, on ${nodes.join(', ')}`,
     `${label('Requests')} ${describeRequests(configuration)}`,
     ...(faults ? [`${label('Survives')} ${faults.length > 0 ? `only ${faults.join(', ')}` : 'no fault'}`] : []),
-    `${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`,
     `${label('Play')} add --play for a small, slow cluster in which you make the requests`,
     ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
     ...describeNotes(notes),
@@ -43,6 +38,17 @@ export function announceProtocol(
     ...(notes.length > 0 && { notes }),
   });
 }
+
+/** Prints commands that cause a fault at `victim`, and end it. */
+export function suggestFault(output: Output, { configuration }: ProtocolPlan, victim: string, data: string): void {
+  if (output.isJson) return;
+  const survivesCrashes = survivedFaults(configuration)?.includes('crash') ?? true;
+  const tries = survivesCrashes ? ['kill', ...(configuration.crashStop ? [] : ['restart'])] : ['pause', 'resume'];
+  const where = data === DEFAULT_DATA.protocol ? '' : ` --data ${shellQuote(data)}`;
+  output.result(`${label('Try')} ${tries.map((act) => `synod fault ${act} ${victim}${where}`).join('; ')}`, undefined);
+}
+
+const survivedFaults = ({ faults }: SimulationConfiguration) => (Array.isArray(faults) ? faults : undefined);
 
 function describeRequests(configuration: SimulationConfiguration): string {
   const { requests = [] } = configuration;
