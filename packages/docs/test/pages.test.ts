@@ -67,7 +67,7 @@ it('the lines of the README have at most 120 columns', () => {
 it('only the changelog, the formats and SECURITY.md tell of earlier releases', () => {
   const manual = pageFiles().filter((file) => sitePath(file) && !/CHANGELOG|SECURITY|formats/.test(file));
   expect(manual).toContain('packages/cli/ERRORS.md');
-  expect(manual.filter((file) => /(?<![\d.])0\.[1-6]\.0(?!\.?\d)/.test(read(file)))).toEqual([]);
+  expect(manual.filter((file) => /(?<![\d.])0\.[1-7]\.0(?!\.?\d)/.test(read(file)))).toEqual([]);
 });
 
 it('a page of the book ends with at most three pitfalls', () => {

@@ -175,7 +175,7 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   createFrom(snapshot: unknown, options?: CreateFromOptions): Promise<EntitySnapshot<TMachine>>;
   /**
    * Like `create`, but returns the snapshot of an entity that exists.
-   * @throws SynodError `ENTITY_DONE` if `keepDoneMs` has erased an entity whose keys may still be repeated.
+   * @throws SynodError `ENTITY_DONE` if `keepDoneMs` has deleted an entity whose keys may still be repeated.
    */
   getOrCreate(...args: CreateArguments<TMachine, Omit<EntityWriteOptions, 'key'>>): Promise<EntitySnapshot<TMachine>>;
   /**

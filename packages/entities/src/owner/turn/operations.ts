@@ -68,7 +68,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (type === 'getOrCreate' && isReserved(row.state, row.now))
     throw new SynodError(
       'ENTITY_DONE',
-      `The entity ${row.label} has finished, and keepDoneMs has erased it. Its id stays taken for keyTtlMs; to use it again now, call create or delete.`,
+      `The entity ${row.label} has finished, and keepDoneMs has deleted it. Its id stays taken for keyTtlMs; to use it again now, call create or delete.`,
     );
   return entity.create(request).then((state) => withUnsent(storedSnapshotOf(state), row.outbox));
 }
@@ -83,7 +83,7 @@ function checkImportable({ state, label }: CachedRow): void {
   if (isImported(state))
     throw new SynodError(
       'ENTITY_EXISTS',
-      `The entity ${label} was imported before; it has finished, and keepDoneMs has erased it. To import it again, call delete first.`,
+      `The entity ${label} was imported before; it has finished, and keepDoneMs has deleted it. To import it again, call delete first.`,
     );
 }
 
