@@ -23,7 +23,8 @@ const ONLY_MODULES = [
 export function withCommonJs(path, target) {
   if (!target?.default || ONLY_MODULES.includes(path)) return target;
   const { default: file, ...conditions } = target;
-  const forNode = { 'module-sync': file, bun: file, require: file.replace(/\.js$/, '.cjs') };
+  // Jest 29 does not go on to the outer `default` if no inner condition matches.
+  const forNode = { 'module-sync': file, bun: file, require: file.replace(/\.js$/, '.cjs'), default: file };
   return { ...conditions, 'node-addons': forNode, default: file };
 }
 

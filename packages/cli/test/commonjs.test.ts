@@ -69,6 +69,10 @@ const NAMES_TEST = `it.each(Object.entries(require('./names.json')))('%s has the
   expect(Object.keys(require(path)).sort()).toEqual(names);
 });`;
 
+const MODULE_TEST = `import { SynodError } from 'synod';
+import { createSystem } from 'synod/runtime';
+it('has one class of errors', () => expect(createSystem({ node: '' })).rejects.toBeInstanceOf(SynodError));`;
+
 it.for(PROJECTS)('a server type-checks, and runs in Jest $jest with the preset ts-jest', async (project) => {
   const { jest, compilerOptions } = project;
   const tools = [`jest@${jest}`, `@types/jest@${jest}`, 'ts-jest@29', 'typescript@5', '@types/node@20'];
@@ -87,6 +91,11 @@ it.for(PROJECTS)('a server type-checks, and runs in Jest $jest with the preset t
   const database = `DATABASE_URL=${lacksPostgres ? '' : (await startPostgres()).url}`;
   const report = await runInCleanShell(folder, 'env', database, 'npx', 'jest', '--runInBand', '--json');
   expect(JSON.parse(report)).toMatchObject({ numPassedTests: paths.length + (lacksPostgres ? 3 : 4) });
+
+  await writeFile(join(folder, 'module.spec.mjs'), MODULE_TEST);
+  const config = JSON.stringify({ transform: {}, testMatch: ['**/*.spec.mjs'] });
+  const withModules = ['NODE_OPTIONS=--experimental-vm-modules', 'npx', 'jest', '--json', '--config', config];
+  expect(JSON.parse(await runInCleanShell(folder, 'env', ...withModules))).toMatchObject({ numPassedTests: 1 });
 });
 
 /** Prints the paths for which `require` and `import` give different modules. */
