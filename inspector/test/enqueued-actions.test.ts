@@ -47,6 +47,13 @@ function runOf(...events: { type: string; names?: string[] }[]) {
   };
 }
 
+it.each(['Map', 'WeakMap', 'Object', 'Symbol'])('registers the places of a module that has its own %s', (name) => {
+  const source = `function ${name}() {}\n${SOURCE}`;
+  const code = registerPlaces(source, 'feed.js', parseSync('feed.js', source).program, undefined);
+  const define = new Function('setup', 'assign', 'enqueueActions', `${code}return machine;`);
+  expect(define(setup, assign, enqueueActions).id).toBe('feed');
+});
+
 const START = ['context:9', 'add:2', 'enqueueActions:10'];
 
 it('names the actions that each step enqueued, with their lines', () => {

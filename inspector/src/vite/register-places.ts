@@ -61,6 +61,7 @@ export function registerPlaces(code: string, file: string, program: ESTree.Progr
     result = result.slice(0, offset) + text + result.slice(offset);
   return `${result}
 function __synodPlaces(literal, at) {
+  const { Map, Object, Symbol, WeakMap } = globalThis;
   const places = (globalThis[Symbol.for(${JSON.stringify(PLACE_REGISTRY)})] ??= { keys: new WeakMap(), values: new WeakMap() });
   const visit = (holder, parts) => {
     if (parts.length > 0) places.keys.set(holder, new Map());
