@@ -303,10 +303,12 @@ export abstract class Cell {
       else if (entry.kind === 'message' || entry.isCurrent()) this.take(entry);
     }
     if (this.mailbox.length === 0 || this.phase !== 'running') return;
-    // All cells of apps' machines must share one schedule, or the choice of the cell would decide whose mailbox fills.
-    if (!this.isProtocol) return this.schedule();
+    // A machine that XState interprets does not pause. So a pause must not fill the mailbox of a compiled one.
+    if (!this.isProtocol && !this.mailbox.carryOver()) return this.schedule();
     this.#scheduled = true;
-    this.host.clock.defer(() => this.#takeTurn());
+    const turn = () => this.#takeTurn();
+    if (this.isProtocol) this.host.clock.defer(turn);
+    else this.host.later(turn);
   }
 
   #end(reason: string): void {

@@ -36,7 +36,10 @@ export type OverflowPolicy = 'drop-newest' | 'drop-oldest';
 
 /** The size of an actor's mailbox, and what happens when it is full. */
 export interface MailboxOptions {
-  /** Maximum number of waiting messages. Timers do not count and are never dropped. Default 10,000. */
+  /**
+   * Maximum number of waiting messages. Default 10,000. Timers do not count and are never dropped.
+   * Nor do messages count that wait only because the actor lets timers and I/O run.
+   */
   readonly capacity?: number;
   /** Default `drop-newest`. The trace shows a dropped message as `drop` with the reason `mailbox-full`. */
   readonly overflow?: OverflowPolicy;
@@ -52,6 +55,8 @@ export class Mailbox {
   #entries: (MailboxEntry | MailboxTask | undefined)[] = NO_ENTRIES;
   #head = 0;
   #messages = 0;
+  /** The number of messages at the front that do not count against the capacity. */
+  #carried = 0;
 
   constructor({ capacity = 10_000, overflow = 'drop-newest' }: MailboxOptions = {}) {
     this.#capacity = capacity;
@@ -67,7 +72,7 @@ export class Mailbox {
    * An exempt message may exceed the capacity.
    */
   push(entry: MailboxEntry | MailboxTask, isExempt = false): ArrivedMessage | undefined {
-    if (entry.kind !== 'message' || isExempt || this.#messages < this.#capacity) {
+    if (entry.kind !== 'message' || isExempt || this.#messages - this.#carried < this.#capacity) {
       this.#add(entry);
       return undefined;
     }
@@ -77,6 +82,16 @@ export class Mailbox {
     this.#messages--;
     this.#add(entry);
     return oldest;
+  }
+
+  /**
+   * Makes room for a further capacity of messages, while the actor lets other work run.
+   * Returns false if more than the capacity is waiting, so that the actor must go on.
+   */
+  carryOver(): boolean {
+    if (this.#messages > this.#capacity) return false;
+    this.#carried = this.#messages;
+    return true;
   }
 
   /** The messages that wait. */
@@ -90,6 +105,7 @@ export class Mailbox {
     // Clear the slot, so that a large message can be collected before the array is compacted.
     this.#entries[this.#head++] = undefined;
     if (entry.kind === 'message') this.#messages--;
+    if (entry.kind === 'message' && this.#carried > 0) this.#carried--;
     // An idle actor keeps no slots.
     if (this.#head === this.#entries.length) {
       this.#entries = NO_ENTRIES;
@@ -106,7 +122,7 @@ export class Mailbox {
     const rest = this.messages;
     this.#entries = NO_ENTRIES;
     this.#head = 0;
-    this.#messages = 0;
+    this.#messages = this.#carried = 0;
     return rest;
   }
 

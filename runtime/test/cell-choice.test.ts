@@ -1,10 +1,10 @@
-import { receivedAt, senderOf } from '@synod/protocol';
+import { receivedAt, senderOf, sendToActor } from '@synod/protocol';
 import { mayNeedActor } from '@synod/statechart/internal';
 import { expect, it, onTestFinished } from 'vitest';
 import { type AnyStateMachine, assign, createMachine } from 'xstate';
 import { createSystem } from '../src/index.ts';
 
-// The text of a machine's functions decides whether it is compiled. That may change its speed, and nothing else.
+// The text of a machine's functions decides whether it is compiled. That may change its speed, but loses no event.
 
 const counterOf = (n: (args: { context: { n: number } }) => number): AnyStateMachine =>
   createMachine({ context: { n: 0 }, on: { ADD: { actions: assign({ n }) } } });
@@ -18,23 +18,55 @@ async function spawn(machine: AnyStateMachine) {
   return system.spawn('counter', machine);
 }
 
-/** Sends a burst in each turn of the event loop, and returns the count after each. */
-async function countsOf(machine: AnyStateMachine, burst: number): Promise<number[]> {
-  const actor = await spawn(machine);
-  const counts: number[] = [];
-  for (let sent = 0; sent < 20_000; sent += burst) {
-    for (let index = 0; index < burst; index++) actor.send({ type: 'ADD' });
-    await new Promise(setImmediate);
-    counts.push(actor.getSnapshot().context.n);
+const turn = () => new Promise(setImmediate);
+
+/** Returns the count of an actor once it has stopped rising. */
+async function finalCountOf(actor: { getSnapshot(): { context: { n: number } } }): Promise<number> {
+  for (let before = -1; ; await turn().then(turn)) {
+    const { n } = actor.getSnapshot().context;
+    if (n === before) return n;
+    before = n;
   }
-  return counts;
 }
 
-it.each([500, 10_000])('a compiled machine and an interpreted one both take all bursts of %i events', async (burst) => {
-  expect([compiled, interpreted].map(mayNeedActor)).toEqual([false, true]);
-  const counts = await countsOf(compiled, burst);
-  expect(counts).toEqual(await countsOf(interpreted, burst));
-  expect(counts.at(-1)).toBe(20_000);
+it.each([500, 6_000, 10_000])(
+  'a compiled machine and an interpreted one take all bursts of %i events',
+  async (burst) => {
+    expect([compiled, interpreted].map(mayNeedActor)).toEqual([false, true]);
+    for (const machine of [compiled, interpreted]) {
+      const actor = await spawn(machine);
+      for (let sent = 1; sent <= 30_000; sent++) {
+        actor.send({ type: 'ADD' });
+        if (sent % burst === 0) await turn();
+      }
+      expect(await finalCountOf(actor)).toBe(30_000);
+    }
+  },
+);
+
+it('a compiled machine drops what one burst has beyond its capacity', async () => {
+  const actor = await spawn(compiled);
+  for (let sent = 0; sent < 12_000; sent++) actor.send({ type: 'ADD' });
+  expect(await finalCountOf(actor)).toBe(10_000);
+});
+
+it('a compiled machine lets other work run during a burst', async () => {
+  const actor = await spawn(compiled);
+  const next = turn();
+  for (let sent = 0; sent < 9_000; sent++) actor.send({ type: 'ADD' });
+  await next;
+  expect(actor.getSnapshot().context.n).toBe(64);
+});
+
+it('a compiled machine that multiplies its events does not fill the mailbox of their receiver', async () => {
+  const system = await createSystem({ node: 'a', log: false });
+  onTestFinished(() => system.shutdown());
+  const receiver = await system.spawn('counter', interpreted);
+  const actions = [1, 2, 3, 4].map(() => sendToActor('counter@a', { type: 'ADD' }));
+  const forwarder = await system.spawn('forwarder', createMachine({ on: { ROW: { actions } } }));
+  for (let sent = 0; sent < 5_000; sent++) forwarder.send({ type: 'ROW' });
+  await turn();
+  expect(await finalCountOf(receiver)).toBe(20_000);
 });
 
 it('a method or a getter of an event sees its sender and time', async () => {
