@@ -106,7 +106,14 @@ describe('a model with crashStop', () => {
     expect(part.properties[0]?.trace?.steps).toHaveLength(whole.properties[0]?.trace?.steps.length as number);
   });
 
-  it('is refused on a duplicating network', () => {
-    expect(() => allLogs({ network: { order: 'duplicating' } })).toThrow('"crashStop" cannot be combined');
+  it.each<[string, Partial<CheckConfiguration>]>([
+    ['"duplicating" network', { network: { order: 'duplicating' } }],
+    ['"faults.restarts"', { faults: { crashes: 1, restarts: true } }],
+  ])('has no effect beside %s, and gets a note', (setting, more) => {
+    const both = model(['a', 'b'], { ...more, within: (nodes) => logsOf(nodes).every((log) => log.length < 12) });
+    const { crashStop: _, ...without } = both;
+    const { notes, distinct } = check(both, roles);
+    expect(notes).toMatchObject([{ code: 'SETTING_UNUSED', message: expect.stringContaining(setting) }]);
+    expect(distinct).toBe(check(without, roles).distinct);
   });
 });

@@ -11,7 +11,13 @@ import {
   SynodError,
 } from '@synod/protocol';
 import { isAddress, type NetworkView, type StepProperty } from '@synod/protocol/internal/define';
-import { checkPropertyKinds, LINEARIZABILITY, NO_WARNINGS, type Roles } from '@synod/protocol/internal/verify';
+import {
+  checkPropertyKinds,
+  conflictOfCrashStop,
+  LINEARIZABILITY,
+  NO_WARNINGS,
+  type Roles,
+} from '@synod/protocol/internal/verify';
 import type { Engine } from '@synod/statechart';
 import { ModelActor } from './actor.ts';
 import type { ModelDelivery, StepOutcome } from './actor-state.ts';
@@ -104,7 +110,8 @@ export class StateSpace {
     if (configuration.members.length === 0)
       throw new SynodError('MODEL_INVALID', 'The model has no members; add at least one.');
     checkPropertyKinds(configuration);
-    this.configuration = configuration;
+    const { crashStop: _unused, ...others } = configuration;
+    this.configuration = conflictOfCrashStop(configuration) ? others : configuration;
     this.scope = new VariantScope(precision);
     const { members, network, properties, object, symmetry } = configuration;
     this.properties = object ? [...properties, LINEARIZABILITY] : properties;
@@ -250,11 +257,6 @@ export class StateSpace {
   #crashReports(): ModelRequest[] {
     const { configuration, actors } = this;
     if (!configuration.crashStop) return [];
-    if (configuration.network?.order === 'duplicating')
-      throw new SynodError(
-        'MODEL_INVALID',
-        '"crashStop" cannot be combined with a "duplicating" network, in which no message is the last; use "faults.duplicates".',
-      );
     return actors.flatMap(({ address, node }, down) => {
       const event = this.#isStable(node) ? undefined : configuration.crashStop?.(address);
       if (!event) return [];

@@ -9,6 +9,7 @@ export { isOperationEvent, LINEARIZABILITY } from './history.ts';
 export type { Exercise, ExerciseStep, LessonRequest, PlayedCluster, VisitorActions } from './lesson.ts';
 export type { ExerciseText, MessageInFlight, OfferedRequest, PlayedCurve, PlayState } from './play-state.ts';
 export {
+  conflictOfCrashStop,
   explainedBy,
   mergeNotes,
   notesOfLesson,

@@ -52,18 +52,28 @@ export function markMisplaced(owner: 'model' | 'simulation', definition: object,
 export const notesOfLesson = (lesson: Lesson, roles: Roles): readonly SettingNote[] =>
   notesOfCluster('lesson', lesson, { ...roles, ...lesson.roles });
 
+/** Names the setting that rules out a model's `crashStop`, and says what to do. */
+export function conflictOfCrashStop({ crashStop, faults, network }: CheckConfiguration): string | undefined {
+  if (!crashStop) return undefined;
+  if (faults?.restarts) return '"faults.restarts"; remove one';
+  return network?.order === 'duplicating'
+    ? 'a "duplicating" network, in which no message is the last; use "faults.duplicates"'
+    : undefined;
+}
+
 export function notesOfModel(model: CheckConfiguration, roles: Roles): readonly SettingNote[] {
   const unused = (subject: string, text: string) => [settingNote('SETTING_UNUSED', 'model', subject, text)];
   const { members, faults, crashStop } = model;
+  const conflict = conflictOfCrashStop(model);
   return [
     ...notesOfCluster('model', model, roles),
     ...(itemsOf(members).some(({ changesOnRestart }) => changesOnRestart?.length)
       ? unused('members[].changesOnRestart', 'has no effect; only a simulation applies it')
       : []),
-    ...(crashStop && !faults?.crashes && !faults?.lostDisks
+    ...(crashStop && !conflict && !faults?.crashes && !faults?.lostDisks
       ? unused('crashStop', 'has no effect, because no node crashes; set "faults.crashes"')
       : []),
-    ...(crashStop && faults?.restarts ? unused('faults.restarts', 'has no effect with "crashStop"; remove one') : []),
+    ...(conflict ? unused('crashStop', `has no effect with ${conflict}`) : []),
   ];
 }
 
