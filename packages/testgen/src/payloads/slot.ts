@@ -19,6 +19,8 @@ export interface PayloadSlot {
   readonly validate?: PayloadValidator | undefined;
   /** Samples of the TypeScript type, if the user gave no values. */
   readonly typed?: PayloadSamples | undefined;
+  /** Set for an event whose type is that of a machine which is spawned directly. */
+  readonly isOfSpawned?: true | undefined;
   /** Keys of the values that are tried regardless of the limit. */
   readonly named?: ReadonlySet<string> | undefined;
   /** The names of the classes to try each inferred error with. */

@@ -115,7 +115,7 @@ export class PayloadSlots {
     const validate = payloadValidatorOf(given.schema, what);
     const { types } = this.#options;
     // Only a check looks into spawned machines, so that generated files stay as they are.
-    const { machine, declared } = this.#use.names
+    const { machine, declared, isOfSpawned } = this.#use.names
       ? receiverOf(this.#machine, types, type)
       : { machine: this.#machine, declared: types?.events.get(type) };
     const own: Partial<PayloadSlot> = {
@@ -123,6 +123,7 @@ export class PayloadSlots {
       model: this.#model(type, [], machine),
       evaluators: evaluatorsWithCallers(eventEvaluatorsOf(machine, type), this.#use.callers),
       isEvent: true,
+      isOfSpawned,
       // A schema may describe the event with or without its `type`.
       validate: validate && ((event) => (validate(event) === undefined ? undefined : validate(withoutType(event)))),
       shape: (value) => eventFromCase(type, value, what),

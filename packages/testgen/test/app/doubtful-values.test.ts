@@ -103,6 +103,17 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
       expect(await outcomeOf(guarded(undefined, SET), { cases, properties })).toBe('warning');
     });
 
+    it('gives a violation if the text gets around a guard that the run has passed', async () => {
+      const SET = { actions: keep };
+      const NEXT = { guard: ({ context }: Args) => context.kept.value !== '', target: 'review' };
+      const form = createMachine({
+        context: { kept: { value: '' } },
+        initial: 'unset',
+        states: { unset: { on: { SET, NEXT } }, review: { on: { SET } } },
+      } as never);
+      expect(await outcomeOf(form, { cases, properties })).toBe('violated');
+    });
+
     it('gives a violation if the cases have that text', async () => {
       const machine = guarded(({ context }: Args) => context.kept.value !== '');
       expect(await outcomeOf(machine, { cases: { events: { SET: [{ [name]: '' }] } }, properties })).toBe('violated');

@@ -50,7 +50,7 @@ export function emptyTextIn(app: App, suspect: Suspect, run: TakenRun): Guess | 
   const isExpected = ({ field, index = -1, runWith }: InventedSource, { replace }: Part) => {
     const takenIn = (each: TakenRun) => valueText(each[index + 1]?.members.map(({ result }) => result?.transitions));
     const withText = runWith(replace(SPARE_TEXT));
-    if (isComparedWithEmpty(app, withText, SPARE_TEXT)) return false;
+    if (isComparedWithEmpty(app, withText, SPARE_TEXT, index)) return false;
     if (takenIn(withText) !== takenIn(run)) return true;
     return field === 'send' && !violates(runWith(replace(null)));
   };

@@ -99,7 +99,9 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   return {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : success,
     failures,
-    warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings],
+    warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings].map(
+      (each) => (hasSampleOfSpawned(app, each) ? { ...each, passesStrict: true } : each),
+    ),
     ...(changesInPlace.length > 0 && { changesInPlace }),
     properties: markBroken(properties, warnings),
     states,
@@ -116,6 +118,14 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     ...app.coverage.chart.summary(app.machines),
   };
 }
+
+/** Whether a run needs a sample for a machine that is spawned directly. A strict check of 0.7.0 has tried none. */
+const hasSampleOfSpawned = ({ members, main }: App, { steps }: AppWarning): boolean =>
+  steps.some((step) => {
+    if (!('send' in step)) return false;
+    const slot = (members.get(step.on ?? '') ?? main).payloads.slots.known(step.send.type);
+    return slot?.isOfSpawned && slot.typed;
+  });
 
 function changesInPlaceOf(apps: readonly App[]): readonly string[] {
   const members = apps.flatMap(({ members }) => [...members.values()]);
