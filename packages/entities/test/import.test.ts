@@ -202,7 +202,7 @@ describe('createFrom', () => {
     expect((await test.settle(order.createFrom(row.snapshot))).value).toBe('paid');
   });
 
-  it('leaves an entity alone, even long after keepDoneMs has erased it', async () => {
+  it('leaves an entity alone, even long after keepDoneMs has deleted it', async () => {
     const { test, order } = await begin(orderOf(), { keepDoneMs: MINUTE, keyTtlMs: MINUTE });
     const repeat = () => test.settle(order.createFrom(plainRow(ORDER)));
     await repeat();
@@ -211,7 +211,7 @@ describe('createFrom', () => {
     expect((await test.settle(order.send({ type: 'CANCEL' }))).context.total).toBe(41);
     await test.clock.advance(60 * MINUTE);
     expect(await test.settle(order.getSnapshot())).toBeUndefined();
-    await expect(repeat()).rejects.toMatchObject({ code: 'ENTITY_EXISTS', message: expect.stringContaining('erased') });
+    await expect(repeat()).rejects.toMatchObject({ code: 'ENTITY_EXISTS', message: expect.stringContaining('keepDoneMs has deleted') });
     expect(await test.tables.get('order')?.load(['1'])).toMatchObject([{ status: null, wakeAt: null }]);
 
     await test.settle(order.delete());
@@ -323,6 +323,7 @@ describe('can', () => {
         SIT: { actions: spawnSeat as never },
         SERVE: { guard: ({ context, event }) => context.seats.some(({ id }) => id === event.id), actions() {} },
         FEED: { guard: ({ context }) => !!context.seats[0]?.getSnapshot().context.isHungry, actions() {} },
+        ASK: { guard: ({ context }) => context.seats[0]?.getSnapshot?.().context.isHungry ?? true, actions() {} },
       },
     },
     { actors: { seat } },
@@ -338,5 +339,6 @@ describe('can', () => {
     }
     expect(snapshot.context.seats[0].id).toBeUndefined();
     expect(() => snapshot.can({ type: 'FEED' })).toThrow('has no children');
+    expect(snapshot.can({ type: 'ASK' })).toBe(true);
   });
 });

@@ -70,7 +70,7 @@ describe('a repeated key', () => {
   });
 });
 
-describe('an entity that keepDoneMs has erased', () => {
+describe('an entity that keepDoneMs has deleted', () => {
   async function expired(options: { key?: string } = { key: 'payment' }, earlierKeys = 0) {
     const started = await start({ iban: 'DE02' }, { keepDoneMs: HOUR, keyTtlMs: 4 * HOUR, leaseMs: HOUR, shards: 1 });
     const { t, entity } = started;

@@ -2,7 +2,10 @@ import { SynodError } from '@synod/protocol';
 import { type InternalActor, RestoredLinks, StorageDecoder } from '@synod/statechart/internal/host';
 import type { StoredSnapshot } from '../requests/requests.ts';
 
-/** A running actor, as far as a snapshot knows it. */
+/** The actor whose `getSnapshot` a guard has looked for last. */
+let lastRead: KnownActor | undefined;
+
+/** A running actor, as far as a snapshot knows it. A guard can test that it has no `getSnapshot`. */
 class KnownActor {
   readonly id: string | undefined;
 
@@ -10,10 +13,24 @@ class KnownActor {
     this.id = id;
   }
 
-  getSnapshot(): never {
+  get getSnapshot(): undefined {
+    lastRead = this;
+    return undefined;
+  }
+}
+
+/** Runs guards. @throws SynodError `ENTITY_UNSUPPORTED` if one fails after it has looked for a child's snapshot. */
+export function runGuards<T>(run: () => T): T {
+  lastRead = undefined;
+  try {
+    return run();
+  } catch (cause) {
+    const child = lastRead as KnownActor | undefined;
+    if (!child) throw cause;
     throw new SynodError(
       'ENTITY_UNSUPPORTED',
-      `The snapshot of an entity has no children, so "can" cannot run a guard that reads "${this.id}"; keep what the guard needs in the context, or send the event and read its outcome.`,
+      `The snapshot of an entity has no children, so "can" cannot run a guard that reads "${child.id}"; keep what the guard needs in the context, or send the event and read its outcome.`,
+      { cause },
     );
   }
 }

@@ -6,7 +6,7 @@ import { pathsAddedAfter, readableRangeOf } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
-import { contextForGuards } from './guard-context.ts';
+import { contextForGuards, runGuards } from './guard-context.ts';
 
 /** The key of a snapshot's unfinished promises, which only `serveEntities` reads. */
 export const RUNS = Symbol.for('synod.snapshotRuns');
@@ -129,7 +129,7 @@ export class SnapshotCopy {
   can(event: EventObject): boolean {
     if (this.status !== 'active') return false;
     this.#checkReadable();
-    return this.#resolved()?.can(event) ?? false;
+    return runGuards(() => this.#resolved()?.can(event) ?? false);
   }
 
   #checkReadable(): void {
