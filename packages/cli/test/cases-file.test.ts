@@ -140,7 +140,7 @@ describe('synod check --write-cases', () => {
     await synod('check', 'list.ts', '--write-cases');
     expect(read('list.synod-cases.ts')).toMatch(/drafts.*may never produce it:\n {4}PICK: .*const cases/s);
     const { code, out } = await synod('check', 'list.ts');
-    expect(out).toContain('Give the values that your app produces in list.synod-cases.ts.');
+    expect(out).toContain('Give the values that your app produces in the export "cases" of list.synod-cases.ts.');
     expect([code, out.includes('--write-cases')]).toEqual([0, false]);
   });
 
