@@ -37,5 +37,6 @@ export type { Permission } from './server/access.ts';
 export type { Controls } from './server/controls.ts';
 export type { ContinueOptions, Lab, LabRun } from './server/lab.ts';
 export { type MachineHost, startMachineInspector } from './server/machine-page.ts';
+export type { CaptionedInspector } from './server/options.ts';
 export type { Play, PlayWatcher } from './server/play.ts';
 export type { Recording } from './server/recording.ts';

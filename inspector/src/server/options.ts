@@ -81,14 +81,17 @@ export interface InspectorServer {
   showFaults(faults: Partial<FaultState>): void;
   /** Sets the verdicts that the page shows for the live run. */
   showVerdicts(verdicts: Verdicts): void;
-  /** Sets the title of the live run, and a remark beside it. */
-  showCaption(caption: RunCaption): void;
   /** Adds a note to the displayed trace of these nodes. */
   note(nodes: readonly string[], text: string, code?: string): void;
   /** Adds the start or end of a fault to the displayed trace of these nodes. */
   fault(nodes: readonly string[], event: FaultEvent): void;
   /** Closes all connections. Idempotent. */
   stop(): Promise<void>;
+}
+
+export interface CaptionedInspector extends InspectorServer {
+  /** Sets the title of the live run, and a remark beside it. */
+  showCaption(caption: RunCaption): void;
 }
 
 /** A guided tour: its steps, and the run that they are about. */

@@ -18,7 +18,7 @@ import { implementedControlNames } from './controls.ts';
 import { sendText, servePage } from './http.ts';
 import { inspectorRecord, TraceHub } from './hub.ts';
 import { listenError } from './listen-error.ts';
-import type { InspectorOptions, InspectorServer } from './options.ts';
+import type { CaptionedInspector, InspectorOptions } from './options.ts';
 import { type PageFile, readPageFiles } from './page-files.ts';
 import { acceptPage } from './pages.ts';
 import { PublisherConnections } from './publishers.ts';
@@ -45,7 +45,7 @@ const OPTIONS = `host port appToken publisherToken receiverToken background cont
  * Starts an inspector.
  * @throws SynodError `PORT_IN_USE`, or `LISTEN_FAILED` when the address cannot be used.
  */
-export async function startInspector(options: InspectorOptions = {}): Promise<InspectorServer> {
+export async function startInspector(options: InspectorOptions = {}): Promise<CaptionedInspector> {
   checkNodeOptions('startInspector', options, OPTIONS);
   const inspector = new Inspector(await readPageFiles(options.pageDirectory), options);
   await inspector.listen(options.port ?? 0);
@@ -65,7 +65,7 @@ interface Embedding {
 }
 
 /** The inspector's server. Call `listen`, or call `start` and pass it the requests of another server. */
-export class Inspector implements InspectorServer {
+export class Inspector implements CaptionedInspector {
   readonly host: string;
   readonly #access: AccessControl;
   readonly #files: ReadonlyMap<string, PageFile>;

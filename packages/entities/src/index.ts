@@ -8,9 +8,11 @@ export type { EntitySnapshot } from './api/snapshot-types.ts';
 export type { EntityTrouble, TroubleSummary } from './api/trouble-types.ts';
 export type {
   Entities,
+  EntitiesApi,
   EntitiesOptions,
   EntitiesStatus,
   Entity,
+  EntityApi,
   EntityRequestOptions,
   EntityWriteOptions,
   KeptMessage,

@@ -14,7 +14,7 @@ export interface ProtocolView<TField extends string = string, TContext = unknown
    * - After a leading `*`, a list shows its items and a record its entries: `*queue`.
    * - In a path, `$field` stands for that field's value, and `*` for each item: `*clocks.$self`, `*rows.*.value`.
    */
-  readonly facts?: Readonly<Record<string, `${'' | '*'}${TField}${'' | `.${string}`}`>>;
+  readonly facts?: Readonly<Record<string, TField | `${TField}.${string}` | `*${TField}` | `*${TField}.${string}`>>;
   readonly call?: CallView;
   readonly request?: RequestView<TField>;
   /** The event that an actor emits when it records its state for a global snapshot. `field` holds the snapshot's id. */

@@ -1,5 +1,5 @@
-import { type InspectorServer, startInspector, type Tour } from '@synod/inspector';
-import { type Controls, NODE_GONE } from '@synod/inspector/internal';
+import { startInspector, type Tour } from '@synod/inspector';
+import { type CaptionedInspector, type Controls, NODE_GONE } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import type { LinkFault } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
@@ -32,7 +32,7 @@ export class Launcher<T extends ManagedCluster> {
   readonly #options: LauncherOptions<T>;
   #starting: Promise<T> | undefined;
   #cluster: T | undefined;
-  #inspector: InspectorServer | undefined;
+  #inspector: CaptionedInspector | undefined;
   #control: ControlServer | undefined;
   #ownsDirectory = false;
   /** The state file while the cluster is running, without the addresses of the nodes. */
@@ -111,7 +111,7 @@ export class Launcher<T extends ManagedCluster> {
     return written;
   }
 
-  #startInspector(host: string, port: number, config: ClusterConfig): Promise<InspectorServer> {
+  #startInspector(host: string, port: number, config: ClusterConfig): Promise<CaptionedInspector> {
     const { kind, security, tours = [] } = this.#options;
     // The page is no user of the store, and does not get the launcher's credentials.
     const isOpenStore = kind.name === 'kv' && !security?.access;

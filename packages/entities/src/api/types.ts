@@ -167,13 +167,6 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   /** Starts the machine, and resolves when it is stored. @throws SynodError `ENTITY_EXISTS`, `EVENT_REFUSED`. */
   create(...args: CreateArguments<TMachine, EntityWriteOptions>): Promise<EntitySnapshot<TMachine>>;
   /**
-   * Creates the entity from a persisted snapshot of plain XState or of Synod, with its children and timers.
-   * No entry action runs. An entity that exists is left as it is.
-   * @throws SynodError `ENTITY_EXISTS`, `SNAPSHOT_INVALID`, `SNAPSHOT_MISMATCH`, `SNAPSHOT_VERSION_UNKNOWN`,
-   * `STORED_WORK_FAILED`.
-   */
-  createFrom(snapshot: unknown, options?: CreateFromOptions): Promise<EntitySnapshot<TMachine>>;
-  /**
    * Like `create`, but returns the snapshot of an entity that exists.
    * @throws SynodError `ENTITY_DONE` if `keepDoneMs` has deleted an entity whose keys may still be repeated.
    */
@@ -186,12 +179,6 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   send(event: EventFrom<TMachine>, options?: EntityWriteOptions): Promise<SentSnapshot<TMachine>>;
   /** Returns a snapshot with every step acknowledged before the call, or undefined if the entity does not exist. */
   getSnapshot(options?: EntityRequestOptions): Promise<EntitySnapshot<TMachine> | undefined>;
-  /**
-   * Returns XState's persisted snapshot with the entity's children, or undefined if the entity does not exist.
-   * `createActor`, `storedMachine` and `createFrom` continue from it. It is not redacted, and the entity keeps running.
-   * @throws SynodError `ENTITY_BUSY`, `ENTITY_PARKED`, `ENTITY_TOO_NEW`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`.
-   */
-  getPersistedSnapshot(options?: EntityRequestOptions): Promise<PersistedSnapshot | undefined>;
   /**
    * The current snapshot, then each stored one. A failover may skip some. Completes when the entity is done or deleted.
    */
@@ -229,6 +216,23 @@ export interface Entity<TMachine extends AnyStateMachine = AnyStateMachine> {
   ): Promise<EntitySnapshot<TMachine>>;
   /** Stops the entity and deletes its state and history, if it exists. Messages that it sent are still delivered. */
   delete(options?: EntityWriteOptions): Promise<void>;
+}
+
+/** What `get` returns. Later releases may add methods, so implement `Entity` for a wrapper or a fake. */
+export interface EntityApi<TMachine extends AnyStateMachine = AnyStateMachine> extends Entity<TMachine> {
+  /**
+   * Creates the entity from a persisted snapshot of plain XState or of Synod, with its children and timers.
+   * No entry action runs. An entity that exists is left as it is.
+   * @throws SynodError `ENTITY_EXISTS`, `SNAPSHOT_INVALID`, `SNAPSHOT_MISMATCH`, `SNAPSHOT_VERSION_UNKNOWN`,
+   * `STORED_WORK_FAILED`.
+   */
+  createFrom(snapshot: unknown, options?: CreateFromOptions): Promise<EntitySnapshot<TMachine>>;
+  /**
+   * Returns XState's persisted snapshot with the entity's children, or undefined if the entity does not exist.
+   * `createActor`, `storedMachine` and `createFrom` continue from it. It is not redacted, and the entity keeps running.
+   * @throws SynodError `ENTITY_BUSY`, `ENTITY_PARKED`, `ENTITY_TOO_NEW`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`.
+   */
+  getPersistedSnapshot(options?: EntityRequestOptions): Promise<PersistedSnapshot | undefined>;
 }
 
 /** The numbers of entities that `migrateAll` has handled so far. */
@@ -315,21 +319,10 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
   /** Counts the entities that `list` would return. Both can throw `ENTITY_INVALID` and `ENTITY_UNSUPPORTED`. */
   count(query?: Omit<EntityListQuery<TMachine, TFields>, 'after' | 'trouble'>): Promise<EntityCounts>;
   /**
-   * Counts the parked, stranded, retrying and overdue entities in the store, and wakes none of them.
-   * @throws SynodError `ENTITY_STORE_UNAVAILABLE`.
-   */
-  summary(): Promise<TroubleSummary>;
-  /**
    * Stores all entities of earlier versions migrated, and updates their fields. After a failure, call it again.
    * It rules out a rollback.
    */
   migrateAll(options?: MigrateAllOptions): Promise<MigrationProgress>;
-  /**
-   * Erases the named fields of one entity, also in its history and its errors. This cannot be undone.
-   * After a failure, call it again.
-   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_HAS_COPIES`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
-   */
-  erase(id: string, options: EraseOptions): Promise<EraseResult>;
   readonly keptMessages: KeptMessages;
   /**
    * The events that the entities on this instance emit, each at most once, after its step is stored.
@@ -339,4 +332,21 @@ export interface Entities<TMachine extends AnyStateMachine = AnyStateMachine, TF
   status(): EntitiesStatus;
   /** Hands this instance's shards over, and stops. `system.shutdown()` calls it. */
   close(): Promise<void>;
+}
+
+/** What `entities` returns. Later releases may add methods, so implement `Entities` for a wrapper or a fake. */
+export interface EntitiesApi<TMachine extends AnyStateMachine = AnyStateMachine, TFields = EntityFields>
+  extends Entities<TMachine, TFields> {
+  get(id: string): EntityApi<TMachine>;
+  /**
+   * Counts the parked, stranded, retrying and overdue entities in the store, and wakes none of them.
+   * @throws SynodError `ENTITY_STORE_UNAVAILABLE`.
+   */
+  summary(): Promise<TroubleSummary>;
+  /**
+   * Erases the named fields of one entity, also in its history and its errors. This cannot be undone.
+   * After a failure, call it again.
+   * @throws SynodError `ENTITY_NOT_FOUND`, `ENTITY_INVALID`, `ENTITY_HAS_COPIES`, `ENTITY_BUSY`, `ENTITY_UNREADABLE`.
+   */
+  erase(id: string, options: EraseOptions): Promise<EraseResult>;
 }

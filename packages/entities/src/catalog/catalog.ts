@@ -1,7 +1,7 @@
 import { checkOptions } from '@synod/statechart/internal';
 import type { EntityCounts, EntityList, EntityListQuery } from '../api/list-types.ts';
 import type { EntityTrouble } from '../api/trouble-types.ts';
-import type { Entities } from '../api/types.ts';
+import type { EntitiesApi } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import type { EntitiesParts } from '../client/parts.ts';
@@ -101,7 +101,7 @@ export function catalogOf(
   settings: EntitySettings,
   parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
   kindRows: KindRows,
-): Pick<Entities, 'list' | 'count' | 'summary' | 'migrateAll'> &
+): Pick<EntitiesApi, 'list' | 'count' | 'summary' | 'migrateAll'> &
   Pick<EntitiesParts, 'indexList'> & { pagesInTrouble: TroublePages } {
   const { name } = settings;
   const { table, opened, ownership } = parts;

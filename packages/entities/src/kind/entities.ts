@@ -4,7 +4,7 @@ import { logOf } from '@synod/runtime/internal/hosting';
 import { copyData } from '@synod/statechart/internal/host';
 import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
-import type { Entities, EntitiesOptions, Entity } from '../api/types.ts';
+import type { EntitiesApi, EntitiesOptions, EntityApi } from '../api/types.ts';
 import { catalogOf } from '../catalog/catalog.ts';
 import { kindRowsOf } from '../catalog/kind-rows.ts';
 import { runningVersionOf } from '../catalog/stranded.ts';
@@ -59,7 +59,7 @@ const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
  */
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,
-): Promise<Entities<TMachine, TFields>> {
+): Promise<EntitiesApi<TMachine, TFields>> {
   checkNodeOptions('entities', options, ENTITIES_OPTIONS, { log: logOf(options.system) });
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);
@@ -68,7 +68,7 @@ export async function entities<TMachine extends AnyStateMachine, TFields extends
   const open = (own = readEntitySettings(options as EntitiesOptions)) =>
     own.startUp.open(own, () => openInstance(own, options));
   const api = settings.internals.reuse ? await openReloadable(settings, open) : (await open(settings)).api;
-  return api as unknown as Entities<TMachine, TFields>;
+  return api as unknown as EntitiesApi<TMachine, TFields>;
 }
 
 async function openInstance(
@@ -157,11 +157,11 @@ async function startInstance(
     const stopped = stop().catch((error: unknown) => system.failed(`Closing the entities "${name}"`, error));
     closing ??= stopped;
   });
-  const api: Entities = {
+  const api: EntitiesApi = {
     name,
     get(id) {
       checkEntityId(id);
-      return new EntityHandle(settings, calls, table, id) as unknown as Entity;
+      return new EntityHandle(settings, calls, table, id) as unknown as EntityApi;
     },
     ...catalog,
     erase: eraseMethodOf(kind, server),

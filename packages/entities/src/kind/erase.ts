@@ -1,5 +1,5 @@
 import { checkOptions } from '@synod/statechart/internal';
-import type { Entities } from '../api/types.ts';
+import type { EntitiesApi } from '../api/types.ts';
 import { type ErasureHooks, eraseStored } from '../operator/erase/erasure.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
@@ -7,7 +7,7 @@ import { computedFieldsOf } from '../row/details.ts';
 import { entitiesClosedError, entityLabel } from '../shared/errors.ts';
 
 /** The method `erase` of an instance. */
-export function eraseMethodOf(kind: EditedKind, server: EntityServer): Entities['erase'] {
+export function eraseMethodOf(kind: EditedKind, server: EntityServer): EntitiesApi['erase'] {
   const { context } = server;
   const checkOpen = () => {
     if (context.peers.get(kind.name)?.table !== kind.table) throw entitiesClosedError();

@@ -1,5 +1,5 @@
 import { METRICS_TYPE } from '@synod/replicated/internal/observe';
-import type { Entities } from '../api/types.ts';
+import type { Entities, EntitiesApi } from '../api/types.ts';
 import { partsOfEntities } from '../client/parts.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { instrumentEntities } from './instrument.ts';
@@ -29,7 +29,7 @@ export function observeEntities(...all: readonly Pick<Entities, 'name' | 'status
     if (!parts) throw invalid('pass the awaited results of entities()');
     if (parts.isObserved || all.slice(0, at).some(({ name }) => name === entities.name))
       throw invalid(`observe "${entities.name}" only once`);
-    const readTrouble = troubleReader(entities as Entities, parts.owner.wallTime);
+    const readTrouble = troubleReader(entities as EntitiesApi, parts.owner.wallTime);
     return { entities, parts, counts: new EntityCounts(), readTrouble };
   });
   const { histograms, registry } = createEntityMetrics();

@@ -1,6 +1,6 @@
 import { chartOf } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import type { Entities, Entity } from '../api/types.ts';
+import type { EntitiesApi, Entity } from '../api/types.ts';
 import type { KindRows } from '../catalog/kind-rows.ts';
 import { migratedRows } from '../catalog/migrated-rows.ts';
 import type { SummaryQuery } from '../contract/store.ts';
@@ -31,7 +31,7 @@ const ACTION_TIMEOUT_MS = 4_000;
 
 const COUNTS = { kind: 'counts' };
 
-type Instance = Pick<Entities, 'status' | 'get' | 'keptMessages' | 'summary'> &
+type Instance = Pick<EntitiesApi, 'status' | 'get' | 'keptMessages' | 'summary'> &
   Pick<InspectedEntities, 'peers' | 'pagesInTrouble'> & { refreshOwnership(): unknown };
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */

@@ -1,6 +1,6 @@
 import type { ScrapedMetric } from '@synod/replicated/internal/observe';
 import type { TroubleCount, TroubleSummary } from '../api/trouble-types.ts';
-import type { Entities } from '../api/types.ts';
+import type { EntitiesApi } from '../api/types.ts';
 import { TROUBLES } from '../catalog/troubled-rows.ts';
 import { PacedScans } from './paced-scans.ts';
 
@@ -14,7 +14,7 @@ export interface TroubleReading {
 }
 
 /** Scrapes share their summaries, and wait for a new one only briefly. */
-export function troubleReader(entities: Pick<Entities, 'summary'>, wallTime: () => number) {
+export function troubleReader(entities: Pick<EntitiesApi, 'summary'>, wallTime: () => number) {
   const scans = new PacedScans();
   return async (): Promise<TroubleReading> => {
     const { result, failure } = await scans.read('summary', () => entities.summary());

@@ -3,7 +3,7 @@ import type { Clock, System } from '@synod/runtime';
 import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
 import type { EntityList } from '../api/list-types.ts';
-import type { Entities, Entity } from '../api/types.ts';
+import type { EntitiesApi, EntityApi } from '../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import { checkEntityId } from '../values/ids.ts';
@@ -12,14 +12,14 @@ import { type OpenInstance, ReloadableKind } from './kind.ts';
 const kindsOfSystems = processWide('reloadableKinds', () => new WeakMap<System, Map<string, ReloadableKind>>());
 
 /** Opens entities in place of those with the same name. The result and its handles follow later replacements. */
-export async function openReloadable(settings: EntitySettings, open: OpenInstance): Promise<Entities> {
+export async function openReloadable(settings: EntitySettings, open: OpenInstance): Promise<EntitiesApi> {
   const { system, name, clock } = settings;
   const kinds = kindsOfSystems.get(system) ?? new Map<string, ReloadableKind>();
   const isReload = kinds.has(name);
   const kind = kinds.get(name) ?? new ReloadableKind(system, Math.floor(settings.wallTime()));
   kindsOfSystems.set(system, kinds.set(name, kind));
   const opened = await kind.replace(open);
-  const following: Entities = {
+  const following: EntitiesApi = {
     name,
     get: (id) => followingEntity(kind, clock, id),
     list(query) {
@@ -61,7 +61,7 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
 }
 
 /** Resumes the entities parked since the time `since` because they did not fit a machine. It never rejects. */
-async function resumeMismatched({ name, warn }: EntitySettings, api: Entities, since: number): Promise<void> {
+async function resumeMismatched({ name, warn }: EntitySettings, api: EntitiesApi, since: number): Promise<void> {
   const skipUnfit = (error: unknown) => {
     if (!isSynodError(error, 'ENTITY_PARKED') && !isSynodError(error, 'ENTITY_NOT_FOUND')) throw error;
   };
@@ -75,12 +75,12 @@ async function resumeMismatched({ name, warn }: EntitySettings, api: Entities, s
   }
 }
 
-function followingEntity(kind: ReloadableKind, clock: Clock, id: string): Entity {
+function followingEntity(kind: ReloadableKind, clock: Clock, id: string): EntityApi {
   checkEntityId(id);
-  const call = <T>(use: (entity: Entity) => T | Promise<T>) => kind.call((api) => use(api.get(id)));
-  const observe = <T>(select: (entity: Entity) => Observable<T>) =>
+  const call = <T>(use: (entity: EntityApi) => T | Promise<T>) => kind.call((api) => use(api.get(id)));
+  const observe = <T>(select: (entity: EntityApi) => Observable<T>) =>
     new Observable<T>((subscriber) => {
-      const follow = (entity: Entity) =>
+      const follow = (entity: EntityApi) =>
         new Promise<void>((complete, error) => {
           subscriber.add(select(entity).subscribe({ next: (value) => subscriber.next(value), complete, error }));
         });

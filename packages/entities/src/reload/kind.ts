@@ -1,13 +1,13 @@
 import { isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { Observable, type ObservedValueOf, type Subscriber } from 'rxjs';
-import type { Entities } from '../api/types.ts';
+import type { EntitiesApi } from '../api/types.ts';
 import { AsyncContext } from '../shared/async-context.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
 
 /** The open entities of one call of `entities`. */
 export interface EntitiesInstance {
-  readonly api: Entities;
+  readonly api: EntitiesApi;
   /** Closes the instance. It calls `holdRequests` after its last promises, and answers all earlier requests. */
   leave(holdRequests: () => void): Promise<void>;
 }
@@ -20,7 +20,7 @@ export class ReloadableKind {
   readonly openedAt: number;
   readonly #system: System;
   /** The number of the load through which each subscriber of `emitted$` came. */
-  readonly #subscribers = new Map<Subscriber<ObservedValueOf<Entities['emitted$']>>, number>();
+  readonly #subscribers = new Map<Subscriber<ObservedValueOf<EntitiesApi['emitted$']>>, number>();
   #instance: EntitiesInstance | undefined;
   /** Undefined while the app has no open instance. */
   #reopen: OpenInstance | undefined;
@@ -40,13 +40,13 @@ export class ReloadableKind {
     void system.closed.then(() => this.#end());
   }
 
-  get current(): Entities {
+  get current(): EntitiesApi {
     if (!this.#instance) throw entitiesClosedError();
     return this.#instance.api;
   }
 
   /** If `open` fails, the previous code runs again. */
-  replace(open: OpenInstance): Promise<Entities> {
+  replace(open: OpenInstance): Promise<EntitiesApi> {
     return this.#inTurn(async () => {
       if (this.#isStopping) throw entitiesClosedError();
       try {
@@ -79,7 +79,7 @@ export class ReloadableKind {
    * Runs `use` with the current instance, in the order of the calls.
    * Repeats it if a replacement cuts it off without an effect.
    */
-  async call<T>(use: (api: Entities) => T | Promise<T>): Promise<T> {
+  async call<T>(use: (api: EntitiesApi) => T | Promise<T>): Promise<T> {
     const held = this.#held;
     if (held) {
       const context = new AsyncContext();
@@ -96,7 +96,7 @@ export class ReloadableKind {
   }
 
   /** Only the newest load with subscribers gets events, because each load repeats the module's subscriptions. */
-  emittedOfNewLoad(): Entities['emitted$'] {
+  emittedOfNewLoad(): EntitiesApi['emitted$'] {
     const load = ++this.#loads;
     return new Observable((subscriber) => {
       if (!this.#reopen) return subscriber.complete();
@@ -105,7 +105,7 @@ export class ReloadableKind {
     });
   }
 
-  async #start(open: OpenInstance): Promise<Entities> {
+  async #start(open: OpenInstance): Promise<EntitiesApi> {
     this.#instance = await open();
     this.#reopen = open;
     this.current.emitted$.subscribe((emitted) => {
