@@ -1,7 +1,9 @@
 /** @module-tag slow */
 
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { type AnyStateMachine, fromPromise, raise, setup } from 'xstate';
+import type { EntityTable } from '../src/index.ts';
+import { deployments, STORES } from './deployments.ts';
 import { range, TestInstances } from './instances.ts';
 
 const MINUTE = 60_000;
@@ -90,6 +92,77 @@ test('the next host fires the timer of a pause, and does not write the row befor
   await t.clock.advance(3 * MINUTE);
   expect(await retrying(orders)).toMatchObject([{ failures: 2 }]);
   expect(Math.round(((bank.calls[1] ?? 0) - (bank.calls[0] ?? 0)) / 1000)).toBe(PAUSE / 1000);
+});
+
+test('the wakeAt of a pausing entity is the time of its timer', async () => {
+  const { t, orders } = await refunds(after('calling'));
+  const dueAt = (await t.settle(orders.get('1').getSnapshot()))?.waiting.timers[0]?.dueAt as number;
+  expect(await t.tables.get('order')?.load(['1'])).toMatchObject([{ wakeAt: Math.ceil(dueAt) }]);
+});
+
+test('after a restart, a pausing entity is not loaded before its time', async () => {
+  const { t, bank, machine } = await refunds(after('calling'));
+  await t.shutdown('a');
+  const load = vi.spyOn(t.tables.get('order') as EntityTable, 'load');
+  await t.open('b', machine);
+  await t.clock.advance(PAUSE - 2 * MINUTE);
+  expect(load.mock.calls.flatMap(([ids]) => ids)).not.toContain('1');
+  await t.clock.advance(2 * MINUTE);
+  expect(bank.calls).toHaveLength(2);
+});
+
+test.each([MINUTE / 2, 2 * MINUTE])('without a host, a pause that is %i ms late is retrying', async (lateMs) => {
+  const { t, machine, retrying } = await refunds(after('calling'));
+  await t.shutdown('a');
+  const client = await t.open('c', machine, { host: false });
+  await t.clock.advance(PAUSE - MINUTE + lateMs);
+  const summary = await t.settle(client.summary());
+  expect(summary).toMatchObject({ retrying: { count: 1 }, overdue: { count: lateMs > MINUTE ? 1 : 0 } });
+  expect(await retrying(client)).toHaveLength(1);
+});
+
+/** Its input says whether it pauses after a failed call, or has an ordinary timer that is due later. */
+const mixed: AnyStateMachine = setup({ actors: { refund: fromPromise(() => Promise.reject('503')) } }).createMachine({
+  id: 'order',
+  context: ({ input }) => ({ fails: input }),
+  initial: 'new',
+  states: {
+    new: { always: [{ guard: ({ context }) => context.fails === true, target: 'calling' }, 'waiting'] },
+    calling: { invoke: { src: 'refund', onError: 'pausing' } },
+    pausing: after('calling'),
+    waiting: { after: { [2 * PAUSE]: {} } },
+  },
+});
+
+test.each(STORES)('on the %s store, a pause is retrying also after a restart', async (kind) => {
+  const { deploy } = await deployments(kind);
+  const order = (await deploy(mixed)).get('1');
+  await order.create(true);
+  await order.waitFor((snapshot) => snapshot.matches('pausing'));
+  expect((await (await deploy(mixed)).summary()).retrying).toEqual({ count: 1, since: expect.any(Number) });
+});
+
+test('the search for pauses ends after 1,000 ordinary timers, and the summary is not incomplete', async () => {
+  const t = new TestInstances();
+  const orders = await t.open('a', mixed);
+  const create = (prefix: string, fails: boolean) =>
+    t.settle(Promise.all(range(1_200).map((id) => orders.get(`${prefix}${id}`).create(fails))));
+  await create('pausing', true);
+  await create('waiting', false);
+  await t.clock.advance(MINUTE);
+  const load = vi.spyOn(t.tables.get('order') as EntityTable, 'load');
+  const summary = await t.settle(orders.summary());
+  expect([summary.retrying.count, summary.incomplete]).toEqual([1_200, undefined]);
+  expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id.startsWith('waiting'))).toHaveLength(1_000);
+  expect(await t.ids(orders.list({ trouble: 'retrying' }))).toHaveLength(1_200);
+});
+
+test('a list ends although the pauses keep moving ahead of it', async () => {
+  const { t, orders } = await refunds(after('calling'));
+  vi.spyOn(t.tables.get('order') as EntityTable, 'due').mockImplementation(async ({ limit, from, until }) =>
+    until === Number.MAX_SAFE_INTEGER ? range(limit).map(() => ({ id: '1', shard: 0, revision: 1, wakeAt: from })) : [],
+  );
+  expect(await t.ids(orders.list({ trouble: 'retrying' }))).toEqual(['1']);
 });
 
 test('no timer starves after a restart, if only few of the pausing entities fit into memory', async () => {

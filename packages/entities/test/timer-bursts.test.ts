@@ -75,9 +75,9 @@ describe('many timers that are due at once', () => {
     const counts = [await active()];
     expect(calls.length).toBe(0);
     for (const _ of range(100)) counts.push(await t.clock.advance(1).then(active));
-    // The metrics read one row of the kind for their summary.
+    // For their summary, the metrics read one row of the kind, and the entities with the next 1,000 timers.
     expect(loads().filter((id) => !/^\d+$/.test(id))).toEqual([STRANDED_ROW_ID]);
-    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500 + 1, 3_000]);
+    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500 + 1 + 1_000, 3_000]);
     expect(writes().filter(({ data }) => stateOfRow({ data } as never, '').attempts).length).toBe(0);
     expect([counts[0], counts.at(-1), t.logs]).toEqual([256, 0, []]);
     expect(Math.max(...counts)).toBeLessThanOrEqual(3 * 256);

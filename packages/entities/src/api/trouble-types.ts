@@ -1,7 +1,8 @@
 /**
  * - `parked`: it has failed, and takes no events until it is resumed.
  * - `stranded`: no host has a version of the machine that can run it. It counts for no other trouble.
- * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again.
+ * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again. A wait for
+ *   such a timer counts only while fewer than 1,000 other entities are due before it.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
 export type EntityTrouble = 'parked' | 'stranded' | 'retrying' | 'overdue';
@@ -15,7 +16,7 @@ export interface TroubleCount {
 
 /** The result of `summary`. */
 export interface TroubleSummary extends Readonly<Record<EntityTrouble, TroubleCount>> {
-  /** Set if over 10,000 entities are busy or retrying, or as many late. `retrying` and `overdue` may be too low. */
+  /** Set if it has stopped at 10,000 busy, late or pausing entities. `retrying` and `overdue` may be too low. */
   readonly incomplete?: true;
 }
 

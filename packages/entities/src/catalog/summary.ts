@@ -1,9 +1,9 @@
 import type { TroubleCount, TroubleSummary } from '../api/trouble-types.ts';
 import { groupPages, groupRows, totalOf } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
-import { BUSY, distinctRowsOf, findDue, lateRangeOf, stoppedPages } from './troubled-rows.ts';
+import { findDue, stoppedPages } from './troubled-rows.ts';
 
-/** A summary loads at most this many busy rows, and as many late ones. */
+/** A summary loads at most this many rows of each range: busy, late and pausing ones. */
 const MAX_LOADS = 10_000;
 
 function countOf(count: number, times: readonly (number | undefined)[]): TroubleCount {
@@ -32,9 +32,7 @@ async function countStranded(source: TroubleSource, stranding: Stranding): Promi
 /** Counts the entities that are in trouble, from the store alone. @throws SynodError `ENTITY_STORE_UNAVAILABLE`. */
 export async function summarize(source: TroubleSource): Promise<TroubleSummary> {
   const stranding = await loadStranding(source);
-  const busy = await findDue(source, stranding, BUSY, MAX_LOADS);
-  const late = await findDue(source, stranding, lateRangeOf(source), MAX_LOADS);
-  const due = distinctRowsOf(busy, late);
+  const { rows: due, isCut } = await findDue(source, stranding, 'retrying', MAX_LOADS);
   const retrying = due.filter((row) => row.retrying);
   const failedAt = retrying.flatMap((row) => row.retrying?.map(({ since }) => since));
   const dueAt = due.flatMap((row) => row.dueAt ?? []);
@@ -43,6 +41,6 @@ export async function summarize(source: TroubleSource): Promise<TroubleSummary> 
     stranded: countOf(await countStranded(source, stranding), [stranding.since]),
     retrying: countOf(retrying.length, failedAt),
     overdue: countOf(dueAt.length, dueAt),
-    ...((busy.isCut || late.isCut) && { incomplete: true }),
+    ...(isCut && { incomplete: true }),
   };
 }

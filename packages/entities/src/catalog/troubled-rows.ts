@@ -1,7 +1,6 @@
 import type { EntityTrouble, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
 import type { DueRow, EntitySummary } from '../contract/store.ts';
-import { PAUSING } from '../row/retention.ts';
 import { entityStatusOf, stateIfReadable } from '../row/state.ts';
 import { firstTimerOf, retryingOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
@@ -17,18 +16,27 @@ export const TROUBLES: readonly EntityTrouble[] = ['parked', 'stranded', 'retryi
 /** A timer is overdue once it is this many milliseconds late. */
 const OVERDUE_MS = 60_000;
 
+/** No index has the pauses of retry loops. A search among the next timers ends after this many other rows. */
+const MAX_MISSES = 1_000;
+
 export interface TroubledRow extends EntitySummary {
   readonly retrying?: readonly RetryingPromise[] | undefined;
   /** When its overdue timer was due. */
   readonly dueAt?: number | undefined;
 }
 
-type WakeRange = readonly [from: number, until: number];
+interface WakeRange {
+  readonly from: number;
+  readonly until: number;
+  readonly maxMisses?: number;
+}
 
-/** The `wakeAt` of the rows with work in progress, or in a pause between two calls. It hides their timers. */
-export const BUSY: WakeRange = [0, PAUSING];
-
-export const lateRangeOf = ({ now }: TroubleSource): WakeRange => [PAUSING + 1, Math.floor(now - OVERDUE_MS)];
+/** The ranges of `wakeAt` in which a trouble can lie. Work in progress has 0, which hides the row's timers. */
+function rangesOf({ now }: TroubleSource, trouble: 'retrying' | 'overdue'): WakeRange[] {
+  const late = Math.max(0, Math.floor(now - OVERDUE_MS));
+  const next = { from: late + 1, until: Number.MAX_SAFE_INTEGER, maxMisses: MAX_MISSES };
+  return [{ from: 0, until: 0 }, { from: 1, until: late }, ...(trouble === 'retrying' ? [next] : [])];
+}
 
 async function inspect(source: TroubleSource, stranding: Stranding, id: string): Promise<TroubledRow | undefined> {
   const row = await source.table.load(id);
@@ -48,15 +56,17 @@ async function inspect(source: TroubleSource, stranding: Stranding, id: string):
 }
 
 /** The retrying and the overdue entities among the first `limit` in a range of the index of due rows. */
-export async function findDue(source: TroubleSource, stranding: Stranding, [from, until]: WakeRange, limit = Infinity) {
+async function findInRange(source: TroubleSource, stranding: Stranding, range: WakeRange, limit: number) {
+  const { from, until, maxMisses = Infinity } = range;
   const query = { shards: [...source.shards.keys()], from, until, limit: LOAD_PAGE };
-  const rows: TroubledRow[] = [];
+  const rows = new Map<string, TroubledRow>();
   let after: DueRow | undefined;
-  for (let left = limit; until >= from; ) {
+  // A row that is met again is a miss, so the search does not follow short pauses for ever.
+  for (let left = limit, read = 0; until >= from && read - rows.size < maxMisses; read += LOAD_PAGE) {
     const page = await source.table.call((store) => store.due({ ...query, after }));
     const due = page.filter(({ id }) => !isSideRowId(id));
     for (const row of await Promise.all(due.slice(0, left).map(({ id }) => inspect(source, stranding, id))))
-      if (row?.retrying || row?.dueAt !== undefined) rows.push(row);
+      if (row?.retrying || row?.dueAt !== undefined) rows.set(row.id, row);
     left -= due.length;
     if (left < 0) return { rows, isCut: true };
     if (page.length < LOAD_PAGE) break;
@@ -65,10 +75,19 @@ export async function findDue(source: TroubleSource, stranding: Stranding, [from
   return { rows, isCut: false };
 }
 
-/** An entity may move from one range to another between two reads. */
-export const distinctRowsOf = (...ranges: readonly { readonly rows: readonly TroubledRow[] }[]): TroubledRow[] => [
-  ...new Map(ranges.flatMap(({ rows }) => rows.map((row) => [row.id, row] as const))).values(),
-];
+/** Searches each range of a trouble, up to `limit` entities. Those of `retrying` include those of `overdue`. */
+export async function findDue(
+  source: TroubleSource,
+  stranding: Stranding,
+  trouble: 'retrying' | 'overdue',
+  limit = Infinity,
+) {
+  const found = [];
+  for (const range of rangesOf(source, trouble)) found.push(await findInRange(source, stranding, range, limit));
+  // An entity may move from one range to another between two reads.
+  const distinct = new Map(found.flatMap(({ rows }) => [...rows]));
+  return { rows: [...distinct.values()], isCut: found.some(({ isCut }) => isCut) };
+}
 
 /** The parked or the stranded entities. A search for stranded ones reads the columns of all rows. */
 export async function* stoppedPages(
@@ -99,9 +118,7 @@ export async function* troubledPages(
     throw entityInvalidError('condition trouble', 'use "parked", "stranded", "retrying" or "overdue"');
   const stranding = await loadStranding(source);
   if (trouble === 'parked' || trouble === 'stranded') return yield* stoppedPages(source, stranding, trouble, after);
-  const ranges = [await findDue(source, stranding, BUSY)];
-  if (trouble === 'overdue') ranges.push(await findDue(source, stranding, lateRangeOf(source)));
-  const rows = distinctRowsOf(...ranges)
+  const rows = (await findDue(source, stranding, trouble)).rows
     .filter((row) => (trouble === 'overdue' ? row.dueAt : row.retrying) !== undefined)
     .filter(({ id }) => after === undefined || compareIds(id, after) > 0)
     .sort((a, b) => compareIds(a.id, b.id));

@@ -73,7 +73,7 @@ export interface EntityRow extends EntitySummary {
   readonly revision: number;
   /**
    * When the owner must load the entity, in whole milliseconds since 1970. 0: always, because it has work in progress.
-   * 1 also marks a pause between two calls of a failing promise. Null: never.
+   * Null: never.
    */
   readonly wakeAt: number | null;
   readonly data: Uint8Array;

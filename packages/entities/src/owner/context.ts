@@ -72,8 +72,6 @@ export interface EntityHost {
   nextId(): string;
   /** Makes sure that the store is scanned for rows with this `wakeAt`. */
   wakeBy(time: number | null): void;
-  /** Call it with the `hiddenTimeOf` a row that has been stored or woken. */
-  setHiddenTime(row: RowLocation, revision: number, time: number | undefined): void;
   /** Checks all cached rows, and scans for due ones. Call it when the store may have lost writes. */
   revalidate(): void;
   /** Whether a caller may still wait for the answer to a request. */

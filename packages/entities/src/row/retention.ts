@@ -30,22 +30,8 @@ export function cleanUpTimeOf(settings: Retention, state: EntityState): number {
     : Infinity;
 }
 
-/**
- * The `wakeAt` of a row in the pause of a `RetryLoop`, by which a summary finds it. Its owner keeps the true time in
- * memory. An owner of 0.7.0 takes the row for overdue, loads it, and stores the true time.
- */
-export const PAUSING = 1;
-
-/** The time that the column `wakeAt` hides, if it is `PAUSING`. */
-export const hiddenTimeOf = (settings: Retention, state: EntityState, unsent: number): number | undefined =>
-  (state.loops && entityStatusOf(state) === 'active' && dueTimeOf(settings, state, unsent)) || undefined;
-
-/** The column `wakeAt`. */
-export const wakeColumnOf = (settings: Retention, state: EntityState, unsent: number): number | null =>
-  hiddenTimeOf(settings, state, unsent) ? PAUSING : dueTimeOf(settings, state, unsent);
-
-/** Rows are loaded ahead of this time, which a clean-up does not need. */
-function dueTimeOf(settings: Retention, state: EntityState, unsent: number): number | null {
+/** The column `wakeAt`. Rows are loaded ahead of it, which a clean-up does not need. */
+export function wakeColumnOf(settings: Retention, state: EntityState, unsent: number): number | null {
   const work = wakeTimeOf(state, unsent);
   const cleanUp = Math.ceil(cleanUpTimeOf(settings, state)) + WAKE_AHEAD_MS;
   return cleanUp < (work ?? Number.MAX_SAFE_INTEGER) ? cleanUp : work;

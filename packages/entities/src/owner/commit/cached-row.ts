@@ -9,7 +9,7 @@ import { droppedRowsOf, dropsFields, loadDropped, spillDropped } from '../../row
 import { Outbox } from '../../row/outbox.ts';
 import type { RecordedChange } from '../../row/recording.ts';
 import { resultFormatOf, withSqlResult } from '../../row/results.ts';
-import { hiddenTimeOf, wakeColumnOf } from '../../row/retention.ts';
+import { wakeColumnOf } from '../../row/retention.ts';
 import {
   ABSENT_ENTITY,
   CORRECTION_FORMAT,
@@ -252,7 +252,6 @@ export class CachedRow implements RowView {
       states: statePathsOf(state),
       // The column is stored with the state that it describes, so no crash can hide work from the next owner's scan.
       wakeAt: wakeColumnOf(context, state, this.unsent),
-      hiddenTime: hiddenTimeOf(context, state, this.unsent),
       data,
       details: detailsOf(state, fieldsOf(context, this.id, state, this.details), context.redact),
       history: this.#history,

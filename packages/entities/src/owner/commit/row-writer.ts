@@ -9,7 +9,6 @@ import { writeSideRow } from './side-rows.ts';
 
 /** The part of a write that depends on the entity. */
 export interface RowValues extends Pick<EntityWrite, 'status' | 'states' | 'wakeAt' | 'data'> {
-  readonly hiddenTime?: number | undefined;
   readonly details?: EntityWrite['details'] | undefined;
   readonly history?: PendingHistory | undefined;
   /** The new pages that the row names. They are stored first. */
@@ -164,11 +163,10 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     if (isStored) this.#logChange(this.#commit?.writes[0] as RowValues);
     if (!isStored || this.#listener.isClosed) return this.#listener.send({ type: 'Refused' }, outdatedError());
     const { writes, unusedPages } = this.#commit as RowCommit;
-    const { data, wakeAt, hiddenTime } = writes.shift() as RowValues;
+    const { data, wakeAt } = writes.shift() as RowValues;
     this.revision = data ? this.revision + 1 : 0;
     this.confirmedAt = this.#row.host.context.clock.now();
-    this.#row.host.setHiddenTime(this.#row.location, this.revision, hiddenTime);
-    if (wakeAt && !hiddenTime) this.#row.host.wakeBy(wakeAt);
+    if (wakeAt) this.#row.host.wakeBy(wakeAt);
     if (writes.length > 0) return this.write();
     this.#commit = undefined;
     // Only now does the stored row no longer name these pages. A deletion may fail, because the page expires anyway.

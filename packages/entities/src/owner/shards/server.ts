@@ -10,7 +10,7 @@ import { entityBusyError } from '../../shared/errors.ts';
 import type { SpaceRules } from '../../table/full-disk.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
 import { CallLog } from '../call-log.ts';
-import type { EntityHost, OwnerContext, RowLocation, RowView } from '../context.ts';
+import type { EntityHost, OwnerContext, RowView } from '../context.ts';
 import type { Remains } from '../driver/driver.ts';
 import type { CallWait } from '../driver/waits.ts';
 import { HostProgress } from '../host-progress.ts';
@@ -213,10 +213,6 @@ export class EntityServer implements ShardServer, EntityHost {
 
   wakeBy(time: number | null): void {
     if (time !== null) this.waker.wakeBy(time);
-  }
-
-  setHiddenTime(row: RowLocation, revision: number, time: number | undefined): void {
-    this.waker.setHiddenTime(row, revision, time);
   }
 
   mayRepeat(caller: string, sequence: number): boolean {

@@ -1,10 +1,10 @@
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { DueRow } from '../../contract/store.ts';
-import { PAUSING, WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
+import { WAKE_AHEAD_MS, WAKE_SCAN_MS } from '../../row/retention.ts';
 import { Slots } from '../../shared/slots.ts';
 import { isSideRowId } from '../../values/ids.ts';
-import type { OwnerContext, RowLocation } from '../context.ts';
+import type { OwnerContext } from '../context.ts';
 
 /** How often a shared store is scanned from the beginning, for rows that were changed behind their owner's back. */
 const FULL_SCAN_MS = 300_000;
@@ -28,8 +28,6 @@ interface WakeTarget {
   /** Returns undefined if there is no space for the entity. */
   wake(row: DueRow, revision: number, hold: WakeHold): Promise<unknown> | undefined;
 }
-
-const byTime = (a: DueRow, b: DueRow): number => a.wakeAt - b.wakeAt;
 
 /** One range of wake-up times. Each has its own scan, so that a backlog does not delay timers that are on time. */
 class Lane {
@@ -61,8 +59,6 @@ export class EntityWaker {
   readonly #sideRows: Lane;
   /** The latest `wakeAt` of a skipped row. */
   #skippedUntil = 0;
-  /** The rows whose `wakeAt` is `PAUSING`, with their true times. Scans read them beside the index of the store. */
-  readonly #hidden = new Map<string, DueRow>();
   #timer: Timer | undefined;
   /** The clock times of the next check and of the next full scan. */
   #checkAt = Infinity;
@@ -95,12 +91,6 @@ export class EntityWaker {
     if (time >= lane.from) return;
     lane.from = time;
     this.#scheduleNext();
-  }
-
-  setHiddenTime({ id, shard }: RowLocation, revision: number, wakeAt: number | undefined): void {
-    if (wakeAt === undefined) return void this.#hidden.delete(id);
-    if (wakeAt !== this.#hidden.get(id)?.wakeAt) this.wakeBy(wakeAt);
-    this.#hidden.set(id, { id, shard, revision, wakeAt });
   }
 
   close(): void {
@@ -136,8 +126,6 @@ export class EntityWaker {
         Math.max(FULL_SCAN_MS, historyMs > 0 || version > 1 ? Math.min(leaseMs, EXPIRY_SCAN_MS) : leaseMs);
       this.#unfinished.include(0);
       this.#timely.include(1);
-      // A full scan trusts only the store, so it loads each pausing row again.
-      this.#hidden.clear();
     }
     // Timers that only wait behind a burst are no backlog.
     const overdue = Math.max(this.#timely.isScanning ? 0 : now - WAKE_AHEAD_MS, Math.min(now, this.#backlogUntil));
@@ -185,43 +173,20 @@ export class EntityWaker {
     return true;
   }
 
-  /** Returns the time of the first row for which there is no space. */
-  async #wakeAll(lane: Lane, rows: readonly DueRow[]): Promise<number | undefined> {
-    for (const row of rows) {
-      if (this.#skips(lane, row)) continue;
-      await lane.slots.acquire();
-      const woken = this.#target.wake(row, row.revision, lane === this.#backlog ? 'promises' : row.wakeAt);
-      void Promise.resolve(woken).then(() => lane.slots.release());
-      if (!woken) return row.wakeAt;
-    }
-    return undefined;
-  }
-
-  /** The rows with a hidden time from `from` on, earliest first. */
-  #hiddenRows(lane: Lane, from: number): DueRow[] {
-    if (this.#hidden.size === 0 || (lane !== this.#timely && lane !== this.#backlog)) return [];
-    const shards = new Set(this.#target.shards);
-    for (const { id, shard } of this.#hidden.values()) if (!shards.has(shard)) this.#hidden.delete(id);
-    return [...this.#hidden.values()].filter(({ wakeAt }) => wakeAt >= from).sort(byTime);
-  }
-
-  /** Wakes the stored and the hidden times in one order. Returns the time from which the lane must be scanned next. */
+  /** Returns the time from which the lane must be scanned next. */
   async #scan(lane: Lane, from: number, until: number): Promise<number> {
     const { table, internals } = this.#context;
     const { shards } = this.#target;
     if (shards.length === 0) return Infinity;
-    let hidden = this.#hiddenRows(lane, from);
     for (let after: DueRow | undefined; !this.#isClosed; ) {
       const rows = await table.call((store) => store.due({ shards, from, until, after, limit: PAGE }));
-      const reached = rows[PAGE - 1]?.wakeAt ?? until;
-      // A known pausing row must not take the space of the others again and again.
-      const stored = rows.filter(
-        (row) => row.wakeAt !== PAUSING || this.#hidden.get(row.id)?.revision !== row.revision,
-      );
-      const due = [...stored, ...hidden.filter(({ wakeAt }) => wakeAt <= reached)];
-      hidden = hidden.filter(({ wakeAt }) => wakeAt > reached);
-      const refusedAt = await this.#wakeAll(lane, due.sort(byTime));
-      if (refusedAt !== undefined) return refusedAt;
+      for (const row of rows) {
+        if (this.#skips(lane, row)) continue;
+        await lane.slots.acquire();
+        const woken = this.#target.wake(row, row.revision, lane === this.#backlog ? 'promises' : row.wakeAt);
+        void Promise.resolve(woken).then(() => lane.slots.release());
+        if (!woken) return row.wakeAt;
+      }
       if (rows.length < PAGE) break;
       after = rows.at(-1);
       // A store in this process may answer without a turn of the event loop.
@@ -230,7 +195,6 @@ export class EntityWaker {
     if (lane === this.#sideRows && this.#skippedUntil > until) return until + 1;
     if (lane !== this.#timely || this.#isClosed) return Infinity;
     const later = { shards, from: until + 1, until: Number.MAX_SAFE_INTEGER, limit: 1 };
-    const [next] = await table.call((store) => store.due(later));
-    return Math.min(next?.wakeAt ?? Infinity, hidden[0]?.wakeAt ?? Infinity);
+    return (await table.call((store) => store.due(later)))[0]?.wakeAt ?? Infinity;
   }
 }

@@ -6,7 +6,6 @@ import { awaits, droppedExpiryOf, droppedOf, withDropped } from '../../row/dropp
 import {
   cleanUpTimeOf,
   deletionTimeOf,
-  hiddenTimeOf,
   historyExpiryOf,
   historyMsOf,
   WAKE_SCAN_MS,
@@ -106,10 +105,9 @@ export async function cleanUp(entity: LoadedEntity): Promise<boolean> {
   if (deletionTimeOf(host.context, state) <= now && !machine.isRunning) return deleteFinished(entity);
   if (droppedExpiryOf(state) <= now) return expireDropped(entity).then(() => true);
   if (historyExpiryOf(host.context, state) <= now) return expireHistory(entity, now).then(() => true);
-  const dueAt = hiddenTimeOf(host.context, state, row.unsent) ?? wakeAt;
   // The options have changed, and the old deadline would hide the timers after it.
   if (wakeAt && !row.hasWrites && wakeAt !== wakeColumnOf(host.context, state, row.unsent)) row.note({});
-  else if (dueAt && dueAt > cleanUpTimeOf(host.context, state)) host.wakeBy(dueAt);
+  else if (wakeAt && wakeAt > cleanUpTimeOf(host.context, state)) host.wakeBy(wakeAt);
   return false;
 }
 

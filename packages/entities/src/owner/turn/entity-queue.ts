@@ -2,7 +2,7 @@ import { isSynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityOperation, EntityResult, NumberedRequest } from '../../requests/requests.ts';
-import { hiddenTimeOf, WAKE_AHEAD_MS } from '../../row/retention.ts';
+import { WAKE_AHEAD_MS } from '../../row/retention.ts';
 import { isParkedAsUnfit, wakeTimeOf } from '../../row/state.ts';
 import { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost, RowLocation } from '../context.ts';
@@ -121,7 +121,6 @@ export class EntityQueue {
     return this.inTurn(async () => {
       await driver.commit();
       if (revision > driver.revision) await driver.confirm();
-      this.#host.setHiddenTime(row.location, driver.revision, hiddenTimeOf(this.#host.context, row.state, row.unsent));
       if (row.state.error !== null) await resumeIfRepaired(entity);
       if (isParkedAsUnfit(row.state) && (wakeTimeOf(row.state, 0) ?? Infinity) <= row.now + WAKE_AHEAD_MS)
         this.#host.unfit.add(row.id, row.label);
