@@ -47,7 +47,11 @@ async function site(count: number) {
   const countRows = () => t.clock.advance(31_000).then(() => setImmediate());
   /** Returns the number of loads, of stranded entities, and of those that await their migration. */
   async function look(machine = second, options: object = V2) {
-    const { metrics } = observeEntities(await deploy(machine, options));
+    const deployed = await deploy(machine, options);
+    // The summary of a scrape would add its own loads to those of the scan.
+    const none = { count: 0 };
+    vi.spyOn(deployed, 'summary').mockResolvedValue({ parked: none, stranded: none, retrying: none, overdue: none });
+    const { metrics } = observeEntities(deployed);
     await countRows();
     await t.clock.advance(MINUTE);
     const gauges = (await metrics()).matchAll(/^synod_entities_(?:stranded|awaiting_migration)\{.*\} (\d+)$/gm);
