@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
-import { type Entities, type Entity, exportEntities, sendToEntity } from '../src/index.ts';
+import { type EntitiesApi, type EntityApi, exportEntities, sendToEntity } from '../src/index.ts';
 import { storesOf } from '../src/stores/open-stores.ts';
 import { deployments, STORES } from './deployments.ts';
 import { claim, HOUR, historyOf, set, start, storedRecords, storedRow } from './history-support.ts';
@@ -73,7 +73,7 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return list;
 }
 
-const contextOf = async (entity: Entity) => (await entity.getSnapshot())?.context;
+const contextOf = async (entity: EntityApi) => (await entity.getSnapshot())?.context;
 
 describe.each(STORES)('on the %s store', (kind) => {
   async function open() {
@@ -82,7 +82,7 @@ describe.each(STORES)('on the %s store', (kind) => {
       historyMs: HOUR,
       fields: ({ context }: { context: Person }) => ({ contact: context.email ?? null }),
     };
-    const bookings: Entities = await app.deploy(booking, options);
+    const bookings: EntitiesApi = await app.deploy(booking, options);
     const store = () => storesOf(app.system()).get('booking');
     const dump = () => partsIn(store()?.dump?.(app.system()) as never);
     return { app, options, bookings, store, dump };
@@ -133,15 +133,15 @@ describe.each(STORES)('on the %s store', (kind) => {
     await bookings.get('2').create({ email: 'Bob Lee' });
     const fields = options.fields;
     const finishing = createMachine({ ...booking.config, output: undefined });
-    const plain: Entities = await app.deploy(finishing, { fields });
+    const plain: EntitiesApi = await app.deploy(finishing, { fields });
     for (const id of ['1', '2']) await plain.get(id).send({ type: 'END' });
     expect((await plain.erase('1', EMAIL)).unreached.join()).not.toContain('migrateAll');
     expect(has(await dump(), 'Ann Lee')).toBe(false);
     // Like the command, this instance lacks the option.
-    const unaware: Entities = await app.deploy(finishing, {});
+    const unaware: EntitiesApi = await app.deploy(finishing, {});
     expect((await unaware.erase('2', EMAIL)).unreached.join()).toContain('migrateAll');
     expect(has(await dump(), 'Bob Lee')).toBe(true);
-    const aware: Entities = await app.deploy(finishing, { fields });
+    const aware: EntitiesApi = await app.deploy(finishing, { fields });
     expect((await aware.erase('2', EMAIL)).unreached.join()).toContain('migrateAll');
     await aware.migrateAll();
     expect(has(await dump(), 'Bob Lee')).toBe(false);
@@ -174,7 +174,7 @@ describe.each(STORES)('on the %s store', (kind) => {
     const { app, options, bookings, dump } = await open();
     await bookings.get('1').create({ email: ADDRESS, note: `to ${ADDRESS}`, scan: 'x'.repeat(600_000) });
     const migrate = { 1: { context: ({ email: _, scan: __, ...rest }: Person) => rest } };
-    const later: Entities = await app.deploy(booking, { ...options, version: 2, migrate });
+    const later: EntitiesApi = await app.deploy(booking, { ...options, version: 2, migrate });
     await later.migrateAll();
     await later.erase('1', WITH_COPIES);
     expect(await contextOf(later.get('1'))).toEqual({ count: 0, note: 'to (erased)' });

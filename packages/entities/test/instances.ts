@@ -6,7 +6,7 @@ import { MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import { type Entities, type EntitiesOptions, type EntityStore, type EntityTable, entities } from '../src/index.ts';
+import { type EntitiesApi, type EntitiesOptions, type EntityStore, type EntityTable, entities } from '../src/index.ts';
 import { localStore } from '../src/stores/local/index.ts';
 
 export const range = (count: number): number[] => [...Array(count).keys()];
@@ -57,7 +57,7 @@ export class TestInstances extends VirtualTime {
     node: string,
     machine: M,
     options: Partial<EntitiesOptions<M>> = {},
-  ): Promise<Entities<M>> {
+  ): Promise<EntitiesApi<M>> {
     if (!this.#running.has(node)) await this.start(node);
     const system = this.nodes.system(node);
     return this.settle(entities({ system, name: machine.id, machine, shards: 16, store: this.#store, ...options }));

@@ -1,10 +1,10 @@
 import { upTo } from '@synod/protocol';
 import type { SystemOptions } from '@synod/runtime';
-import type { Entities, EntitiesOptions } from '../src/index.ts';
+import type { EntitiesApi, EntitiesOptions } from '../src/index.ts';
 import { TestInstances } from './instances.ts';
 import { journalMachine } from './machines.ts';
 
-export type Journals = Entities<typeof journalMachine>;
+export type Journals = EntitiesApi<typeof journalMachine>;
 
 export const NO_TRANSPORT = { transport: undefined } as unknown as Partial<SystemOptions>;
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test, vi } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
-import type { Entities, EntityListQuery, EntityTable } from '../src/index.ts';
+import type { EntitiesApi, EntityListQuery, EntityTable } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
 import { packBytes } from '../src/values/values.ts';
@@ -46,16 +46,16 @@ const cart = machineOf('cart');
 const bag = machineOf('bag');
 const V2 = { version: 2, migrate: { 1: { states: { cart: 'bag' } } } };
 
-async function listed(orders: Pick<Entities, 'list'>, query: EntityListQuery) {
+async function listed(orders: Pick<EntitiesApi, 'list'>, query: EntityListQuery) {
   const all = [];
   for await (const each of orders.list(query)) all.push(each);
   return all;
 }
 
-const idsOf = async (orders: Pick<Entities, 'list'>, query: EntityListQuery) =>
+const idsOf = async (orders: Pick<EntitiesApi, 'list'>, query: EntityListQuery) =>
   (await listed(orders, query)).map(({ id }) => id);
 
-async function start(orders: Pick<Entities, 'get'>, id: string, type: string) {
+async function start(orders: Pick<EntitiesApi, 'get'>, id: string, type: string) {
   await orders.get(id).create();
   await orders.get(id).send({ type });
 }

@@ -3,7 +3,7 @@ import type { LogEntry, System, Transport } from '@synod/runtime';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import type { Entities, EntitiesOptions, EntityStore } from '../../src/index.ts';
+import type { EntitiesApi, EntitiesOptions, EntityStore } from '../../src/index.ts';
 import { newDirectory } from '../stores/support.ts';
 import type { Build } from './builds.ts';
 import { CustomStore } from './custom-store.ts';
@@ -66,7 +66,7 @@ export interface Instance {
     name: string,
     machine: M,
     options?: Partial<EntitiesOptions<M>>,
-  ): Promise<Entities<M>>;
+  ): Promise<EntitiesApi<M>>;
 }
 
 interface InstanceOptions {

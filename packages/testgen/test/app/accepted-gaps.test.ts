@@ -78,7 +78,7 @@ it('accepts a closed guard only if some run took a transition', async () => {
 it('takes all stages of the search after an accepted gap', async () => {
   const counter = setup({ types: { context: {} as { n: number } } }).createMachine({
     context: { n: 0 },
-    invoke: { src: 'laod' as never },
+    invoke: { src: 'laod' } as never,
     on: { UP: { guard: ({ context }) => context.n >= 0, actions: assign({ n: ({ context }) => context.n + 1 }) } },
   });
   const misspelt = counter.provide({ actors: { load: fromPromise(async () => 1) } as never });

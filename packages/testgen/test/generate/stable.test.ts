@@ -36,7 +36,7 @@ function typesOf(fields: Fields) {
     ([name, kind]) => [name.replace('?', ''), { optional: name.endsWith('?'), shape: { kind } }] as const,
   );
   const shape = { kind: 'object', fields: new Map(entries) } as TypeShape;
-  return { events: new Map([['ADD', shape]]), actors: new Map() };
+  return { events: new Map([['ADD', shape]]), actors: new Map(), notes: [] };
 }
 
 describe.each([
