@@ -3,7 +3,6 @@ import type { FaultState } from '../model/system/controls.ts';
 import type { SystemState } from '../model/system/state.ts';
 import type { TourInfo } from '../model/system/tours.ts';
 import type { Verdicts } from '../model/system/verdicts.ts';
-import type { RunCaption } from '../model/system/wire.ts';
 import type { Permission } from './access.ts';
 import type { Controls } from './controls.ts';
 import type { Lab } from './lab.ts';
@@ -87,11 +86,6 @@ export interface InspectorServer {
   fault(nodes: readonly string[], event: FaultEvent): void;
   /** Closes all connections. Idempotent. */
   stop(): Promise<void>;
-}
-
-export interface CaptionedInspector extends InspectorServer {
-  /** Sets the title of the live run, and a remark beside it. */
-  showCaption(caption: RunCaption): void;
 }
 
 /** A guided tour: its steps, and the run that they are about. */

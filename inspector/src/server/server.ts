@@ -18,7 +18,7 @@ import { implementedControlNames } from './controls.ts';
 import { sendText, servePage } from './http.ts';
 import { inspectorRecord, TraceHub } from './hub.ts';
 import { listenError } from './listen-error.ts';
-import type { CaptionedInspector, InspectorOptions } from './options.ts';
+import type { InspectorOptions, InspectorServer } from './options.ts';
 import { type PageFile, readPageFiles } from './page-files.ts';
 import { acceptPage } from './pages.ts';
 import { PublisherConnections } from './publishers.ts';
@@ -45,7 +45,12 @@ const OPTIONS = `host port appToken publisherToken receiverToken background cont
  * Starts an inspector.
  * @throws SynodError `PORT_IN_USE`, or `LISTEN_FAILED` when the address cannot be used.
  */
-export async function startInspector(options: InspectorOptions = {}): Promise<CaptionedInspector> {
+export function startInspector(options: InspectorOptions = {}): Promise<InspectorServer> {
+  return listenAsInspector(options);
+}
+
+/** The same for Synod's launcher, which also uses the methods that are not public. */
+export async function listenAsInspector(options: InspectorOptions): Promise<Inspector> {
   checkNodeOptions('startInspector', options, OPTIONS);
   const inspector = new Inspector(await readPageFiles(options.pageDirectory), options);
   await inspector.listen(options.port ?? 0);
@@ -65,7 +70,7 @@ interface Embedding {
 }
 
 /** The inspector's server. Call `listen`, or call `start` and pass it the requests of another server. */
-export class Inspector implements CaptionedInspector {
+export class Inspector implements InspectorServer {
   readonly host: string;
   readonly #access: AccessControl;
   readonly #files: ReadonlyMap<string, PageFile>;
@@ -162,8 +167,8 @@ export class Inspector implements CaptionedInspector {
     this.#hub.verdicts(verdicts);
   }
 
+  /** Sets the title of the live run, and a remark beside it. */
   showCaption(caption: RunCaption): void {
-    checkOptions('showCaption', caption, 'title remark');
     this.#hub.caption(caption);
   }
 

@@ -263,7 +263,8 @@ describe('synod check --write-cases --from', () => {
 
   async function savedPage(machine: AnyStateMachine): Promise<string> {
     const lines = ['{}'];
-    const inspect = recordApp('app', (record) => lines.push(JSON.stringify(record)));
+    // A live page stores each record after its time on the shared axis.
+    const inspect = recordApp('app', (record) => lines.push(`${lines.length}.000\t${JSON.stringify(record)}`));
     const actor = createActor(machine, { input, inspect }).start();
     for (const event of events) {
       actor.send(event);

@@ -1,5 +1,5 @@
-import { startInspector, type Tour } from '@synod/inspector';
-import { type CaptionedInspector, type Controls, NODE_GONE } from '@synod/inspector/internal';
+import type { Tour } from '@synod/inspector';
+import { type Controls, type Inspector, listenAsInspector, NODE_GONE } from '@synod/inspector/internal';
 import { SynodError } from '@synod/protocol';
 import type { LinkFault } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
@@ -32,7 +32,7 @@ export class Launcher<T extends ManagedCluster> {
   readonly #options: LauncherOptions<T>;
   #starting: Promise<T> | undefined;
   #cluster: T | undefined;
-  #inspector: CaptionedInspector | undefined;
+  #inspector: Inspector | undefined;
   #control: ControlServer | undefined;
   #ownsDirectory = false;
   /** The state file while the cluster is running, without the addresses of the nodes. */
@@ -111,7 +111,7 @@ export class Launcher<T extends ManagedCluster> {
     return written;
   }
 
-  #startInspector(host: string, port: number, config: ClusterConfig): Promise<CaptionedInspector> {
+  #startInspector(host: string, port: number, config: ClusterConfig): Promise<Inspector> {
     const { kind, security, tours = [] } = this.#options;
     // The page is no user of the store, and does not get the launcher's credentials.
     const isOpenStore = kind.name === 'kv' && !security?.access;
@@ -132,7 +132,7 @@ export class Launcher<T extends ManagedCluster> {
     };
     const fit = Object.entries(controls).filter(([name]) => kind.controls?.includes(name as keyof Controls) ?? true);
     const shown = { controls: Object.fromEntries(fit), tours, background: kind.keepsHistory ?? false };
-    return startInspector({ host, port, ...shown, ...(kind.play && { play: kind.play }) }).catch(
+    return listenAsInspector({ host, port, ...shown, ...(kind.play && { play: kind.play }) }).catch(
       refusePort(port, 'the inspector'),
     );
   }

@@ -2,7 +2,7 @@
 import { gunzipSync } from 'node:zlib';
 import { readText } from '@synod/files/internal';
 import { FILE_LIMITS } from '@synod/files/internal/text';
-import { decodeWith, isTaggedValue, RUN_ELEMENT_ID } from '@synod/inspector/internal';
+import { decodeWith, isTaggedValue, RUN_ELEMENT_ID, splitAxisTimePrefix } from '@synod/inspector/internal';
 import { type Chart, chartOf, SynodError, type TraceRecord } from '@synod/protocol';
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
@@ -56,7 +56,9 @@ function recordsOf(file: string): Iterable<RecordedLine> {
       `${file} has no recorded run; give a page that the inspector has saved, or a trace.`,
     );
   const [, ...lines] = String(text).trimEnd().split('\n');
-  return lines.map((line, at) => decodeTraceLine(line, file, at + 2)).filter((each) => each.type !== 'header');
+  return lines
+    .map((line, at) => decodeTraceLine(splitAxisTimePrefix(line).json, file, at + 2))
+    .filter((each) => each.type !== 'header');
 }
 
 /** Machines without an id can only be told apart by their states. */
