@@ -1,12 +1,15 @@
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
+import { IdleActionWatch } from '@synod/statechart/internal';
 import { parseSync } from 'vite';
 import { expect, it } from 'vitest';
-import { type AnyStateMachine, assign, enqueueActions, setup } from 'xstate';
+import { type AnyStateMachine, assign, createActor, createMachine, enqueueActions, setup } from 'xstate';
 import { actionsOf } from '../src/model/app/actions.ts';
 import { AppLog, isAppEvent, type LoggedRun } from '../src/model/app/log.ts';
 import { RunSteps } from '../src/model/app/run-steps.ts';
 import { valueHistoryOf } from '../src/model/app/value-history.ts';
 import { TraceStore } from '../src/model/store/trace-store.ts';
 import { NODE_UP } from '../src/model/system/state.ts';
+import { AppObserver } from '../src/record/observer.ts';
 import { registerPlaces } from '../src/vite/register-places.ts';
 import { observeApp } from './support/observed-app.ts';
 
@@ -78,4 +81,19 @@ it('names inline actions, and keeps the writers of two microsteps apart', () => 
     actions: [['enqueueActions', 'assign', 'raise', 'enqueueActions', 'remove']],
     writers: [['enqueueActions:14', 'remove:3'], ['enqueueActions:13'], START],
   });
+});
+
+it('keeps no actions of an actor whose inspector is detached', async () => {
+  const actions = [enqueueActions(({ enqueue }) => enqueue.stopChild('nobody'))];
+  const observer = new AppObserver('app');
+  let isAttached = true;
+  const actor = createActor(createMachine({ on: { GO: { actions } } }), {
+    inspect: (event) => isAttached && observer.next(asInspectionEvent(event)),
+  });
+  actor.start().send({ type: 'GO' });
+  isAttached = false;
+  actor.send({ type: 'GO' });
+  await Promise.resolve();
+  const watch = IdleActionWatch.of(actor);
+  expect([watch?.takeEnqueued(), watch?.take()]).toEqual([[], []]);
 });

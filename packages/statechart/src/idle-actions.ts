@@ -63,6 +63,7 @@ export class IdleActionWatch {
   #enqueued: (readonly unknown[])[] = [];
   /** Whether a timer is pending, for each id that this step sets or cancels. XState does both at the step's end. */
   readonly #timers = new Map<string, boolean>();
+  #isForgetting = false;
   /** Whether the latest action is a `cancel` without a timer. */
   cancelsNothing = false;
 
@@ -95,6 +96,7 @@ export class IdleActionWatch {
   enqueues(actions: readonly unknown[]): void {
     for (const action of actions) wrap(action);
     this.#enqueued.push(actions);
+    this.#forgetSoon();
   }
 
   /** Returns a list of actions for each `enqueueActions` that ran since the last call, an outer one first. */
@@ -108,6 +110,7 @@ export class IdleActionWatch {
     if (target && (all.includes(target) || isProcessingEvents(target))) return;
     const running = all.filter((child) => (child.getSnapshot()?.status ?? 'active') === 'active');
     this.#found.push({ action: 'stopChild', given, running });
+    this.#forgetSoon();
   }
 
   /** Call with the action of each `@xstate.action` event. */
@@ -132,5 +135,15 @@ export class IdleActionWatch {
     this.#found = [];
     this.#enqueued = [];
     this.#timers.clear();
+  }
+
+  /** Nobody calls `endStep` once the inspector is detached. Only the initial step outlasts a microtask. */
+  #forgetSoon(): void {
+    if (this.#isForgetting || !isProcessingEvents(this.#actor)) return;
+    this.#isForgetting = true;
+    void Promise.resolve().then(() => {
+      this.#isForgetting = false;
+      this.endStep();
+    });
   }
 }
