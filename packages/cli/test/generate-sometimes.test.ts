@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { emptyDirectory, synod } from '@synod/test-support/command/synod';
@@ -29,14 +29,16 @@ it('covers the "sometimes" properties of a machine if --coverage names them, als
   expect((await generate(...flags, '--check')).code).toBe(1);
 });
 
-it('leaves them out by default, and the command in the header of such a file passes --check', async () => {
-  const { generate, read } = await project();
+it('leaves them out by default, and the command in the header of such a file changes nothing', async () => {
+  const { file, generate, read } = await project();
   await generate();
   expect(await read()).toContain(`--coverage ${DEFAULT}`);
   expect(await read()).not.toContain('of 2 sometimes');
-  const { code, err } = await generate('--coverage', DEFAULT, '--check');
-  expect(code).toBe(0);
-  expect(err).toContain('The file does not cover the "sometimes" properties');
+  const before = await read();
+  expect((await generate('--coverage', DEFAULT, '--check')).code).toBe(0);
+  await generate('--coverage', DEFAULT);
+  expect(await read()).toBe(before);
+  await rm(file);
   await generate('--coverage', DEFAULT);
   expect(await read()).toContain('1 of 2 sometimes');
   expect((await generate('--check')).code).toBe(0);
