@@ -2,7 +2,7 @@ import { type EventOutcome, StorageDecoder, withoutPaths } from '@synod/statecha
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
-import { pathsAddedAfter, readableRangeOf } from '../row/readable.ts';
+import { needsMigration, pathsAddedAfter } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityTooNewError } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
@@ -107,8 +107,8 @@ export class SnapshotCopy {
 
   get [IS_UNMIGRATED](): boolean {
     if (this.error === undefined) return false;
-    const [, sameFormFrom] = readableRangeOf(this.#settings);
-    return (this.#stored.readable?.[0] ?? sameFormFrom) < sameFormFrom;
+    const [version = this.#settings.version] = this.#stored.readable ?? [];
+    return needsMigration(this.#settings, version, this.value);
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {

@@ -1,4 +1,5 @@
 import type { Migration } from '@synod/statechart/internal/host';
+import { matchesState, type StateValue } from 'xstate';
 import type { ReadableRange } from '../requests/requests.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 
@@ -23,6 +24,16 @@ export function readableRangeOf({ version, migrate = {} }: EntitySettings): Read
     added.push(migration.adds ?? []);
   }
   return added.length > 0 ? [version, sameFormFrom, added] : [version, sameFormFrom];
+}
+
+/** Whether the migrations since `version` may change the context of a snapshot, or the states in its `value`. */
+export function needsMigration({ migrate = {} }: EntitySettings, version: number, value: StateValue): boolean {
+  const entries = Object.entries(migrate);
+  if (version < Number(entries[0]?.[0])) return true;
+  return entries.some(
+    ([from, { states = {}, ...others }]) =>
+      Number(from) >= version && (!keepsForm(others) || Object.keys(states).some((path) => matchesState(path, value))),
+  );
 }
 
 /**

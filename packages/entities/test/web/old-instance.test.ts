@@ -248,3 +248,22 @@ it('a new instance gives its view no entity whose migration has failed', async (
   await expect(world.settle(current.get('secret').send(APPROVE))).rejects.toThrow();
   await check();
 });
+
+it.each([
+  ['serves', { cart: 'basket' }, { status: 200, view: { value: 'expired' } }],
+  ['refuses', { expired: 'lapsed' }, { status: 409, code: 'ENTITY_PARKED' }],
+])('a new instance %s a finished entity that does not fit, if its migration maps %j', async (_, states, answer) => {
+  const world = new TestInstances();
+  const first = createMachine({
+    id: 'claim',
+    initial: 'cart',
+    states: { cart: { on: { APPROVE: 'expired' } }, expired: { type: 'final' } },
+  });
+  const old = await world.open('old', first);
+  await world.settle(old.get('1').create());
+  await world.settle(old.get('1').send(APPROVE));
+  await world.shutdown('old');
+  const current = await world.open('new', machineWith('basket'), { version: 2, migrate: { 1: { states } } });
+  const response = await world.settle(apiOf(current, 'isHidden')(requestOf('ann', 'GET 1')));
+  expect({ ...(await response.json()), status: response.status }).toMatchObject(answer);
+});
