@@ -211,7 +211,10 @@ describe('createFrom', () => {
     expect((await test.settle(order.send({ type: 'CANCEL' }))).context.total).toBe(41);
     await test.clock.advance(60 * MINUTE);
     expect(await test.settle(order.getSnapshot())).toBeUndefined();
-    await expect(repeat()).rejects.toMatchObject({ code: 'ENTITY_EXISTS', message: expect.stringContaining('keepDoneMs has deleted') });
+    await expect(repeat()).rejects.toMatchObject({
+      code: 'ENTITY_EXISTS',
+      message: expect.stringContaining('keepDoneMs has deleted'),
+    });
     expect(await test.tables.get('order')?.load(['1'])).toMatchObject([{ status: null, wakeAt: null }]);
 
     await test.settle(order.delete());

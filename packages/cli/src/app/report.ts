@@ -61,7 +61,9 @@ export function adviceOnCases(reports: readonly AppReport[]): readonly string[] 
   const paths = doubtful.flatMap(({ casesFile }) => (casesFile?.exists ? casesFile.path : []));
   const bare = doubtful.find(({ casesFile }) => casesFile?.exists === false);
   return forTerminal([
-    ...(paths.length > 0 ? [`Give the values that your app produces in the export "cases" of ${paths.join(', ')}.`] : []),
+    ...(paths.length > 0
+      ? [`Give the values that your app produces in the export "cases" of ${paths.join(', ')}.`]
+      : []),
     ...(bare
       ? [`For a file in which to give real values, run: synod check ${shellQuote(bare.module)} --write-cases`]
       : []),
