@@ -49,6 +49,10 @@ it.each<[string, Partial<TroubleScan>, parked?: number]>([
   ['1 min ago, no orders were parked, stranded, retrying or overdue. 2 orders are active.', { ageMs: 60_000 }],
   ['It is not known whether any orders are in trouble.', { result: { ...calm, incomplete: true } }],
   ['It is not known whether any orders are in trouble.', { result: undefined }],
+  [
+    'No orders are parked, stranded or overdue, or due to retry within 12 min.',
+    { result: { ...calm, searchedUntil: 780_000 }, now: 60_000 },
+  ],
   ['It is not known whether any orders are in trouble.', { failure: 'The store is down.' }],
   ['2 orders are retrying. A call fails', { result: { ...calm, retrying: { count: 2 } } }],
   ['1 min ago, 1 order was overdue. A timer is late', { result: { ...calm, overdue: { count: 1 } }, ageMs: 60_000 }],

@@ -62,3 +62,24 @@ it.for(['local', 'postgres'])('summarizes and lists the troubles of a stopped ap
   for (const line of ['list --trouble parked', 'list order --trouble late', 'summary nothing'])
     expect((await run(line)).code, line).toBe(2);
 });
+
+it('says where a summary has stopped, instead of saying that none is retrying', async () => {
+  const directory = `${temporaryFile('')}.new`;
+  const storage = createLmdbStorage({ directory, cluster: 'shop' });
+  const system = await createSystem({ node: 'main', log: () => {}, storage });
+  onTestFinished(() => system.shutdown());
+  const orders = await entities({ system, name: 'order', machine });
+  const hold = (id: string) =>
+    orders
+      .get(id)
+      .create()
+      .then(() => orders.get(id).send({ type: 'HOLD' }));
+  await Promise.all(Array.from({ length: 1_100 }, (_, id) => hold(`${id}`)));
+  await system.shutdown();
+
+  const { out } = await synod('entities', 'summary', '--data', directory);
+  expect(out).toMatch(/^order: no trouble found so far\n {2}Timers after \d{4}-\S+Z were not searched for retries/);
+  expect(out).toContain('synod entities list order --trouble retrying');
+  const { searchedUntil } = await synodJson('entities', 'summary', 'order', '--data', directory);
+  expect((Number(searchedUntil) - Date.now()) / HOUR).toBeCloseTo(1, 0);
+});

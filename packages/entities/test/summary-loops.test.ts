@@ -157,10 +157,28 @@ test('the search for pauses ends after 1,000 ordinary timers, and the summary is
   expect(await t.ids(orders.list({ trouble: 'retrying' }))).toHaveLength(1_200);
 });
 
+test('a summary says how far it has searched, and a list finds the pauses behind that', async () => {
+  const t = new TestInstances();
+  const orders = await t.open('a', mixed);
+  await t.settle(orders.get('first').create(false));
+  expect(await t.settle(orders.summary())).not.toHaveProperty('searchedUntil');
+  await t.settle(Promise.all(range(1_200).map((id) => orders.get(`waiting${id}`).create(false))));
+  const timers = await t.settle(Promise.all(['first', 'waiting1199'].map((id) => orders.get(id).getSnapshot())));
+  const dueAt = timers.map((snapshot) => Number(snapshot?.waiting.timers[0]?.dueAt));
+  await t.clock.advance(PAUSE + MINUTE);
+  await t.settle(orders.get('pausing').create(true));
+  await t.clock.advance(MINUTE);
+  const { retrying, searchedUntil } = await t.settle(orders.summary());
+  expect(retrying.count).toBe(0);
+  expect(searchedUntil).toBeGreaterThanOrEqual(Math.floor(Math.min(...dueAt)));
+  expect(searchedUntil).toBeLessThanOrEqual(Math.ceil(Math.max(...dueAt)));
+  expect(await t.ids(orders.list({ trouble: 'retrying' }))).toEqual(['pausing']);
+});
+
 test('a list ends although the pauses keep moving ahead of it', async () => {
   const { t, orders } = await refunds(after('calling'));
   vi.spyOn(t.tables.get('order') as EntityTable, 'due').mockImplementation(async ({ limit, from, until }) =>
-    until === Number.MAX_SAFE_INTEGER ? range(limit).map(() => ({ id: '1', shard: 0, revision: 1, wakeAt: from })) : [],
+    until > t.clock.now() + PAUSE ? range(limit).map(() => ({ id: '1', shard: 0, revision: 1, wakeAt: from })) : [],
   );
   expect(await t.ids(orders.list({ trouble: 'retrying' }))).toEqual(['1']);
 });

@@ -12,6 +12,7 @@ export function TroubleFigures({ summary }: { summary: TroubleScan }) {
     <nav class="trouble-figures" aria-label={`Entities in trouble${asOf(ageMs)}`}>
       {TROUBLES.map((trouble) => {
         const { count, since } = result[trouble];
+        const mayBeMore = result.incomplete || (trouble === 'retrying' && result.searchedUntil !== undefined);
         return (
           <button
             key={trouble}
@@ -22,7 +23,7 @@ export function TroubleFigures({ summary }: { summary: TroubleScan }) {
           >
             <strong class={count > 0 ? 'bad' : undefined}>
               {formatCount(count)}
-              {result.incomplete && <span title="The summary is incomplete, so there may be more.">+</span>}
+              {mayBeMore && <span title="The summary has stopped at a limit. Click to list all.">+</span>}
             </strong>{' '}
             {trouble} {since !== undefined && <small>oldest {formatAge(scanTime(summary) - since)}</small>}
           </button>

@@ -51,11 +51,13 @@ export function troubleHeadline(
 }
 
 /** The title for a summary that counts no trouble. */
-function calmTitle(name: string, { result, failure, ageMs }: TroubleScan): string {
+function calmTitle(name: string, { result, failure, ageMs, now }: TroubleScan): string {
   if (!result || result.incomplete || failure !== undefined)
     return `It is not known whether any ${pluralOf(name)} are in trouble.`;
   const none = isOldCount(ageMs) ? `${formatAge(ageMs)} ago, no` : 'No';
-  return `${none} ${pluralOf(name)} ${verb(0, ageMs)} parked, stranded, retrying or overdue.`;
+  const lead = `${none} ${pluralOf(name)} ${verb(0, ageMs)} parked, stranded`;
+  if (result.searchedUntil === undefined) return `${lead}, retrying or overdue.`;
+  return `${lead} or overdue, or due to retry within ${formatAge(result.searchedUntil - (now - ageMs))}.`;
 }
 
 /**

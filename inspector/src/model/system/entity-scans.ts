@@ -85,7 +85,14 @@ const scanned = <Schema extends v.GenericSchema>(result: Schema) =>
 
 const figure = v.object({ count, since: time });
 const summary = scanned(
-  v.object({ parked: figure, stranded: figure, retrying: figure, overdue: figure, incomplete: isIncomplete }),
+  v.object({
+    parked: figure,
+    stranded: figure,
+    retrying: figure,
+    overdue: figure,
+    incomplete: isIncomplete,
+    searchedUntil: time,
+  }),
 );
 export type TroubleScan = v.InferOutput<typeof summary>;
 

@@ -2,7 +2,7 @@ import type { EntityTrouble, TroubleSummary } from '@synod/entities';
 import { openKind, summarizeStored, TROUBLES } from '@synod/entities/internal/operator';
 import { formatCount, Output } from '@synod/terminal/output';
 import { type StoreFlags, withStore } from './store.ts';
-import { ageText, printWarning, tableText } from './text.ts';
+import { ageText, printWarning, tableText, timeText } from './text.ts';
 
 const rowOf = (name: string, trouble: EntityTrouble, { count, since }: TroubleSummary[EntityTrouble]): string[] => [
   '',
@@ -13,8 +13,15 @@ const rowOf = (name: string, trouble: EntityTrouble, { count, since }: TroubleSu
 
 function summaryText(name: string, summary: TroubleSummary): string {
   const rows = TROUBLES.filter((each) => summary[each].count > 0).map((each) => rowOf(name, each, summary[each]));
-  if (rows.length > 0) return `${name}:\n${tableText(rows)}`;
-  return `${name}: ${summary.incomplete ? 'no trouble found so far' : 'none is parked, stranded, retrying or overdue'}`;
+  const { incomplete, searchedUntil } = summary;
+  const calm =
+    incomplete || searchedUntil !== undefined
+      ? 'no trouble found so far'
+      : 'none is parked, stranded, retrying or overdue';
+  const text = rows.length > 0 ? `${name}:\n${tableText(rows)}` : `${name}: ${calm}`;
+  if (searchedUntil === undefined) return text;
+  const all = `synod entities list ${name} --trouble retrying`;
+  return `${text}\n  Timers after ${timeText(searchedUntil)} were not searched for retries. To search all: ${all}`;
 }
 
 /** Prints the troubles of one kind, or of all. */

@@ -1,8 +1,7 @@
 /**
  * - `parked`: it has failed, and takes no events until it is resumed.
  * - `stranded`: no host has a version of the machine that can run it. It counts for no other trouble.
- * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again. A wait for
- *   such a timer counts only while fewer than 1,000 other entities are due before it.
+ * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
 export type EntityTrouble = 'parked' | 'stranded' | 'retrying' | 'overdue';
@@ -18,6 +17,11 @@ export interface TroubleCount {
 export interface TroubleSummary extends Readonly<Record<EntityTrouble, TroubleCount>> {
   /** Set if it has stopped at 10,000 busy, late or pausing entities. `retrying` and `overdue` may be too low. */
   readonly incomplete?: true;
+  /**
+   * Set if it has stopped after the next 1,000 timers without trouble. `retrying` then lacks the entities whose
+   * machine calls again after this time, in milliseconds since 1970. `list({ trouble: 'retrying' })` finds all.
+   */
+  readonly searchedUntil?: number;
 }
 
 /** A promise that has failed, and that will be tried again. */

@@ -3,8 +3,8 @@ import { groupPages, groupRows, totalOf } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
 import { findDue, stoppedPages } from './troubled-rows.ts';
 
-/** A summary loads at most this many rows of each range: busy, late and pausing ones. */
-const MAX_LOADS = 10_000;
+/** They keep the cost of a summary independent of the number of entities. */
+const LIMITS = { loads: 10_000, misses: 1_000 };
 
 function countOf(count: number, times: readonly (number | undefined)[]): TroubleCount {
   const since = times.reduce<number>((earliest, time) => Math.min(earliest, time ?? Infinity), Infinity);
@@ -32,7 +32,7 @@ async function countStranded(source: TroubleSource, stranding: Stranding): Promi
 /** Counts the entities that are in trouble, from the store alone. @throws SynodError `ENTITY_STORE_UNAVAILABLE`. */
 export async function summarize(source: TroubleSource): Promise<TroubleSummary> {
   const stranding = await loadStranding(source);
-  const { rows: due, isCut } = await findDue(source, stranding, 'retrying', MAX_LOADS);
+  const { rows: due, isCut, searchedUntil } = await findDue(source, stranding, 'retrying', LIMITS);
   const retrying = due.filter((row) => row.retrying);
   const failedAt = retrying.flatMap((row) => row.retrying?.map(({ since }) => since));
   const dueAt = due.flatMap((row) => row.dueAt ?? []);
@@ -42,5 +42,6 @@ export async function summarize(source: TroubleSource): Promise<TroubleSummary> 
     retrying: countOf(retrying.length, failedAt),
     overdue: countOf(dueAt.length, dueAt),
     ...(isCut && { incomplete: true }),
+    ...(searchedUntil !== undefined && { searchedUntil }),
   };
 }

@@ -1,7 +1,7 @@
 import type { EntityTrouble, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
 import type { DueRow, EntitySummary } from '../contract/store.ts';
-import { entityStatusOf, stateIfReadable } from '../row/state.ts';
+import { entityStatusOf, KEPT_FROM, stateIfReadable } from '../row/state.ts';
 import { firstTimerOf, retryingOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { isSideRowId } from '../values/ids.ts';
@@ -16,8 +16,8 @@ export const TROUBLES: readonly EntityTrouble[] = ['parked', 'stranded', 'retryi
 /** A timer is overdue once it is this many milliseconds late. */
 const OVERDUE_MS = 60_000;
 
-/** No index has the pauses of retry loops. A search among the next timers ends after this many other rows. */
-const MAX_MISSES = 1_000;
+/** A search ends once it has met each row this many times on average. */
+const MAX_MEETINGS = 10;
 
 export interface TroubledRow extends EntitySummary {
   readonly retrying?: readonly RetryingPromise[] | undefined;
@@ -25,17 +25,28 @@ export interface TroubledRow extends EntitySummary {
   readonly dueAt?: number | undefined;
 }
 
-interface WakeRange {
+/** Where a search stops in each range: after this many entities, or after this many rows without trouble. */
+interface Limits {
+  readonly loads: number;
+  /** It concerns only the timers that are not late. No index has the pauses of retry loops among them. */
+  readonly misses: number;
+}
+
+const NO_LIMITS: Limits = { loads: Infinity, misses: Infinity };
+
+interface WakeRange extends Limits {
   readonly from: number;
   readonly until: number;
-  readonly maxMisses?: number;
 }
 
 /** The ranges of `wakeAt` in which a trouble can lie. Work in progress has 0, which hides the row's timers. */
-function rangesOf({ now }: TroubleSource, trouble: 'retrying' | 'overdue'): WakeRange[] {
+function rangesOf({ now }: TroubleSource, trouble: 'retrying' | 'overdue', { loads, misses }: Limits): WakeRange[] {
   const late = Math.max(0, Math.floor(now - OVERDUE_MS));
-  const next = { from: late + 1, until: Number.MAX_SAFE_INTEGER, maxMisses: MAX_MISSES };
-  return [{ from: 0, until: 0 }, { from: 1, until: late }, ...(trouble === 'retrying' ? [next] : [])];
+  return [
+    { from: 0, until: 0, loads, misses: Infinity },
+    { from: 1, until: late, loads, misses: Infinity },
+    ...(trouble === 'retrying' ? [{ from: late + 1, until: KEPT_FROM - 1, loads, misses }] : []),
+  ];
 }
 
 async function inspect(source: TroubleSource, stranding: Stranding, id: string): Promise<TroubledRow | undefined> {
@@ -55,38 +66,54 @@ async function inspect(source: TroubleSource, stranding: Stranding, id: string):
   };
 }
 
-/** The retrying and the overdue entities among the first `limit` in a range of the index of due rows. */
-async function findInRange(source: TroubleSource, stranding: Stranding, range: WakeRange, limit: number) {
-  const { from, until, maxMisses = Infinity } = range;
+interface Found {
+  readonly rows: ReadonlyMap<string, TroubledRow>;
+  /** Set if it has stopped at the limit of loads, or has kept meeting the same rows. */
+  readonly isCut?: true;
+  /** The last `wakeAt` that it has read, if it has stopped at the limit of misses. */
+  readonly searchedUntil?: number;
+}
+
+/** The retrying and the overdue entities in a range of the index of due rows. */
+async function findInRange(source: TroubleSource, stranding: Stranding, range: WakeRange): Promise<Found> {
+  const { from, until, loads, misses } = range;
   const query = { shards: [...source.shards.keys()], from, until, limit: LOAD_PAGE };
   const rows = new Map<string, TroubledRow>();
+  const met = new Set<string>();
   let after: DueRow | undefined;
-  // A row that is met again is a miss, so the search does not follow short pauses for ever.
-  for (let left = limit, read = 0; until >= from && read - rows.size < maxMisses; read += LOAD_PAGE) {
+  for (let left = loads, read = LOAD_PAGE; until >= from; read += LOAD_PAGE) {
     const page = await source.table.call((store) => store.due({ ...query, after }));
-    const due = page.filter(({ id }) => !isSideRowId(id));
+    const due = page.filter(({ id }) => !met.has(id) && !isSideRowId(id));
+    for (const { id } of page) met.add(id);
     for (const row of await Promise.all(due.slice(0, left).map(({ id }) => inspect(source, stranding, id))))
       if (row?.retrying || row?.dueAt !== undefined) rows.set(row.id, row);
     left -= due.length;
     if (left < 0) return { rows, isCut: true };
-    if (page.length < LOAD_PAGE) break;
-    after = page.at(-1);
+    after = page[LOAD_PAGE - 1];
+    if (!after) break;
+    if (met.size - rows.size >= misses) return { rows, searchedUntil: after.wakeAt };
+    // Short timers move ahead of the search, which must not follow them for ever.
+    if (read > MAX_MEETINGS * met.size) return { rows, isCut: true };
   }
-  return { rows, isCut: false };
+  return { rows };
 }
 
-/** Searches each range of a trouble, up to `limit` entities. Those of `retrying` include those of `overdue`. */
+/** Searches each range of a trouble. Those of `retrying` include those of `overdue`. */
 export async function findDue(
   source: TroubleSource,
   stranding: Stranding,
   trouble: 'retrying' | 'overdue',
-  limit = Infinity,
+  limits = NO_LIMITS,
 ) {
-  const found = [];
-  for (const range of rangesOf(source, trouble)) found.push(await findInRange(source, stranding, range, limit));
+  const found: Found[] = [];
+  for (const range of rangesOf(source, trouble, limits)) found.push(await findInRange(source, stranding, range));
   // An entity may move from one range to another between two reads.
   const distinct = new Map(found.flatMap(({ rows }) => [...rows]));
-  return { rows: [...distinct.values()], isCut: found.some(({ isCut }) => isCut) };
+  return {
+    rows: [...distinct.values()],
+    isCut: found.some(({ isCut }) => isCut),
+    searchedUntil: found.at(-1)?.searchedUntil,
+  };
 }
 
 /** The parked or the stranded entities. A search for stranded ones reads the columns of all rows. */
