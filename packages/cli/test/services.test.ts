@@ -40,12 +40,16 @@ async function install(machine: Machine, host: number): Promise<void> {
 const service = async (machine: Machine, property: string) =>
   (await machine(`systemctl show --value --property ${property} synod`)).trim();
 
-/** Starts Docker, with an image in place of node:22-slim: this machine's Node and npm, a shell, and the user `node`. */
+/**
+ * Starts Docker, with an image in place of node:22-slim: this machine's Node and npm, a shell, and the user `node`.
+ * Node keeps its path, because some builds find their libraries relative to it.
+ */
 const DOCKER = `systemd-run --property Type=notify --property Delegate=yes dockerd --exec-opt native.cgroupdriver=cgroupfs
   mkdir -p /tmp/image/{etc,tmp,root,srv/home} && cp npmrc /tmp/image/root/.npmrc && cp -r cache /tmp/image/srv/home && cd /tmp/image
   printf 'root:x:0:0::/root:\\nnode:x:1000:1000::/home/node:\\n' > etc/passwd
-  programs='/bin/sh /usr/bin/env /usr/bin/install /usr/local/bin/node'
+  programs='/bin/sh /usr/bin/env /usr/bin/install /srv/node/bin/node'
   cp -rL --parents $programs $(ldd $programs | grep -o '/[^ ]*\\.so[^ ]*' | sort -u) /srv/node/lib/node_modules/npm .
+  mkdir -p usr/local/bin && ln -s /srv/node/bin/node usr/local/bin/node
   ln -s /srv/node/lib/node_modules/npm/bin/npm-cli.js usr/local/bin/npm
   tar -c . | docker import - node:22-slim`;
 
