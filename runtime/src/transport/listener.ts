@@ -70,17 +70,17 @@ export class Listener {
   }
 
   /**
+   * @param exclusive whether a worker of `node:cluster` keeps its port to itself. Otherwise all share even a free one.
    * @returns where it listens.
    * @throws SynodError `PORT_IN_USE`, `PORT_FORBIDDEN`, `HOST_INVALID`, `TLS_INVALID` or `LISTEN_FAILED`.
    */
-  async start(onError: (error: Error) => void): Promise<BoundAddress> {
+  async start(onError: (error: Error) => void, exclusive = false): Promise<BoundAddress> {
     const server = this.#create();
     this.#server = server;
     this.#started = new Promise((resolve, reject) => {
       const { host, port } = this.#settings;
       server.once('error', (error) => reject(listenError(error, host, port)));
-      // Without `exclusive`, all workers of `node:cluster` would share one free port.
-      server.listen({ host, port, exclusive: port === 0 }, () => {
+      server.listen({ host, port, exclusive }, () => {
         server.removeAllListeners('error').on('error', onError);
         const bound = server.address() as AddressInfo;
         ownPorts.add(bound.port);

@@ -141,13 +141,13 @@ class WsProvider implements SocketProvider {
 
   async start(node: string, accept: (socket: Socket) => void, events: SocketProviderEvents): Promise<void> {
     checkName(this.#credentials, node);
-    const { server, hasOwnPort, path } = this.#settings;
+    const { server, hasOwnPort, path, port } = this.#settings;
     const listener = new Listener(this.#settings, accept, (error, address) => events.refused(error, address));
     this.#listener = listener;
     this.#leaveServer = server && takeUpgrades(server, path, (request, head) => listener.acceptFromApp(request, head));
+    const note = (error: Error) => events.note(printable(error.message), 'LISTENER_ERROR');
     try {
-      if (hasOwnPort)
-        this.#bound = await listener.start((error) => events.note(printable(error.message), 'LISTENER_ERROR'));
+      if (hasOwnPort) this.#bound = await listener.start(note, port === 0);
     } catch (error) {
       this.close();
       throw error;
