@@ -281,9 +281,7 @@ describe('the overview chart with a chip per node', () => {
       page.locator('.chip[data-node=n1]').evaluate((chip) => getComputedStyle(chip).transitionDuration);
     expect(await duration()).not.toBe('0s');
     await page.emulateMedia({ reducedMotion: 'reduce' });
-    const reduced = await duration();
-    await page.emulateMedia({ reducedMotion: null });
-    expect(reduced).toBe('0s');
+    expect(await duration()).toBe('0s');
   });
 
   it('opens the details of a state with Enter, and refocuses the state on Escape', async (context) => {

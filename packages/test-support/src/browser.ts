@@ -81,7 +81,7 @@ export function useBrowser() {
       idle = page;
     });
     await page.setViewportSize({ width: 1680, height: 950 });
-    await page.emulateMedia({ colorScheme });
+    await page.emulateMedia({ colorScheme, reducedMotion: null });
     await profile.route(
       (target) => target.hostname !== new URL(url).hostname,
       (route) => {
