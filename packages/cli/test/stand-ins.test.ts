@@ -27,10 +27,7 @@ it('the tests of a machine run with the stand-ins of its packages', { timeout: 1
   expect(synod('generate bell.ts --runner node --out plain.mjs').stderr).toContain('stand-ins that do nothing: kit');
   expect(node('--test', 'plain.mjs')).toMatchObject({ status: 0 });
   expect(synod('generate bell.ts --setup setup.ts --out bell.test.ts')).toMatchObject({ status: 0 });
-  expect(synod('check bell.ts --assumptions --save run.json')).toMatchObject({
-    status: 1,
-    stdout: expect.stringContaining('kit'),
-  });
+  expect(synod('check bell.ts --save run.json')).toMatchObject({ status: 1, stdout: expect.stringContaining('kit') });
   synod('replay run.json --as-test race.test.ts');
   const { testResults } = JSON.parse(node(join(MODULES, 'vitest/vitest.mjs'), 'run', '--reporter=json').stdout);
   const resultOf = (file: string) => testResults.find(({ name }: { name: string }) => name.endsWith(file));
