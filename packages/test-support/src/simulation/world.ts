@@ -140,6 +140,12 @@ export class SimulatedWorld {
     return () => void this.#disks.set(node, former);
   }
 
+  /** Forgets the address and the disk of a stopped node that never returns. */
+  remove(node: string): void {
+    this.network.remove(node);
+    this.#disks.delete(node);
+  }
+
   /** Advances time until `scenario` has finished or a property is violated. */
   async run(scenario: () => Promise<void>): Promise<void> {
     let isDone = false;

@@ -90,8 +90,7 @@ export class Deployment {
     const oldest = pods.shift() as string;
     world.background(async () => {
       await this.stop(oldest, this.#random.pick(STOPS));
-      world.network.remove(oldest);
-      world.erase(oldest);
+      world.remove(oldest);
     });
   }
 
