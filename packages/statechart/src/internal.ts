@@ -64,6 +64,7 @@ export { machineClassOf } from './dialect.ts';
 export { dueAt, markPunctual, setDueTime } from './due-time.ts';
 export { type SendEvent, toEmitEffect } from './effects.ts';
 export { describeError, isSynodError, SynodError, unlessThrown } from './errors.ts';
+export { fingerprintOf, hashOfText, isOtherRequest, keyReusedError } from './fingerprint.ts';
 export { IdleActionWatch } from './idle-actions.ts';
 export { effectOf, type RunningTimer, takenTransitionsOf, timersOf, transitionsOf } from './inspection.ts';
 export { type LiveActorReason, liveActorReasonOf, mayNeedActor } from './live/needs-actor.ts';
