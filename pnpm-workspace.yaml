@@ -99,13 +99,16 @@ catalog:
   # Version 8 needs Node 22.
   mongodb: ^7.10.0
   msgpackr: ^2.1.3
+  mysql2: ^3.27.0
   pg: ^8.16.0
   playwright-core: ^1.65.1
+  postgres: ^4.4.0
   preact: ^11.2.0
   prom-client: ^15.1.3
   react: ^19.3.1
   react-dom: ^19.3.1
   react-nil: ^2.0.0
+  redis: ^6.4.0
   rxjs: ^7.8.2
   saxes: ^6.0.0
   simple-statistics: ^7.12.1
@@ -115,6 +118,7 @@ catalog:
   tinyqueue: ^3.0.0
   typedoc: ^0.28.20
   typedoc-plugin-missing-exports: ^4.1.4
+  typeorm: ^1.1.4
   typescript: ^7.1.2
   undici: ^7.30.4
   valibot: ^1.5.0
