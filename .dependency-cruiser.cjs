@@ -58,7 +58,7 @@ function orderOfFolders(name, page = 'DESIGN.md') {
 
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
-  '^runtime/src/(index|internal|record-trace|node-deprecated|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(memory|memory-table|replica-lags|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
+  '^runtime/src/(index|internal|record-trace|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(memory|memory-table|replica-lags|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
 
 /** The modules of entities that a page loads. */
 const IN_PAGES = '^packages/entities/src/(web/(client/)?[^/]+|progress/(logs|shown)[.]ts)$';
@@ -101,20 +101,11 @@ module.exports = {
       to: { path: pattern(all), pathNot: '^$1/', dependencyTypes: ['local'] },
     },
     {
-      name: 'no-compatibility-files',
-      comment: "deprecated names are for users' programs; an entry re-exports them, and nothing imports them",
-      severity: 'error',
-      from: {
-        pathNot: '/fixtures/released/|/(index|portable|browser|publisher|deprecated|journaled-cell[.]test)[.]ts$',
-      },
-      to: { path: 'deprecated[.]ts$' },
-    },
-    {
       name: 'runs-in-browsers',
       comment: "machines, the inspector's page and their dependencies import no Node module",
       severity: 'error',
       from: {
-        path: '^((machines|packages/(protocol|statechart|stored|clocks|quorum|compat))/src|inspector/src/model|packages/files/src/text)/',
+        path: '^((machines|packages/(protocol|statechart|stored|clocks|quorum))/src|inspector/src/model|packages/files/src/text)/',
         pathNot: '/test/',
       },
       to: { dependencyTypes: ['core'] },
@@ -138,7 +129,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^machines/src/',
-        pathNot: '/(verify|test|store-comparison)/|/(index|internal|deprecated|compat)[.]ts$',
+        pathNot: '/(verify|test|store-comparison)/|/(index|internal)[.]ts$',
       },
       to: { path: '^machines/src/[^/]+/verify/(?!properties[.]ts)' },
     },

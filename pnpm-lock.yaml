@@ -867,12 +867,6 @@ importers:
         specifier: 'catalog:'
         version: 1.5.0(typescript@7.1.2)
 
-  packages/compat:
-    dependencies:
-      '@synod/statechart':
-        specifier: workspace:^
-        version: link:../statechart
-
   packages/docs:
     devDependencies:
       '@hono/node-server':
@@ -905,9 +899,6 @@ importers:
       '@synod/clocks':
         specifier: workspace:^
         version: link:../clocks
-      '@synod/compiler':
-        specifier: workspace:^
-        version: link:../compat
       '@synod/entities':
         specifier: workspace:^
         version: link:../entities

@@ -5,7 +5,6 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { writeDeprecatedFiles } from './compat.mjs';
 import { manualFiles } from './manual.mjs';
 import { PNPM, phase, root, run } from './run.mjs';
 import { filesBelow, packages, publishedPackages, SITE, UNCOMPILED_PACKAGES } from './workspace.mjs';
@@ -42,14 +41,15 @@ export async function bootstrap({ site = true } = {}) {
   });
   const folders = await packages();
   const files = await Promise.all(folders.map((folder) => filesBelow(`${folder}/src`)));
-  const withRowsOfTable = await writeDeprecatedFiles(root, files.flat());
+  // Earlier commits generated these files, which git ignores.
+  for (const file of files.flat()) if (file.endsWith('deprecated.ts')) await rm(join(root, file));
   await whenStale(
     'build',
     await sources(folders.flatMap((folder) => [`${folder}/src`, `${folder}/tsconfig.json`])),
     folders.map((folder) => `${folder}/dist/.tsbuildinfo`),
     'building the packages',
     // The packages are built in parallel. More checkers for each would compute the same types again.
-    () => run('tsc', ['-b', '--checkers', '1'], { quiet: true, rewrite: withRowsOfTable }),
+    () => run('tsc', ['-b', '--checkers', '1'], { quiet: true }),
   );
   await bundleCheckout();
   await whenStale(

@@ -29,7 +29,7 @@ const FOR_CONTRIBUTORS = [
   'packages/README.md',
   'packages/*/DESIGN.md',
   'packages/docs/PACKAGE.md',
-  ...['bench', 'cluster', 'compat', 'docs', 'files', 'terminal', 'test-support', 'workbench'].map(
+  ...['bench', 'cluster', 'docs', 'files', 'terminal', 'test-support', 'workbench'].map(
     (name) => `packages/${name}/README.md`,
   ),
 ];

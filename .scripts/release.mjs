@@ -1,7 +1,7 @@
 // `npm run release -- VERSION`: runs `.ci/run all`, sets the version, closes the changelog's section,
-// records the exported names, commits and tags. It pushes nothing.
+// commits and tags. It pushes nothing.
 import { execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
 const read = (file) => readFileSync(file, 'utf8');
@@ -32,9 +32,6 @@ replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "$
 replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);
 replaceIn(['*.md'], `synod-${old}.tgz`, `synod-${version}.tgz`);
 replaceIn(['CHANGELOG.md'], '## Unreleased\n', `## Unreleased\n\n## ${version}\n`);
-const names = `packages/cli/test/fixtures/released/names/${version}.txt`;
-cpSync('packages/docs/api-report/names.txt', names);
-git('add', names);
 git('commit', '--all', '--message', `Release ${version}`);
 git('tag', '--annotate', '--cleanup=whitespace', '--message', `Synod ${version}\n${notes}`, `v${version}`);
 process.stdout.write(`Tagged v${version}. To publish it: git push --follow-tags\n`);

@@ -43,11 +43,11 @@ class Failed extends Error {
 }
 
 /**
- * Runs a command to its end. With `quiet`, its output is shown only if it fails, after `rewrite`.
+ * Runs a command to its end. With `quiet`, its output is shown only if it fails.
  * Throws when it fails, unless `tolerate` is set; returns its exit code.
  */
 export async function run(name, args, options = {}) {
-  const { quiet = false, rewrite = (text) => text, tolerate = false, env = {}, cwd = root } = options;
+  const { quiet = false, tolerate = false, env = {}, cwd = root } = options;
   const child = (await starterOf(name))(args, {
     cwd,
     env: { ...process.env, ...env },
@@ -72,7 +72,7 @@ export async function run(name, args, options = {}) {
   });
   for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, forward);
   clearInterval(watch);
-  if (code !== 0 && quiet) process.stderr.write(`${process.stderr.isTTY ? '\n' : ''}${rewrite(output)}`);
+  if (code !== 0 && quiet) process.stderr.write(`${process.stderr.isTTY ? '\n' : ''}${output}`);
   if (code !== 0 && !tolerate) throw new Failed(code);
   return code;
 }

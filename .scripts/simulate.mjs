@@ -4,7 +4,6 @@ import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { bootstrap } from './bootstrap.mjs';
-import { writeDeprecatedFiles } from './compat.mjs';
 import { root, run } from './run.mjs';
 
 const SOURCES = join(root, 'packages/test-support/src/simulation');
@@ -41,7 +40,6 @@ if (!SIMULATIONS.includes(simulation))
   refuse(`Unknown simulation "${simulation}"; use one of: ${SIMULATIONS.join(', ')}.`);
 const files = values.mutant === undefined ? new Map() : await mutatedFiles(simulation, values.mutant);
 if (!existsSync(join(root, 'node_modules/rolldown'))) await bootstrap({ site: false });
-await writeDeprecatedFiles(root);
 // The other simulations become empty modules, which saves bundling them.
 for (const other of SIMULATIONS.filter((each) => each !== simulation)) files.set(join(SOURCES, other, 'run.ts'), '');
 const { build } = await import('rolldown');

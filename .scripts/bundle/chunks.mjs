@@ -32,12 +32,11 @@ export const readsOwnPath = ({ code }) => /import\.meta\.(url|dirname|filename)/
  */
 const hasStatement = ({ code }) => /^(if|for|try) |^[\w.]+\(/m.test(code);
 
-/** An entry and its internal and deprecated lists count as one entry, so that they do not split its chunks. */
+/** An entry and its internal list count as one entry, so that the list does not split its chunks. */
 const mainEntryOf = (id) =>
   withSlashes(id)
     .replace(/\/protocol\/src\/\w+\/internal\.ts$/, '/protocol/src/index.ts')
-    .replace(/\/(internal|deprecated)\.ts$/, '/index.ts')
-    .replace(/-deprecated\.ts$/, '.ts');
+    .replace(/\/internal\.ts$/, '/index.ts');
 
 /**
  * A plugin that reads the graph of modules, and `nameOf`, which then gives each module's chunk as a path without

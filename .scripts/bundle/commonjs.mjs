@@ -5,7 +5,6 @@ import { filesBelow } from '../workspace.mjs';
 
 /** The subpaths without a CommonJS build. They are only for pages, or read their own location with `import.meta`. */
 const ONLY_MODULES = [
-  './files/modules',
   './inspector',
   './inspector/chart',
   './inspector/elements',

@@ -32,14 +32,6 @@ function pathsForBrowsers(): string[] {
     .map((path) => path.replace('.', 'synod'));
 }
 
-/** No manual offers these names. */
-function deprecatedNames(): string[] {
-  const report = readFileSync(pathOf('../../packages/docs/api-report/names.txt'), 'utf8');
-  return [...report.matchAll(/^([^ :]+)\S* value (.*) # deprecated$/gm)].flatMap(([, path, names = '']) =>
-    names.split(' ').map((name) => `${path} ${name.replace(/<.*/, '')}`),
-  );
-}
-
 /** Returns the page's scripts by their paths. */
 async function bundle(): Promise<Map<string, string>> {
   const build = await rolldown({
@@ -140,11 +132,7 @@ it('each export for browsers runs in a page, without the APIs of secure contexts
   });
   await expect.poll(() => actor.getSnapshot().value).toBe('open');
   await expect.poll(() => inspector.world.app?.actors['door@app']?.state).toBe('open');
-  const deprecated = deprecatedNames();
-  expect(
-    unused.filter((name) => !deprecated.includes(name)),
-    'exports that exports/page.mjs must call',
-  ).toEqual([]);
+  expect(unused, 'exports that exports/page.mjs must call').toEqual([]);
   expect(paths).toEqual(expect.arrayContaining(pathsForBrowsers()));
   expect(complaints).toEqual([]);
 });

@@ -1,11 +1,11 @@
 export type { FaultyStorage, FaultyStorageOptions, StorageFaults } from './faults/faulty-storage.ts';
 export { createFaultyStorage } from './faults/faulty-storage.ts';
-export * from './node-deprecated.ts';
 export * from './portable.ts';
 export { type RecordTraceOptions, recordTrace, type TraceRecording } from './record-trace.ts';
 export { backUpStorage } from './storage/backup-api.ts';
 export { holderOf } from './storage/directory-lock.ts';
 export { createLmdbStorage, type LmdbStorageOptions } from './storage/lmdb.ts';
+export type { LmdbStorage } from './storage/lmdb-options.ts';
 export { identifyNode } from './transport/identify.ts';
 export type { WebSocketTransportOptions } from './transport/options.ts';
 export type { Trust } from './transport/trust.ts';

@@ -13,7 +13,6 @@ export { formatStateValue } from '../model/chart/active.ts';
 export type { Drawing } from '../model/chart/drawing.ts';
 export { chartHighlightsOf } from '../model/chart/marks.ts';
 export { type ChartSvgOptions, svgOf } from '../model/chart/svg.ts';
-export * from './deprecated.ts';
 
 /** The page's style sheets, for `svgOf`. */
 export async function chartStyles(): Promise<string> {

@@ -1,5 +1,4 @@
 export { chartIn } from './chart-in.ts';
-export * from './deprecated.ts';
 export { mermaidChart } from './mermaid-chart.ts';
 export { mermaidSequence } from './mermaid-sequence.ts';
 export { otel } from './otel.ts';

@@ -7,7 +7,6 @@ import { EntityPublisher } from './entities.ts';
 import type { PublisherSocket } from './stream.ts';
 
 export type { Publisher } from './connection.ts';
-export * from './deprecated.ts';
 
 /** The options of `publishTrace`. */
 export interface PublishOptions {

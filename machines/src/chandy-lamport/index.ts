@@ -1,5 +1,4 @@
 export { bank } from './bank.ts';
-export * from './deprecated.ts';
 export { type ChandyLamportOptions, chandyLamport } from './recipe.ts';
 export { recorder } from './recorder.ts';
 export { specification } from './verify/specification.ts';

@@ -1,3 +1,2 @@
-export * from './deprecated.ts';
 export { safra } from './machine.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { replicaProtocol, rumorProtocol } from './protocol.ts';
 export { type GossipOptions, gossipRecipe } from './recipe.ts';
 export { epidemic } from './verify/epidemic.ts';

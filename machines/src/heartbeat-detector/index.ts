@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { heartProtocol } from './heart.ts';
 export { detectorProtocol } from './protocol.ts';
 export { specification } from './verify/specification.ts';

@@ -1,7 +1,6 @@
 export { authenticationServer } from './authentication-server.ts';
 export { client } from './client.ts';
 export { stringToKey } from './crypto.ts';
-export * from './deprecated.ts';
 export { service } from './service.ts';
 export { ticketGrantingServer } from './ticket-granting-server.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,3 @@
 export type { ReplicaSettings } from './context.ts';
-export * from './deprecated.ts';
 export { multiPaxos } from './protocol.ts';
 export { protocol, specification } from './verify/specification.ts';

@@ -1,5 +1,4 @@
 export { read } from './clock.ts';
 export { errorBound } from './context.ts';
-export * from './deprecated.ts';
 export { ntp } from './machine.ts';
 export { specification } from './verify/specification.ts';

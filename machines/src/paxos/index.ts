@@ -1,3 +1,2 @@
-export * from './deprecated.ts';
 export { acceptor, learner, proposer } from './protocol.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,3 @@
 export { type PhiSettings, phi, silenceUntil } from './context.ts';
-export * from './deprecated.ts';
 export { phiProtocol } from './protocol.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,3 @@
 export { coordinator } from './coordinator.ts';
-export * from './deprecated.ts';
 export { replica } from './replica.ts';
 export { specification } from './verify/specification.ts';

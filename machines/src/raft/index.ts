@@ -6,7 +6,6 @@ export {
   type StateMachine,
 } from '../_shared/replicated/index.ts';
 export type { RaftContext, RaftInput } from './context.ts';
-export * from './deprecated.ts';
 export type { ChangeMembersReply, ReadReply } from './messages.ts';
 export { raft } from './protocol.ts';
 export type { RaftSettings } from './settings.ts';

@@ -1,4 +1,3 @@
 export { coordinator } from './coordinator.ts';
-export * from './deprecated.ts';
 export { participant } from './participant.ts';
 export { specification } from './verify/specification.ts';

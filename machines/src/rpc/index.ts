@@ -1,4 +1,3 @@
 export { callee } from './callee.ts';
 export { caller } from './caller.ts';
-export * from './deprecated.ts';
 export { specification } from './verify/specification.ts';

@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { instance } from './instance.ts';
 export { ownershipStore } from './store.ts';
 export type { OwnershipTable, OwnershipUpdate } from './table.ts';

@@ -1,3 +1,2 @@
-export * from './deprecated.ts';
 export { coordinator, participant, quorumCoordinator, quorumParticipant } from './protocol.ts';
 export { specification } from './verify/specification.ts';

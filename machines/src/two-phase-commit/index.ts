@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { coordinator, participant } from './protocol.ts';
 export { resource } from './resource.ts';
 export { specification } from './verify/specification.ts';

@@ -7,7 +7,6 @@ import { GIT, packTarball, ROOT, runInCleanShell } from '@synod/test-support/com
 import { emptyDirectory, LONG_TIMEOUT_ARGS, startCommand } from '@synod/test-support/command/synod';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { lacksPostgres, startPostgres } from '@synod/test-support/postgres';
-import { expectReleasedNames } from '@synod/test-support/released-names';
 import { describe, expect, it } from 'vitest';
 
 // Installs Synod in an empty folder, as a user would. Needs the registry, and uses the npm and Node that run this test.
@@ -217,14 +216,11 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
     await runInCleanShell(folder, 'npx', 'synod', 'stop');
   };
 
-  it('installs the packed package, runs the command and the examples, bundles a server, and imports every name of every release', async () => {
+  it('installs the packed package, runs the command and the examples, and bundles a server', async () => {
     const folder = await app(await packTarball());
     await works(folder);
     await bundles(folder);
     if (!lacksPostgres) await bundlesForPostgres(folder);
-    // The declarations of the WebSocket servers import these types.
-    await runInCleanShell(folder, 'npm', 'install', '--no-audit', '@types/ws@8');
-    await expectReleasedNames(folder);
   });
 
   it.runIf(isRepository)(

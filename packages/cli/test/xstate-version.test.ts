@@ -45,7 +45,6 @@ it('with XState 6 in place of its own, each import of the package works or fails
   const files = Object.values<{ default?: string } | null>(exports)
     .flatMap((target) => target?.default?.replace('*', 'raft') ?? [])
     .filter((file) => !file.includes('/elements/'))
-    .map((file) => file.replace('/compiler/', '/compat/'))
     .map((file) =>
       file.replace(/^\.\/\.package\/(machines|runtime|inspector)?/, (_, top) => `../../../${top ?? 'packages/'}`),
     );

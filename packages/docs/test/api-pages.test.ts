@@ -3,7 +3,6 @@
 import { runInCleanShell } from '@synod/test-support/command/packed';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ROOT } from '../src/paths.ts';
-import { namesByImport } from '../src/reference/api-names.ts';
 
 describe('the API pages', { tags: ['exhaustive'] }, () => {
   const pages = new Map<string, string>();
@@ -19,19 +18,6 @@ describe('the API pages', { tags: ['exhaustive'] }, () => {
         page.replace(/&#(\d+);/g, (_, code) => String.fromCharCode(code)),
       );
   }, 600_000);
-
-  it('define each deprecated name that a signature or a comment mentions', () => {
-    const defined = new Set(matches(/(?<=^#+ )\w+(?= \{#)/gm));
-    const deprecated = new Set([...namesByImport('deprecated').values()].flat());
-    const types = signatures().flatMap((code) => code.replace(/"[^"]*"/g, '').match(/\b[A-Z]\w+/g) ?? []);
-    const mentioned = new Set([...types, ...matches(/(?<=`)\w+[A-Z]\w*(?=`)/g)]);
-    expect(mentioned).toContain('MemoryStorageOptions');
-    // These are also the names of a message, an error code, types of the platform and type parameters.
-    const namesakes = ['RegisterClient', 'TRACE_VERSION', 'Request', 'Response', 'Worker', 'Run', 'Names', 'Key'];
-    expect(
-      [...mentioned].filter((name) => deprecated.has(name) && !defined.has(name) && !namesakes.includes(name)),
-    ).toEqual([]);
-  });
 
   it('link each type to one declaration', () => {
     const links = [...new Set(matches(/(?<=\]\()[\w-]+\.md#[^)]+/g))].map((link) => link.split('#'));

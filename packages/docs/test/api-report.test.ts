@@ -12,8 +12,7 @@ async function reportOf(home: string, options: string) {
   const exports = { '.': { types: './index.d.ts' }, './m/*': { types: './m/*/index.d.ts' }, './m/closed': null };
   const files = {
     'package.json': JSON.stringify({ name: 'synod', type: 'module', exports }),
-    'index.d.ts': `export { open, Box } from './${home}.js'; export * from './deprecated.js';`,
-    'deprecated.d.ts': `export { /** @deprecated */ open as begin, /** @deprecated */ helper } from './${home}.js';`,
+    'index.d.ts': `export { open, Box } from './${home}.js';`,
     [`${home}.d.ts`]: `export type Options = ${options};
       export declare function open(options: Options): void;
       export declare function helper(): void;
@@ -34,7 +33,6 @@ it('the API report shows names and unexported types, and ignores locations, comm
     'synod value Box<1-2>',
     'synod value open # open$synod',
     'synod type Box<1-2>',
-    'synod value begin helper # deprecated',
     'synod/m/a value open # open$m_a',
   ]);
   expect(report['signatures.txt'].match(/^\w.*/gm)).toEqual([

@@ -10,7 +10,7 @@ import { ROOT } from '../src/paths.ts';
 it('a release sets the version everywhere, closes the changelog, and is tagged', { tags: 'exhaustive' }, async () => {
   const cwd = await emptyDirectory();
   const versioned = ['package.json', 'runtime/package.json', 'packages/terminal/src/version.ts', 'README.md'];
-  for (const file of [...versioned, 'packages/docs/api-report/names.txt']) await cp(join(ROOT, file), join(cwd, file));
+  for (const file of versioned) await cp(join(ROOT, file), join(cwd, file));
   await mkdir(join(cwd, '.ci'));
   await writeFile(join(cwd, '.ci/run'), '#!/bin/sh\n[ "$*" = all ] && exit $STATUS_OF_TESTS\n', { mode: 0o755 });
   await writeFile(join(cwd, 'CHANGELOG.md'), '## Unreleased\n\n### Added\n\n- Locks.\n\n## 0.0.1\n');
@@ -36,7 +36,6 @@ it('a release sets the version everywhere, closes the changelog, and is tagged',
 
   expect(release('99.0.0')).toMatchObject({ status: 0, stderr: '' });
   for (const file of versioned) expect(git('show', `v99.0.0:${file}`), file).toContain('99.0.0');
-  expect(git('show', 'v99.0.0:packages/cli/test/fixtures/released/names/99.0.0.txt')).toContain('defineProtocol');
   expect(git('cat-file', 'tag', 'v99.0.0')).toContain('### Added\n\n- Locks.');
   expect(await readFile(join(cwd, 'CHANGELOG.md'), 'utf8')).toMatch(/^## Unreleased\n\n## 99\.0\.0\n\n### Added/);
   expect(release('99.1.0').stderr).toMatch(/nothing under "## Unreleased"/);

@@ -10,7 +10,7 @@ import { MINIMAL_APP, SHOP } from './support/shop.ts';
 
 const FOR_CONTRIBUTORS = [
   /(^|\/)(ARCHITECTURE|CONTRIBUTING|DESIGN|PACKAGE|ADD-A-PROTOCOL)\.md$/,
-  /^packages\/((bench|cluster|compat|docs|files|terminal|test-support|workbench)\/)?README\.md$/,
+  /^packages\/((bench|cluster|docs|files|terminal|test-support|workbench)\/)?README\.md$/,
 ];
 
 const isForUsers = (page: string): boolean =>

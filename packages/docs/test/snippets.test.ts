@@ -119,7 +119,7 @@ it('the tarball has the generated reference, and all that it links', { tags: 'ex
     });
   }
   expect([...pages].map((file) => headingsOf(packed(file))[0]?.text).sort()).toEqual(
-    ['API', 'Command line', 'Shapes', ...namesByImport('public').keys()].sort(),
+    ['API', 'Command line', 'Shapes', ...namesByImport().keys()].sort(),
   );
   expect(packed('.package/reference/cli.md')).toMatch(/^### synod kv shard move\n.*--from/ms);
   expect(packed('.package/reference/api/entities.md')).toMatch(

@@ -29,6 +29,5 @@ export type {
   EntityWrite,
   SummaryQuery,
 } from './contract/store.ts';
-export * from './deprecated.ts';
 export { entities } from './kind/entities.ts';
 export { exportEntities, importEntities } from './transfer/index.ts';

@@ -2,7 +2,6 @@ export type { Session as KvSession } from '@synod/replicated/internal/replica';
 export { readKvBackup } from './backup/read.ts';
 export { restoreKvNodes } from './backup/restore.ts';
 export { createKvClient } from './client/client.ts';
-export * from './deprecated.ts';
 export { createKvServer, type KvServer, type KvServerOptions } from './http/server.ts';
 export type { KvUsers } from './http/users.ts';
 export type { KvOptions } from './node.ts';

@@ -1,3 +1,2 @@
 export { type DisciplinedClock, disciplinedClock } from './clock.ts';
-export * from './deprecated.ts';
 export type { ClockOptions } from './options.ts';

@@ -11,6 +11,7 @@ export {
   type Message,
   nextRandom,
   type RandomState,
+  type RuleSet,
   receivedAt,
   rulesFor,
   type SendEvent,
@@ -27,7 +28,6 @@ export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition 
 export { send } from './define/released.ts';
 export { sendToActor } from './define/send-to-actor.ts';
 export type { HostValues } from './define/supplies.ts';
-export * from './deprecated.ts';
 export type { Membership } from './host/membership.ts';
 export { secret } from './secrets/secret-marks.ts';
 export { decodeTrace, encodeRecording, encodeTrace } from './trace/json.ts';

@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { QuorumError } from './error.ts';
 export { disjointQuorums, intersects, type ReadWrite, readWrite } from './intersection.ts';
 export { crossOf, isQuorum, quorumsOf } from './quorum.ts';

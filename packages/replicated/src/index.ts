@@ -2,7 +2,6 @@ export { type CoordinateOptions, type Coordination, coordinate } from './coordin
 export type { ElectOptions, LeaderJob, Leadership } from './coordination/elections.ts';
 export type { Lock, LockOptions } from './coordination/locks.ts';
 export type { Singleton } from './coordination/singletons.ts';
-export * from './deprecated.ts';
 export type { MemberChange, Members } from './members.ts';
 export { type RecoverGroupsOptions, type RecoveryPlan, recoverGroups } from './recovery/recover-groups.ts';
 export type { CommandOptions, LeaderState, RequestOptions } from './replica.ts';

@@ -15,7 +15,6 @@ import { CONNECT_OPTIONS, SERVE_OPTIONS } from './option-names.ts';
 import { CalleeTable } from './server/exporter.ts';
 import { openServer, type PortableServeOptions, type Server } from './server/server.ts';
 
-export * from './browser-deprecated.ts';
 export * from './portable.ts';
 export type {
   PortableConnectOptions as ConnectOptions,

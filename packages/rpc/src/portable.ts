@@ -1,7 +1,6 @@
 // The exports shared by Node and browsers.
 
 export type { Client } from './client/client.ts';
-export * from './deprecated.ts';
 export { RpcError } from './errors.ts';
 export {
   type CallContext,

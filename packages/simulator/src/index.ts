@@ -1,6 +1,5 @@
 export { asTest } from './as-test.ts';
 export { whyNothingChecked } from './coverage.ts';
-export * from './deprecated.ts';
 export type { Fault, Schedule } from './faults.ts';
 export { simulateUntil } from './fork/until.ts';
 export type { SimulateOptions } from './options.ts';

@@ -153,7 +153,7 @@ export {
 } from './realms.ts';
 export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
-export { applyRuleEffects, type Effects, rulesFor } from './rules.ts';
+export { applyRuleEffects, type Effects, type RuleSet, rulesFor } from './rules.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export { shareSteps } from './shared-steps.ts';
 export { isSqlActor, sqlFunctionOf, withSqlFunction } from './sql-actor.ts';

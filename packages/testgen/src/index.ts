@@ -3,7 +3,6 @@ export type { AppResult } from './app/model/result.ts';
 export { checkMachine, searchMachine } from './check/check.ts';
 export { generateClusterTests } from './cluster/generate.ts';
 export { writeClusterTests } from './cluster/write.ts';
-export * from './deprecated.ts';
 export { type GeneratedSuite, type GenerateOptions, generateTests, generateTestsAsync } from './generate/generate.ts';
 export { installDom, loadMachine } from './load/machine.ts';
 export { CHART_OPERATORS } from './mutation/kinds.ts';

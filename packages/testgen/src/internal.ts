@@ -60,6 +60,7 @@ export { inventedCasesOf } from './generate/invented.ts';
 export { type ChartPart, ChartSource } from './load/chart-source.ts';
 export { type FoundMachine, findMachines, type ProjectMachines } from './load/project/find.ts';
 export { readSourceFiles } from './load/project/source-files.ts';
+export type { MachineRecipe } from './load/to-machine.ts';
 export { killedBy, recordTests } from './mutation/killed.ts';
 export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';

@@ -1,4 +1,3 @@
-export * from './deprecated.ts';
 export { type ValidateOptions, validate } from './operator.ts';
 export { openTrace } from './trace/read.ts';
 export type { TraceVerdict } from './verdict.ts';

@@ -3,7 +3,6 @@
 export type { ReadsAndWrites } from './accesses.ts';
 export { judgeCausal, judgePram } from './causal.ts';
 export { judgeConsistency } from './consistency.ts';
-export * from './deprecated.ts';
 export { drawHistory } from './draw.ts';
 export { judgeEventual } from './eventual.ts';
 export { judgeLinearizable, linearizabilityOf } from './linearizable.ts';

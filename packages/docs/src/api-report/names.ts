@@ -7,7 +7,6 @@ export interface Exported {
   readonly name: string;
   /** The declaration. Several names can share it. */
   readonly target: ts.Symbol;
-  readonly isDeprecated: boolean;
   /** Whether the name exists at run time. */
   readonly isValue: boolean;
 }
@@ -19,12 +18,6 @@ export function exportsOf(entries: readonly Entry[]): Exported[] {
     { module: ts.ModuleKind.NodeNext, noLib: true },
   );
   const checker = program.getTypeChecker();
-  const chainOf = (symbol?: ts.Symbol): ts.Symbol[] => {
-    if (!symbol) return [];
-    return symbol.flags & ts.SymbolFlags.Alias
-      ? [symbol, ...chainOf(checker.getImmediateAliasedSymbol(symbol))]
-      : [symbol];
-  };
   return modules.flatMap((entry) => {
     const source = program.getSourceFile(entry.file);
     const module = source && checker.getSymbolAtLocation(source);
@@ -32,16 +25,12 @@ export function exportsOf(entries: readonly Entry[]): Exported[] {
     return checker
       .getExportsOfModule(module)
       .toSorted(byName)
-      .map((symbol) => {
-        const chain = chainOf(symbol);
-        return {
-          entry,
-          name: symbol.name,
-          target: chain.at(-1) ?? symbol,
-          isDeprecated: chain.some(({ declarations }) => declarations?.every(ts.getJSDocDeprecatedTag)),
-          isValue: checker.getTypeOfSymbol(module).getProperty(symbol.name) !== undefined,
-        };
-      });
+      .map((symbol) => ({
+        entry,
+        name: symbol.name,
+        target: symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol,
+        isValue: checker.getTypeOfSymbol(module).getProperty(symbol.name) !== undefined,
+      }));
   });
 }
 
@@ -50,8 +39,7 @@ export function exportsOf(entries: readonly Entry[]): Exported[] {
  * declarations share a name, the import path is appended, as in `specification$machines_raft`.
  */
 export function labelsOf(all: readonly Exported[]): Map<ts.Symbol, Exported & { readonly label: string }> {
-  const current = all.filter(({ isDeprecated }) => !isDeprecated);
-  const firsts = current.filter((each) => current.find(({ target }) => target === each.target) === each);
+  const firsts = all.filter((each) => all.find(({ target }) => target === each.target) === each);
   return new Map(
     firsts.map((each) => {
       const isShared = firsts.some((other) => other !== each && other.name === each.name);
@@ -79,26 +67,19 @@ function spellings({ name, target, isValue }: Exported, kind: (typeof KINDS)[num
   return [...new Set(all)];
 }
 
-/** Lists the names of each import path. A public name has its own line; deprecated names share lines. */
+/** Lists the names of each import path, each on its own line. */
 export function namesReport(entries: readonly Entry[], all: readonly Exported[]): string {
   const labels = labelsOf(all);
   const linesOf = (entry: Entry): string[] => {
     if (entry.file.endsWith('.json')) return ['json'];
     const own = all.filter((each) => each.entry === entry);
-    const current = KINDS.flatMap((kind) =>
-      own
-        .filter((each) => !each.isDeprecated)
-        .flatMap((each) => {
-          const label = labels.get(each.target)?.label;
-          return spellings(each, kind).map((name) => `${kind} ${name}${label === each.name ? '' : ` # ${label}`}`);
-        }),
+    if (own.length === 0) return ['value'];
+    return KINDS.flatMap((kind) =>
+      own.flatMap((each) => {
+        const label = labels.get(each.target)?.label;
+        return spellings(each, kind).map((name) => `${kind} ${name}${label === each.name ? '' : ` # ${label}`}`);
+      }),
     );
-    const deprecated = KINDS.flatMap((kind) => {
-      const names = own.filter((each) => each.isDeprecated).flatMap((each) => spellings(each, kind));
-      const wrapped = names.join(' ').match(/\S.{0,79}(?= |$)/g) ?? [];
-      return wrapped.map((line) => `${kind} ${line} # deprecated`);
-    });
-    return own.length === 0 ? ['value'] : [...current, ...deprecated];
   };
   return entries
     .map((entry) =>

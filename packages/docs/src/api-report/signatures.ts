@@ -53,11 +53,7 @@ function extracted(folder: string, work: string, all: readonly Exported[]): stri
   });
   const [, code = ''] = readFileSync(join(work, 'all.api.md'), 'utf8').split(/^```(?:ts)?$/m);
   // Comments and the style of imports are not part of the API.
-  return code
-    .replace(/^[ \t]*\/\/.*\n|\/\*\*\s[\s\S]*?\*\//gm, (comment) =>
-      comment.includes('@deprecated') ? '// @deprecated\n' : '',
-    )
-    .replace(/^import type /gm, 'import ');
+  return code.replace(/^[ \t]*\/\/.*\n|\/\*\*\s[\s\S]*?\*\//gm, '').replace(/^import type /gm, 'import ');
 }
 
 /** Sorts unions and properties. In an inferred type, their order depends on the order of the source files. */

@@ -1,13 +1,12 @@
 import { read } from '../pages.ts';
 import { DOCS } from '../paths.ts';
 
-/** The public or the deprecated names of each import path that has some, from the API report. */
-export function namesByImport(which: 'public' | 'deprecated'): Map<string, string[]> {
+/** The names of each import path that has some, from the API report. */
+export function namesByImport(): Map<string, string[]> {
   const found = new Map<string, string[]>();
   const lines = read(`${DOCS}/api-report/names.txt`).matchAll(/^(synod[\w/-]*) \w+ ([^#\n]+)(# deprecated$)?/gm);
   for (const [, path = '', names = '', mark] of lines)
-    if (which === (mark ? 'deprecated' : 'public'))
-      found.set(path, [...new Set([...(found.get(path) ?? []), ...(names.match(/[a-z]\w*/gi) ?? [])])]);
+    if (!mark) found.set(path, [...new Set([...(found.get(path) ?? []), ...(names.match(/[a-z]\w*/gi) ?? [])])]);
   return found;
 }
 

@@ -105,10 +105,6 @@ const listOf = (lines: readonly Line[]): string[] =>
 
 /** Converts a doc comment to Markdown, escaping everything except code spans. */
 function prose(comment: Comment | undefined): string {
-  const deprecated = comment?.getTag('@deprecated')?.content;
-  const parts = [
-    ...(comment?.summary ?? []),
-    ...(deprecated ? [{ kind: 'text', text: ' Deprecated: ' }, ...deprecated] : []),
-  ];
+  const parts = comment?.summary ?? [];
   return parts.map(({ kind, text }) => (kind === 'code' ? withInstalledImports(text) : escapeMarkdown(text))).join('');
 }

@@ -66,7 +66,7 @@ function resolveInferredAlias(context: Context, alias: DeclarationReflection): v
  * Its input files are written to `scratch`.
  */
 export async function apiPages(scratch = `${DOCS}/.pages/api-entries`): Promise<Map<string, string>> {
-  const byName = namesByImport('public');
+  const byName = namesByImport();
   const tsconfig = join(ROOT, scratch, 'tsconfig.json');
   const compilerOptions = { module: 'NodeNext', target: 'ESNext', strict: true, skipLibCheck: true, types: ['node'] };
   mkdirSync(dirname(tsconfig), { recursive: true });

@@ -1,2 +1,1 @@
-export * from './deprecated.ts';
 export { observeReplicas } from './replicas.ts';

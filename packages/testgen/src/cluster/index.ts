@@ -5,5 +5,4 @@ export { actor, anything, instance } from '../values/instance.ts';
 export { returns } from '../values/returns.ts';
 export type { ClusterStart, ClusterStep } from './case.ts';
 export { clusterOf } from './cluster.ts';
-export * from './deprecated.ts';
 export { playCluster } from './play.ts';

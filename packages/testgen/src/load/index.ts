@@ -1,4 +1,3 @@
 export { installDom } from '@synod/files/internal/modules';
 export { loadCases } from './cases.ts';
-export * from './deprecated.ts';
 export { loadAdapter, loadMachine, loadSetup } from './machine.ts';

@@ -9,7 +9,6 @@ export { withGuards } from '../values/guarded-input.ts';
 export { actor, anything, instance } from '../values/instance.ts';
 export { returns } from '../values/returns.ts';
 export { forModel } from './assertions.ts';
-export * from './deprecated.ts';
 export { StepFailed } from './failure.ts';
 export { play } from './guarded-play.ts';
 export type { MachineAdapterOptions } from './machine-adapter.ts';
