@@ -17,7 +17,7 @@ export const MAX_STREAM_IDS = 1_000;
 /** The most items of one page of a list. */
 export const MAX_PAGE_ITEMS = 100;
 
-/** A stream checks its caller again at this interval in milliseconds. A handler of 0.4.0 sends nothing in between. */
+/** A stream checks its caller again at this interval in milliseconds. */
 export const HEARTBEAT_MS = 15_000;
 
 /** A quiet stream sends a comment at this interval. Bun closes a connection after ten idle seconds. */
@@ -75,10 +75,7 @@ export interface EntityPage extends ListFacts {
   readonly next?: string | undefined;
 }
 
-/**
- * A value of `lists` in the request for a stream. Its key is one of the stream's ids, which then names no entity.
- * A handler of 0.5.0 ignores `lists`, and answers that id with 404.
- */
+/** A value of `lists` in the request for a stream. Its key is one of the stream's ids, which then names no entity. */
 export interface ListRequest {
   readonly name: string;
   readonly params?: unknown;
@@ -113,7 +110,7 @@ export interface ListUpdate extends ListFacts {
  * An error without an id ends the stream. Only the streams of `serveKinds` name the `kind`.
  * Their request may be `{ kinds: { KIND: IDS } }`. Such a stream is refused, or ends, as soon as one kind's would.
  * `ms` is the stream's age up to which all changes have been sent.
- * If the request's body has `ages: true`, comments have `ms` and `kind` too.
+ * Comments have `ms` and `kind` too.
  */
 export type StreamMessage = { readonly kind?: string | undefined; readonly ms?: number } & (
   | (ViewedEntity & { readonly id: string })

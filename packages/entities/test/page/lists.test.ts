@@ -372,22 +372,6 @@ describe('a live list', () => {
     expect(net.requests.filter(({ signal }) => !signal.aborted)).toHaveLength(1);
   });
 
-  it('has items from a handler that ignores lists in streams, but is live only on a newer one', async () => {
-    const { apis, connect, pass } = await start([{}]);
-    const { net, client, ofProject } = connect('ann', async (request) => {
-      if (request.method === 'GET') return apis[0](request);
-      const { ids, ages } = await request.json();
-      return apis[0](new Request(request, { body: JSON.stringify({ ids, ages }) }));
-    });
-    const lists = [subscribed(createEntityList(client, 'all')), ofProject()];
-    const shown = () => lists.map((list) => `${list.getState().connection} ${idsOf(list)}`);
-    await pass(1_000);
-    expect(shown()).toEqual(['reconnecting t0', 'reconnecting undefined']);
-    net.handle = apis[0];
-    await pass(11_000, 250);
-    expect(shown()).toEqual(['live t0', 'live t0']);
-  });
-
   it('counts up to 1,000 items', { tags: 'exhaustive' }, async () => {
     const { connect, pass, set } = await start(range(1_001).map(() => ({})));
     const list = connect().ofProject();

@@ -139,7 +139,7 @@ it('loads nothing while the id is undefined', { tags: 'exhaustive' }, async (con
   await shows('button', 'waiting connecting');
   await expect.poll(() => notes.status().pending).toBe(0);
   expect(await Promise.all(requests.map((request) => request.json()))).toEqual([
-    { ages: true, deltas: [], ids: ['1'] },
+    { deltas: [], ids: ['1'] },
   ]);
   expect(complaints).toEqual([]);
 });

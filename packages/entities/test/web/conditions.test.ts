@@ -63,6 +63,19 @@ describe('a precondition', () => {
     expect(results.map((each) => Object(each).reason?.code)).toEqual([undefined, 'ENTITY_CHANGED', 'ENTITY_CHANGED']);
   });
 
+  it('with its event in an array is refused, unless an earlier try has taken effect', async () => {
+    const { call } = await servedClaims();
+    const write = (body: object, key: string) =>
+      call('ann', 'POST 1', body, { 'if-match': '"1"', 'idempotency-key': `"synod-${key}"` });
+    expect(await write([ADD], 'a')).toMatchObject({
+      status: 400,
+      definite: true,
+      detail: expect.stringContaining('Reload'),
+    });
+    await write(ADD, 'b');
+    expect(await write([ADD], 'b')).toMatchObject({ status: 200, view: { cents: 5 } });
+  });
+
   it('says why a tag that a proxy has changed cannot match', async () => {
     const { call } = await servedClaims({ reasons: { '*': 'No.' } });
     const answer = await call('ann', 'POST 1', ADD, { 'if-match': '"1-gzip"' });
@@ -125,15 +138,6 @@ describe('an idempotency key', () => {
     await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', header) });
     expect((await call('ann', 'POST 1', ADD, { 'idempotency-key': header })).view.cents).toBe(5);
   });
-
-  it.each(['abc', '"abc"', 'synod-1', '"synod-1"'])(
-    '%s is stored as a handler of 0.4.0 looks it up',
-    async (header) => {
-      const { call, claims } = await servedClaims();
-      await call('ann', 'POST 1', ADD, { 'idempotency-key': header });
-      expect((await claims.get('1').send(ADD, { key: callerKey(ANN, 'POST', header) })).context.cents).toBe(5);
-    },
-  );
 
   it('takes effect once if both spellings arrive together, or long after each other', async () => {
     const { api, call } = await servedClaims();

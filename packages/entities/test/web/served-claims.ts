@@ -70,7 +70,7 @@ export function messagesOf({ body }: Response) {
     for await (const chunk of body ?? []) {
       const events = (rest + Buffer.from(chunk)).split('\n\n');
       rest = events.pop() ?? '';
-      for (const event of events) if (event !== ':') yield JSON.parse(event.slice('data: '.length));
+      for (const event of events) if (!event.startsWith(':')) yield JSON.parse(event.slice('data: '.length));
     }
   }
   const messages = read();

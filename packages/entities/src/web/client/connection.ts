@@ -81,7 +81,6 @@ function bodyOf(group: readonly Part[], deltas: unknown): string {
     [...watchers].flatMap(([id, { list }]) => (list ? [[id, list.request()]] : [])),
   );
   return JSON.stringify({
-    ages: true,
     deltas,
     ...(group.length > 1 ? { kinds: Object.fromEntries(kinds) } : { ids: kinds[0]?.[1] }),
     ...(lists.length > 0 && { lists: Object.fromEntries(lists) }),
@@ -125,7 +124,7 @@ async function connect(first: Part): Promise<void> {
     rest = lines.pop();
     for (const part of carried()) part.extend();
     for (const line of lines.filter(Boolean)) {
-      // A comment is a message without an id. That of a handler of 0.4.0 is empty, and no line of it has an age.
+      // A comment is a message without an id.
       const message = decode(JSON.parse(line.replace(/[^{]*/, '') || '{}'));
       const { id, kind, ms } = message;
       if ('error' in message && !id) return problemError(message.error);

@@ -22,8 +22,8 @@ export const isAsleep = ({ options }: Endpoint): boolean | undefined =>
   !options.liveWhenHidden && browser.document?.hidden;
 
 export interface Call {
-  readonly method: 'GET' | 'POST' | 'PUT';
-  /** A stream or a list has no id. */
+  readonly method: 'POST' | 'PUT';
+  /** A stream has no id. */
   readonly id?: string;
   readonly query?: string;
   readonly headers?: Readonly<Record<string, string>>;

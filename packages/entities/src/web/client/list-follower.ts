@@ -1,21 +1,15 @@
 import { type ListRequest, type ListUpdate, PING_MS, type TaggedItem, type ViewedEntity } from '../wire.ts';
 import { type Client, type FollowedList, writeListeners } from './client.ts';
-import { clientError, deniesAccess, problemError } from './errors.ts';
+import { deniesAccess, problemError } from './errors.ts';
 import { KeptRows } from './kept-rows.ts';
 import { applyUpdate, ListItems } from './list-items.ts';
-import { readPages } from './list-pages.ts';
 import type { Watcher } from './stream.ts';
 import type { EntityClientError, LiveListState } from './types.ts';
 
 /** A list is not live if a line of its stream, or the answer to a new request, is this many milliseconds late. */
 const LATE_MS = 2_000;
 
-/** The interval at which a list is read from a handler of 0.5.0. */
-const POLL_MS = 10_000;
-
 type Content = Omit<ListUpdate, 'items'> & { readonly items: readonly TaggedItem[] };
-
-type Timer = ReturnType<typeof setTimeout> | undefined;
 
 /** Follows one list over its client's stream, from its creation until `stop`. */
 export class ListFollower implements FollowedList {
@@ -35,11 +29,8 @@ export class ListFollower implements FollowedList {
   #answeredLimit: number;
   readonly #refreshes = new Set<() => void>();
   /** Fires when nothing shows any more that the items are current. */
-  #lease: Timer;
+  #lease: ReturnType<typeof setTimeout> | undefined;
   #isAwaiting = false;
-  /** Set while the stream's handler is of 0.5.0. */
-  #polling: AbortController | undefined;
-  #nextPoll: Timer;
   #isStopped = false;
 
   constructor(client: Client, request: ListRequest, publishState: (state: LiveListState) => void, keepsRows: boolean) {
@@ -63,7 +54,6 @@ export class ListFollower implements FollowedList {
 
   reset(): void {
     clearTimeout(this.#lease);
-    this.#stopPolling();
     this.#items = new ListItems(this.#client);
     this.#setContent(undefined);
     this.#error = undefined;
@@ -88,7 +78,6 @@ export class ListFollower implements FollowedList {
     const endWrite = this.#items.beginWrite(id);
     const end: typeof endWrite = (result) => {
       endWrite(result);
-      if (this.#polling) this.#client.reread(this.#id);
       this.#publish();
     };
     written.then(
@@ -129,15 +118,12 @@ export class ListFollower implements FollowedList {
       opened: () => {
         isCurrent = false;
         known = this.#content?.items ?? [];
-        this.#stopPolling();
         this.#awaitAnswer();
       },
       setConnection: (connection) => {
         link = connection;
       },
-      // Only a handler of 0.5.0 takes the list's id for that of an entity.
-      next: () => this.#poll(settle),
-      refused: (error) => (error.status === 404 ? this.#poll(settle) : settle(undefined, error)),
+      refused: (error) => settle(undefined, error),
       ended: (error) => settle(undefined, error),
       list: {
         request: () => ({ ...request, known: known.map(({ tag, revision }) => [tag, revision]) }),
@@ -164,38 +150,8 @@ export class ListFollower implements FollowedList {
     const isRenewed = renewal !== undefined && renewal === this.#renewal;
     if (isRenewed) this.#renewal = undefined;
     if (isRenewed || !content || !this.#content) this.#kept?.renew(content?.items ?? []);
-    else this.#kept?.update(content.items, !!content.hasRows && !this.#polling);
+    else this.#kept?.update(content.items, !!content.hasRows);
     this.#content = content;
-  }
-
-  /** Reads the list once, and later opens a new stream, which may reach a newer handler. */
-  #poll(settle: (content: Content | undefined, error?: EntityClientError) => void): void {
-    if (this.#isStopped) return;
-    const { name, params, limit, refreshMs = POLL_MS } = this.#request;
-    this.#stopPolling();
-    this.#polling = new AbortController();
-    const { signal } = this.#polling;
-    const finish: typeof settle = (content, error) => {
-      if (signal.aborted) return;
-      this.#nextPoll = setTimeout(() => this.#client.reread(this.#id), Math.min(refreshMs, POLL_MS));
-      settle(content, error);
-    };
-    // That handler would ignore the parameters, and answer with other items.
-    if (params !== undefined)
-      return finish(undefined, clientError('ENTITY_RESPONSE_UNEXPECTED', 'The server is too old for this list.'));
-    readPages(this.#client.endpoint, name, limit, signal).then(
-      (page) => {
-        const items = page.items.map((item) => ({ ...item, tag: '' }));
-        finish({ ...page, items, hasMore: !!page.next, hasRows: true, isLate: true });
-      },
-      (error: EntityClientError) => finish(undefined, error),
-    );
-  }
-
-  #stopPolling(): void {
-    this.#polling?.abort();
-    this.#polling = undefined;
-    clearTimeout(this.#nextPoll);
   }
 
   /** A request that replaces an unanswered one gets no new time. */

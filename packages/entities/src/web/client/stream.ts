@@ -16,7 +16,8 @@ export interface Watcher {
   setConnection(connection: LiveEntityState['connection']): void;
   /** The progress that a new request need not carry again. */
   knownProgress?(): readonly ProgressLog[];
-  next(viewed: StreamedEntity): void;
+  /** Set if the id stands for an entity. */
+  next?(viewed: StreamedEntity): void;
   /** The server refuses this entity. */
   refused(error: EntityClientError): void;
   /** The whole stream has ended. */
@@ -103,7 +104,7 @@ export function createStream(endpoint: Endpoint, watch: () => [id: string, Watch
       hasMetOldServer ||= 'error' in message && message.error.code === 'ENTITY_TOO_NEW';
       if ('error' in message) watchers.get(id)?.refused(problemError(message.error));
       else if ('list' in message) watchers.get(id)?.list?.update(message.list);
-      else watchers.get(id)?.next(message);
+      else watchers.get(id)?.next?.(message);
       return isFirst;
     };
     const error = await readStream({ endpoint, watchers, next }, signal);

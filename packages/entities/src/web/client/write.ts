@@ -57,8 +57,7 @@ export function prepareWrite(
   let body: string | undefined;
   let invalid = idError(id);
   try {
-    // A handler of 0.4.0 would ignore If-Match, but refuses an event in an array.
-    body = JSON.stringify(tag ? [value] : value);
+    body = JSON.stringify(value);
   } catch (cause) {
     invalid = clientError('ENTITY_INVALID', `The body is not JSON: ${cause}`, { status: 400 });
   }

@@ -29,8 +29,8 @@ const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };
 const headersOf = (shown: ViewedEntity, others: object) => ({ ...others, etag: entityTagOf(shown.revision) });
 
 async function readStreamOptions(request: Request): Promise<StreamOptions> {
-  const { ids, lists, ages, deltas } = await readStreamBody(request);
-  return { ...streamTargetsOf(ids, lists), hasAges: !!ages, deltas: readDeltas(deltas) };
+  const { ids, lists, deltas } = await readStreamBody(request);
+  return { ...streamTargetsOf(ids, lists), deltas: readDeltas(deltas) };
 }
 
 async function answerRead(service: EntityService, incoming: Incoming, id: string | undefined): Promise<Response> {

@@ -57,7 +57,7 @@ export function serveKinds<THandlers extends Readonly<Record<string, Handler>>>(
       if (!open) throw invalidField('kinds', 'The server has no such kind.');
       return {
         open,
-        options: { kind, ...streamTargetsOf(ids, body.lists), hasAges: !!body.ages, deltas: readDeltas(body.deltas) },
+        options: { kind, ...streamTargetsOf(ids, body.lists), deltas: readDeltas(body.deltas) },
       };
     });
     if (wanted.length === 0) throw invalidField('kinds', 'Name at least one kind.');

@@ -30,7 +30,7 @@ export async function readPage(service: EntityService, search: URLSearchParams, 
   const cursors = cursorsOf(service, store, whole.order, caller);
   const query = after === null ? whole : { ...whole, query: { ...whole.query, after: await cursors.resolve(after) } };
   const { view, count } = list.options;
-  // A client of 0.5.0 takes an item for the entity's main view.
+  // Without `rows`, the list's own view only decides which items there are.
   const mainView: typeof view = (snapshot, _, id) =>
     service.viewOf(id, snapshot, caller, view) && service.viewOf(id, snapshot, caller);
   const reader = new ListReader(service, {

@@ -49,8 +49,8 @@ export function refuseCrossSite({ headers, url }: Request, origins: readonly str
 }
 
 /**
- * Returns the request's key, and that key without its quotes. The first is stored as it is, because a retry may reach a
- * handler of 0.4.0. The client's own keys need no second spelling, because they are always stored with quotes.
+ * Returns the request's key as it is spelt, and without its quotes, because stored keys have either spelling.
+ * The client's own keys need no second spelling, because they are always stored with quotes.
  */
 export function idempotencyKeysOf({ headers }: Request): readonly [key?: string, alias?: string] {
   const header = headers.get('idempotency-key');

@@ -209,7 +209,7 @@ export class ViewStream {
   #flush(caller: unknown): void {
     this.#flushLists();
     const hadAccess = this.#visible.size > 0 && this.#lists.size === 0;
-    const { kind, hasAges } = this.#format;
+    const { kind } = this.#format;
     let chunk = '';
     for (const id of this.#changed.keys()) {
       if (chunk.length >= CHUNK_LENGTH) break;
@@ -217,7 +217,7 @@ export class ViewStream {
       const news = this.#newsOf(id, caller);
       if (news) chunk += eventText({ ms: this.#completeMs, kind, ...news });
     }
-    if (this.#isPingDue) chunk += `:${hasAges ? JSON.stringify({ ms: this.#completeMs, kind }) : ''}\n\n`;
+    if (this.#isPingDue) chunk += `:${JSON.stringify({ ms: this.#completeMs, kind })}\n\n`;
     this.#isPingDue = false;
     this.#write(chunk);
     if (hadAccess && this.#visible.size === 0) this.end();

@@ -42,7 +42,7 @@ export const responseOfStream = (body: ReadableStream): Response =>
 
 export const readStreamBody = async (
   request: Request,
-): Promise<{ ids?: unknown; kinds?: object; lists?: unknown; ages?: unknown; deltas?: unknown }> =>
+): Promise<{ ids?: unknown; kinds?: object; lists?: unknown; deltas?: unknown }> =>
   Object(await readJsonBody(request, MAX_IDS_BYTES));
 
 /** The open streams of a handler, their limits, and the watches that they share. */

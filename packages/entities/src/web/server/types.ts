@@ -15,8 +15,6 @@ export interface Incoming {
 export interface StreamFormat {
   /** The kind that the messages name. */
   readonly kind?: string;
-  /** Whether comments have the stream's age. A reader that was written for 0.4.0 may expect them to be empty. */
-  readonly hasAges: boolean;
   /** Set if the reader understands deltas. It has the progress that the reader knows. */
   readonly deltas?: readonly ProgressPosition[] | undefined;
 }

@@ -46,13 +46,10 @@ async function earlierReceipt({ instance }: EntityService, { id, key, alias }: H
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
   const { id, by, key, alias, body, conditions } = write;
   const before = await service.read(id, by);
-  // The client puts a conditional event in an array, so that a handler of 0.4.0 refuses it instead of ignoring
-  // If-Match.
-  const sent = conditions.isPresent && Array.isArray(body) ? body[0] : body;
   let event: EventObject | undefined;
   try {
     if (!before) throw NOT_VISIBLE;
-    event = await checkedEvent(service, sent);
+    event = await checkedEvent(service, body);
     // The first try of a request has changed the revision that its repetition requires.
     if (conditions.isPresent && !(await earlierReceipt(service, write)))
       await conditions.check(service.instance, id, before.revision);
@@ -62,7 +59,7 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
     if (!receipt || (receipt.outcome ?? true) !== true)
       throw event ? await withReason(service, write, event, error) : error;
     // The log gets no text of a caller.
-    const type = service.events.has(Object(sent).type) ? Object(sent).type : '(an unlisted event)';
+    const type = service.events.has(Object(body).type) ? Object(body).type : '(an unlisted event)';
     warnOfOtherPurpose(service.instance, entityLabel(service.entities.name, id), receipt, purposeOf('send', type));
     return { shown: await service.read(id, by), isRepeated: true };
   }
@@ -108,6 +105,7 @@ function refusalText(service: EntityService, id: string, refused: RefusedEvent):
 
 async function checkedEvent(service: EntityService, body: unknown): Promise<EventObject> {
   if (body === undefined) throw invalidField('', 'It is empty, or other middleware has read it.');
+  if (Array.isArray(body)) throw invalidField('', 'It must be one event. Reload a page that was open during an upgrade.');
   const { type, ...payload } = Object(body);
   const rule = service.events.get(type);
   if (!rule) throw invalidField('type', 'The server accepts no such event.');
