@@ -11,6 +11,12 @@ export const READ_HEADER = 'synod-read';
 /** A proxy sets it if it repeats failed writes, and passes on only the answer to its last try. */
 export const MAY_REPEAT_HEADER = 'synod-may-repeat';
 
+/**
+ * The header with which the answer to a write names its user, by a hash. A write that has waited repeats that in a
+ * query parameter of this name, which needs no permission of CORS.
+ */
+export const USER_FIELD = 'synod-user';
+
 /** The most ids of one stream. */
 export const MAX_STREAM_IDS = 1_000;
 
@@ -110,9 +116,9 @@ export interface ListUpdate extends ListFacts {
  * An error without an id ends the stream. Only the streams of `serveKinds` name the `kind`.
  * Their request may be `{ kinds: { KIND: IDS } }`. Such a stream is refused, or ends, as soon as one kind's would.
  * `ms` is the stream's age up to which all changes have been sent.
- * Comments have `ms` and `kind` too.
+ * Comments have `ms` and `kind` too. A stream begins with one that also has `user`, as in `USER_FIELD`.
  */
-export type StreamMessage = { readonly kind?: string | undefined; readonly ms?: number } & (
+export type StreamMessage = { readonly kind?: string | undefined; readonly ms?: number; readonly user?: string } & (
   | (ViewedEntity & { readonly id: string })
   | { readonly id: string; readonly list: ListUpdate }
   | { readonly id?: string; readonly error: EntityProblem }

@@ -100,6 +100,70 @@ describe('writes', () => {
     expect(note.getState().error).toBeUndefined();
   });
 
+  describe('that have waited while the user changed', () => {
+    const cancelled = { code: 'ENTITY_WRITE_CANCELLED', status: 409 };
+    async function shared() {
+      const world = await start(['1', '2']);
+      world.options.view.mockImplementation(({ context }) => ({ text: context.text, since: new Date(0) }));
+      const signIn = (user: string) => void Object.assign(world.net, { user });
+      const thenSignIn =
+        (user: string, fault: Fault): Fault =>
+        (forward) =>
+          fault(forward).finally(() => signIn(user));
+      const settled = async (...sent: Promise<unknown>[]) => {
+        let results: PromiseSettledResult<unknown>[] | undefined;
+        void Promise.allSettled(sent).then((all) => (results = all));
+        await world.until(() => results, 50);
+        return results?.map((result) => (result.status === 'rejected' ? result.reason : 'taken'));
+      };
+      return { ...world, note: world.client.get('1'), signIn, thenSignIn, settled };
+    }
+
+    it.each(['a stream', 'a write'])('are refused, if %s has shown the user', async (source) => {
+      const { net, note, client, watch, until, stored, thenSignIn, settled } = await shared();
+      if (source === 'a stream') await until(watch('1').isLive);
+      else await note.send(add(''));
+      net.writes = [thenSignIn('bob', offline)];
+      expect(await settled(note.send(add('a')))).toMatchObject([{ ...cancelled, definite: false }]);
+      net.writes = [thenSignIn('eve', offline)];
+      expect(await settled(client.get('3').create())).toMatchObject([cancelled]);
+      await note.send(add('e'));
+      expect(await stored()).toBe('e');
+    });
+
+    it('are refused behind another write', async () => {
+      const { net, note, stored, thenSignIn, settled } = await shared();
+      net.writes = [thenSignIn('bob', (forward) => forward())];
+      const results = await settled(note.send(add('a')), note.send(add('b')));
+      expect(results).toMatchObject(['taken', { ...cancelled, definite: true }]);
+      expect(await stored()).toBe('a');
+    });
+
+    it('are refused after a 401, and after the next user has written', async () => {
+      const { net, note, client, stored, signIn, thenSignIn, settled } = await shared();
+      await note.send(add(''));
+      net.writes = [thenSignIn('bob', html(401))];
+      expect(await settled(note.send(add('a')))).toMatchObject([cancelled]);
+      net.writes = [offline];
+      const ofBob = note.send(add('b'));
+      await setImmediate();
+      signIn('eve');
+      expect(await settled(client.get('2').send(add('e')), ofBob)).toMatchObject(['taken', cancelled]);
+      expect(await stored()).toBe('');
+    });
+
+    it("do not include the next user's own, although the page has not seen that user", async () => {
+      const { net, note, stored, signIn, settled } = await shared();
+      await note.send(add('a'));
+      signIn('bob');
+      expect(await settled(note.send(add('b')), note.send(add('c')))).toEqual(['taken', 'taken']);
+      signIn('eve');
+      net.writes = [applied(offline)];
+      expect(await settled(note.send(add('e')))).toEqual(['taken']);
+      expect(await stored()).toBe('abce');
+    });
+  });
+
   it('report refusals without repeating them, and go on', async () => {
     const { watch, writes } = await start();
     const note = watch('1');
@@ -150,8 +214,8 @@ describe('writes', () => {
     await until(() => note.isLive() && note.seen.includes('a'), 50);
   });
 
-  it('with a revision take effect only at that revision, and not at a handler of 0.4.0', async () => {
-    const { api, watch, until, writes, stored } = await start();
+  it('with a revision take effect only at that revision', async () => {
+    const { watch, until, writes, stored } = await start();
     const note = watch('1');
     await until(note.isLive);
     const ifRevision = note.getState().revision;
@@ -160,8 +224,7 @@ describe('writes', () => {
     for (const options of [{ ifRevision: undefined }, { ifrevision: 3 } as never])
       await expect(note.send(add('b'), options)).rejects.toMatchObject({ status: 412 });
     expect(writes[0]?.headers.get('idempotency-key')).toMatch(/^"[\w-]+"$/);
-    const ignoring = { method: 'POST', headers: { authorization: 'ann' }, body: JSON.stringify([add('c')]) };
-    expect([(await api(new Request('http://localhost/notes/1', ignoring))).status, await stored()]).toEqual([400, 'a']);
+    expect(await stored()).toBe('a');
   });
 
   it('do not overtake one that the server has failed to handle', async () => {

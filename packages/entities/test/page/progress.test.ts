@@ -196,7 +196,7 @@ describe('progress on a page', () => {
     await report('a');
     call().resolve('a'.repeat(1_000));
     await pass();
-    const fields = net.text.match(/{.*/g)?.map((line) => Object.keys(JSON.parse(line)).join());
+    const fields = net.text.match(/(?<=data: ){.*/g)?.map((line) => Object.keys(JSON.parse(line)).join());
     expect(fields).toEqual(Array(2).fill('ms,kind,id,revision,view,can'));
     expect((await open({ deltas: [['a', -1]] })).status).toBe(400);
   });

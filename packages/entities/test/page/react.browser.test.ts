@@ -138,9 +138,7 @@ it('loads nothing while the id is undefined', { tags: 'exhaustive' }, async (con
   await page.click('button');
   await shows('button', 'waiting connecting');
   await expect.poll(() => notes.status().pending).toBe(0);
-  expect(await Promise.all(requests.map((request) => request.json()))).toEqual([
-    { deltas: [], ids: ['1'] },
-  ]);
+  expect(await Promise.all(requests.map((request) => request.json()))).toEqual([{ deltas: [], ids: ['1'] }]);
   expect(complaints).toEqual([]);
 });
 

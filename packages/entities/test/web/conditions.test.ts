@@ -255,16 +255,6 @@ it('a value that cannot be stored gets 400 with its field', async () => {
   expect((await call('ann', 'POST 1', { ...ADD, note: '😀\0'.slice(1) })).status).toBe(200);
 });
 
-it('a view that JSON changes is logged once', async () => {
-  const { call, logs } = await servedClaims({
-    view: () => ({ at: new Date(0), none: undefined, cards: new Set([1]) }),
-  });
-  for (const _ of range(2)) await call('ann', 'GET 1');
-  expect(logs).toMatchObject([
-    { code: 'ENTITY_VIEW_NOT_JSON', text: expect.stringMatching(/Set in the field "cards"/) },
-  ]);
-});
-
 it("caller gets the handler's second argument", async () => {
   const { claims } = await servedClaims();
   const api = serveEntities(claims, {

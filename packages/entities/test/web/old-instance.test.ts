@@ -245,7 +245,7 @@ it('a new instance gives its view no entity whose migration has failed', async (
   };
   await check();
   // An event stores the entity as parked.
-  await expect(world.settle(current.get('secret').send(APPROVE))).rejects.toThrow();
+  await expect(world.settle(current.get('secret').send(APPROVE))).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
   await check();
 });
 

@@ -2,6 +2,7 @@ import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import type { ServedApi, ViewedEntity } from '../wire.ts';
 import { callListeners, createEntry, type Entry, firstState } from './entry.ts';
 import type { Endpoint } from './http.ts';
+import { senderOf } from './sender.ts';
 import { createStream, type Watcher } from './stream.ts';
 import type { EntityClientOptions, LiveEntities, LiveEntity, LiveEntityOptions, LiveWriteOptions } from './types.ts';
 import { prepareWrite } from './write.ts';
@@ -115,7 +116,8 @@ export function clientOf(endpoint: Endpoint): Client {
     const write = (method: 'POST' | 'PUT') => (value?: unknown, options?: LiveWriteOptions) => {
       const entry = use();
       seed(entry);
-      const written = entry.write(prepareWrite(endpoint, method, id, value, options), method === 'PUT');
+      const sender = senderOf(endpoint, entry.getState().pending > 0);
+      const written = entry.write(prepareWrite(endpoint, sender, method, id, value, options), method === 'PUT');
       written.then(answered, answered);
       for (const list of lists.values()) list.noteWrite(id, written, () => viewedOf(entry));
       return written;
@@ -140,6 +142,7 @@ export function clientOf(endpoint: Endpoint): Client {
 
   function reset(): void {
     resets++;
+    endpoint.session = {};
     stream.reopen();
     for (const [, entry] of entries) entry.reset();
     for (const list of lists.values()) list.reset();

@@ -3,7 +3,7 @@ import type { ProgressLog } from '../../progress/logs.ts';
 import { HEARTBEAT_MS, type ListRequest, type ListUpdate, type StreamMessage } from '../wire.ts';
 import { createDeltaDecoder } from './delta-decoder.ts';
 import { problemError, retryDelayOf, unreachableError } from './errors.ts';
-import { type Endpoint, withTimeout } from './http.ts';
+import { type Endpoint, noteUser, withTimeout } from './http.ts';
 import { EVENT_STREAM } from './streamed-text.ts';
 import type { EntityClientError, LiveEntityState } from './types.ts';
 
@@ -89,11 +89,11 @@ function bodyOf(group: readonly Part[], deltas: unknown): string {
 
 /** Returns a function that tells how much longer a line has taken to arrive than the quickest one of its kind. */
 function createLagMeter(): (message: StreamMessage) => number {
-  /** For each kind, the time at which its stream began. The first line of a response names no kind. */
+  /** For each kind, the time at which its stream began. */
   const beginnings = new Map<string | undefined, number>();
   return ({ kind, ms = 0 }) => {
     const apparent = Date.now() - ms;
-    const earliest = Math.min(apparent, beginnings.get(kind) ?? beginnings.get(undefined) ?? apparent);
+    const earliest = Math.min(apparent, beginnings.get(kind) ?? apparent);
     beginnings.set(kind, earliest);
     return apparent - earliest;
   };
@@ -126,12 +126,13 @@ async function connect(first: Part): Promise<void> {
     for (const line of lines.filter(Boolean)) {
       // A comment is a message without an id.
       const message = decode(JSON.parse(line.replace(/[^{]*/, '') || '{}'));
-      const { id, kind, ms } = message;
+      const { id, kind, ms, user } = message;
       if ('error' in message && !id) return problemError(message.error);
       const lagMs = lagOf(message);
       const leftMs = SILENCE_MS - (Date.now() - openedAt - (ms as number) || 0);
       for (const part of carried()) {
         if (isShared && part.endpoint.kind !== kind) continue;
+        if (user) noteUser(part.endpoint, user);
         clearTimeout(part.lease);
         if (leftMs > 0) part.lease = setTimeout(() => setConnection(part, 'reconnecting'), leftMs);
         setConnection(part, leftMs > 0 ? 'live' : 'reconnecting');

@@ -10,6 +10,12 @@ export interface Endpoint {
   readonly user: readonly unknown[];
   /** The handler's name in `serveKinds`, as its last stream has shown. */
   kind?: string | undefined;
+  /** The user whom the handler has named last. Each write keeps the object that was current at its call. */
+  session?: { user?: string | undefined };
+}
+
+export function noteUser(endpoint: Endpoint, user: string): void {
+  if (endpoint.session?.user !== user) endpoint.session = { user };
 }
 
 /** Longer than the default `timeoutMs` of entities, so that the server's own answer comes first. */
@@ -25,7 +31,8 @@ export interface Call {
   readonly method: 'POST' | 'PUT';
   /** A stream has no id. */
   readonly id?: string;
-  readonly query?: string;
+  /** Returns a further parameter, at the moment at which a request goes out. */
+  readonly query?: () => string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
 }
@@ -37,9 +44,10 @@ export interface Call {
 function urlOf(base: string, { id, query }: Call): string {
   const [path, search = ''] = base.split('?') as [string, string?];
   const isInPath = id !== undefined && /^\w[\w-]*$/.test(id);
-  const ownQuery = id && !isInPath ? `id=${encodeURIComponent(id)}` : query;
-  let parameters = search.split('&').filter((each) => each !== '');
-  if (ownQuery) parameters = [...parameters.filter((each) => !/^id(=|$)/.test(each)), ownQuery];
+  let parameters = search.split('&');
+  if (id && !isInPath)
+    parameters = [...parameters.filter((each) => !/^id(=|$)/.test(each)), `id=${encodeURIComponent(id)}`];
+  parameters = [...parameters, query?.() ?? ''].filter(Boolean);
   const url = `${path.replace(/\/$/, '')}/${isInPath ? id : NO_ID}`;
   return parameters.length > 0 ? `${url}?${parameters.join('&')}` : url;
 }

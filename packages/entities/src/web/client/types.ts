@@ -82,7 +82,7 @@ export interface LiveEntityOptions<TTypes extends ServedTypes = ServedTypes> {
 export interface LiveEntities<TTypes extends ServedTypes = ServedTypes> {
   /** Returns a handle without loading anything. */
   get(id: string, options?: LiveEntityOptions<TTypes>): LiveEntity<TTypes>;
-  /** Forgets all views, cancels all writes, and reconnects. Call it when the user changes. */
+  /** Forgets all views, cancels all writes, and reconnects. Call it when a user signs out. */
   reset(): void;
 }
 

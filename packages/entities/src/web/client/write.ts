@@ -10,6 +10,7 @@ import {
   unreachableError,
 } from './errors.ts';
 import { ATTEMPT_MS, type Call, type Endpoint, pause, readJson, request, withTimeout } from './http.ts';
+import type { Sender } from './sender.ts';
 import type { EntityClientError, LiveWriteOptions } from './types.ts';
 
 const DEFAULT_TIMEOUT_MS = 300_000;
@@ -30,8 +31,7 @@ function newKey(): string {
   return [Date.now(), Math.random(), Math.random()].join('-');
 }
 
-async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal, extend: () => void): Promise<WriteResult> {
-  const response = await request(endpoint, call, signal);
+async function resultOf(response: Response, extend: () => void): Promise<WriteResult> {
   // A redirect can turn a write into a GET, whose answer looks like a success.
   if (response.redirected || response.headers.has(READ_HEADER)) return { error: responseError({ status: 302 }) };
   if (response.status === 204) return {};
@@ -47,6 +47,7 @@ async function attempt(endpoint: Endpoint, call: Call, signal: AbortSignal, exte
  */
 export function prepareWrite(
   endpoint: Endpoint,
+  sender: Sender,
   method: Call['method'],
   id: string,
   value: unknown,
@@ -67,7 +68,7 @@ export function prepareWrite(
   };
   // A page cannot see the progress of an upload, so it allows for 1 kB per second.
   const uploadMs = body?.length ?? 0;
-  const call = { method, id, body, headers };
+  const call = { method, id, body, headers, query: sender.query };
   // Timers stop while a device sleeps. The time of day does not, so a write cannot outlive its key.
   const deadline = Date.now() + (endpoint.options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
   const bounded = (ms: number) => Math.max(0, Math.min(ms, deadline - Date.now()));
@@ -77,9 +78,12 @@ export function prepareWrite(
     let error = cancelledError('it timed out');
     let definite = true;
     for (let failures = 0; !cancelled.aborted && Date.now() < deadline; failures++) {
-      const result = await withTimeout(bounded(ATTEMPT_MS + uploadMs), cancelled, (signal, extend) =>
-        attempt(endpoint, call, signal, extend),
-      ).catch((cause) => ({ error: unreachableError(cause) }));
+      const result = await withTimeout(bounded(ATTEMPT_MS + uploadMs), cancelled, async (signal, extend) => {
+        const response = await request(endpoint, call, signal);
+        // A late answer may be that of an earlier try.
+        if (!signal.aborted) sender.answered(response);
+        return resultOf(response, extend);
+      }).catch((cause) => ({ error: unreachableError(cause) }));
       if (!result.error) return result;
       error = result.error;
       // The server records this outcome under the key, so it holds for all attempts.

@@ -3,9 +3,9 @@ import type { AnyStateMachine } from 'xstate';
 import type { Entities } from '../../api/types.ts';
 import type { EntityFields } from '../../contract/store.ts';
 import { isEntityId } from '../../values/ids.ts';
-import { MAY_REPEAT_HEADER, READ_HEADER, type ViewedEntity } from '../wire.ts';
+import { MAY_REPEAT_HEADER, READ_HEADER, USER_FIELD, type ViewedEntity } from '../wire.ts';
 import { readDeltas } from './delta-encoder.ts';
-import { callerIdentity } from './keys.ts';
+import { callerIdentity, userTagOf } from './keys.ts';
 import { streamOpeners } from './kinds.ts';
 import { readPage } from './lists.ts';
 import { entityTagOf, Preconditions } from './preconditions.ts';
@@ -18,13 +18,19 @@ import {
   responseOfProblem,
 } from './problems.ts';
 import { entityIdOf, isRequest, refuseCrossSite } from './request.ts';
-import { EntityService, isDenial } from './service.ts';
+import { EntityService, isSignedIn } from './service.ts';
 import { streamTargetsOf } from './stream-targets.ts';
 import { readStreamBody, responseOfStream, StreamSubscriptions } from './subscriptions.ts';
 import type { EntitiesHandler, Incoming, ProgressTypes, ServeOptions, StreamOptions, TypesOf } from './types.ts';
-import { createForCaller, readHttpWrite, sendForCaller } from './writes.ts';
+import { createForCaller, readHttpWrite, refuseOtherUser, sendForCaller } from './writes.ts';
 
 const READ_HEADERS = { ...PRIVATE_HEADERS, [READ_HEADER]: '1' };
+
+/** A page of another origin can read only the headers that are exposed. */
+const userHeaders = (caller: unknown) => ({
+  [USER_FIELD]: userTagOf(caller),
+  'access-control-expose-headers': USER_FIELD,
+});
 
 const headersOf = (shown: ViewedEntity, others: object) => ({ ...others, etag: entityTagOf(shown.revision) });
 
@@ -98,6 +104,7 @@ export function serveEntities<
     const incoming = { request, context };
     let methods = ['POST', ...(options.lists ? ['GET', 'HEAD'] : [])];
     let mayBeRepeated = false;
+    let ofUser = {};
     try {
       const id = entityIdOf(request);
       if (id !== undefined) methods = ['GET', 'HEAD', 'POST', ...(options.create ? ['PUT'] : [])];
@@ -109,24 +116,23 @@ export function serveEntities<
       mayBeRepeated = request.headers.has(MAY_REPEAT_HEADER);
       const [perform, status] = request.method === 'PUT' ? [createForCaller, 201] : [sendForCaller, 200];
       const write = await readHttpWrite(service, incoming, id);
+      ofUser = userHeaders(write.by);
+      await refuseOtherUser(service, write);
       const { shown, isRepeated } = await perform(service, write);
       subscriptions.watches.noteWrite(id);
       subscriptions.lists.noteWrite(callerIdentity(write.by), id);
-      const headers = { ...PRIVATE_HEADERS, ...repetitionHeaders(isRepeated) };
+      const headers = { ...PRIVATE_HEADERS, ...ofUser, ...repetitionHeaders(isRepeated) };
       if (shown) return Response.json(shown, { status, headers: headersOf(shown, headers) });
       return new Response(null, { status: 204, headers });
     } catch (error) {
       const problem = service.report(error);
-      return responseOfProblem(
-        mayBeRepeated ? afterUnknownTries(problem) : problem,
-        methods.join(', '),
-        error instanceof HttpRefusal && error.isRepeated,
-      );
+      const headers = { ...ofUser, ...repetitionHeaders(error instanceof HttpRefusal && error.isRepeated) };
+      return responseOfProblem(mayBeRepeated ? afterUnknownTries(problem) : problem, methods.join(', '), headers);
     }
   };
   const read = async (id: string, from: unknown, context?: unknown) => {
     const caller = isRequest(from) ? await service.findCaller({ request: from, context }) : await from;
-    return !isDenial(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
+    return isSignedIn(caller) && isEntityId(id) ? service.read(id, caller) : undefined;
   };
   streamOpeners.set(handle, (request, context, wanted) =>
     openStream({ request, context }, async () => wanted).catch((error: unknown) => {

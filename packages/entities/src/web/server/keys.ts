@@ -15,6 +15,9 @@ function inStableForm(_: string, value: unknown): unknown {
 export const callerIdentity = (caller: unknown): string =>
   JSON.stringify((caller as { id?: unknown }).id ?? caller, inStableForm);
 
+/** Names a caller towards its own page. */
+export const userTagOf = (caller: unknown): string => fingerprint(callerIdentity(caller)).slice(0, 22);
+
 /** Makes a key that no other caller can use up. */
 export const callerKey = (caller: unknown, method: string, key: string): string =>
   `http:${fingerprint(JSON.stringify([callerIdentity(caller), method, key]))}`;

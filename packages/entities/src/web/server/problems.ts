@@ -77,12 +77,12 @@ export function invalidFields(issues: readonly { field: string; message: string 
 
 export const invalidField = (field: string, message: string): HttpRefusal => invalidFields([{ field, message }]);
 
-export const responseOfProblem = (problem: EntityProblem, allow: string, isRepeated = false): Response =>
+export const responseOfProblem = (problem: EntityProblem, allow: string, headers: object = {}): Response =>
   new Response(JSON.stringify(problem), {
     status: problem.status,
     headers: {
       ...PRIVATE_HEADERS,
-      ...repetitionHeaders(isRepeated),
+      ...headers,
       'content-type': 'application/problem+json',
       ...([429, 503].includes(problem.status) && { 'retry-after': '1' }),
       ...(problem.status === 405 && { allow }),

@@ -13,6 +13,7 @@ import type { EntityProblem, ViewedEntity } from '../wire.ts';
 import { HttpRefusal, NOT_VISIBLE, publicProblemOf } from './problems.ts';
 import { EVENT_CODES, REQUEST_CODES, refusingGuardsOf, withFixedReason } from './reasons.ts';
 import type { Incoming, ListOptions, ServeOptions } from './types.ts';
+import { viewAsJson } from './view-json.ts';
 
 const OPTIONS = 'caller view events reasons lists progress create origins maxBodyBytes maxSubscriptions';
 
@@ -39,6 +40,10 @@ export function isDenial(result: unknown): boolean {
   return !result || isError(result) || (typeof status === 'number' && typeof headers?.get === 'function');
 }
 
+/** A user whose `id` is null or undefined comes from a request without a session, and would equal each unset owner. */
+export const isSignedIn = (caller: unknown): boolean =>
+  !isDenial(caller) && (!('id' in Object(caller)) || (Object(caller).id ?? null) !== null);
+
 function callView(what: string, call: () => unknown): unknown {
   try {
     const view = call();
@@ -48,14 +53,6 @@ function callView(what: string, call: () => unknown): unknown {
   } catch (error) {
     throw appError(what, error);
   }
-}
-
-/** Names the kind of a value if JSON would lose its content. `toJSON` has already run. */
-function lossyKindOf(value: unknown): string | undefined {
-  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
-  if (typeof value === 'function' || typeof value === 'symbol') return `a ${typeof value}`;
-  const tag = typeof value === 'object' && value ? Object.prototype.toString.call(value).slice(8, -1) : 'Object';
-  return tag === 'Object' || tag === 'Array' ? undefined : `an instance of ${tag}`;
 }
 
 /** It only warns, because the machine of another version may take the event. */
@@ -135,7 +132,7 @@ export class EntityService {
   readonly notFound: EntityProblem;
   readonly #plainEvents: readonly string[];
   readonly #parts: EntitiesParts;
-  readonly #losses = new Set<string>();
+  #hasWarnedOfNull = false;
 
   constructor(entities: Entities, options: ServeOptions) {
     const parts = partsOfEntities.get(entities);
@@ -168,7 +165,7 @@ export class EntityService {
       const { code, detail } = this.report(error);
       throw new HttpRefusal(503, code, detail);
     });
-    if (isDenial(caller))
+    if (!isSignedIn(caller))
       throw new HttpRefusal(401, 'ENTITY_UNAUTHENTICATED', 'The request has no valid session; sign in.');
     return caller;
   }
@@ -214,7 +211,7 @@ export class EntityService {
     if (view === undefined) return undefined;
     try {
       const can = Object.fromEntries(this.#plainEvents.map((type) => [type, this.#can(snapshot, type, caller)]));
-      return { revision: snapshot.revision, view: JSON.parse(JSON.stringify(view, this.#warnOfLoss)), can };
+      return { revision: snapshot.revision, view: viewAsJson(view, this.#warnOfNull), can };
     } catch (error) {
       throw appError('The option "view"', error);
     }
@@ -228,15 +225,11 @@ export class EntityService {
     return withFixedReason(problem, this.options.reasons);
   }
 
-  readonly #warnOfLoss = (key: string, value: unknown): unknown => {
-    const kind = lossyKindOf(value);
-    // An index or a key of a record would give each entry its own line in the log.
-    if (kind && !this.#losses.has(kind)) {
-      this.#losses.add(kind);
-      const text = `The view of "${this.entities.name}" has ${kind} in the field "${key}", whose content JSON loses; use an array or a plain object.`;
-      this.instance.warn('ENTITY_VIEW_NOT_JSON', text);
-    }
-    return value;
+  readonly #warnOfNull = (value: number, field: string): void => {
+    if (this.#hasWarnedOfNull) return;
+    this.#hasWarnedOfNull = true;
+    const text = `The view of "${this.entities.name}" has ${value} in the field "${field}", which a page gets as null.`;
+    this.instance.warn('ENTITY_VIEW_NOT_JSON', text);
   };
 
   /** A guard that throws does not hide the view. */

@@ -25,6 +25,7 @@ const PARALLEL_READS = 32;
 const encoder = new TextEncoder();
 
 const eventText = (message: object): string => `data: ${JSON.stringify(message)}\n\n`;
+const commentText = (facts: object): string => `:${JSON.stringify(facts)}\n\n`;
 
 /**
  * The Server-Sent Events of one request.
@@ -54,7 +55,7 @@ export class ViewStream {
 
   constructor(
     service: EntityService,
-    request: Incoming & StreamFormat,
+    request: Incoming & StreamFormat & { readonly user: string },
     watches: ReadonlyMap<string, SharedWatch>,
     lists: ReadonlyMap<string, ListWatch>,
     onEnd: () => void,
@@ -78,7 +79,7 @@ export class ViewStream {
       if (this.#deltas) watch.progressListeners.add(this.#onChange);
     }
     // Some servers send the headers only with the first bytes.
-    this.#write(':\n\n');
+    this.#write(commentText({ ms: 0, kind: request.kind, user: request.user }));
     for (const list of lists.values())
       list.start(request, { wake: () => this.#wake(), end: (error) => this.end(error) });
     this.#tick(0);
@@ -217,7 +218,7 @@ export class ViewStream {
       const news = this.#newsOf(id, caller);
       if (news) chunk += eventText({ ms: this.#completeMs, kind, ...news });
     }
-    if (this.#isPingDue) chunk += `:${JSON.stringify({ ms: this.#completeMs, kind })}\n\n`;
+    if (this.#isPingDue) chunk += commentText({ ms: this.#completeMs, kind });
     this.#isPingDue = false;
     this.#write(chunk);
     if (hadAccess && this.#visible.size === 0) this.end();

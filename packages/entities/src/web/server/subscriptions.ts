@@ -2,7 +2,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
 import { maxServedOf } from '../../requests/requests.ts';
 import { entitiesClosedError } from '../../shared/errors.ts';
-import { callerIdentity } from './keys.ts';
+import { callerIdentity, userTagOf } from './keys.ts';
 import { ListFeed } from './list-feed.ts';
 import { ListWatch } from './list-watch.ts';
 import { HttpRefusal, PRIVATE_HEADERS } from './problems.ts';
@@ -75,7 +75,8 @@ export class StreamSubscriptions {
   async open(incoming: Incoming, readOptions: () => Promise<StreamOptions>): Promise<ReadableStream> {
     const { signal } = incoming.request;
     const siblings = streamsOf(this.#service);
-    const identity = callerIdentity(await this.#service.authenticateInTime(incoming));
+    const caller = await this.#service.authenticateInTime(incoming);
+    const identity = callerIdentity(caller);
     const wanted = await readOptions();
     const { ids, lists: requests, ...format } = wanted;
     for (let waitedMs = 0; waitedMs < REPLACE_MS; waitedMs += RECHECK_MS) {
@@ -96,7 +97,8 @@ export class StreamSubscriptions {
     );
     const watches = new Map(ids.map((id) => [id, this.watches.watchOf(id)]));
     const abort = () => stream.end();
-    const stream: ViewStream = new ViewStream(this.#service, { ...incoming, ...format }, watches, lists, () => {
+    const request = { ...incoming, ...format, user: userTagOf(caller) };
+    const stream: ViewStream = new ViewStream(this.#service, request, watches, lists, () => {
       signal.removeEventListener('abort', abort);
       this.#streams.delete(stream);
       siblings.delete(stream);

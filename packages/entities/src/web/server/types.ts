@@ -142,7 +142,8 @@ export interface ServeOptions<
   TRows = unknown,
 > {
   /**
-   * Returns the user of a request, or undefined for 401. It also gets the handler's second argument.
+   * Returns the user of a request, or undefined for 401, which a user whose `id` is null or undefined gets too.
+   * It also gets the handler's second argument.
    * Idempotency keys belong to the user's `id`, or else to its whole value.
    */
   readonly caller: (request: Request, ...context: TContext) => Awaitable<TCaller | undefined | null>;
@@ -158,7 +159,7 @@ export interface ServeOptions<
   readonly lists?: Lists<TMachine, TCaller, TFields, TList, TSchemas, TRows> | undefined;
   /**
    * The JSON value that a caller may see, or a falsy value for 404. So wrap a number or a string in an object.
-   * It must not be async, or change the snapshot.
+   * It must not be async, or change the snapshot. An error in it arrives as `{ name, code }`. A Set or a Map fails.
    */
   readonly view: (snapshot: EntitySnapshot<TMachine>, caller: TCaller, id: string) => TView;
   /**

@@ -7,8 +7,8 @@ import { purposeOf } from '../../owner/step/receipts.ts';
 import { warnOfOtherPurpose } from '../../owner/step/used-keys.ts';
 import { entityLabel, withDefinite } from '../../shared/errors.ts';
 import { packCaller } from '../../values/values.ts';
-import type { ViewedEntity } from '../wire.ts';
-import { callerKey, storedReceipt } from './keys.ts';
+import { USER_FIELD, type ViewedEntity } from '../wire.ts';
+import { callerKey, storedReceipt, userTagOf } from './keys.ts';
 import { Preconditions } from './preconditions.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
 import { withRunning } from './progress-rules.ts';
@@ -34,13 +34,21 @@ export async function readHttpWrite(service: EntityService, incoming: Incoming, 
   const [key, alias] = idempotencyKeysOf(request).map((each) => callerKey(by, request.method, each as string));
   const conditions = new Preconditions(request);
   const body = await readJsonBody(request, service.options.maxBodyBytes ?? 100_000);
-  return { id, by, body, conditions, key, alias };
+  const madeBy = new URL(request.url).searchParams.get(USER_FIELD);
+  return { id, by, madeBy, body, conditions, key, alias };
 }
 
 /** The receipt of an earlier try of a write. */
 async function earlierReceipt({ instance }: EntityService, { id, key, alias }: HttpWrite) {
   const find = async (each: string | undefined) => (each === undefined ? undefined : storedReceipt(instance, id, each));
   return (await find(key)) ?? (await find(alias));
+}
+
+/** @throws if the page has made the write for another user than its caller. */
+export async function refuseOtherUser(service: EntityService, write: HttpWrite): Promise<void> {
+  // Keys belong to their user, so a receipt shows that the first try was this caller's.
+  if (write.madeBy === null || write.madeBy === userTagOf(write.by) || (await earlierReceipt(service, write))) return;
+  throw new HttpRefusal(409, 'ENTITY_WRITE_CANCELLED', 'The write was cancelled, because the user has changed.');
 }
 
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
@@ -105,7 +113,8 @@ function refusalText(service: EntityService, id: string, refused: RefusedEvent):
 
 async function checkedEvent(service: EntityService, body: unknown): Promise<EventObject> {
   if (body === undefined) throw invalidField('', 'It is empty, or other middleware has read it.');
-  if (Array.isArray(body)) throw invalidField('', 'It must be one event. Reload a page that was open during an upgrade.');
+  if (Array.isArray(body))
+    throw invalidField('', 'It must be one event. Reload a page that was open during an upgrade.');
   const { type, ...payload } = Object(body);
   const rule = service.events.get(type);
   if (!rule) throw invalidField('type', 'The server accepts no such event.');
