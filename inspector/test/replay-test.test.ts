@@ -62,8 +62,8 @@ it('a copied test says that its import is unknown without the Vite plugin', () =
 
 it('a replay fails if the machine has not started an actor or a timer', () => {
   const run = replayMachine(machine);
-  expect(() => run.resolve('promise', 1)).toThrow('No actor "promise" has started');
-  expect(() => run.fire('COUNT')).toThrow('The timer "COUNT" is not running');
+  expect(() => run.take({ done: 'promise', output: 1 })).toThrow('No actor "promise" has started');
+  expect(() => run.take({ fire: 'COUNT' })).toThrow('The timer "COUNT" is not running');
 });
 
 it('a copied test compares whole values, and names an inline guard that read a hidden one', () => {
@@ -120,15 +120,15 @@ it('a copied test compares the order of sets and maps', () => {
   expect(code).toContain("expect([...snapshot.context.map.keys()]).toEqual(['b', 'a'])");
 });
 
-it('the calls in the copied tests of 0.3.0 still work', () => {
+it('a test can take each kind of step by hand', () => {
   const run = replayMachine(machine, { input: 0 });
   run.setGuards({ isAllowed: true });
-  for (const type of ['LATER', 'LOAD']) run.send({ type });
-  run.fire('COUNT');
-  run.send({ type: 'xstate.observable.next', data: 7 }, 'observable');
-  run.reject('promise', new Error('again'));
-  run.send({ type: 'LOAD' });
-  run.resolve('promise', 5);
+  for (const type of ['LATER', 'LOAD']) run.take({ send: { type } });
+  run.take({ fire: 'COUNT' });
+  run.take({ send: { type: 'xstate.observable.next', data: 7 }, to: 'observable' });
+  run.take({ fail: 'promise', error: new Error('again') });
+  run.take({ send: { type: 'LOAD' } });
+  run.take({ done: 'promise', output: 5 });
   expect(run.actor('promise#2').getSnapshot()).toEqual({ status: 'done', output: 5 });
   expect(run.actor().getSnapshot().context).toEqual({ count: 1, data: 7 });
 });

@@ -1,7 +1,6 @@
 /** @module-tag slow */
 
-import { nodeOf, receivedAt, senderOf, sendToActor, withSender } from '@synod/protocol';
-import { perform } from '@synod/protocol/internal/define';
+import { nodeOf, receivedAt, rulesFor, senderOf, sendToActor, withSender } from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
 import {
@@ -18,6 +17,9 @@ import {
 } from 'xstate';
 import { createMemoryNetwork } from '../src/index.ts';
 import { crashable } from './support.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: these small charts declare no types.
+const { act } = rulesFor<any>();
 
 const bank = createMachine({
   on: {
@@ -206,7 +208,7 @@ it('the app can reuse the object of an event', async () => {
 });
 
 it('a machine whose actions are protocol rules receives events in the same form as a protocol', async () => {
-  const keep = perform(({ event }) => ({ change: { ...event } })) as never;
+  const keep = act((_, event) => ({ change: { ...event } })) as never;
   const actor = await (await crashable()).system.spawn('m', createMachine({ on: { GO: { actions: keep } } }));
   expect((await actor.dispatch({ type: 'GO', from: 'alice' })).context).toEqual({
     type: 'GO',

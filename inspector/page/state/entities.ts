@@ -86,15 +86,12 @@ export async function askEntities<Query extends EntityQuery>(
   pending.delete(id);
   const { opened } = query.kind === 'overview' ? (Object(outcome.answer) as EntityAnswer<'overview'>) : {};
   if (opened) openedTypes.value = new Map(openedTypes.value).set(node, opened);
-  // During an upgrade, another node may answer more than one of 0.3.0.
-  const isOld = query.kind === 'overview' && !Object(outcome.answer).permits;
-  if (outcome.error !== undefined || isOld) lastFailures.set(node, id);
+  if (outcome.error !== undefined) lastFailures.set(node, id);
   return outcome as Outcome<EntityAnswer<Query['kind']>>;
 }
 
 /** Says how to enable history or actions. Undefined if this page may use them. */
 export function whyForbidden({ permits }: EntityAnswer<'overview'>, permission: EntityPermission): string | undefined {
-  if (!permits) return `The app runs Synod 0.3.0, which offers no ${permission}. Upgrade it.`;
   if (!permits[permission]) return permissionAdvice(permission);
   return permission === 'actions' && !canPerformActions.value ? READ_ONLY_ADVICE : undefined;
 }

@@ -68,14 +68,6 @@ export interface MachineReplay {
    * @throws SynodError `REPLAY_DIVERGED` if its actor or timer is missing.
    */
   take(step: ActorStep | TimerStep): void;
-  /** @deprecated Use `take({ send, to })`. */
-  send(event: AnyEventObject, to?: string): void;
-  /** @deprecated Use `take({ done, output })`. */
-  resolve(name: string, output: unknown): void;
-  /** @deprecated Use `take({ fail, error })`. */
-  reject(name: string, error: unknown): void;
-  /** @deprecated Use `take({ fire, of })`. */
-  fire(timer: string, owner?: string): void;
   /** Fixes the results of an actor's named guards from now on. */
   setGuards(results: Readonly<Record<string, boolean>>, owner?: string): void;
   /** Sets fields of an actor's context, for code that changed them in place and does not run in a replay. */
@@ -293,10 +285,6 @@ export function replayMachine(machine: AnyStateMachine, options: ReplayOptions =
     },
     effects: (name) =>
       groupEffects(stage.effects.flatMap(([owner, effect]) => (owner === actor(name) ? [effect] : []))),
-    send: (event, to) => actor(to).send(event),
-    resolve: (done, output) => takeActorStep({ done, output }, actor),
-    reject: (fail, error) => takeActorStep({ fail, error }, actor),
-    fire,
     setGuards(results, owner) {
       const { guards } = ((actor(owner) as AnyActor).logic as AnyStateMachine).implementations;
       for (const [name, result] of Object.entries(results)) guards[name] = () => result;

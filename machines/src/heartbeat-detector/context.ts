@@ -29,8 +29,6 @@ export interface DetectorInput extends HostInput {
   readonly watched: Address;
   /** The names of the other nodes whose detectors watch the same process. Default none. */
   readonly peers?: readonly string[];
-  /** @deprecated The former name of `peers`. */
-  readonly others?: readonly string[];
   /** Initial timeout in milliseconds. Must exceed the heartbeat interval. Default 2,000. */
   readonly timeoutMs?: number;
   /** Default 500. */
@@ -43,7 +41,7 @@ export interface DetectorInput extends HostInput {
 
 export function initialContext(input: DetectorInput): DetectorContext {
   const { watched, timeoutMs = 2_000, incrementMs = 500, maxTimeoutMs = 60_000 } = input;
-  const others = peerAddresses(input.peers ?? input.others ?? [], input.self);
+  const others = peerAddresses(input.peers ?? [], input.self);
   const quorum = input.quorum ?? Math.floor((others.length + 1) / 2) + 1;
   assert(
     0 < timeoutMs && timeoutMs <= maxTimeoutMs && incrementMs > 0,

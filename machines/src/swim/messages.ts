@@ -1,4 +1,3 @@
-import type { Received } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import * as v from 'valibot';
 import { MAX_CLUSTER_NAME_LENGTH, MAX_MEMBERS, MAX_METADATA, MAX_UPDATES } from './limits.ts';
@@ -100,5 +99,3 @@ export type SwimTimeout =
   | { readonly type: 'suspicion.elapsed'; readonly node: string; readonly at: number }
   | { readonly type: 'relay.elapsed'; readonly of: string; readonly sequence: number; readonly at: number }
   | { readonly type: 'retention.elapsed'; readonly node: string; readonly at: number };
-
-export type SwimReceived = Received<SwimMessage>;

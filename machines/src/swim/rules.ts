@@ -1,4 +1,4 @@
-import { nodeOf, type Received, rulesFor, type SendEvent } from '@synod/protocol';
+import { nodeOf, type Received, rulesFor } from '@synod/protocol';
 import type { MembershipEvent, MembershipRequest } from '@synod/protocol/internal/host';
 import { isUp, nextIncarnation, refusalEvent, sameMetadata } from './claims.ts';
 import type { SwimContext, SwimInput } from './context.ts';
@@ -13,7 +13,6 @@ import { queueUpdate } from './rumors.ts';
 export type SwimEvent = Received<SwimMessage> | SwimTimeout | (MembershipRequest & { readonly at: number });
 
 /** The events that a member emits to its host. */
-export type SwimEmitted = SendEvent<SwimMessage> | MembershipEvent;
 
 export const { types, guard, act, delay } = rulesFor<{
   context: SwimContext;

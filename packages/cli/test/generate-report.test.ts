@@ -32,20 +32,6 @@ describe('the ids that XState generates', () => {
     expect(out).toContain('the actor of loading fails with');
     expect(withoutKeys(out + err)).not.toMatch(INTERNAL_ID);
   });
-
-  it('do not make the file of an earlier release out of date, but another expectation does', async () => {
-    const { file, args } = await generate('parent');
-    const source = await readFile(file, 'utf8');
-    const earlier = source
-      .replace('transitions: the machine →', 'transitions: (machine) →')
-      .replace('transitions: the actor of running:', 'transitions: 0.(machine).running:')
-      .replaceAll('the actor of lost', '0.(machine).lost');
-    expect(earlier).toMatch(/transitions: \(machine\) →.*transitions: 0\.\(machine\)\.running:.*0\.\(machine\)\.lost/s);
-    await writeFile(file, earlier);
-    expect((await synod(...args, '--check')).code).toBe(0);
-    await writeFile(file, earlier.replace("state: 'listening'", "state: 'running'"));
-    expect((await synod(...args, '--check')).code).toBe(1);
-  });
 });
 
 describe('an error of the machine', () => {

@@ -22,7 +22,7 @@ it('synod new creates a protocol that passes check and sim', { tags: 'exhaustive
   expect((await synod('mutants', lease)).err).toContain('There are no mutants in lease');
 });
 
-it('a folder of 0.3.0, whose specification is beside the charts, still loads', async () => {
+it('a folder whose specification is beside the charts loads', async () => {
   const lease = join(await folderForProtocols(), 'lease');
   await synod('new', lease);
   const specification = await readFile(join(lease, 'verify/specification.ts'), 'utf8');

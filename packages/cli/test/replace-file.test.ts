@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 
 const MODULE = fileURLToPath(new URL('./fixtures/door.mjs', import.meta.url));
 const DOOR = [`${MODULE}#door`, '--cases', `${MODULE}#cases`];
-const read = (file: string | URL) => readFile(file, 'utf8');
+const read = (file: string) => readFile(file, 'utf8');
 
 async function generated(...flags: string[]) {
   const directory = await emptyDirectory();
@@ -39,7 +39,6 @@ it('keeps a copy of each file with hand-written code that generate replaces', as
 it.each(['vitest', 'playwright'])('keeps no copy of a file that was generated for %s', async (runner) => {
   const { replace, source, files } = await generated('--runner', runner, '--adapter', MODULE);
   await replace(source.replace('states: ', 'states: test(1) '));
-  await replace(await read(new URL('../../testgen/test/generate/released.generated.test.ts', import.meta.url)));
   expect(await files()).toHaveLength(1);
 });
 
@@ -68,34 +67,4 @@ it('keeps a copy of a different file that --as-test replaces, and names that fla
   expect(await write(file)).toContain(`${file}.orig`);
   expect(await write(file)).toBe('');
   expect(await read(`${file}.orig`)).toBe('// mine\n');
-});
-
-it('a file with the earlier default coverage passes --check, and gains effects without that flag', async () => {
-  const file = join(await emptyDirectory(), 'door.test.ts');
-  const generate = (...flags: string[]) => synod('generate', ...DOOR, '--out', file, ...flags);
-  await generate('--coverage', 'states,transitions,guards,regions,delays,sometimes');
-  expect((await generate('--check')).code).toBe(0);
-  await generate();
-  expect(await read(file)).toContain('transitions,effects,guards');
-});
-
-it.each([
-  [[], 'states,transitions,effects,guards,regions,delays,sometimes'],
-  [
-    ['--coverage', 'all'],
-    'states,transitions,pairs,effects,guards,regions,delays,sometimes,refusals,boundaries,history',
-  ],
-])('a file with the coverage that %j had in 0.5.0 passes --check', async (given, kinds) => {
-  const directory = await emptyDirectory();
-  const chart = join(directory, 'lamp.json');
-  const file = join(directory, 'lamp.test.ts');
-  await writeFile(
-    chart,
-    JSON.stringify({ initial: 'off', states: { off: { on: { ON: 'on' } }, on: { type: 'final' } } }),
-  );
-  const generate = (...flags: string[]) => synod('generate', chart, '--out', file, ...flags);
-  await generate('--coverage', kinds);
-  expect((await generate(...given, '--check')).code).toBe(0);
-  await generate(...given);
-  expect(await read(file)).toContain(`${kinds},conditions,items`);
 });

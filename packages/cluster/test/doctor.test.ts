@@ -6,7 +6,7 @@ import { diagnose } from '../src/doctor/diagnose.ts';
 import type { AnsweringNode, ClusterExamination } from '../src/doctor/finding.ts';
 
 type Shard = NonNullable<KvStatus['shards']>[number];
-type Change = Partial<KvStatus> & Partial<NonNullable<AnsweringNode['diagnostics']>> & Partial<AnsweringNode>;
+type Change = Partial<KvStatus> & Partial<AnsweringNode['diagnostics']> & Partial<AnsweringNode>;
 
 const NOW = Date.UTC(2026, 0, 1);
 const DAY = 86_400_000;
@@ -98,7 +98,6 @@ describe('the diagnosis of a store with one shard', () => {
     ['a clock is ahead', { n3: { time: NOW + 4_000 } }, ['warning CLOCK_SKEW n3 n1']],
     ['an answer was only slow', { n3: { time: NOW + 4_000, between: [NOW, NOW + 4_500] } }, []],
     ["only the doctor's clock is wrong", { all: { time: NOW + DAY } }, []],
-    ['a node of an earlier release', { n3: { diagnostics: null } }, ['warning VERSIONS_MIXED n1 n2 n3']],
     ['a certificate has time', { n2: certificate(31) }, []],
     ['a certificate expires', { n2: certificate(29) }, ['warning CERTIFICATE_EXPIRES n2']],
     ['a certificate has expired', { n2: certificate(-0.1) }, ['error CERTIFICATE_EXPIRED n2']],

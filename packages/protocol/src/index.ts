@@ -25,7 +25,7 @@ export type { Envelope, Received } from './define/envelope.ts';
 export { peerAddresses } from './define/peers.ts';
 export { type Evidence, inRole, type NodeView, type Property, restrictToRole } from './define/property.ts';
 export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition } from './define/protocol.ts';
-export { send } from './define/released.ts';
+export { send } from './define/send.ts';
 export { sendToActor } from './define/send-to-actor.ts';
 export type { HostValues } from './define/supplies.ts';
 export type { Membership } from './host/membership.ts';

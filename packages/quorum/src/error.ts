@@ -24,10 +24,3 @@ export class QuorumError extends Error {
     this.details = details;
   }
 }
-
-/** Whether `error` is a `QuorumError`, with the given `code` if there is one. */
-export const isQuorumError = (error: unknown, code?: QuorumErrorCode): error is QuorumError =>
-  // The name also identifies an error of another bundled copy.
-  error instanceof Error &&
-  error.name === 'QuorumError' &&
-  (code === undefined || (error as QuorumError).code === code);

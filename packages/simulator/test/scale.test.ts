@@ -1,9 +1,18 @@
-import { type Address, defineProtocol, defineSpecification, nextRandom, type Protocol } from '@synod/protocol';
-import { perform } from '@synod/protocol/internal/define';
+import {
+  type Address,
+  defineProtocol,
+  defineSpecification,
+  nextRandom,
+  type Protocol,
+  rulesFor,
+} from '@synod/protocol';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { type Fault, simulate } from '../src/index.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: these small charts declare no types.
+const { act } = rulesFor<any>();
 
 interface Context {
   readonly rank: number;
@@ -29,15 +38,15 @@ const pinger = defineProtocol({
     },
     delays: { period: 1_000 },
     actions: {
-      ping: perform(({ context }) => {
+      ping: act((context) => {
         const [drawn, random] = nextRandom(context.random);
         const { peers, rank } = context;
         const other = 1 + Math.floor(drawn * (peers.length - 1));
         const to = peers[(rank + other) % peers.length] as Address;
         return { change: { random }, emit: [{ type: 'send', to, message: { type: 'Ping' } }] };
       }),
-      ack: perform(({ event }) => ({ emit: [{ type: 'send', to: event.from, message: { type: 'Ack' } }] })),
-      tell: perform(() => ({ emit: [{ type: 'acknowledged' }] })),
+      ack: act((_, event) => ({ emit: [{ type: 'send', to: event.from, message: { type: 'Ack' } }] })),
+      tell: act(() => ({ emit: [{ type: 'acknowledged' }] })),
     },
   }).createMachine({
     id: 'pinger',

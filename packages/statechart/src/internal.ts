@@ -91,7 +91,7 @@ export {
   machineAndDescendants,
 } from './open/functions.ts';
 export { GuardRecorder } from './open/guard-recorder.ts';
-export { GuardReplay } from './open/guard-replay.ts';
+export { replayGuards } from './open/guard-replay.ts';
 export type { GuardExplainer, GuardOutcome, GuardOutcomeListener } from './open/guards.ts';
 export { withTimerTimestamp } from './open/hosted.ts';
 export { logicKindOf } from './open/logic.ts';
@@ -153,7 +153,7 @@ export {
 } from './realms.ts';
 export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
-export { applyRuleEffects, type Effects, type RuleSet, rulesFor } from './rules.ts';
+export { type Effects, type RuleSet, rulesFor } from './rules.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export { shareSteps } from './shared-steps.ts';
 export { isSqlActor, sqlFunctionOf, withSqlFunction } from './sql-actor.ts';

@@ -3,7 +3,7 @@ import type { Address } from './message.ts';
 import { isPlainObject } from './realms.ts';
 
 // Stores the sender and the receipt time of an app's event in non-enumerable properties, so that the event appears
-// unchanged. They are named `from` and `at`, as programs for 0.2.0 expect, unless the event already has such a field.
+// unchanged. They are named `from` and `at`, as in a protocol's events, unless the event already has such a field.
 
 const SYMBOLS = { from: Symbol.for('synod.from'), at: Symbol.for('synod.at') } as const;
 

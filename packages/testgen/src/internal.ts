@@ -71,7 +71,7 @@ export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';
 export { StepFailed } from './play/failure.ts';
 export { describeStimulus } from './play/play.ts';
-export { differsOnlyInComments, differsOnlyInLayout } from './previous/file.ts';
+export { differsOnlyInComments } from './previous/file.ts';
 export { NO_ERRORS } from './properties/errors.ts';
 export { describePropertyExplanation, stateBefore } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';

@@ -27,7 +27,6 @@ const id = v.custom<string>(isId);
 const address = v.custom<Address>(isAddress);
 const storage = v.pipe(v.string(), v.maxLength(20));
 const decision = v.optional(v.picklist(['commit', 'abort']));
-/** A node of 0.4.0 ignores the fields that it does not know, but drops a whole batch for an unknown kind of item. */
 const flag = v.optional(v.boolean());
 const reason = v.optional(v.pipe(v.string(), v.maxLength(MAX_REASON_LENGTH)));
 
@@ -42,7 +41,7 @@ const header = v.object({
   key: v.optional(v.custom<string>(isKey)),
   /** The participants prepare one at a time. */
   ordered: flag,
-  /** The quorums of three-phase commit count nodes. Without this, they count participants, as in 0.4.0. */
+  /** The quorums of three-phase commit count nodes. In the rows that 0.4.0 stored, they count participants. */
   votesByNode: flag,
 });
 
@@ -58,8 +57,6 @@ const chartItem = v.object({
   /** The sender's decision, unless it is only presumed. The receiver compares it with its own. */
   proven: decision,
   reason,
-  /** In a vote: the sender has understood this field of the header. */
-  votesByNode: flag,
 });
 
 /** Asks a participant for a report, and binds the transaction's key if it is free. */
@@ -82,7 +79,6 @@ const profile = v.object({
   kind: v.literal('profile'),
   storage,
   resources: v.array(v.string()),
-  votesByNode: flag,
   about: v.optional(id),
   decision,
 });

@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
 import { emptyDirectory } from '@synod/test-support/command/synod';
-import { describeBuilds, importOld, needsBuildOf, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { importOld, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
 import { releasedData, restorePostgres, savePostgres } from '@synod/test-support/released-data';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -168,88 +168,3 @@ it.skipIf(lacksPostgres).for(releasesFrom('0.5.0'))(
     expect(stores.b.applied.get(notes.ids[1] as string)).toEqual(SHARED_ORDER.ledger);
   },
 );
-
-describeBuilds('instances of $version', releasesFrom('0.5.0'), (release) => {
-  it.skipIf(lacksPostgres)('share keys with new instances, which finish their open transactions', async () => {
-    const stores = createStores();
-    const { url } = await startPostgres();
-    const old = await startInstance(await load(release), url, stores);
-    const { tx } = await startInstance(NEW_BUILD, url, stores);
-    const { id: first } = await tx.run(SHARED_ORDER, { key: 'first' });
-    expect(await old.tx.run(SHARED_ORDER, { key: 'first' })).toMatchObject({ id: first, decision: 'commit' });
-
-    stores.b.before.commit = fails;
-    old.tx.run(SHARED_ORDER, { key: 'open' }).catch(() => {});
-    await untilSecondCommit(stores);
-    const [open] = stores.b.held.keys();
-    await old.system.kill();
-    stores.b.before = {};
-    await expectCommitted(stores, [first, open as string]);
-    expect(await tx.run(SHARED_ORDER, { key: 'open' })).toMatchObject({ id: open, decision: 'commit' });
-  });
-});
-
-describeBuilds('nodes of $version', releasesFrom('0.4.0'), (release) => {
-  it.each(PROTOCOLS)('commit beside new nodes, which finish their open transactions: %s', async (protocol) => {
-    const old = await load(release);
-    const { stores, start } = await createDeployment(protocol);
-    const oldA = await start('a', old);
-    await start('b', old);
-    const first = await oldA.run(ORDER, { key: 'first' });
-
-    stores.b.before.commit = fails;
-    const open = oldA.run(ORDER, { key: 'open' });
-    await untilSecondCommit(stores);
-    const newB = await start('b', NEW_BUILD);
-    stores.b.before = {};
-    const results = [first, await open, await oldA.run(ORDER), await newB.run(ORDER)];
-
-    const newA = await start('a', NEW_BUILD);
-    expect(await newA.run(ORDER, { key: 'first' })).toMatchObject({ decision: 'commit' });
-    expect(results.map(({ decision }) => decision)).toEqual(['commit', 'commit', 'commit', 'commit']);
-    await expect.poll(() => [...newA.inDoubt(), ...newB.inDoubt()]).toEqual([]);
-    for (const { applied, violations } of Object.values(stores)) {
-      expect([...applied.keys()].sort()).toEqual(results.map(({ id }) => id).sort());
-      expect(violations).toEqual([]);
-    }
-  });
-});
-
-describe('nodes of 0.4.0', needsBuildOf('0.4.0'), () => {
-  const release = releasesFrom('0.4.0')[0] as OldRelease;
-
-  it('leave undecided three-phase transactions, which new nodes finish with the old quorums', async () => {
-    const old = await load(release);
-    const { stores, start, kill } = await createDeployment('three-phase');
-    const oldA = await start('a', old);
-    const oldB = await start('b', old);
-    stores.a.before.prepare = () => new Promise(() => {});
-    oldA.run(ORDER).catch(() => {});
-    await vi.waitUntil(() => oldB.inDoubt()[0]?.state.startsWith('wait'), 60_000);
-    // Writes become durable in order, so the vote is stored after this.
-    await oldB.run({ 'ledger@b': 1 });
-    await kill('a');
-    // The old abort quorum is one of two resources. If nodes were counted, b would wait for the coordinator.
-    await start('b', NEW_BUILD);
-    await expect.poll(() => stores.b.held.size).toBe(0);
-    expect(stores.b.applied.size).toBe(1);
-  });
-
-  it('never take part in a transaction whose quorums count nodes', async () => {
-    const old = await load(release);
-    const { stores, start } = await createDeployment('three-phase');
-    const newA = await start('a', NEW_BUILD);
-    await start('b', NEW_BUILD);
-    stores.b.before.commit = fails;
-    const open = newA.run(ORDER);
-    await vi.waitUntil(() => stores.b.methods.includes('commit'), 60_000);
-    await expect(start('b', old)).rejects.toMatchObject({ code: 'STORAGE_VERSION' });
-    stores.b.before = {};
-    const newB = await start('b', NEW_BUILD);
-    await expect.poll(() => newB.inDoubt()).toEqual([]);
-    expect(await newB.status((await open).id)).toBe('commit');
-    await start('b', old);
-    await expect.poll(async () => (await newA.run(ORDER)).reason).toContain('earlier release');
-    await expect.poll(async () => (await newA.run(ORDER)).decision).toBe('commit');
-  });
-});

@@ -5,9 +5,9 @@ import {
   type Membership,
   nodeOf,
   type Received,
+  rulesFor,
   type SendEvent,
 } from '@synod/protocol';
-import { perform } from '@synod/protocol/internal/define';
 import type {
   FactChanged,
   GossipRequest,
@@ -19,6 +19,9 @@ import type {
 } from '@synod/protocol/internal/host';
 import * as v from 'valibot';
 import { assign, setup } from 'xstate';
+
+// biome-ignore lint/suspicious/noExplicitAny: these small charts declare no types.
+const { act } = rulesFor<any>();
 
 // A fake membership: the test decides who is a member, and facts reach all members at once.
 
@@ -38,12 +41,12 @@ const memberMachine = setup({
   states: {
     in: {
       on: {
-        'test.say': { actions: perform(({ event }) => ({ emit: [event.event] })) },
+        'test.say': { actions: act((_, event) => ({ emit: [event.event] })) },
         'member.describe': { actions: assign({ told: ({ event }) => event.metadata }) },
         'member.leave': { guard: ({ context }) => !context.silent, target: 'out' },
       },
     },
-    out: { type: 'final', entry: perform(() => ({ emit: [{ type: 'memberDeparted' }] })) },
+    out: { type: 'final', entry: act(() => ({ emit: [{ type: 'memberDeparted' }] })) },
   },
 });
 
@@ -66,7 +69,7 @@ const gossipMachine = setup({
   context: { peers: [], own: {}, learnt: [] },
   on: {
     'gossip.peers': {
-      actions: perform(({ context, event }) => {
+      actions: act((context, event) => {
         const news = event.peers.filter((peer) => !context.peers.includes(peer));
         const facts = Object.entries(context.own);
         const messages = facts.map(([key, value]) => ({ type: 'Fact', key, value }) as const);
@@ -77,7 +80,7 @@ const gossipMachine = setup({
       }),
     },
     'gossip.put': {
-      actions: perform(({ context, event }) => {
+      actions: act((context, event) => {
         const { [event.key]: _, ...rest } = context.own;
         const message = { type: 'Fact', key: event.key, value: event.value } as const;
         return {
@@ -87,7 +90,7 @@ const gossipMachine = setup({
       }),
     },
     'gossip.forget': {
-      actions: perform(({ context, event }) => ({
+      actions: act((context, event) => ({
         change: { learnt: context.learnt.filter(({ node }) => node !== event.node) },
         emit: context.learnt
           .filter(({ node }) => node === event.node)
@@ -95,7 +98,7 @@ const gossipMachine = setup({
       })),
     },
     Fact: {
-      actions: perform(({ context, event: { from, key, value } }) => ({
+      actions: act((context, { from, key, value }) => ({
         change: { learnt: [...context.learnt, { node: nodeOf(from), key }] },
         emit: [{ type: 'factChanged', node: nodeOf(from), key, value }],
       })),

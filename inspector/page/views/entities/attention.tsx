@@ -19,12 +19,7 @@ export function DashboardHeadline({
   const summary = counts?.summary && { ...counts.summary, failure: problem };
   const counted: Headline = counts?.result
     ? headlineOf(name, overview, counts.result, scanTime(counts), counts.ageMs, summary)
-    : {
-        title: overview.permits ? `Counting ${pluralOf(name)} …` : `The ${pluralOf(name)} cannot be counted.`,
-        detail: overview.permits
-          ? 'A large store takes some seconds.'
-          : 'The app runs Synod 0.3.0, which reports no counts, fields or times. Upgrade it to see them.',
-      };
+    : { title: `Counting ${pluralOf(name)} …`, detail: 'A large store takes some seconds.' };
   const { title, detail, filter } = (summary && troubleHeadline(name, summary, counted)) ?? counted;
   return (
     <>
@@ -101,11 +96,8 @@ export function Attention({ name, overview, counts }: DashboardProps) {
   const bare = result?.versions.unknown;
   const notes = [
     result?.limitation,
-    result &&
-      !counts?.summary &&
-      'This instance runs Synod 0.7.0 or earlier, which does not count failing calls or late timers. Upgrade it to see them.',
     bare &&
-      `The store has no fields or times for ${countOf(bare, name)}. Call migrateAll() for rows of Synod 0.3.0. A custom store must keep the "details" of its rows.`,
+      `The store has no fields or times for ${countOf(bare, name)}. Call migrateAll() to add them. A custom store must keep the "details" of its rows.`,
     whyForbidden(overview, 'history'),
     whyForbidden(overview, 'actions'),
   ].filter(Boolean);

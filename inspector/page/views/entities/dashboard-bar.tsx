@@ -48,7 +48,7 @@ export function DashboardBar() {
 
 function TypeButton({ name }: { name: string }) {
   const { answer: overview, error: overviewError } = useEntityQuery(name, { kind: 'overview' });
-  const { answer: counts, error: countsError } = useEntityQuery(name, overview?.permits && { kind: 'counts' });
+  const { answer: counts, error: countsError } = useEntityQuery(name, overview && { kind: 'counts' });
   const error = overviewError ?? countsError ?? counts?.failure ?? counts?.summary?.failure;
   useEffect(() => {
     entitySummaries.value = new Map(entitySummaries.peek()).set(name, { overview, counts, error });

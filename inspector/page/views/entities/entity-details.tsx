@@ -69,11 +69,7 @@ function Panel({ source, overview, entity, whyLive, error }: PanelProps) {
       </header>
       <Explanation {...{ source, entity, explanation }} />
       {alert && <p role="alert">{alert}</p>}
-      {whyLive && (
-        <p class="hint">
-          {whyLive} {overview.permits && 'Events appear here from the moment that the entity is opened.'}
-        </p>
-      )}
+      {whyLive && <p class="hint">{whyLive} Events appear here from the moment that the entity is opened.</p>}
       {!whyLive && entity.hasGap && <p class="hint">The entity's latest steps were not recorded.</p>}
       {rows.length > 0 && (
         <HistoryTable

@@ -28,20 +28,16 @@ export const EntityList = (props: ListProps) => (
 );
 
 function Pages(props: ListProps) {
-  const { name, overview, filter } = props;
+  const { name, filter } = props;
   /** The last entity of each earlier page. */
   const [cursors, setCursors] = useState<readonly Pick<FoundEntity, 'id' | 'enteredAt'>[]>([]);
   // The extra row shows whether there is a next page.
   const after = cursors.at(-1);
   const limit = PAGE_ROWS + 1;
-  const { state, status, where = [] } = filter;
-  const search = useEntityQuery(name, overview.permits && { kind: 'search', filter, after, limit });
-  const list = useEntityQuery(
-    name,
-    overview.permits ? undefined : { kind: 'list', state, status, after: after?.id, limit },
-  );
-  const rows: readonly FoundEntity[] | undefined = search.answer?.result ?? list.answer;
-  const error = search.error ?? search.answer?.failure ?? list.error;
+  const { where = [] } = filter;
+  const search = useEntityQuery(name, { kind: 'search', filter, after, limit });
+  const rows = search.answer?.result;
+  const error = search.error ?? search.answer?.failure;
   const last = rows?.[PAGE_ROWS] && rows[PAGE_ROWS - 1];
   return (
     <>
@@ -99,7 +95,7 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
         <tr>
           <th>Id</th>
           {showsState && <th>State</th>}
-          {overview.permits && <th aria-sort="descending">In this state ↓</th>}
+          <th aria-sort="descending">In this state ↓</th>
           {fields.map((field) => (
             <th key={field}>{field}</th>
           ))}
@@ -123,7 +119,7 @@ function Rows({ overview, filter, rows, at }: ListProps & { rows: readonly Found
                   {stateOf(row)}
                 </td>
               )}
-              {overview.permits && <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>}
+              <td>{enteredAt === undefined ? 'unknown' : formatAge(at - enteredAt)}</td>
               {fields.map((field) => (
                 <td key={field}>{String(row.fields?.[field] ?? '')}</td>
               ))}

@@ -23,11 +23,11 @@ export function conditionsOf(filter: EntityFilter, counts: DashboardProps['count
 }
 
 /** The chips of the list's conditions, and the search field. */
-export function ListFilters({ name, overview, counts, filter }: DashboardProps & { filter: EntityFilter }) {
+export function ListFilters({ name, counts, filter }: DashboardProps & { filter: EntityFilter }) {
   const conditions = conditionsOf(filter, counts);
   const search = async (input: HTMLInputElement) => {
     const typed = input.value;
-    const field = overview.permits && parseFieldCondition(typed);
+    const field = parseFieldCondition(typed);
     // An id may contain a colon, or end with a space.
     const isId = (field || typed !== typed.trim()) && (await askEntities(name, { kind: 'entity', id: typed })).answer;
     if (isId || !field) return changeEntitySelection({ id: isId ? typed : typed.trim() || undefined });
@@ -58,7 +58,7 @@ export function ListFilters({ name, overview, counts, filter }: DashboardProps &
             changeEntityFilter({ status: ENTITY_STATUSES.find((each) => each === currentTarget.value) })
           }
         >
-          <option>{conditions.length === 0 && overview.permits ? 'unfinished' : 'any status'}</option>
+          <option>{conditions.length === 0 ? 'unfinished' : 'any status'}</option>
           {ENTITY_STATUSES.map((each) => (
             <option key={each}>{each}</option>
           ))}
@@ -66,7 +66,7 @@ export function ListFilters({ name, overview, counts, filter }: DashboardProps &
       )}
       <input
         aria-label="Look up an id or a field"
-        placeholder={overview.permits ? 'An id, or a field such as country:UK' : 'An id'}
+        placeholder="An id, or a field such as country:UK"
         maxLength={MAX_ENTITY_QUERY_TEXT}
         spellcheck={false}
         onKeyDown={({ key, currentTarget }) => key === 'Enter' && void search(currentTarget)}

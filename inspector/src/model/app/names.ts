@@ -4,7 +4,7 @@ import type { ActorReference } from '@synod/protocol/internal/trace';
 /** The name of an actor on the page. */
 export const actorName = (address: string): string => address.replace(/@[^@]*$/, '');
 
-/** The name of a referenced actor. Earlier releases, and actors that are not recorded, have only `otherwise`. */
+/** The name of a referenced actor. Old traces, and actors that are not recorded, have only `otherwise`. */
 export const referencedName = (reference: ActorReference | undefined, otherwise: string): string =>
   typeof reference?.name === 'string' ? reference.name : otherwise;
 

@@ -1,6 +1,6 @@
 import { isObject } from '@synod/protocol/internal/values';
 
-/** The metadata (`about`) of an app's node. Apps built with earlier releases have none of it. */
+/** The metadata (`about`) of an app's node. Old traces have none of it. */
 export interface AppRun {
   /** The app's name. The node of its first tab has the same name; further tabs are `name-2` and so on. */
   readonly app: string;

@@ -1,7 +1,7 @@
 import type { Chart } from '@synod/protocol';
 import * as v from 'valibot';
 import { SCAN_ANSWERS, SCAN_QUERIES } from './entity-scans.ts';
-import { count, ONE_ENTITY_ANSWERS, ONE_ENTITY_QUERIES, status, text } from './one-entity.ts';
+import { count, ONE_ENTITY_ANSWERS, ONE_ENTITY_QUERIES, text } from './one-entity.ts';
 import { isChart } from './read.ts';
 
 // Queries about entities. The server passes them from a page to a publisher, and validates both directions.
@@ -37,13 +37,6 @@ const query = v.variant('kind', [
   v.strictObject({ kind: v.literal('resume'), ids: v.pipe(v.array(text), v.maxLength(100)) }),
   v.strictObject({ kind: v.literal('kept') }),
   v.strictObject({ kind: v.picklist(['resend', 'drop']), key: text }),
-  v.strictObject({
-    kind: v.literal('list'),
-    state: v.optional(v.pipe(text, v.excludes('\0'))),
-    status: v.optional(status),
-    after: v.optional(text),
-    limit: v.pipe(count, v.minValue(1), v.maxValue(100)),
-  }),
 ]);
 export type EntityQuery = v.InferOutput<typeof query>;
 
@@ -66,10 +59,9 @@ export const ENTITY_ANSWER_SCHEMAS = {
     members: v.array(v.object({ node: text, version: count, isLeaving: v.boolean() })),
     /** The node that owns each shard. */
     owners: v.pipe(v.array(v.nullable(text)), v.maxLength(4_096)),
-    /** All entity types that the node has opened, also with `host: false`. Missing up to 0.7.0. */
-    opened: v.optional(v.array(text)),
-    /** Missing for a publisher of 0.3.0, which answers only `overview`, `load`, `entity` and `list`. */
-    permits: v.optional(v.object({ history: v.boolean(), actions: v.boolean() })),
+    /** All entity types that the node has opened, also with `host: false`. */
+    opened: v.array(text),
+    permits: v.object({ history: v.boolean(), actions: v.boolean() }),
   }),
   load: v.object({ active: count }),
   ...ONE_ENTITY_ANSWERS,
@@ -80,7 +72,6 @@ export const ENTITY_ANSWER_SCHEMAS = {
   kept: v.array(v.object({ key: text, from: text, to: v.string(), event: text, detail: text, ageMs: v.number() })),
   resend: v.null(),
   drop: v.null(),
-  list: v.array(v.object({ id: text, status, states: v.array(v.string()), shard: count })),
 };
 export type EntityAnswer<Kind extends EntityQuery['kind']> = v.InferOutput<(typeof ENTITY_ANSWER_SCHEMAS)[Kind]>;
 

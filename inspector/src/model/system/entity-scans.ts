@@ -50,8 +50,8 @@ const counts = v.object({
   states: v.array(v.object({ path: v.string(), count, parked: count, done: count, since: time })),
   /** The largest groups of parked entities. With `isVaried`, their errors differ in ids or numbers. */
   causes: v.array(v.object({ key: text, error, count, isVaried: v.boolean(), firstAt: time })),
-  /** The number of kept messages. Publishers up to 0.4.0 omit it. */
-  kept: v.optional(count),
+  /** The number of kept messages. */
+  kept: count,
   limitation: error,
   isIncomplete,
 });
@@ -101,8 +101,8 @@ export const SCAN_ANSWERS = {
     ...scanned(counts).entries,
     /** Rough numbers by state while `result` is missing. */
     estimate: v.optional(v.array(v.tuple([v.string(), count]))),
-    /** It has its own age, because it is cheaper than the counts. Publishers up to 0.7.0 omit it. */
-    summary: v.optional(summary),
+    /** It has its own age, because it is cheaper than the counts. */
+    summary,
   }),
   search: v.object({ ...scanned(v.array(row)).entries, isIncomplete }),
   parked: scanned(v.object({ total: count, ids: v.array(text) })),

@@ -94,7 +94,6 @@ const entity = v.object({
   status,
   error: words,
   revision: count,
-  // A publisher of 0.3.0 sends none of the following fields.
   version: v.optional(count),
   /** Counts the writes of its row, which include those of its history. */
   writes: v.optional(count),

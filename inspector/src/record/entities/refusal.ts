@@ -1,6 +1,6 @@
 import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { TracedGuard } from '@synod/protocol/internal/trace';
-import { callerOf, GuardReplay, withCaller } from '@synod/statechart/internal';
+import { callerOf, replayGuards, withCaller } from '@synod/statechart/internal';
 import { restoreActor } from '@synod/statechart/internal/host';
 import type { AnyEventObject, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import { guardLabel } from '../../model/app/outcome.ts';
@@ -19,7 +19,7 @@ export interface Refusal {
   readonly caveat?: string;
 }
 
-/** `GuardReplay` wraps the guards of its machine, so it gets a copy. */
+/** `replayGuards` wraps the guards of its machine, so it gets a copy. */
 const copies = new WeakMap<AnyStateMachine, AnyStateMachine>();
 
 const unknown = (reason: string): Refusal => ({
@@ -48,8 +48,8 @@ export function explainRefusal(
 ): Refusal {
   const machine = copies.get(before.machine) ?? before.machine.provide({});
   copies.set(before.machine, machine);
-  const guards = new GuardReplay(machine, explainGuard)
-    .failed(machine.resolveState({ value: before.value, context: before.context }), event)
+  const snapshot = machine.resolveState({ value: before.value, context: before.context });
+  const guards = replayGuards(snapshot, event, explainGuard)
     .map((guard) => (permitsHistory ? withCallerRead(guard, event) : guard))
     .map((guard) => encodeGuard(guard, { redact, limits: { values: 50, characters: 200 } }, keepNothing))
     // The code of a guard that reads a secret may contain that secret.

@@ -18,7 +18,7 @@ export function detectorCluster(
     ...all.map((self) => ({
       address: self,
       role: 'detector',
-      input: { watched: MONITORED_ADDRESS, others: all.filter((other) => other !== self), ...input },
+      input: { watched: MONITORED_ADDRESS, peers: all.filter((other) => other !== self), ...input },
     })),
     {
       address: MONITORED_ADDRESS,

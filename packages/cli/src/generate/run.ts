@@ -13,7 +13,6 @@ import {
   DEFAULT_BOUNDS,
   DEFAULT_SEARCH_WORK,
   differsOnlyInComments,
-  differsOnlyInLayout,
   type JudgedError,
   metaTestNotes,
   startNotes,
@@ -21,7 +20,6 @@ import {
   type WrittenFile,
   withGuesses,
 } from '@synod/testgen/internal';
-import { CHART_COVERAGE, COVERAGE_KINDS, DEFAULT_COVERAGE, DETAIL_KINDS } from '@synod/testgen/internal/coverage';
 import { loadMachineSource, type MachineSource } from '@synod/workbench/load/machine-source';
 import { exportedOptionsOf } from '@synod/workbench/test-files/exported';
 import { fileFormatOf, importPath, relativeImportOf } from '@synod/workbench/test-files/format';
@@ -38,15 +36,10 @@ import { loadStartingPoint } from './starting-point.ts';
 export const PROTOCOL_VALUES_PER_EVENT = 12;
 
 /** Generates and writes tests. Returns the exit code. */
-export async function runGenerate(machine: string, given: GenerateCommandOptions, output: Output): Promise<number> {
-  // A file of an earlier release keeps its tests, and under --check also its coverage.
-  const earlier = earlierMeaningsOf(given.coverage)
-    .map((coverage) => ({ ...given, coverage }))
-    .find((each) => previousFile(given.out, commandOf(machine, each)));
-  const options = earlier && given.check ? earlier : given;
+export async function runGenerate(machine: string, options: GenerateCommandOptions, output: Output): Promise<number> {
   const format = fileFormatOf(options);
   const command = commandOf(machine, options);
-  const previous = previousFile(options.out, commandOf(machine, earlier ?? given));
+  const previous = previousFile(options.out, command);
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
@@ -71,11 +64,8 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
     options.out,
   );
   const written = writeTests(generated, { ...fileOptions, ...(cases && { cases: { ...cases, values } }) });
-  const isAccepted =
-    options.check === true &&
-    (differsOnlyInLayout(previous ?? '', written.source) || hasOnlyCopiedCredentials(generated, fileOptions, output));
   const replaced = options.out === undefined ? '' : plainText(readExisting(options.out));
-  const changed = !isAccepted && (await writeGenerated(written, options, output));
+  const changed = await writeGenerated(written, options, output);
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const isJudged = !source.isProtocol && generated.ended !== 'aborted';
   const thrown: readonly JudgedError[] = isJudged ? await withGuesses(source, generated.thrown) : generated.thrown;
@@ -96,22 +86,6 @@ export async function runGenerate(machine: string, given: GenerateCommandOptions
   if (failing.length > 0 || (options.check === true && changed)) return EXIT.failed;
   if (thrown.some(({ guess }) => guess === undefined) && !source.isProtocol) return EXIT.failed;
   return hasTests(generated.tests, written.leftOut, output) ? EXIT.ok : EXIT.unknown;
-}
-
-type Coverage = GenerateCommandOptions['coverage'];
-
-/** The kinds for which the default, or `--coverage all`, stood in earlier releases. */
-function earlierMeaningsOf(coverage: Coverage): readonly Coverage[] {
-  const withoutDetails = coverage.filter((kind) => !DETAIL_KINDS.some((each) => each === kind));
-  if (coverage === DEFAULT_COVERAGE) return [withoutDetails, CHART_COVERAGE];
-  return coverage === COVERAGE_KINDS ? [withoutDetails] : [];
-}
-
-/** Whether the previous file has the same tests with the credentials in clear, as 0.5.0 wrote them. If so, says so. */
-function hasOnlyCopiedCredentials(generated: GeneratedSuite, options: FileOptions, output: Output): boolean {
-  if (!differsOnlyInLayout(options.previous ?? '', writeTests(generated, options).source)) return false;
-  output.remark('The file has the credentials of the cases in clear; run the command without --check to remove them.');
-  return true;
 }
 
 type SearchOptions = GenerateCommandOptions & Pick<FileOptions, 'previous'>;

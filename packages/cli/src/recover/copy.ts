@@ -8,7 +8,7 @@ import { checkHasStorage } from '../data-directory.ts';
 /** Why nothing is known of a stored replica. */
 const UNKNOWN = {
   stopped: 'the node is stopped, so the command cannot tell whether it is behind',
-  silent: 'the node does not say whether it is behind (it is busy, or runs an earlier release)',
+  silent: 'the node does not say whether it is behind (it is busy)',
   unopened: 'the node does not say whether it is behind (it has not opened the group, or wraps its storage)',
 };
 

@@ -78,8 +78,7 @@ async function ask({ node, api, status }: KvNodeStatus, access: ApiAccess): Prom
       redirect: 'error',
       signal: AbortSignal.timeout(ANSWER_MS),
     });
-    const body: unknown = await response.json();
-    const parsed = response.status === 404 ? null : v.parse(diagnostics, body);
+    const parsed = v.parse(diagnostics, await response.json());
     return { node, status, diagnostics: parsed, between: [asked, Date.now()] };
   } catch {
     return undefined;

@@ -4,8 +4,7 @@ import type { KvComparison, KvDiagnostics } from '@synod/kv/internal';
 export interface AnsweringNode {
   readonly node: string;
   readonly status: KvStatus;
-  /** Null for a node of a release without `/v1/diagnostics`. */
-  readonly diagnostics: Omit<KvDiagnostics, 'status'> | null;
+  readonly diagnostics: Omit<KvDiagnostics, 'status'>;
   /** The local wall-clock time before the request and after the response. */
   readonly between: readonly [number, number];
 }

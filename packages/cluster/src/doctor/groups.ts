@@ -108,8 +108,7 @@ function* lagFindings({ best, replicas }: ShardGroupStatus, silent: readonly str
   if (leader?.role !== 'leader') return;
   for (const node of best.nodes.filter((each) => !silent.includes(each))) {
     const own = replicas.get(node);
-    // Use the higher index, since leader and follower answered at different times. A new leader, or an older release,
-    // has no `matchIndex`.
+    // Use the higher index, since leader and follower answered at different times. A new leader has no `matchIndex`.
     const known = [leader.matchIndex?.[node], own?.lastLogIndex].filter((index) => index !== undefined);
     const has = known.length > 0 ? Math.max(...known) : leader.lastLogIndex;
     const lag = leader.lastLogIndex - has + (own ? own.commitIndex - own.lastApplied : 0);
@@ -126,7 +125,7 @@ function* changeFindings(
   const { nodes: voters, learners, target } = best;
   const histories = answering.flatMap(({ diagnostics, status }) => {
     const isInTouch = shardsOf(status).some(({ shard, leader }) => shard === best.shard && leader !== null);
-    const history = diagnostics?.histories.find(({ shard }) => shard === best.shard);
+    const history = diagnostics.histories.find(({ shard }) => shard === best.shard);
     return history ? [{ ...history, changingMs: isInTouch ? history.changingMs : 0 }] : [];
   });
   const most = (field: 'recentLeaderChanges' | 'changingMs') => Math.max(0, ...histories.map((each) => each[field]));

@@ -49,7 +49,7 @@ function* diskFindings({ node, status: { disk }, diagnostics }: AnsweringNode): 
       `The disk of ${node} is full.`,
       `Free some space for ${disk.where}.`,
     );
-  const { diskWriteMs = 0, diskSpace } = diagnostics ?? {};
+  const { diskWriteMs = 0, diskSpace } = diagnostics;
   if (diskSpace && diskSpace.freeBytes < Math.max(LITTLE_SPACE.bytes, LITTLE_SPACE.share * diskSpace.sizeBytes)) {
     const problem = `The disk of ${node} has only ${formatCount(diskSpace.freeBytes / 1e6)} MB free.`;
     yield warningFinding('DISK_NEARLY_FULL', [node], problem, 'Free some space, or enlarge the disk.');
@@ -66,7 +66,7 @@ function* diskFindings({ node, status: { disk }, diagnostics }: AnsweringNode): 
 }
 
 function* certificateFindings({ node, diagnostics, between: [now] }: AnsweringNode): Iterable<DoctorFinding> {
-  for (const { subject, expires } of diagnostics?.certificates ?? []) {
+  for (const { subject, expires } of diagnostics.certificates) {
     const days = Math.ceil((expires - now) / DAY_MS);
     const which = `The certificate "${subject}" on ${node}`;
     const advice = 'Replace its file; the node reads it without a restart.';
@@ -96,9 +96,11 @@ function* quotaFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFin
 
 /** Detects clock skew. Each offset is a range from request to response, so a slow response is not taken for skew. */
 function* clockFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFinding> {
-  const offsets = answering.flatMap(({ node, diagnostics, between: [asked, answered] }) =>
-    diagnostics ? [{ node, least: diagnostics.time - answered, most: diagnostics.time - asked }] : [],
-  );
+  const offsets = answering.map(({ node, diagnostics, between: [asked, answered] }) => ({
+    node,
+    least: diagnostics.time - answered,
+    most: diagnostics.time - asked,
+  }));
   const [ahead] = offsets.toSorted((a, b) => b.least - a.least);
   const [behind] = offsets.toSorted((a, b) => a.most - b.most);
   if (!ahead || !behind || ahead.least - behind.most <= SKEW_MS) return;
@@ -111,8 +113,7 @@ function* clockFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFin
 }
 
 function* versionFindings(answering: readonly AnsweringNode[]): Iterable<DoctorFinding> {
-  const versionOf = ({ diagnostics }: AnsweringNode) =>
-    diagnostics ? (diagnostics.version ?? 'an unnamed version') : 'an earlier release';
+  const versionOf = ({ diagnostics }: AnsweringNode) => diagnostics.version ?? 'an unnamed version';
   const versions = [...new Set(answering.map(versionOf))];
   if (versions.length < 2) return;
   const nodesOf = (version: string) => answering.filter((each) => versionOf(each) === version).map(({ node }) => node);

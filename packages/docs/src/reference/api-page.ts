@@ -20,6 +20,9 @@ const GROUPS = [
 
 export const SHAPES_FILE = 'shapes.md';
 
+const UNSTABLE = `**Unstable.** This import shows the inside of a protocol. Its states, context, messages and models may
+change in any release, unless another page of the manual describes them.`;
+
 const SHAPES_HEAD = `---
 search: false
 aside: false
@@ -28,7 +31,9 @@ aside: false
 # Shapes
 
 Public signatures use these types, but their names are not public. Do not import them. To name such a type, derive it
-from a public name, as in \`Parameters<typeof createMemoryStorage>[0]\`.`;
+from a public name, as in \`Parameters<typeof createMemoryStorage>[0]\`.
+
+Their fields may change in any release, unless another page of the manual describes them.`;
 
 /** Gives the address of each declaration, and collects the shapes: the linked declarations that are not public. */
 export class ApiLinks {
@@ -71,7 +76,8 @@ export function modulePage(name: string, module: DeclarationReflection, links: A
       .map((each) => `### ${escapeMarkdown(each.name)} {#${anchorOf(each)}}\n\n${entry(targetOf(each), each, links)}`);
     return entries.length === 0 ? [] : [`## ${title}`, ...entries];
   });
-  return [`# ${name}`, '## Example', example, ...sections].join('\n\n');
+  const notice = name.startsWith('synod/machines/') ? [UNSTABLE] : [];
+  return [`# ${name}`, ...notice, '## Example', example, ...sections].join('\n\n');
 }
 
 const targetOf = (each: DeclarationReflection) =>

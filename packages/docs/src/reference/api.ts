@@ -24,8 +24,7 @@ const INTRODUCTION = `# API
 One page for each import of the package, made from its declarations. The [book](../book/index.md) explains how the
 parts work together.
 
-These pages list the public API. Other names and import paths of earlier releases keep working, but are deprecated.
-Your editor marks them, and names the replacement if there is one.
+These pages list the public API.
 
 [Shapes](api/${SHAPES_FILE}) lists the fields of the other types that appear in signatures.
 `;

@@ -3,13 +3,12 @@ import { describeError } from '@synod/statechart/internal';
 import type { EntitiesApi, Entity } from '../api/types.ts';
 import type { KindRows } from '../catalog/kind-rows.ts';
 import { migratedRows } from '../catalog/migrated-rows.ts';
-import type { SummaryQuery } from '../contract/store.ts';
 import { keptKeysOf } from '../operator/kept-messages.ts';
 import type { EditedKind } from '../operator/row-editor.ts';
 import { stateIfReadable } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityBusyError } from '../shared/errors.ts';
-import { idOfRow, rowIdOf, shardOfRow } from '../values/ids.ts';
+import { rowIdOf } from '../values/ids.ts';
 import { countEntities, type DashboardFilter, type DashboardSearch, findParked, searchEntities } from './dashboard.ts';
 import { type InspectedEntities, shownBeside, shownValue } from './inspected.ts';
 import { keptReader } from './kept.ts';
@@ -41,7 +40,7 @@ export function exposeEntitiesToInspector(
   { map, census }: KindRows,
   instance: Instance,
 ) {
-  const { system, name, machine, shards } = settings;
+  const { system, name, machine } = settings;
   const { status, get, peers, pagesInTrouble } = instance;
   const table = kind.opened;
   let reads = 0;
@@ -82,10 +81,6 @@ export function exposeEntitiesToInspector(
         members: members.map(({ node, version, isLeaving }) => ({ node, version, isLeaving })),
         owners: owners.map(({ owner }) => nodes.get(owner) ?? null),
       };
-    },
-    async list({ state, status, after, limit }: SummaryQuery) {
-      const page = await limited(() => rows.list({ state, status, after: after && rowIdOf(after), limit }));
-      return page.map(({ id, status, states }) => ({ id: idOfRow(id), status, states, shard: shardOfRow(id, shards) }));
     },
     ...oneEntityReader(inspected, (row) => checkCounts([map.migrated(row)])),
     async counts() {

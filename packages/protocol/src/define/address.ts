@@ -4,10 +4,7 @@ const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,127}$/;
 
 const ACTOR_NAME = /^[\p{L}\p{M}\p{N}._:@+/=#%~'|$!&,-]{1,255}$/u;
 
-/**
- * Whether `name` can name an actor: 1–255 letters and digits of any script, or `._-:@+/=#%~'|$!&,`.
- * Nodes of 0.2.0 know only `isName`.
- */
+/** Whether `name` can name an actor: 1–255 letters and digits of any script, or `._-:@+/=#%~'|$!&,`. */
 export const isActorName = (name: string): boolean =>
   NAME.test(name) || (ACTOR_NAME.test(name) && !/^__.*__$/.test(name));
 

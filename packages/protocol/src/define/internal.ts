@@ -12,6 +12,5 @@ export {
   viewOf,
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
-export { perform } from './released.ts';
 export { ENTITY_OUTBOX } from './send-to-actor.ts';
 export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';

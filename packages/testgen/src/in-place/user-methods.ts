@@ -31,7 +31,7 @@ function accessorsOf(owners: readonly unknown[], field: Reference, kind: 'get' |
 
 /**
  * Whether the user's methods and setters that an action calls only change their objects. In a test, they may also
- * construct classes, use `super` and change outer variables, because the files of 0.4.0 expect such methods to run.
+ * construct classes, use `super` and change outer variables, because its expectations include what they change.
  */
 export function callsOnlyHarmlessMethods(action: Callable, args: readonly unknown[], isTest: boolean): boolean {
   const { calls, changes, reads } = summaryOf(action);

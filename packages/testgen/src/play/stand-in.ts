@@ -8,11 +8,8 @@ import {
   withExecutor,
   withRealEnvironment,
 } from '@synod/statechart/internal';
-import type { AnyActor, AnyActorLogic, AnyEventObject, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActor, AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
-
-/** Returns its argument, because stand-ins get XState's own events. */
-export const asXStateEvent = (event: AnyEventObject): AnyEventObject => event;
 
 /** Options for recording a machine's custom actions. */
 export interface ActionRecorder {

@@ -275,7 +275,7 @@ export class PropertyWalk {
     refuseGrowth(world.context);
   }
 
-  /** Properties of earlier releases may copy a state, so all its data are own fields. */
+  /** A property may copy a state, so all its data are own fields. */
   #state = (world: SubjectState): MachineState =>
     Object.defineProperties(new MachineView(world as LazySubjectState, this.#atMs, [this.#settings.subject.machine]), {
       actors: { value: world.actors, enumerable: true },

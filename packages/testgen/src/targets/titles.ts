@@ -14,7 +14,7 @@ export function triggerTitle({ kind, event }: ChartTransition): string {
 const ACTOR_PREFIX = /(?<=^|[ /]|(?<!\[)")(\d\.[A-Za-z(][\w ()-]*\.([\w-]+\.)*(?=\w)|0\.(?=[A-Za-z(]))/g;
 
 /**
- * Rewrites the generated ids in the names and notes of generated tests, which must stay as earlier releases wrote them.
+ * Rewrites the generated ids in the names and notes of generated tests.
  * It cannot tell an id from a user's text, so a finding is built from titles instead.
  */
 export const withoutInternalIds = (text: string): string =>

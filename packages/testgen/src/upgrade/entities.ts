@@ -222,7 +222,7 @@ export class EntityCheck {
     }
   }
 
-  /** Synod 0.4.0 accepts an unknown actor whose migration has only the fields of that release. */
+  /** A spawned actor may have any name, so an unknown actor counts only if its migration converts messages. */
   get misspelt(): Iterable<string> {
     const [{ machine, version = 1 }, { migrate }] = this.#releases;
     const mayExist = (name: string, actor?: Migration) =>

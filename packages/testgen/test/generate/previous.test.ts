@@ -1,6 +1,5 @@
 /** @module-tag slow */
 
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine } from 'xstate';
 import {
@@ -12,7 +11,7 @@ import {
   generateTests,
   writeTests,
 } from '../../src/index.ts';
-import { differsOnlyInComments, differsOnlyInLayout, readPreviousFile } from '../../src/previous/file.ts';
+import { differsOnlyInComments, readPreviousFile } from '../../src/previous/file.ts';
 import { actor } from '../../src/values/instance.ts';
 import { returns } from '../../src/values/returns.ts';
 import { article } from './article.ts';
@@ -85,16 +84,6 @@ it.each(['\n<<<<<<< HEAD\n', "String('gone')"])('replaces a file with %j in it',
   const previous = source.replace("'gone'", edit);
   expect(readPreviousFile(previous).tests).toEqual([]);
   expect(generate(article(), { previous }).source).toBe(source);
-});
-
-it('a file of a release is up to date until a step or an expectation changes', () => {
-  const previous = readFileSync(new URL('./released.generated.test.ts', import.meta.url), 'utf8');
-  const isCurrent = (machine: AnyStateMachine) => differsOnlyInLayout(previous, generate(machine, { previous }).source);
-  expect([article(), article({ limit: 5 }), article({ draft: { SKIP: 'gone' } })].map(isCurrent)).toEqual([
-    true,
-    false,
-    false,
-  ]);
 });
 
 it('keeps the tests of history whose waits are optional', { tags: 'exhaustive' }, () => {

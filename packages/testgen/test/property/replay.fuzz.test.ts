@@ -2,7 +2,7 @@ import { damagedText, damagedValue, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeStimulus } from '../../src/play/play.ts';
-import { parsePropertyReplay } from '../../src/saved/version-1.ts';
+import { parseSavedRun } from '../../src/saved/file.ts';
 import { encodeReplayValue } from '../../src/values/encode.ts';
 
 const input = [1n, new Map([[1, 2]]), new Set([1]), /a/, new URL('https://example.com'), new Error('no'), new Date(0)];
@@ -21,14 +21,14 @@ const file = {
 
 it('a damaged property replay is either parsed or rejected with an error code', () => {
   const sound = JSON.stringify(file);
-  expect(parsePropertyReplay(sound).input).toEqual(input);
+  expect(parseSavedRun(sound).input).toEqual(input);
   const damaged = fc.oneof(
     damagedText(sound),
     damagedValue(file).map((value) => JSON.stringify(value)),
   );
   const property = fc.property(damaged, (text) => {
     try {
-      parsePropertyReplay(text).steps.map(describeStimulus);
+      parseSavedRun(text).steps.map(describeStimulus);
     } catch (error) {
       expect(error, String(error)).toHaveProperty(
         'code',

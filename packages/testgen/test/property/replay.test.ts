@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { type AppOptions, checkRun, explore, type MachineProperty } from '../../src/index.ts';
 import { replayProperty } from '../../src/random/replay.ts';
-import { encodePropertyReplay, parsePropertyReplay, recordPropertyReplay } from '../../src/saved/version-1.ts';
+import { encodeSavedRun, parseSavedRun, savedRunOf } from '../../src/saved/file.ts';
 
 const machineTo = (most: number) =>
   createMachine({
@@ -30,13 +30,16 @@ const options = { properties, values, roundTrip: false, length: 20 };
 async function recorded() {
   const { failure, seed } = await explore(machine, options);
   if (!failure) throw new Error('it finds no failure');
-  return recordPropertyReplay({ module: './adder.ts#machine', machine: machine.id, seed, real: false }, failure);
+  return savedRunOf(
+    { command: 'property', module: './adder.ts#machine', machine: machine.id, seed, real: false },
+    failure,
+  );
 }
 
 describe('a replay file', () => {
   it('reproduces the run, including its values', async () => {
     const file = await recorded();
-    const read = parsePropertyReplay(encodePropertyReplay(file));
+    const read = parseSavedRun(encodeSavedRun(file));
     expect(read).toEqual(file);
     expect(read.steps).toHaveLength(2);
     expect(replayProperty(machine, read, options)).toMatchObject({
@@ -47,7 +50,7 @@ describe('a replay file', () => {
   });
 
   it('is byte-identical for the same seed', async () => {
-    expect(encodePropertyReplay(await recorded())).toBe(encodePropertyReplay(await recorded()));
+    expect(encodeSavedRun(await recorded())).toBe(encodeSavedRun(await recorded()));
   });
 
   it('replayed on a fixed machine reports no violation, and names the first step that differs', async () => {
@@ -62,12 +65,12 @@ describe('an invalid replay throws a coded error', () => {
     ['PROPERTY_REPLAY_INVALID', (text: string) => text.replace('"seed"', '"sead"'), /seed/],
     ['PROPERTY_REPLAY_INVALID', (text: string) => text.replace('{"send"', '{"sand"'), /exactly one of/],
     ['PROPERTY_REPLAY_INVALID', (text: string) => text.replace('"Date"', '"Dote"'), /"Dote"/],
-    ['REPLAY_VERSION', (text: string) => text.replace('"version": 1', '"version": 7'), /version 7/],
+    ['REPLAY_VERSION', (text: string) => text.replace('"version": 2', '"version": 7'), /version 7/],
   ])('%s', async (code, change, says) => {
-    const text = change(encodePropertyReplay(await recorded()));
-    expect(() => parsePropertyReplay(text)).toThrow(says);
+    const text = change(encodeSavedRun(await recorded()));
+    expect(() => parseSavedRun(text)).toThrow(says);
     try {
-      parsePropertyReplay(text);
+      parseSavedRun(text);
     } catch (error) {
       expect(isSynodError(error, code)).toBe(true);
     }
@@ -76,7 +79,7 @@ describe('an invalid replay throws a coded error', () => {
   it('a class instance cannot be encoded', async () => {
     class Money {}
     const file = await recorded();
-    expect(() => encodePropertyReplay({ ...file, input: new Money() })).toThrow(/cannot store an instance of Money/);
+    expect(() => encodeSavedRun({ ...file, input: new Money() })).toThrow(/cannot store an instance of Money/);
   });
 });
 

@@ -23,15 +23,6 @@ export class Coordinator extends Part {
     this.start().deliver({ type: 'coordinator.commit' });
   }
 
-  /** Different quorums could split the decision, so a participant on a node rolled back to 0.4.0 cannot vote yes. */
-  override receive(item: ChartItem): void {
-    if (item.message.vote === 'yes' && this.row.header.votesByNode && !item.votesByNode) {
-      this.giveUp(`${item.from} runs an earlier release of Synod than before.`);
-      this.host.endpoint.send(nodeOf(item.from), { kind: 'profileRequest' });
-    }
-    super.receive(item);
-  }
-
   /** Counts a missing vote as no, like the chart's timeout. It does nothing once all have voted. */
   giveUp(reason: string): void {
     if (!this.#isVoting) return;

@@ -10,7 +10,6 @@ export function sendProfile({ endpoint, store, settings }: HostContext, node: st
     kind: 'profile',
     storage: store.identity,
     resources: [...settings.resources.keys()],
-    votesByNode: true,
     ...answer,
   });
 }
@@ -33,11 +32,6 @@ export class Directory {
     const { node, settings } = this.#host;
     if (nodeOf(resource) === node) return settings.resources.has(actorOf(resource));
     return this.#profiles.get(nodeOf(resource))?.resources.includes(actorOf(resource));
-  }
-
-  /** Whether the node of the resource knows the quorums that count nodes. */
-  votesByNode(resource: Address): boolean {
-    return nodeOf(resource) === this.#host.node || this.#profiles.get(nodeOf(resource))?.votesByNode === true;
   }
 
   storageOf(resource: Address): string {

@@ -191,7 +191,6 @@ export abstract class Part {
     if (OPENING_MESSAGES.has(message.type)) item.header = header;
     if (reason !== undefined) item.reason = reason;
     if (proven) item.proven = proven;
-    if (header.votesByNode && message.type === 'Vote') item.votesByNode = true;
     return item;
   }
 

@@ -126,9 +126,7 @@ export class Parts implements PartOwner, Records {
     if (this.#host.journal.failure)
       return isRequest ? this.#voteNo(item, `${to} is on a node whose storage fails.`) : undefined;
     const mayPresume = this.#mayPresume(item, header);
-    // The coordinator may not know that this node was upgraded.
-    const hasOldQuorums = header.protocol === 'three-phase' && !header.votesByNode;
-    if (isRequest && (!mayPresume || hasOldQuorums || !this.#host.settings.resources.has(actorOf(to))))
+    if (isRequest && (!mayPresume || !this.#host.settings.resources.has(actorOf(to))))
       sendProfile(this.#host, nodeOf(item.from));
     if (mayPresume && message.type === 'FinishedRequest') return this.#consent(item);
     if (mayPresume) return this.create({ id, self: to, header, since: wallTime(this.#host.runtime.clock) }).start();

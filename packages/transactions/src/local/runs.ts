@@ -129,7 +129,6 @@ export class Runs {
     const { protocol, prepareTimeoutMs, isOrdered: ordered } = settings;
     const participants = [...operations.keys()];
     const storages = participants.map((each) => this.#directory.storageOf(each));
-    const votesByNode = protocol === 'three-phase' && participants.every((each) => this.#directory.votesByNode(each));
     const header = {
       protocol,
       coordinator: this.#self,
@@ -138,7 +137,7 @@ export class Runs {
       prepareTimeoutMs,
       key,
       ordered,
-      votesByNode,
+      votesByNode: protocol === 'three-phase',
     };
     const row = { id: run.id, self: this.#self, header, since: wallTime(runtime.clock) };
     this.#watch(run);

@@ -18,12 +18,8 @@ import type { Journal } from './journal.ts';
 
 export const TABLE = '#transactions';
 
-/**
- * The table has format 2 while a part is open that 0.4.0 would finish with the wrong quorums.
- * That release then refuses it.
- */
+/** Format 1 opens unchanged. It differs only in that no open part has `votesByNode`. */
 const FORMAT = 2;
-const FORMAT_OF_0_4 = 1;
 const TIME_DIGITS = 16;
 
 export interface PartName {
@@ -70,19 +66,17 @@ export class Store {
   readonly identity: string;
   readonly #journal: Journal;
   readonly #epoch: string;
-  /** The names of the open parts whose quorums count nodes. */
-  readonly #votingByNode = new Set<string>();
   #counter = 0;
 
   /** `token` is unique to this start. No id may be used before the journal is durable. */
   constructor(journal: Journal, token: string) {
     const stored = journal.get<{ format: number; identity: string }>('identity');
-    if (stored && stored.format !== FORMAT_OF_0_4 && stored.format !== FORMAT)
+    if (stored && ![1, FORMAT].includes(stored.format))
       throw new SynodError('STORAGE_VERSION', `The stored transactions have format ${stored.format}; upgrade Synod.`);
     this.#journal = journal;
     this.identity = stored?.identity ?? token;
     this.#epoch = `${this.identity}-${token}`;
-    if (!stored) journal.set('identity', { format: FORMAT_OF_0_4, identity: token });
+    if (stored?.format !== FORMAT) journal.set('identity', { format: FORMAT, identity: this.identity });
     journal.set(`epoch/${this.#epoch}`, 0);
   }
 
@@ -104,9 +98,7 @@ export class Store {
   }
 
   async openRows(): Promise<Row[]> {
-    const rows = this.#rows(await this.#journal.keys('open/', 'open/', Number.MAX_SAFE_INTEGER));
-    for (const row of rows) if (row.header.votesByNode) this.#votingByNode.add(nameOf(row));
-    return rows;
+    return this.#rows(await this.#journal.keys('open/', 'open/', Number.MAX_SAFE_INTEGER));
   }
 
   finishedRow(name: string): Row | undefined {
@@ -126,7 +118,6 @@ export class Store {
   }
 
   save(row: Row): void {
-    if (row.header.votesByNode) this.#updateFormat(row);
     if (row.finishedAt === undefined) return this.#journal.set(`open/${nameOf(row)}`, { ...row });
     this.#journal.set(`open/${nameOf(row)}`, undefined);
     this.#journal.set(`done/${nameOf(row)}`, { ...row });
@@ -169,14 +160,6 @@ export class Store {
 
   setRun(key: string, id: string | undefined): void {
     this.#journal.set(`run/${key}`, id);
-  }
-
-  #updateFormat(row: Row): void {
-    const open = this.#votingByNode;
-    const wasEmpty = open.size === 0;
-    open[row.finishedAt === undefined ? 'add' : 'delete'](nameOf(row));
-    if (wasEmpty !== (open.size === 0))
-      this.#journal.set('identity', { format: wasEmpty ? FORMAT : FORMAT_OF_0_4, identity: this.identity });
   }
 
   #rows(keys: readonly string[]): Row[] {

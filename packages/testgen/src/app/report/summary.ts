@@ -119,7 +119,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   };
 }
 
-/** Whether a run needs a sample for a machine that is spawned directly. A strict check of 0.7.0 has tried none. */
+/** Whether a run needs a sample for a machine that is spawned directly. Its type may be another's. */
 const hasSampleOfSpawned = ({ members, main }: App, { steps }: AppWarning): boolean =>
   steps.some((step) => {
     if (!('send' in step)) return false;

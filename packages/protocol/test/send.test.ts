@@ -1,6 +1,7 @@
+import { createEngine } from '@synod/statechart';
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { assign, createActor, emit, setup } from 'xstate';
-import { type Address, createEngine, type Message, perform, type SendEvent, send } from '../src/index.ts';
+import { type Address, type Message, type SendEvent, send } from '../src/index.ts';
 
 const PEER: Address = 'a@n1';
 
@@ -9,7 +10,7 @@ type Said = { readonly type: 'Said'; readonly text: string } | { readonly type: 
 const speaker = setup({
   types: {
     context: {} as { count: number },
-    events: {} as { type: 'SAY'; text: string } | { type: 'COUNT' } | { type: 'BOTH' },
+    events: {} as { type: 'SAY'; text: string } | { type: 'COUNT' },
     emitted: {} as SendEvent<Said> | { type: 'heard'; count: number },
   },
 }).createMachine({
@@ -23,19 +24,10 @@ const speaker = setup({
         emit(({ context }) => ({ type: 'heard', count: context.count })),
       ],
     },
-    BOTH: {
-      actions: perform(({ context }) => ({
-        change: { count: context.count + 10 },
-        emit: [
-          { type: 'send', to: PEER, message: { type: 'Counted', count: 1 } },
-          { type: 'heard', count: 2 },
-        ],
-      })),
-    },
   },
 });
 
-describe('send and perform', () => {
+describe('actions of send', () => {
   const engine = createEngine(speaker);
   const { snapshot } = engine.initial();
 
@@ -51,19 +43,8 @@ describe('send and perform', () => {
         { kind: 'emit', event: { type: 'heard', count: 1 } },
       ],
     },
-    {
-      event: { type: 'BOTH' },
-      effects: [
-        { kind: 'send', to: [PEER], message: { type: 'Counted', count: 1 } },
-        { kind: 'emit', event: { type: 'heard', count: 2 } },
-      ],
-    },
   ])('return their effects as data, in chart order: $event.type', ({ event, effects }) => {
     expect(engine.step(snapshot, event).effects).toEqual(effects);
-  });
-
-  it('apply the context update that a rule returns', () => {
-    expect(engine.step(snapshot, { type: 'BOTH' }).snapshot.context).toEqual({ count: 10 });
   });
 
   it('work in plain XState', () => {
