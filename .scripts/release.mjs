@@ -29,7 +29,7 @@ if (spawnSync('.ci/run', ['all'], { stdio: 'inherit' }).status !== 0)
   refuse('.ci/run all failed; nothing was released.');
 
 replaceIn(['package.json', '*/package.json', ':!**/fixtures/**'], `"version": "${old}"`, `"version": "${version}"`);
-replaceIn(['packages/terminal/src/version.ts'], `'${old}'`, `'${version}'`);
+replaceIn(['packages/terminal/src/version.ts', 'runtime/src/release.ts'], `'${old}'`, `'${version}'`);
 replaceIn(['*.md'], `synod-${old}.tgz`, `synod-${version}.tgz`);
 replaceIn(['CHANGELOG.md'], '## Unreleased\n', `## Unreleased\n\n## ${version}\n`);
 git('commit', '--all', '--message', `Release ${version}`);

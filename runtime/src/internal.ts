@@ -6,6 +6,7 @@ export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
 export { withDatesOf } from './msgpack-dates.ts';
 export { unpackText } from './msgpack-text.ts';
+export { RELEASE } from './release.ts';
 export type { MemoryStorage } from './storage/memory.ts';
 export type { StorageCondition, TableChange, TableReader } from './storage/storage.ts';
 export { packShared, packValue, unpackValue } from './stored-values.ts';

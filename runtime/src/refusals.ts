@@ -7,13 +7,12 @@ import { SYSTEM_ACTOR } from './watches.ts';
 const isCode = (text: string): boolean => /^[A-Z][A-Z0-9_]{0,63}$/.test(text);
 
 /** Tells the asking node that its message was refused, so that the `ask` fails without waiting for its timeout. */
-const refused = v.strictObject({
+const refused = v.object({
   type: v.literal('Refused'),
   request: v.pipe(v.string(), v.check(isName)),
   code: v.pipe(v.string(), v.check(isCode)),
   text: v.pipe(v.string(), v.maxLength(1_000)),
-  // Nodes of 0.2.0 ignore a refusal with this field and time out, instead of mistaking it for a definite failure.
-  definite: v.optional(v.literal(false)),
+  definite: v.boolean(),
 });
 
 /** Builds the `Refused` message for the request at `from`, with its destination. */
@@ -26,7 +25,7 @@ export const refusalMessageFor = (
     request: actorOf(from),
     code,
     text: message.slice(0, 1_000).toWellFormed(),
-    ...(!definite && { definite }),
+    definite,
   };
   return { to: address(SYSTEM_ACTOR, nodeOf(from)), message: refusal };
 };
@@ -36,7 +35,7 @@ export function handleRefusal(asks: PendingAsks, node: string, from: Address, me
   if (message.type !== 'Refused' || actorOf(from) !== SYSTEM_ACTOR) return false;
   const parsed = v.safeParse(refused, message);
   if (!parsed.success || !isAskName(parsed.output.request)) return false;
-  const { request, code, text, definite = true } = parsed.output;
+  const { request, code, text, definite } = parsed.output;
   asks.refuse(address(request, node), nodeOf(from), new SynodError(code, text, { definite }));
   return true;
 }

@@ -12,12 +12,12 @@ export const snapshotControlSchema = oneOf('type', [
    * Asks for the next snapshot after `seen`, the version that the reader has.
    * Repeated, so that it survives lost messages and restarts.
    */
-  v.strictObject({ type: v.literal('Observe'), actor: name, seen: mark }),
-  v.strictObject({ type: v.literal('Unobserve'), actor: name }),
+  v.object({ type: v.literal('Observe'), actor: name, seen: mark }),
+  v.object({ type: v.literal('Unobserve'), actor: name }),
   /**
    * The reply: one for each `Observe`, and one more when the actor ends. `life` identifies the sender's incarnation.
    */
-  v.strictObject({
+  v.object({
     type: v.literal('Observed'),
     actor: name,
     life: mark,

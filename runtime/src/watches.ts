@@ -17,9 +17,9 @@ const addressSchema = v.custom<Address>(isAddress);
 
 /** Messages between the `system` actors of two nodes. */
 const control = oneOf('type', [
-  v.strictObject({ type: v.literal('Watch'), actor: name }),
-  v.strictObject({ type: v.literal('Unwatch'), actor: name }),
-  v.strictObject({ type: v.literal('Terminated'), actor: addressSchema, reason: v.string() }),
+  v.object({ type: v.literal('Watch'), actor: name }),
+  v.object({ type: v.literal('Unwatch'), actor: name }),
+  v.object({ type: v.literal('Terminated'), actor: addressSchema, reason: v.string() }),
 ]);
 type ControlMessage = v.InferOutput<typeof control>;
 

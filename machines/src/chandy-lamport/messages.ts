@@ -10,7 +10,7 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
  * Marker: process → all others (marker-sending rule).
  * All that the sender sent before belongs to the snapshot, and nothing that it sends later.
  */
-export const marker = v.strictObject({
+export const marker = v.object({
   type: v.literal('Marker'),
   snapshot: v.pipe(v.string(), v.nonEmpty(), v.maxLength(200)),
   members: v.pipe(v.array(member), v.maxLength(10_000)),
@@ -20,7 +20,7 @@ export const marker = v.strictObject({
  * Transfer: process → another (example). Money, which nobody makes or destroys.
  * `clock`: the vector clock of the sender.
  */
-export const transfer = v.strictObject({
+export const transfer = v.object({
   type: v.literal('Transfer'),
   amount: count,
   clock: v.record(v.string(), count),

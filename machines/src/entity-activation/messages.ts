@@ -6,18 +6,18 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const names = v.pipe(v.array(v.string()), v.readonly());
 
 /** An abstract entity, whose state is the list of its steps. `revision` counts steps and undos. */
-const entity = v.strictObject({ revision: count, steps: names, receipts: names });
+const entity = v.object({ revision: count, steps: names, receipts: names });
 
 const flag = v.optional(v.boolean());
 
 /** The `revision` of a row counts its writes, and is 0 without a row. `hasResult`: it holds the result of `fromSql`. */
-const row = v.strictObject({ revision: count, entity, isMislabelled: v.boolean(), hasResult: flag });
+const row = v.object({ revision: count, entity, isMislabelled: v.boolean(), hasResult: flag });
 
 /** Request: clients → owner (requests). `id` is the name of an operation, which a model calls only once. */
-export const request = v.strictObject({ type: v.literal('Request'), id: v.string(), isExpired: v.boolean() });
+export const request = v.object({ type: v.literal('Request'), id: v.string(), isExpired: v.boolean() });
 
 /** Answer: owner → clients (requests). With `done`, it shows the entity's steps. */
-export const answer = v.strictObject({
+export const answer = v.object({
   type: v.literal('Answer'),
   id: v.string(),
   outcome: v.picklist(['done', 'refused', 'retry']),
@@ -25,13 +25,13 @@ export const answer = v.strictObject({
 });
 
 /** Load: owner → store (rows). */
-export const load = v.strictObject({ type: v.literal('Load'), call: count, token: count });
+export const load = v.object({ type: v.literal('Load'), call: count, token: count });
 
 /** Commit: owner → store (rows). With `hasSql`, the app's SQL commits in the same transaction. */
-export const commit = v.strictObject({ type: v.literal('Commit'), call: count, token: count, row, hasSql: flag });
+export const commit = v.object({ type: v.literal('Commit'), call: count, token: count, row, hasSql: flag });
 
 /** Result: store → owner (rows). Only a load has a `row`. Under an outdated token, it is also `refused`. */
-export const result = v.strictObject({
+export const result = v.object({
   type: v.literal('Result'),
   call: count,
   isLoad: v.boolean(),
@@ -40,10 +40,10 @@ export const result = v.strictObject({
 });
 
 /** Assign: owner → store (tokens). Gives the entity's shard to a node, under the next token. */
-export const assign = v.strictObject({ type: v.literal('Assign'), node: v.string() });
+export const assign = v.object({ type: v.literal('Assign'), node: v.string() });
 
 /** Grant: store → owner (tokens). */
-export const grant = v.strictObject({ type: v.literal('Grant'), token: count });
+export const grant = v.object({ type: v.literal('Grant'), token: count });
 
 export type ModelRow = v.InferOutput<typeof row>;
 export type ModelRequest = v.InferOutput<typeof request>;

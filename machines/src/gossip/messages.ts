@@ -17,7 +17,7 @@ const path = v.pipe(v.string(), v.maxLength(MAX_MERKLE_DEPTH), v.regex(/^[0-9a-f
 const EXCHANGES = ['push', 'pull', 'pushPull'] as const;
 
 /** An item of a version vector: how much a replica knows of an owner. */
-const known = v.strictObject({
+const known = v.object({
   owner,
   /** The owner's epoch, which increases with each start. */
   epoch: count,
@@ -27,7 +27,7 @@ const known = v.strictObject({
   floor: count,
 });
 
-const written = v.strictObject({
+const written = v.object({
   key: v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_KEY_LENGTH)),
   /** Null: a death certificate. */
   value: v.nullable(v.pipe(v.string(), v.maxLength(MAX_VALUE_LENGTH))),
@@ -35,7 +35,7 @@ const written = v.strictObject({
 });
 
 /** An owner's writes in one epoch after `from` and up to `to`, oldest first, with only the last write for each key. */
-const delta = v.strictObject({
+const delta = v.object({
   owner,
   epoch: count,
   from: count,
@@ -47,30 +47,30 @@ const delta = v.strictObject({
   entries: v.pipe(v.array(written), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
 });
 
-const node = v.strictObject({ path, hash: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) });
+const node = v.object({ path, hash: v.pipe(v.number(), v.safeInteger(), v.minValue(0)) });
 
 // --- Rumour mongering ----------------------------------------------------------------------------------------------
 
 /** Rumor: infected → any (Demers §1.4, push; also the answer to a pull). */
-export const rumor = v.strictObject({
+export const rumor = v.object({
   type: v.literal('Rumor'),
   update: v.pipe(v.string(), v.maxLength(MAX_RUMOR_LENGTH)),
 });
 
 /** RumorFeedback: a rumour's receiver → infected (Demers §1.4, feedback). */
-export const rumorFeedback = v.strictObject({
+export const rumorFeedback = v.object({
   type: v.literal('RumorFeedback'),
   /** Whether the receiver already knew the rumour, so the contact was unnecessary. */
   known: v.boolean(),
 });
 
 /** RumorRequest: any → any (Demers §1.4, pull). */
-export const rumorRequest = v.strictObject({ type: v.literal('RumorRequest') });
+export const rumorRequest = v.object({ type: v.literal('RumorRequest') });
 
 // --- Anti-entropy --------------------------------------------------------------------------------------------------
 
 /** Digest: replica → replica (Scuttlebutt, its version vector; Demers §1.3, the peer's part of ResolveDifference). */
-export const digest = v.strictObject({
+export const digest = v.object({
   type: v.literal('Digest'),
   /**
    * The parts of the hash tree that `versions` covers; the empty path is the whole tree.
@@ -83,7 +83,7 @@ export const digest = v.strictObject({
 });
 
 /** Hashes: replica → replica (Dynamo §4.7, a part of its Merkle tree). */
-export const hashes = v.strictObject({
+export const hashes = v.object({
   type: v.literal('Hashes'),
   nodes: v.pipe(v.array(node), v.minLength(1), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
   exchange: v.picklist(EXCHANGES),
@@ -93,13 +93,13 @@ export const hashes = v.strictObject({
  * Request: a digest's receiver → its sender (Scuttlebutt; Demers §1.3, push).
  * Lists the requester's versions of the owners for which it is behind.
  */
-export const request = v.strictObject({
+export const request = v.object({
   type: v.literal('Request'),
   versions: v.pipe(v.array(known), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
 });
 
 /** Delta: replica → replica (Scuttlebutt, Demers §1.3). The writes that the receiver lacks, up to the size limit. */
-export const delivery = v.strictObject({
+export const delivery = v.object({
   type: v.literal('Delta'),
   deltas: v.pipe(v.array(delta), v.maxLength(MAX_ITEMS_PER_MESSAGE)),
 });
@@ -108,7 +108,7 @@ export const delivery = v.strictObject({
  * Update: a replica with a new fact → a few replicas (Demers §1.2 direct mail, §1.4 rumour:
  * sent once, to `fanout` others).
  */
-export const update = v.strictObject({ type: v.literal('Update'), delta: v.pipe(delta) });
+export const update = v.object({ type: v.literal('Update'), delta: v.pipe(delta) });
 
 export type Exchange = (typeof EXCHANGES)[number];
 export type KnownVersion = v.InferOutput<typeof known>;

@@ -4,19 +4,19 @@ import * as v from 'valibot';
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
 /** Heartbeat: process → its detectors ("p-is-alive"). `life` grows with each start of the process. */
-export const heartbeat = v.strictObject({ type: v.literal('Heartbeat'), life: count });
+export const heartbeat = v.object({ type: v.literal('Heartbeat'), life: count });
 
 /**
  * Suspicion: detector → detectors of the same process (several sources): the sender suspects this incarnation;
  * repeated while it does.
  */
-export const suspicion = v.strictObject({ type: v.literal('Suspicion'), life: count });
+export const suspicion = v.object({ type: v.literal('Suspicion'), life: count });
 
 /**
  * Withdrawal: detector → detectors of the same process (several sources): the sender does not suspect this incarnation;
  * also the answer to a Suspicion.
  */
-export const withdrawal = v.strictObject({ type: v.literal('Withdrawal'), life: count });
+export const withdrawal = v.object({ type: v.literal('Withdrawal'), life: count });
 
 export type Heartbeat = v.InferOutput<typeof heartbeat>;
 export type Suspicion = v.InferOutput<typeof suspicion>;

@@ -15,23 +15,23 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const slot = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 
 /** A value and the ballot in which it was proposed; *Paxos Made Moderately Complex* calls it a pvalue. */
-export const proposal = v.strictObject({ ballot, entry });
+export const proposal = v.object({ ballot, entry });
 export type Proposal = v.InferOutput<typeof proposal>;
 
-export const slotProposal = v.strictObject({ slot, ballot, entry });
+export const slotProposal = v.object({ slot, ballot, entry });
 export type SlotProposal = v.InferOutput<typeof slotProposal>;
 
 /**
  * Prepare: preparing → all (Paxos Made Simple §2.2 phase 1a, §3).
  * Covers all slots above `chosenThrough`, up to which the sender knows what is chosen.
  */
-export const prepare = v.strictObject({ type: v.literal('Prepare'), ballot, chosenThrough: count });
+export const prepare = v.object({ type: v.literal('Prepare'), ballot, chosenThrough: count });
 
 /**
  * Promise: any → preparing (Paxos Made Simple §2.2 phase 1b, §3). Lists the sender's accepted proposals in slots that
  * neither side knows to be chosen. The receiver fetches the slots up to `chosenThrough` with CatchUpRequest.
  */
-export const promise = v.strictObject({
+export const promise = v.object({
   type: v.literal('Promise'),
   ballot,
   chosenThrough: count,
@@ -41,40 +41,40 @@ export const promise = v.strictObject({
 /**
  * Accept: leading → all (Paxos Made Simple §2.2 phase 2a, §3). Also announces up to which slot all values are chosen.
  */
-export const accept = v.strictObject({ type: v.literal('Accept'), ballot, slot, entry, chosenThrough: count });
+export const accept = v.object({ type: v.literal('Accept'), ballot, slot, entry, chosenThrough: count });
 
 /** Accepted: any → leading (Paxos Made Simple §2.2 phase 2b). To the leader alone, which tells the others (§2.3). */
-export const accepted = v.strictObject({ type: v.literal('Accepted'), ballot, slot });
+export const accepted = v.object({ type: v.literal('Accepted'), ballot, slot });
 
 /** Nack: any → preparing, leading (Paxos Made Simple §2.2). Carries the higher ballot that was promised. */
-export const nack = v.strictObject({ type: v.literal('Nack'), promised: ballot });
+export const nack = v.object({ type: v.literal('Nack'), promised: ballot });
 
 /**
  * Heartbeat: leading → all (Paxos Made Simple §2.4, §3).
  * Announces the leader, and up to which slot all values are chosen.
  */
-export const heartbeat = v.strictObject({ type: v.literal('Heartbeat'), ballot, chosenThrough: count });
+export const heartbeat = v.object({ type: v.literal('Heartbeat'), ballot, chosenThrough: count });
 
 /**
  * Ping: leading, disconnected → all (Paxos Made Moderately Complex). Checks which replicas are reachable.
  * It changes nothing at the receiver, whatever ballot that has promised.
  */
-export const ping = v.strictObject({ type: v.literal('Ping') });
+export const ping = v.object({ type: v.literal('Ping') });
 
 /**
  * Pong: any → leading, disconnected (Paxos Made Moderately Complex).
  * Answers a Ping, unless the sender follows another leader.
  */
-export const pong = v.strictObject({ type: v.literal('Pong') });
+export const pong = v.object({ type: v.literal('Pong') });
 
 /** CatchUpRequest: any → any (Paxos Made Live). Asks for what is chosen above `chosenThrough`. */
-export const catchUpRequest = v.strictObject({ type: v.literal('CatchUpRequest'), chosenThrough: count });
+export const catchUpRequest = v.object({ type: v.literal('CatchUpRequest'), chosenThrough: count });
 
 /**
  * CatchUp: any → any (Paxos Made Live).
  * The chosen values of the slots from `first` on; the sender knows of more up to `chosenThrough`.
  */
-export const catchUp = v.strictObject({
+export const catchUp = v.object({
   type: v.literal('CatchUp'),
   first: slot,
   chosen: v.array(proposal),

@@ -7,13 +7,13 @@ const time = v.pipe(v.number(), v.finite());
 const span = v.pipe(v.number(), v.finite(), v.minValue(0));
 
 /** Request: client → server (§8). It asks for the time. `transmit` is T1. */
-export const request = v.strictObject({ type: v.literal('Request'), transmit: time });
+export const request = v.object({ type: v.literal('Request'), transmit: time });
 
 /**
  * Response: server → client (§8). `origin` is T1, `receive` T2 and `transmit` T3.
  * With stratum 0 there is no time: `refid` says why.
  */
-export const response = v.strictObject({
+export const response = v.object({
   type: v.literal('Response'),
   stratum: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(255)),
   refid: v.pipe(v.string(), v.maxLength(300)),

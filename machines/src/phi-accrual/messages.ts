@@ -2,7 +2,7 @@ import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
 
 /** Heartbeat: process → its detectors (sampling). `life` grows with each start of the process. */
-export const heartbeat = v.strictObject({
+export const heartbeat = v.object({
   type: v.literal('Heartbeat'),
   life: v.pipe(v.number(), v.safeInteger(), v.minValue(0)),
 });

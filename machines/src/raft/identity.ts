@@ -1,6 +1,6 @@
 import { nextRandom, type RandomState } from '@synod/protocol';
 import * as v from 'valibot';
-import { countSchema } from '../_shared/replicated/index.ts';
+import { countSchema, forwardedObject } from '../_shared/replicated/index.ts';
 
 // Raft assumes that disks never lose data. If a disk is replaced or restored from a copy, the other servers would not
 // notice, and could count a second vote from that server. Servers therefore send the identity of their disk.
@@ -10,7 +10,7 @@ import { countSchema } from '../_shared/replicated/index.ts';
 // and not by the step that the members have recorded.
 
 /** Identifies a server's disk and the current incarnation on that disk. */
-export const identity = v.strictObject({
+export const identity = forwardedObject({
   /** Drawn when the server started with an empty disk. */
   id: countSchema,
   /** The number of this identity in the chain of its disk. */

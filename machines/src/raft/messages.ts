@@ -5,6 +5,7 @@ import {
   command,
   commandCheck,
   countSchema,
+  forwardedObject,
   noop,
   type RegisterClientReply,
   session,
@@ -32,15 +33,15 @@ const shown = { identity: v.exactOptional(identity) };
 /** An entry of the replicated log, with the term in which the leader received it. */
 export const entry = v.variant('kind', [
   /** Commands come first: the kinds are tried in this order, and most entries are commands. */
-  v.strictObject({ kind, term: countSchema, ...fields, error, version, check: v.exactOptional(commandCheck) }),
+  forwardedObject({ kind, term: countSchema, ...fields, error, version, check: v.exactOptional(commandCheck) }),
   /**
    * The first entry of a leader's term (§8 of the paper).
    * It commits entries of earlier terms and shows how far the log is committed.
    */
-  v.strictObject({ ...noop.entries, term: countSchema }),
-  v.strictObject({ kind: session.entries.kind, term: countSchema, owner: session.entries.owner }),
+  forwardedObject({ ...noop.entries, term: countSchema }),
+  forwardedObject({ kind: session.entries.kind, term: countSchema, owner: session.entries.owner }),
   /** A cluster configuration (§6). */
-  v.strictObject({ kind: v.literal('configuration'), term: countSchema, ...configuration }),
+  forwardedObject({ kind: v.literal('configuration'), term: countSchema, ...configuration }),
 ]);
 export type Entry = v.InferOutput<typeof entry>;
 
@@ -48,7 +49,7 @@ export type Entry = v.InferOutput<typeof entry>;
  * RequestVote RPC, arguments: candidate → voters (figure 2, §5.2, §5.4.1).
  * `candidateId` is the envelope's `from`, which a sender cannot forge.
  */
-export const requestVote = v.strictObject({
+export const requestVote = v.object({
   type: v.literal('RequestVote'),
   term: countSchema,
   lastLogIndex: countSchema,
@@ -59,10 +60,10 @@ export const requestVote = v.strictObject({
 });
 
 /** TimeoutNow: leader → the server that is to take over (dissertation §3.10). It starts an election at once. */
-export const timeoutNow = v.strictObject({ type: v.literal('TimeoutNow'), term: countSchema });
+export const timeoutNow = v.object({ type: v.literal('TimeoutNow'), term: countSchema });
 
 /** RequestVote RPC, results: any → candidate (figure 2). */
-export const requestVoteReply = v.strictObject({
+export const requestVoteReply = v.object({
   type: v.literal('RequestVoteReply'),
   term: countSchema,
   voteGranted: v.boolean(),
@@ -73,7 +74,7 @@ export const requestVoteReply = v.strictObject({
  * PreVote RPC, arguments: pre-candidate → voters (dissertation §9.6).
  * Would the receiver vote for the sender in `nextTerm`? The field is not called `term`, because nobody adopts it.
  */
-export const preVote = v.strictObject({
+export const preVote = v.object({
   type: v.literal('PreVote'),
   nextTerm: countSchema,
   lastLogIndex: countSchema,
@@ -82,7 +83,7 @@ export const preVote = v.strictObject({
 });
 
 /** PreVote RPC, results: any → pre-candidate (dissertation §9.6). */
-export const preVoteReply = v.strictObject({
+export const preVoteReply = v.object({
   type: v.literal('PreVoteReply'),
   term: countSchema,
   nextTerm: countSchema,
@@ -94,7 +95,7 @@ export const preVoteReply = v.strictObject({
  * AppendEntries RPC, arguments: leader → followers (figure 2, §5.2, §5.3). Without entries, a heartbeat.
  * `leaderId` is `from`.
  */
-export const appendEntries = v.strictObject({
+export const appendEntries = v.object({
   type: v.literal('AppendEntries'),
   term: countSchema,
   prevLogIndex: countSchema,
@@ -111,7 +112,7 @@ export const appendEntries = v.strictObject({
  * carries the conflict of §5.3: the term of the conflicting entry, if there is one, and the first index of that term.
  */
 export const appendEntriesReply = v.variant('success', [
-  v.strictObject({
+  v.object({
     type: v.literal('AppendEntriesReply'),
     term: countSchema,
     success: v.literal(true),
@@ -122,7 +123,7 @@ export const appendEntriesReply = v.variant('success', [
     fullDisk: v.exactOptional(v.string()),
     ...shown,
   }),
-  v.strictObject({
+  v.object({
     type: v.literal('AppendEntriesReply'),
     term: countSchema,
     success: v.literal(false),
@@ -137,9 +138,8 @@ export const appendEntriesReply = v.variant('success', [
 /**
  * LeaseGranted: follower → leader (dissertation §6.4.1).
  * The follower has heard `round`, and votes for no other leader for `forMs` from then on.
- * It is no field of AppendEntriesReply, because servers of earlier releases would refuse the whole reply.
  */
-export const leaseGranted = v.strictObject({
+export const leaseGranted = v.object({
   type: v.literal('LeaseGranted'),
   term: countSchema,
   round: countSchema,
@@ -150,22 +150,22 @@ export const leaseGranted = v.strictObject({
 /**
  * ReadRequest: client → any server (dissertation §6.4). The client is about to read the server's own copy of the state.
  */
-export const readRequest = v.strictObject({ type: v.literal('ReadRequest') });
+export const readRequest = v.object({ type: v.literal('ReadRequest') });
 
 /**
  * ReadReply: server → client (dissertation §6.4).
  * The server has applied all that was committed when it was asked, and `index` entries in all.
  */
 export const readReply = v.variant('status', [
-  v.strictObject({ type: v.literal('ReadReply'), status: v.literal('OK'), index: countSchema }),
-  v.strictObject({ type: v.literal('ReadReply'), status: v.literal('NOT_LEADER'), leaderHint: v.nullable(address) }),
+  v.object({ type: v.literal('ReadReply'), status: v.literal('OK'), index: countSchema }),
+  v.object({ type: v.literal('ReadReply'), status: v.literal('NOT_LEADER'), leaderHint: v.nullable(address) }),
 ]);
 
 /** ReadIndex: server → leader (dissertation §6.4). It asks for the read index on behalf of `client`. */
-export const readIndex = v.strictObject({ type: v.literal('ReadIndex'), term: countSchema, client: address, ...shown });
+export const readIndex = v.object({ type: v.literal('ReadIndex'), term: countSchema, client: address, ...shown });
 
 /** ReadIndexReply: leader → server (dissertation §6.4). `indexTerm`: the term of the entry at `index`. */
-export const readIndexReply = v.strictObject({
+export const readIndexReply = v.object({
   type: v.literal('ReadIndexReply'),
   client: address,
   index: countSchema,
@@ -177,13 +177,13 @@ export const readIndexReply = v.strictObject({
  * One message carries one part; `offset` counts parts, not bytes.
  */
 export const installSnapshot = (state: v.GenericSchema) =>
-  v.strictObject({
+  v.object({
     type: v.literal('InstallSnapshot'),
     term: countSchema,
     lastIncludedIndex: v.pipe(countSchema, v.minValue(1)),
     lastIncludedTerm: countSchema,
     /** The latest configuration up to `lastIncludedIndex`, and the index of its entry (dissertation figure 5.3). */
-    lastConfig: v.strictObject({ index: countSchema, ...configuration }),
+    lastConfig: forwardedObject({ index: countSchema, ...configuration }),
     offset: countSchema,
     data: snapshotPart(state),
     done: v.boolean(),
@@ -193,7 +193,7 @@ export const installSnapshot = (state: v.GenericSchema) =>
  * InstallSnapshot RPC, results: follower → leader (figure 13).
  * `offset` is the part that the follower needs next; `done`: it needs none.
  */
-export const installSnapshotReply = v.strictObject({
+export const installSnapshotReply = v.object({
   type: v.literal('InstallSnapshotReply'),
   term: countSchema,
   lastIncludedIndex: countSchema,
@@ -203,7 +203,7 @@ export const installSnapshotReply = v.strictObject({
 });
 
 /** RequestSnapshot: follower → leader (no paper). It asks for a snapshot of `source`, at `index` or later. */
-export const requestSnapshot = v.strictObject({
+export const requestSnapshot = v.object({
   type: v.literal('RequestSnapshot'),
   term: countSchema,
   source: address,
@@ -215,16 +215,16 @@ export const requestSnapshot = v.strictObject({
  * IdentityRefused: any → a server whose disk is older (no paper).
  * The others remember the start that is `known`, and it does not.
  */
-export const identityRefused = v.strictObject({ type: v.literal('IdentityRefused'), known: identity });
+export const identityRefused = v.object({ type: v.literal('IdentityRefused'), known: identity });
 
 /**
  * Profile: any → a server that has asked what its disk holds (no paper).
  * With `asksBack`, the receiver answers with its own profile.
  */
-export const profile = v.strictObject({
+export const profile = v.object({
   type: v.literal('Profile'),
   ...profileFields,
-  marks: v.exactOptional(v.array(v.strictObject({ index: countSchema, term: countSchema, summary: v.string() }))),
+  marks: v.exactOptional(v.array(v.object({ index: countSchema, term: countSchema, summary: v.string() }))),
   /** Whether the sender's group has a leader. Only between a recovering server and one that knows this field. */
   hasLeader: v.exactOptional(v.boolean()),
   asksBack: v.exactOptional(v.literal(true)),
@@ -234,7 +234,7 @@ export const profile = v.strictObject({
  * ChangeMembers RPC, arguments: anyone → leader (§6, dissertation figure 4.1).
  * It stands for AddServer and RemoveServer. The client repeats it until the answer is `OK`.
  */
-export const changeMembers = v.strictObject({
+export const changeMembers = v.object({
   type: v.literal('ChangeMembers'),
   add: v.pipe(v.array(address), v.readonly()),
   remove: v.pipe(v.array(address), v.readonly()),
@@ -247,8 +247,8 @@ export const changeMembers = v.strictObject({
  * `OK`: all of `add` vote and none of `remove` is a member, which is committed.
  */
 export const changeMembersReply = v.variant('status', [
-  v.strictObject({ type: v.literal('ChangeMembersReply'), status: v.picklist(['OK', 'PENDING', 'INVALID']) }),
-  v.strictObject({
+  v.object({ type: v.literal('ChangeMembersReply'), status: v.picklist(['OK', 'PENDING', 'INVALID']) }),
+  v.object({
     type: v.literal('ChangeMembersReply'),
     status: v.literal('NOT_LEADER'),
     leaderHint: v.nullable(address),

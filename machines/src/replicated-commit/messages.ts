@@ -5,13 +5,13 @@ import * as v from 'valibot';
 const record = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 
 /** The predicted result of a branch on a shard: how much it reads, or why it cannot be done. */
-const outlook = v.strictObject({ reads: v.number(), refusal: v.exactOptional(v.unknown()) });
+const outlook = v.object({ reads: v.number(), refusal: v.exactOptional(v.unknown()) });
 
 /** Prepare: coordinator → the next participant (Mohan 1986). `part` is what the transaction asks of this shard. */
-export const prepare = v.strictObject({ type: v.literal('Prepare'), part: v.unknown() });
+export const prepare = v.object({ type: v.literal('Prepare'), part: v.unknown() });
 
 /** Prepared: participant → coordinator (Gray and Lamport). The vote yes. `holds`: the comparisons of its part hold. */
-export const prepared = v.strictObject({
+export const prepared = v.object({
   type: v.literal('Prepared'),
   record,
   holds: v.boolean(),
@@ -20,25 +20,25 @@ export const prepared = v.strictObject({
 });
 
 /** Refused: participant → coordinator (Mohan 1986). The vote no, of a shard that has no space for the redo record. */
-export const refused = v.strictObject({ type: v.literal('Refused'), reason: v.unknown() });
+export const refused = v.object({ type: v.literal('Refused'), reason: v.unknown() });
 
 /** Commit: coordinator → participants (Mohan 1986). It names the redo record, and the branch to do. */
-export const commit = v.strictObject({
+export const commit = v.object({
   type: v.literal('Commit'),
   record,
   branch: v.picklist(['success', 'failure']),
 });
 
 /** Abort: coordinator → participants (Mohan 1986). Also the answer to a vote for a transaction that is over. */
-export const abort = v.strictObject({ type: v.literal('Abort') });
+export const abort = v.object({ type: v.literal('Abort') });
 
 /** Ack: participant → coordinator (Mohan 1986). Its part is done, with this result. */
-export const ack = v.strictObject({ type: v.literal('Ack'), result: v.unknown() });
+export const ack = v.object({ type: v.literal('Ack'), result: v.unknown() });
 
 /**
  * Forget: coordinator → participants (Mohan 1986). The coordinator has all results, so nobody will ask for one again.
  */
-export const forget = v.strictObject({ type: v.literal('Forget') });
+export const forget = v.object({ type: v.literal('Forget') });
 
 export const toCoordinator = { Prepared: prepared, Refused: refused, Ack: ack };
 export const toParticipant = { Prepare: prepare, Commit: commit, Abort: abort, Forget: forget };

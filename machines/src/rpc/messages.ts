@@ -9,7 +9,7 @@ const name = v.pipe(v.string(), v.minLength(1), v.maxLength(128));
 /** The call identifier, which every message has: an activity makes one call at a time, and numbers its calls from 1. */
 const id = { activity: name, seq: v.pipe(v.number(), v.safeInteger(), v.minValue(1)) };
 
-const failure = v.strictObject({
+const failure = v.object({
   code: name,
   message: v.string(),
   ran: v.picklist(['no', 'maybe', 'yes']),
@@ -17,13 +17,13 @@ const failure = v.strictObject({
 });
 
 /** Bind: caller → callee (binding). The caller asks for the identifier under which the callee remembers its calls. */
-export const bind = v.strictObject({ type: v.literal('Bind'), ...id });
+export const bind = v.object({ type: v.literal('Bind'), ...id });
 
 /** Bound: callee → caller (binding). */
-export const bound = v.strictObject({ type: v.literal('Bound'), ...id, binding: v.pipe(name) });
+export const bound = v.object({ type: v.literal('Bound'), ...id, binding: v.pipe(name) });
 
 /** Call: caller → callee (simple calls). With `binding` it runs at most once. With `window` it asks for a stream. */
-export const call = v.strictObject({
+export const call = v.object({
   type: v.literal('Call'),
   ...id,
   procedure: v.pipe(name),
@@ -38,7 +38,7 @@ export const call = v.strictObject({
  * Result: callee → caller (simple calls). It also acknowledges the call.
  * `items`: how many items of a stream come before it.
  */
-export const result = v.strictObject({
+export const result = v.object({
   type: v.literal('Result'),
   ...id,
   items: v.optional(count),
@@ -47,22 +47,22 @@ export const result = v.strictObject({
 });
 
 /** Ack: either side → the other (long calls). The callee has the call, or the caller has the result. */
-export const ack = v.strictObject({ type: v.literal('Ack'), ...id });
+export const ack = v.object({ type: v.literal('Ack'), ...id });
 
 /** Probe: caller → callee (long calls). The caller still waits, and has `received` items. */
-export const probe = v.strictObject({ type: v.literal('Probe'), ...id, received: count });
+export const probe = v.object({ type: v.literal('Probe'), ...id, received: count });
 
 /** Unknown: callee → caller (binding). The callee does not have this call, or not this binding. */
-export const unknown = v.strictObject({ type: v.literal('Unknown'), ...id });
+export const unknown = v.object({ type: v.literal('Unknown'), ...id });
 
 /** Cancel: caller → callee (cancellation). */
-export const cancel = v.strictObject({ type: v.literal('Cancel'), ...id });
+export const cancel = v.object({ type: v.literal('Cancel'), ...id });
 
 /** Item: callee → caller (streams). Indexes begin at 0. */
-export const item = v.strictObject({ type: v.literal('Item'), ...id, index: count, value: v.optional(v.unknown()) });
+export const item = v.object({ type: v.literal('Item'), ...id, index: count, value: v.optional(v.unknown()) });
 
 /** More: caller → callee (streams). The caller has `received` items, which makes room for more. */
-export const more = v.strictObject({ type: v.literal('More'), ...id, received: count });
+export const more = v.object({ type: v.literal('More'), ...id, received: count });
 
 export type Call = v.InferOutput<typeof call>;
 export type Result = v.InferOutput<typeof result>;

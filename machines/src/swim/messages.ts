@@ -19,10 +19,10 @@ const claim = { node, incarnation, metadata };
  * The machine rejects only that claim and processes the rest of the message.
  */
 export const update = v.variant('status', [
-  v.strictObject({ status: v.literal('alive'), ...claim }),
-  v.strictObject({ status: v.literal('suspect'), ...claim, by: node }),
-  v.strictObject({ status: v.literal('dead'), ...claim }),
-  v.strictObject({ status: v.literal('left'), ...claim }),
+  v.object({ status: v.literal('alive'), ...claim }),
+  v.object({ status: v.literal('suspect'), ...claim, by: node }),
+  v.object({ status: v.literal('dead'), ...claim }),
+  v.object({ status: v.literal('left'), ...claim }),
 ]);
 export type Update = v.InferOutput<typeof update>;
 export type SuspectUpdate = Extract<Update, { status: 'suspect' }>;
@@ -31,10 +31,10 @@ export type SuspectUpdate = Extract<Update, { status: 'suspect' }>;
 const updates = v.pipe(v.array(update), v.maxLength(MAX_UPDATES));
 
 /** The origin of an indirect probe: the member that requested it, and its sequence number. */
-const onBehalf = v.strictObject({ of: node, sequence });
+const onBehalf = v.object({ of: node, sequence });
 
 /** Ping: prober → target (§3.1); on behalf of another where it is an indirect probe. */
-export const ping = v.strictObject({
+export const ping = v.object({
   type: v.literal('Ping'),
   cluster,
   sequence,
@@ -43,7 +43,7 @@ export const ping = v.strictObject({
 });
 
 /** Ack: target → prober, possibly through a relay (§3.1). `node` is the original sender. */
-export const ack = v.strictObject({
+export const ack = v.object({
   type: v.literal('Ack'),
   cluster,
   sequence,
@@ -53,10 +53,10 @@ export const ack = v.strictObject({
 });
 
 /** PingReq: prober → k members, when the target did not answer in time (§3.1). */
-export const pingReq = v.strictObject({ type: v.literal('PingReq'), cluster, sequence, target: node, updates });
+export const pingReq = v.object({ type: v.literal('PingReq'), cluster, sequence, target: node, updates });
 
 /** Nack: relay → prober (Lifeguard §IV-A): the target did not answer, but this member did. */
-export const nack = v.strictObject({ type: v.literal('Nack'), cluster, sequence, updates });
+export const nack = v.object({ type: v.literal('Nack'), cluster, sequence, updates });
 
 const table = v.pipe(v.array(update), v.maxLength(MAX_MEMBERS));
 
@@ -64,7 +64,7 @@ const table = v.pipe(v.array(update), v.maxLength(MAX_MEMBERS));
  * PushPull: member → random member, joining → seed (memberlist): the sender's member table.
  * The first update is about the sender.
  */
-export const pushPull = v.strictObject({
+export const pushPull = v.object({
   type: v.literal('PushPull'),
   cluster,
   joining: v.boolean(),
@@ -72,14 +72,14 @@ export const pushPull = v.strictObject({
 });
 
 /** PushPullReply: receiver → sender (memberlist): the receiver's member table. The first update is about itself. */
-export const pushPullReply = v.strictObject({
+export const pushPullReply = v.object({
   type: v.literal('PushPullReply'),
   cluster,
   members: v.pipe(table, v.minLength(1)),
 });
 
 /** Refusal: member → sender (memberlist): why its message was rejected. */
-export const refusal = v.strictObject({
+export const refusal = v.object({
   type: v.literal('Refusal'),
   code: v.picklist(['CLUSTER_FOREIGN', 'NODE_DUPLICATE', 'FROM_FORGED', 'MEMBERS_FULL']),
   text: v.pipe(v.string(), v.maxLength(512)),

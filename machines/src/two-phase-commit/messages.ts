@@ -2,47 +2,47 @@ import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
 
 /** Prepared: resource manager → transaction manager (Gray and Lamport, Phase 1). `from` identifies the sender. */
-export const prepared = v.strictObject({ type: v.literal('Prepared') });
+export const prepared = v.object({ type: v.literal('Prepared') });
 
 /** Prepare: coordinator → participants (Mohan 1986; BHG §7.4: VOTE-REQ). */
-export const prepare = v.strictObject({ type: v.literal('Prepare') });
+export const prepare = v.object({ type: v.literal('Prepare') });
 
 /** Vote: participant → coordinator (Mohan 1986; BHG §7.4). One that votes no has aborted. */
-export const vote = v.strictObject({ type: v.literal('Vote'), vote: v.picklist(['yes', 'no']) });
+export const vote = v.object({ type: v.literal('Vote'), vote: v.picklist(['yes', 'no']) });
 
 /** Commit: coordinator → participants; any that knows of it → one that asks (Mohan 1986; Gray and Lamport, Phase 2). */
-export const commit = v.strictObject({ type: v.literal('Commit') });
+export const commit = v.object({ type: v.literal('Commit') });
 
 /**
  * Abort: coordinator → participants; any that knows of it, or that has no record → one that asks (Mohan 1986;
  * Gray and Lamport, Phase 2).
  */
-export const abort = v.strictObject({ type: v.literal('Abort') });
+export const abort = v.object({ type: v.literal('Abort') });
 
 /** Ack: participant → coordinator (Mohan 1986). Only commits are acknowledged, because aborts are presumed. */
-export const ack = v.strictObject({ type: v.literal('Ack') });
+export const ack = v.object({ type: v.literal('Ack') });
 
 /**
  * DecisionRequest: participant in doubt → coordinator and the other participants (BHG §7.4, cooperative termination).
  */
-export const decisionRequest = v.strictObject({ type: v.literal('DecisionRequest') });
+export const decisionRequest = v.object({ type: v.literal('DecisionRequest') });
 
 /** Uncertain: participant in doubt → participant in doubt (BHG §7.4, cooperative termination). */
-export const uncertain = v.strictObject({ type: v.literal('Uncertain') });
+export const uncertain = v.object({ type: v.literal('Uncertain') });
 
 /**
  * FinishedRequest: one that has finished → all others (not in the papers). The sender wants to forget the transaction.
  */
-export const finishedRequest = v.strictObject({ type: v.literal('FinishedRequest') });
+export const finishedRequest = v.object({ type: v.literal('FinishedRequest') });
 
 /**
  * Finished: one that has finished → one that asks (not in the papers).
  * The sender will never ask for the decision again.
  */
-export const finished = v.strictObject({ type: v.literal('Finished') });
+export const finished = v.object({ type: v.literal('Finished') });
 
 /** Forget: one that has all answers → all others (not in the papers). */
-export const forget = v.strictObject({ type: v.literal('Forget') });
+export const forget = v.object({ type: v.literal('Forget') });
 
 /**
  * The operations of a transaction on the accounts of one node: the amount to add to each, negative for a withdrawal.
@@ -51,31 +51,31 @@ const operations = v.record(v.string(), v.pipe(v.number(), v.safeInteger()));
 const transaction = v.string();
 
 /** Lock: participant → resource of its node (Gray 1978: locks are held to the end of the transaction). */
-export const lock = v.strictObject({ type: v.literal('Lock'), transaction, operations });
+export const lock = v.object({ type: v.literal('Lock'), transaction, operations });
 
 /**
  * Locked: resource → participant of its node (Gray 1978).
  * The operations can be done, and are kept on its disk until the transaction ends.
  */
-export const locked = v.strictObject({ type: v.literal('Locked') });
+export const locked = v.object({ type: v.literal('Locked') });
 
 /**
  * Refused: resource → participant of its node (Gray 1978).
  * Another transaction holds a lock, or an account would go below 0.
  */
-export const refused = v.strictObject({ type: v.literal('Refused') });
+export const refused = v.object({ type: v.literal('Refused') });
 
 /**
  * Apply: participant → resource of its node (Gray 1978).
  * The transaction has committed: do its operations, release its locks.
  */
-export const apply = v.strictObject({ type: v.literal('Apply'), transaction });
+export const apply = v.object({ type: v.literal('Apply'), transaction });
 
 /** Release: participant → resource of its node (Gray 1978). The transaction has aborted: release its locks. */
-export const release = v.strictObject({ type: v.literal('Release'), transaction });
+export const release = v.object({ type: v.literal('Release'), transaction });
 
 /** Done: resource → participant of its node (Gray 1978). Applied or released, now or before. */
-export const done = v.strictObject({ type: v.literal('Done') });
+export const done = v.object({ type: v.literal('Done') });
 
 export type Vote = v.InferOutput<typeof vote>;
 export type Ack = v.InferOutput<typeof ack>;

@@ -9,7 +9,13 @@ import { ROOT } from '../src/paths.ts';
 
 it('a release sets the version everywhere, closes the changelog, and is tagged', { tags: 'exhaustive' }, async () => {
   const cwd = await emptyDirectory();
-  const versioned = ['package.json', 'runtime/package.json', 'packages/terminal/src/version.ts', 'README.md'];
+  const versioned = [
+    'package.json',
+    'runtime/package.json',
+    'packages/terminal/src/version.ts',
+    'runtime/src/release.ts',
+    'README.md',
+  ];
   for (const file of versioned) await cp(join(ROOT, file), join(cwd, file));
   await mkdir(join(cwd, '.ci'));
   await writeFile(join(cwd, '.ci/run'), '#!/bin/sh\n[ "$*" = all ] && exit $STATUS_OF_TESTS\n', { mode: 0o755 });

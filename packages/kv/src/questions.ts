@@ -12,15 +12,15 @@ import { qualifiedName, type StoreLocation } from './shards/layout.ts';
 // Requests between nodes that do not go through a log. The actor `raft.desk` answers them.
 
 export const cursorSchema = v.pipe(v.string(), v.check(isPosition, 'no cursor'));
-const filter = v.union([v.strictObject({ key: v.string() }), v.strictObject({ prefix: v.string() })]);
+const filter = v.union([v.object({ key: v.string() }), v.object({ prefix: v.string() })]);
 
-export const changesRequest = v.strictObject({ type: v.literal('changes'), shard, filter, cursor: cursorSchema });
+export const changesRequest = v.object({ type: v.literal('changes'), shard, filter, cursor: cursorSchema });
 
 export const peerRequest = v.variant('type', [
   changesRequest,
-  v.strictObject({ type: v.literal('unchanged'), shard, prefix: v.string(), revision: countSchema }),
-  v.strictObject({ type: v.literal('pin'), shard, id: v.string(), prefix: v.string() }),
-  v.strictObject({ type: v.literal('part'), id: v.string(), at: countSchema }),
+  v.object({ type: v.literal('unchanged'), shard, prefix: v.string(), revision: countSchema }),
+  v.object({ type: v.literal('pin'), shard, id: v.string(), prefix: v.string() }),
+  v.object({ type: v.literal('part'), id: v.string(), at: countSchema }),
 ]);
 export type PeerRequest = v.InferOutput<typeof peerRequest>;
 export type PeerRequestOf<Type> = Extract<PeerRequest, { type: Type }>;

@@ -68,7 +68,7 @@ describe('a node', () => {
     const { n1, n2, client, send } = await cluster(context);
     for (const payload of ['', 'text', Uint8Array.of(0xd4, 0, 0), packValue({ kind: 'here', life: 7 })])
       client.publish('synod.shop.n3.n1', payload);
-    send(Uint8Array.of(3, 0xc1));
+    send(Uint8Array.of(4, 0xc1));
     const drop = { reason: 'invalid-frame', detail: expect.stringMatching(/^FRAME_MALFORMED/) };
     await eventually(() => expect(n1.drops).toMatchObject(Array(5).fill(drop)));
     await deliver(n2, n1, 1);

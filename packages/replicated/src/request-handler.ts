@@ -36,7 +36,7 @@ const machine = setup({
 
 /** Returns the protocol of a request handler that accepts requests matching the schema `question`. */
 export function requestHandlerProtocol(question: v.GenericSchema = v.unknown()) {
-  const messages = { Question: v.strictObject({ type: v.literal('Question'), question }) };
+  const messages = { Question: v.object({ type: v.literal('Question'), question }) };
   // The inspector's narrator treats these questions as routine.
   const view = { story: { steps: { pass: '' }, emits: { asked: '' } } };
   return defineProtocol({ name: 'desk', machine, messages, view });

@@ -7,8 +7,7 @@ import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
 
-// An app's machine gets its events and input unchanged. Programs written for 0.2.0 can also read the host's fields in
-// them.
+// An app's machine gets its events and input unchanged. With `hostFields`, it can also read the host's fields in them.
 
 /** The inputs with which to start a machine. If it throws with the first one, the second one is tried. */
 export function candidateInputs(
@@ -49,7 +48,6 @@ export function validateEvent(
   const isEmail = isAddress(from) && nodeOf(from).includes('.') && !nodeOf(sender).includes('.');
   if (isEmail || !isAddress(from))
     return invalid(`The field "from" of ${type} contains "@", and could be taken for its sender; ${ADVICE}.`);
-  // A node of 0.2.0 forwards an event with the fields that its host had added.
   host.warn(
     'SENDER_REPLACED',
     `${type} from the node ${nodeOf(sender)} had an address in "from", which was replaced by its sender; to keep it, ${ADVICE}.`,

@@ -15,7 +15,7 @@ import { type RecordedActor, toStoredActor } from './recorded-actor.ts';
 import { outputsOf } from './step-outputs.ts';
 import type { StepCause } from './types.ts';
 
-/** The durable field that holds what migrations have dropped. Earlier releases leave it alone, and erase it. */
+/** The durable field that holds what migrations have dropped. */
 export const DROPPED_FIELD = 'synod.dropped';
 
 export const droppedFieldChange = (value: readonly DroppedFields[] = []): DurableChange => ({

@@ -11,13 +11,13 @@ const isMessage = (value: unknown): value is Message =>
 
 const control = oneOf('type', [
   /** Forwards a published message to the topic's subscribers on the receiving node. */
-  v.strictObject({
+  v.object({
     type: v.literal('Publish'),
     topic: v.pipe(v.string(), v.check(isName)),
     message: v.custom<Message>(isMessage),
   }),
   /** The surviving side of a partition has declared this incarnation of the receiver down. */
-  v.strictObject({ type: v.literal('Down'), life: v.pipe(v.string(), v.maxLength(256)) }),
+  v.object({ type: v.literal('Down'), life: v.pipe(v.string(), v.maxLength(256)) }),
 ]);
 
 /** A cluster control message between the `system` actors of two nodes. */

@@ -7,7 +7,7 @@ import { incarnationIdOf } from './metadata.ts';
 const MAX_PER_NODE = 4_096;
 
 /**
- * The key of a node's first fact, which names the incarnation that publishes the others. Nodes up to 0.3.0 omit it.
+ * The key of a node's first fact, which names the incarnation that publishes the others.
  * The key sorts last, so gossip reports a new incarnation after it has removed the facts of the old one.
  */
 const INCARNATION = '~life';

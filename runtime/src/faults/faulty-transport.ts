@@ -107,6 +107,10 @@ class Faulty implements FaultyTransport {
     this.#inner.forget?.(node);
   }
 
+  releaseOf(node: string): string | undefined {
+    return this.#inner.releaseOf?.(node);
+  }
+
   async stop(): Promise<void> {
     for (const queue of this.#queues.values())
       for (const held of queue.clear())

@@ -8,7 +8,7 @@ const count = v.custom<number>((value) => Number.isSafeInteger(value) && (value 
 /** The messages with which the `system` actors of two nodes collect a system snapshot. */
 export const partMessageSchema = oneOf('type', [
   /** A chunk of the sender's recorded state, for the snapshot's initiator. `size` is the total in bytes. */
-  v.strictObject({
+  v.object({
     type: v.literal('SnapshotPart'),
     snapshot,
     offset: count,
@@ -16,16 +16,16 @@ export const partMessageSchema = oneOf('type', [
     bytes: v.custom<Uint8Array>((value) => isBytes(value)),
   }),
   /** Requests the next chunk. */
-  v.strictObject({ type: v.literal('SnapshotRead'), snapshot, offset: count }),
+  v.object({ type: v.literal('SnapshotRead'), snapshot, offset: count }),
   /** The sender cannot record its state. */
-  v.strictObject({
+  v.object({
     type: v.literal('SnapshotRefused'),
     snapshot,
     code: v.pipe(v.string(), v.maxLength(100)),
     text: v.pipe(v.string(), v.maxLength(2_000)),
   }),
   /** The initiator has all parts, or has given up. */
-  v.strictObject({ type: v.literal('SnapshotOver'), snapshot }),
+  v.object({ type: v.literal('SnapshotOver'), snapshot }),
 ]);
 
 export type SnapshotPartMessage = v.InferOutput<typeof partMessageSchema>;

@@ -40,10 +40,6 @@ export function serveBackup(socket: Socket, host: BackupHost): void {
 
 /** The connection of a backup to a running node. */
 export interface BackupLink {
-  /** The node's process id, in its own container. */
-  readonly pid: number;
-  /** Whether the node has hung up without a word, as releases up to 0.7.0 do. */
-  readonly isEarlierRelease: boolean;
   /** Whether the node has stopped after it had begun to keep its pages. */
   readonly isLost: boolean;
   /** Undefined if the node does not tell. */
@@ -53,9 +49,8 @@ export interface BackupLink {
 
 /** Asks the node of `directory` to keep its pages. Undefined if no node runs. */
 export async function linkToNode(directory: string): Promise<BackupLink | undefined> {
-  const holder = await connectToHolder(directory);
-  if (!holder) return undefined;
-  const { pid, socket } = holder;
+  const socket = await connectToHolder(directory);
+  if (!socket) return undefined;
   const reader = createInterface({ input: socket });
   const lines = reader[Symbol.asyncIterator]();
   socket.once('close', () => reader.close()).write(REQUEST);
@@ -73,8 +68,6 @@ export async function linkToNode(directory: string): Promise<BackupLink | undefi
     .catch(() => undefined);
   const answer = await first;
   return {
-    pid,
-    isEarlierRelease: answer === undefined,
     get isLost() {
       return answer === KEPT && !socket.readable;
     },

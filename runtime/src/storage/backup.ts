@@ -22,7 +22,7 @@ import { checkCopy, readIfExists, readWitness } from './copied-files.ts';
 import { encodeWitness, syncDirectory, UNFINISHED_MARK } from './data-file.ts';
 import { FieldCollector } from './field-collector.ts';
 import { usedBytesOf } from './lmdb-check.ts';
-import { type Database, openDatabase } from './lmdb-open.ts';
+import type { Database } from './lmdb-open.ts';
 import { assertIntact, CorruptFileError, PAGE_SIZE } from './lmdb-pages.ts';
 import { RecordError } from './records.ts';
 import { readRedoLog } from './redo-log.ts';
@@ -129,8 +129,6 @@ async function copyUntilWhole(source: Source, draft: string): Promise<BackupCont
     const copy = (to: string) => {
       // Compaction would follow pages that have not been checked.
       if (source.database) return source.database.backup(to, false);
-      // A node of an earlier release keeps pages only for a reader in LMDB's table, which is the last resort.
-      if (attempt > 1 && link?.isEarlierRelease && link.pid !== process.pid) return copyAsReader(from, to);
       return copyPages(from, to, source.signal);
     };
     try {
@@ -188,9 +186,4 @@ async function copyPages(from: string, to: string, signal: AbortSignal): Promise
   const end = Math.max(metaBytes, usedBytesOf(to) - 1);
   const pages = createReadStream(from, { start: metaBytes, end, highWaterMark: CHUNK_BYTES });
   await pipeline(pages, createWriteStream(to, { flags: 'a' }), { signal });
-}
-
-async function copyAsReader(from: string, to: string): Promise<void> {
-  const reader = await openDatabase(from, true);
-  await reader.backup(to, false).finally(() => reader.close());
 }

@@ -60,10 +60,10 @@ export async function holderOf(directory: string): Promise<number | undefined> {
 }
 
 /** Connects to the process that has `directory` open; undefined if none has. */
-export async function connectToHolder(directory: string): Promise<{ pid: number; socket: Socket } | undefined> {
+export async function connectToHolder(directory: string): Promise<Socket | undefined> {
   const holder = readHolder(join(directory, 'lock'));
   if (!holder || !(await isListening(directory, holder.token))) return undefined;
-  return { pid: holder.pid, socket: connectTo(directory, holder.token) };
+  return connectTo(directory, holder.token);
 }
 
 /** Acquires the lock file `name`, or throws `STORAGE_LOCKED`. */

@@ -193,11 +193,10 @@ async function createDataFile(directory: string, path: string, identity: Storage
  * - `eventTurnBatching: false`: all writes use explicit batches. By default, each event loop turn adds a batch whose
  *   rejection would be unhandled if the commit failed.
  */
-export async function openDatabase(path: string, readOnly = false): Promise<Database> {
+async function openDatabase(path: string): Promise<Database> {
   const lmdb = await loadLmdb();
   return lmdb.open<Buffer, Buffer>({
     path,
-    readOnly,
     noSubdir: true,
     overlappingSync: false,
     eventTurnBatching: false,

@@ -2,7 +2,7 @@
 // Windows.
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { closeSync, lstatSync, openSync, readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
+import { closeSync, openSync, symlinkSync, unlinkSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -11,20 +11,12 @@ import { errnoOf } from './storage-errors.ts';
 /** The longest socket path that all systems support, without the terminating null. */
 const MAX_SOCKET_PATH = 103;
 
-/** The lengths to which Node cuts a longer socket path. They depend on the system and on Node's version. */
-const CUT_LENGTHS = [103, 104, 107, 108];
-
-/** How many tokens to try for one whose cut paths are free. */
-const MAX_TOKENS = 100;
-
 const newToken = () => randomBytes(6).toString('hex');
 const nameOf = (token: string) => `${token}.sock`;
 const fits = (path: string) => Buffer.byteLength(path) <= MAX_SOCKET_PATH;
 
-// After a plain `lstat` of a socket, which `rmSync` also makes, Node's next import may fail to follow links, such as
+// `rmSync` would make a plain `lstat` of the socket. After that, Node's next import may fail to follow links, such as
 // those of pnpm.
-const entryAt = (path: string) => lstatSync(path, { bigint: true, throwIfNoEntry: false });
-
 function remove(path: string): void {
   try {
     unlinkSync(path);
@@ -38,8 +30,7 @@ export async function listen(
   directory: string,
   serve: (socket: Socket) => void = (socket) => socket.destroy(),
 ): Promise<{ readonly token: string; close(): Promise<void> }> {
-  let token = newToken();
-  for (let tries = 1; tries < MAX_TOKENS && aliasesOf(directory, token).some(entryAt); tries++) token = newToken();
+  const token = newToken();
   const { path, afterUse, afterClose } = reach(directory, token);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -54,7 +45,6 @@ export async function listen(
     removeSocket(directory, token);
   };
   try {
-    for (const alias of aliasesOf(directory, token)) symlinkSync(nameOf(token), alias);
     // The lock must not keep the process alive.
     server.unref();
     // By default, Node would share the socket between the workers of `node:cluster`.
@@ -75,9 +65,7 @@ export async function isListening(directory: string, token: string): Promise<boo
   const failure = await tryConnection(path);
   afterUse?.();
   afterClose?.();
-  if (failure !== 'ENOENT') return failure !== 'ECONNREFUSED';
-  const earlier = cutPathsOf(directory, token).filter((cut) => entryAt(cut)?.isSocket());
-  return (await Promise.all(earlier.map(tryConnection))).some((each) => each !== 'ECONNREFUSED' && each !== 'ENOENT');
+  return failure !== 'ENOENT' && failure !== 'ECONNREFUSED';
 }
 
 /** Connects to the socket `token`. A failure closes the returned socket. */
@@ -91,12 +79,8 @@ export function connectTo(directory: string, token: string): Socket {
     });
 }
 
-/** Removes the files of the socket `token`. */
-export function removeSocket(directory: string, token: string): void {
-  for (const alias of aliasesOf(directory, token))
-    if (entryAt(alias)?.isSymbolicLink() && readlinkSync(alias) === nameOf(token)) remove(alias);
-  remove(join(directory, nameOf(token)));
-}
+/** Removes the file of the socket `token`. */
+export const removeSocket = (directory: string, token: string): void => remove(join(directory, nameOf(token)));
 
 /** Returns the code of the error if the connection fails. */
 const tryConnection = (path: string): Promise<string | undefined> =>
@@ -125,23 +109,4 @@ function reach(directory: string, token: string): { path: string; afterUse?(): v
   const link = join(fits(join(tmpdir(), linkName, name)) ? tmpdir() : '/tmp', linkName);
   symlinkSync(resolve(directory), link);
   return { path: join(link, name), afterUse: () => remove(link) };
-}
-
-/**
- * Outside Linux, releases up to 0.4.0 let Node cut a long path.
- * They listen, and look for the holder, at one of these paths.
- */
-function cutPathsOf(directory: string, token: string): string[] {
-  if (process.platform === 'linux' || process.platform === 'win32') return [];
-  const path = Buffer.from(join(directory, nameOf(token)));
-  return CUT_LENGTHS.filter((length) => length < path.length).map((length) => path.toString('utf8', 0, length));
-}
-
-/**
- * The cut paths that need a link to the socket, so that those releases find the holder.
- * If the cut leaves nothing of the token, they connect to their own socket, and so take every holder for alive.
- */
-function aliasesOf(directory: string, token: string): string[] {
-  const start = join(directory, token.charAt(0));
-  return cutPathsOf(directory, token).filter((cut) => cut.startsWith(start));
 }

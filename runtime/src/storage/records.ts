@@ -15,9 +15,9 @@ import { packValue, unpackValue } from '../stored-values.ts';
 /**
  * The version of this layout. In version 1 all sequences started at 0, and heads had one number in place of `stale`:
  * the end of the stale items. Such heads are still read, and rewritten with the next change of their field. Up to
- * version 2 there was no log.
+ * version 2 there was no log. Version 4 has the layout of 3, but values that readers of 3 would misunderstand.
  */
-export const STORAGE_FORMAT_VERSION = 3;
+export const STORAGE_FORMAT_VERSION = 4;
 
 export interface StorageIdentity {
   readonly format: number;
@@ -27,7 +27,7 @@ export interface StorageIdentity {
   readonly incarnation: number;
   /** The last commit that is fully applied to the data file. Since version 3. */
   readonly number?: number;
-  /** The last commit of which the data file may have a part. Releases up to 0.6.0 neither write nor need it. */
+  /** The last commit of which the data file may have a part. Storages of 0.6.0 and earlier lack it. */
   readonly touched?: number;
   /** The id of the log that has the later commits, or null. Since version 3. */
   readonly log?: string | null;

@@ -14,8 +14,8 @@ const name = v.custom<string>((value) => typeof value === 'string' && isName(val
 const frame = v.custom<Uint8Array>((value) => isBytes(value));
 const sender = { from: name, life: v.string() };
 const receiver = { to: v.string(), link: v.string() };
-const bare = <const K extends string>(kind: K) => v.strictObject({ kind: v.literal(kind), ...sender });
-const linked = <const K extends string>(kind: K) => v.strictObject({ kind: v.literal(kind), ...sender, ...receiver });
+const bare = <const K extends string>(kind: K) => v.object({ kind: v.literal(kind), ...sender });
+const linked = <const K extends string>(kind: K) => v.object({ kind: v.literal(kind), ...sender, ...receiver });
 
 /**
  * The messages on the channel, which every tab receives. `to` is a node name in `dial`, and otherwise an incarnation
@@ -25,11 +25,11 @@ const schema = oneOf('kind', [
   bare('claim'),
   bare('here'),
   bare('left'),
-  v.strictObject({ kind: v.literal('taken'), ...sender, to: v.string() }),
+  v.object({ kind: v.literal('taken'), ...sender, to: v.string() }),
   linked('dial'),
   linked('open'),
-  v.strictObject({ kind: v.literal('frame'), ...sender, ...receiver, frame }),
-  v.strictObject({ kind: v.literal('close'), ...sender, ...receiver, number: v.number() }),
+  v.object({ kind: v.literal('frame'), ...sender, ...receiver, frame }),
+  v.object({ kind: v.literal('close'), ...sender, ...receiver, number: v.number() }),
 ]);
 
 type Post = v.InferOutput<typeof schema>;

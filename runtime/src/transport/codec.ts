@@ -4,18 +4,44 @@ import { checkSerialisable, MAX_DEPTH } from '@synod/protocol/internal/host';
 import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
+import { RELEASE } from '../release.ts';
 import { pack, type ReplaceBinary } from './pack.ts';
 import { unpack } from './unpack.ts';
 
-/** The version of the wire format: the first byte of every frame. A node refuses frames of any other version. */
-export const WIRE_VERSION = 3;
+/**
+ * The version of the wire format: the first byte of every frame. A node refuses frames of any other version.
+ * It ignores fields that it does not know, so a release can add one without a new version. A field that changes a
+ * meaning, and a new kind of frame, may go only to a peer whose hello names a release that knows it.
+ */
+export const WIRE_VERSION = 4;
 
 /** Maximum length of a token, in characters. */
 export const MAX_TOKEN_LENGTH = 8_192;
 
+/** A process that has started on a storage with data (standing.ts). */
+export interface ProcessId {
+  readonly lineage: string;
+  readonly id: string;
+}
+
+/** The fields that only the dialling side puts into its hello. */
+export interface DialFields {
+  /** A secret, which a call-back returns (guarded-transport.ts). */
+  readonly ticket?: string | undefined;
+  readonly isCallBack?: true | undefined;
+  /** Counts the sender's starts on its disk (successors.ts). */
+  readonly incarnation?: number | undefined;
+  /** The sender, if it may run on a copy of a storage (copies.ts). */
+  readonly process?: ProcessId | undefined;
+  /** Set if the sender only asks whether this process runs on a copy of the receiver's storage. */
+  readonly suspect?: ProcessId | undefined;
+}
+
 /** The first frame from each side, which identifies its sender. */
-export interface Hello {
+export interface Hello extends DialFields {
   readonly kind: 'hello';
+  /** The release of Synod that the sender runs. */
+  readonly release: string;
   readonly node: string;
   readonly cluster: string;
   /** The URL at which the sender listens, if its cluster knows it. */
@@ -68,9 +94,6 @@ export const BATCH_OVERHEAD = BATCH_HEAD.length;
 /** A message is nested in three more levels: frame, list and envelope. */
 const FRAME_DEPTH = MAX_DEPTH + 3;
 
-/** A `traceparent` is appended to the id, because older nodes refuse extra envelope fields but accept any id. */
-const BEFORE_TRACEPARENT = ' ';
-
 /** Maximum nesting depth for `unpackValue`. */
 const VALUE_DEPTH = 1_000;
 
@@ -80,10 +103,10 @@ const VALUE_DEPTH = 1_000;
  * `maxBytes` bytes.
  */
 export function encodeEnvelope(envelope: Envelope, maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
-  const { from, to, message, clock, traceparent } = envelope;
-  const id = traceparent === undefined ? envelope.id : `${envelope.id}${BEFORE_TRACEPARENT}${traceparent}`;
+  const { id, from, to, message, clock, traceparent } = envelope;
   checkSerialisable(message, message.type);
-  const bytes = pack({ id, from, to, message, clock });
+  const fields = { id, from, to, message, clock };
+  const bytes = pack(traceparent === undefined ? fields : { ...fields, traceparent });
   if (bytes.length <= maxBytes) return bytes;
   const text = `The message has ${bytes.length} bytes, but a frame holds at most ${maxBytes}; split the message, or raise maxFrameBytes on all nodes.`;
   throw new SynodError('FRAME_TOO_LARGE', text, { details: { bytes: bytes.length, maxBytes } });
@@ -112,7 +135,8 @@ export function encodeBatch(envelopes: readonly Uint8Array[]): Uint8Array {
   return joined([head, ...envelopes]);
 }
 
-export const encodeHello = (hello: Omit<Hello, 'kind'>): Uint8Array => encode({ kind: 'hello', ...hello });
+export const encodeHello = (hello: Omit<Hello, 'kind' | 'release'>): Uint8Array =>
+  encode({ kind: 'hello', release: RELEASE, ...hello });
 
 export const encodeWelcome = (): Uint8Array => encode({ kind: 'welcome' });
 
@@ -139,7 +163,7 @@ export function decodeFrame(bytes: Uint8Array, maxBytes: number): Frame {
   if (bytes.length > 0 && bytes[0] !== WIRE_VERSION) {
     throw new SynodError(
       'FRAME_VERSION',
-      `Received a frame with wire version ${bytes[0]}, but this node uses version ${WIRE_VERSION}; run the same release on both nodes.`,
+      `The other side uses wire version ${bytes[0]}, but this node runs Synod ${RELEASE} with version ${WIRE_VERSION}; stop all nodes of the earlier release, and start them with the later one.`,
     );
   }
   return check(unpack(bytes.subarray(1), FRAME_DEPTH));
@@ -156,40 +180,49 @@ const isClock = (clock: unknown): clock is Envelope['clock'] =>
 /** Envelopes are checked here, not by a schema: they are most of what arrives, and valibot would copy them. */
 const isEnvelope = (value: unknown): value is Envelope =>
   isRecord(value) &&
-  Object.keys(value).length === 5 &&
   isShortText(value.id) &&
   isAddress(value.from) &&
   isAddress(value.to) &&
   isMessage(value.message) &&
-  isClock(value.clock);
+  isClock(value.clock) &&
+  (value.traceparent === undefined || isShortText(value.traceparent));
 
-function withTraceparent(sent: Envelope): Envelope {
-  const at = sent.id.indexOf(BEFORE_TRACEPARENT);
-  return at < 1 ? sent : { ...sent, id: sent.id.slice(0, at), traceparent: sent.id.slice(at + 1) };
+/** The runtime adds fields of its own to an envelope, which a peer must not set. */
+function withKnownFields(sent: Envelope): Envelope {
+  if (Object.keys(sent).length === 5) return sent;
+  const { id, from, to, message, clock, traceparent } = sent;
+  return { id, from, to, message, clock, ...(traceparent && { traceparent }) };
 }
 
 const notEmpty = <T extends string | unknown[]>() => v.check<T>(({ length }) => length > 0);
-const envelope = v.pipe(v.custom<Envelope>(isEnvelope, 'no envelope'), v.transform(withTraceparent));
+const envelope = v.pipe(v.custom<Envelope>(isEnvelope, 'no envelope'), v.transform(withKnownFields));
 const name = v.custom<string>((value) => typeof value === 'string' && isName(value), 'no name');
 const text = v.custom<string>(isShortText, 'no text of 1 to 399 characters');
+const processId = v.object({ lineage: name, id: name });
 
 const schemas = new Map<unknown, v.GenericSchema<unknown, Frame>>([
   [
     'hello',
-    v.strictObject({
+    v.object({
       kind: v.literal('hello'),
+      release: v.custom<string>((value) => typeof value === 'string' && /^[\w.+-]{1,64}$/.test(value), 'no release'),
       node: name,
       cluster: name,
       url: v.optional(text),
       keep: v.optional(v.literal(true)),
       token: v.optional(v.pipe(v.string(), notEmpty(), v.maxLength(MAX_TOKEN_LENGTH))),
+      ticket: v.optional(text),
+      isCallBack: v.optional(v.literal(true)),
+      incarnation: v.optional(v.custom<number>(isCount, 'no count')),
+      process: v.optional(processId),
+      suspect: v.optional(processId),
     }),
   ],
-  ['welcome', v.strictObject({ kind: v.literal('welcome') })],
-  ['renew', v.strictObject({ kind: v.literal('renew') })],
-  ['ping', v.strictObject({ kind: v.literal('ping'), text })],
-  ['pong', v.strictObject({ kind: v.literal('pong'), text })],
-  ['batch', v.strictObject({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), notEmpty()) })],
+  ['welcome', v.object({ kind: v.literal('welcome') })],
+  ['renew', v.object({ kind: v.literal('renew') })],
+  ['ping', v.object({ kind: v.literal('ping'), text })],
+  ['pong', v.object({ kind: v.literal('pong'), text })],
+  ['batch', v.object({ kind: v.literal('batch'), envelopes: v.pipe(v.array(envelope), notEmpty()) })],
 ]);
 
 function check(body: unknown): Frame {

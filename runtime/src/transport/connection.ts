@@ -1,7 +1,7 @@
 import { assert, type Envelope, isSynodError, SynodError } from '@synod/protocol';
 import type { Timer } from '../clock.ts';
 import { closeCode, errorCodeOfClose } from './close-codes.ts';
-import { encodeHello, encodeRenew, encodeWelcome, type Frame, type Hello } from './codec.ts';
+import { type DialFields, encodeHello, encodeRenew, encodeWelcome, type Frame, type Hello } from './codec.ts';
 import {
   type ConnectionEnd,
   closedByPeerText,
@@ -42,6 +42,8 @@ interface ConnectionOptions {
   readonly node: string;
   /** Where this node listens, if that is known in its cluster. */
   readonly url: string | undefined;
+  /** Added to the hello of an outgoing connection. */
+  readonly fields?: DialFields | undefined;
 }
 
 /**
@@ -69,7 +71,7 @@ export class Connection {
   readonly #renewal: ConnectionRenewal;
   readonly #progress: ReadProgress;
   #phase: Phase;
-  #peer: string | undefined;
+  #hello: Hello | undefined;
   #deadline: Timer | undefined;
   #isKept = false;
   #blocked = false;
@@ -111,7 +113,12 @@ export class Connection {
 
   /** The peer's name, once its hello has arrived. */
   get peer(): string | undefined {
-    return this.#peer;
+    return this.#hello?.node;
+  }
+
+  /** The peer's hello, once it has arrived. */
+  get hello(): Hello | undefined {
+    return this.#hello;
   }
 
   /**
@@ -150,7 +157,7 @@ export class Connection {
   accept(welcome: boolean): void {
     assert(this.#phase === 'checking', 'a hello is accepted once');
     this.#phase = 'waiting';
-    if (this.dialled === undefined && this.#peer !== undefined) this.#greet(this.#peer);
+    if (this.dialled === undefined && this.#hello) this.#greet(this.#hello.node);
     if (welcome) this.#writer.write(encodeWelcome());
   }
 
@@ -234,7 +241,7 @@ export class Connection {
     if (frame.kind === 'hello') {
       if (this.#phase !== 'greeting') return this.close(unexpectedFrameError('HANDSHAKE_REPEATED', 'a second hello'));
       this.#phase = 'checking';
-      this.#peer = frame.node;
+      this.#hello = frame;
       this.#isKept ||= frame.keep === true;
       return this.#events.hello(this, frame);
     }
@@ -261,7 +268,6 @@ export class Connection {
   #onPong(text: string): void {
     if (this.#phase !== 'open') return;
     this.#progress.pong(this.socket.bytesRead);
-    this.#writer.getsReceipts ||= text === RECEIPT;
     // Any other pong shows that the peer is reading the data before the ping.
     if (!this.#inFlight.pong(text)) return this.settled ? undefined : this.#moved();
     this.#heartbeat.confirmed();
@@ -287,7 +293,7 @@ export class Connection {
   }
 
   #greet(peer: string): void {
-    const { node, url, settings } = this.#options;
+    const { node, url, fields, settings } = this.#options;
     const keep = settings.keep || settings.directory.kept.has(peer);
     let token: string | undefined;
     try {
@@ -299,7 +305,7 @@ export class Connection {
     this.#isKept ||= keep;
     const { cluster } = settings;
     this.#writer.write(
-      encodeHello({ node, cluster, ...(url && { url }), ...(keep && { keep }), ...(token && { token }) }),
+      encodeHello({ node, cluster, ...(url && { url }), ...(keep && { keep }), ...(token && { token }), ...fields }),
     );
   }
 

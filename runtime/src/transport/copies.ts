@@ -1,5 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
-import type { Hello } from './codec.ts';
+import type { DialFields, Hello, ProcessId } from './codec.ts';
 import type { Connection } from './connection.ts';
 import { type ConnectionEnd, renewedError } from './endings.ts';
 import type { TransportSettings } from './settings.ts';
@@ -10,25 +10,23 @@ import type { StorageStanding } from './standing.ts';
  * predecessor may still be open. So the node that refuses asks the process at the known address of that name:
  *
  *   copy of n3                           n1                               n3
- *      | -- ticket "ask … as 7f3…" ----> |                                |
- *      | <------- HANDSHAKE_DUPLICATE -- | -- ticket "other than 7f3…" -> |
+ *      | -- hello, process 7f3… -------> |                                |
+ *      | <------- HANDSHAKE_DUPLICATE -- | -- hello, suspect 7f3… ------> |
  *      |                                 | <-------- NODE_COPY_REFUSED -- |    same lineage, other process
- *      | -- ticket "ask … as 7f3…" ----> |
+ *      | -- hello, process 7f3… -------> |
  *      | <--------- NODE_COPY_REFUSED -- |
  *
  * The proof depends on no timeout, and never turns against the process at the known address. Only a process that has
- * started with data sends an id, which begins with the lineage of its storage (standing.ts). Any other end of the
- * question proves nothing. A node of 0.5.0 sends no id, and takes the question for an ordinary dial. That ends with
- * CONNECTION_RENEWED, which no release reports as a refusal.
+ * started with data sends its id, with the lineage of its storage (standing.ts). Any other end of the question proves
+ * nothing. If the suspect is no copy, the question ends with CONNECTION_RENEWED, which is not reported as a refusal.
  */
-const QUESTION = 'other than ';
 
 /** A copy stops when it is told, so few need to be remembered. */
 const MAX_COPIES = 256;
 
 interface CopiesHost {
   readonly settings: TransportSettings;
-  dial(node: string, url: string, ticket: string): Connection;
+  dial(node: string, url: string, fields: DialFields): Connection;
   warn(error: SynodError): void;
 }
 
@@ -36,7 +34,7 @@ interface CopiesHost {
 export class CopyDetector {
   readonly #host: CopiesHost;
   /** The open question about each node. */
-  readonly #questions = new Map<string, { readonly connection: Connection; readonly id: string }>();
+  readonly #questions = new Map<string, { readonly connection: Connection; readonly suspect: ProcessId }>();
   /** The node and the id of each copy, oldest first. */
   readonly #copies = new Set<string>();
 
@@ -45,11 +43,11 @@ export class CopyDetector {
   }
 
   /** Call when this node has refused a connection with `HANDSHAKE_DUPLICATE`. */
-  suspect({ peer, socket }: Connection): void {
-    const id = processIdIn(socket.ticket);
-    if (peer === undefined || id === undefined || this.#questions.has(peer)) return;
-    const url = this.#urlOf(peer);
-    if (url !== undefined) this.#questions.set(peer, { connection: this.#host.dial(peer, url, QUESTION + id), id });
+  suspect({ hello }: Connection): void {
+    if (!hello?.process || this.#questions.has(hello.node)) return;
+    const { node, process: suspect } = hello;
+    const url = this.#urlOf(node);
+    if (url !== undefined) this.#questions.set(node, { connection: this.#host.dial(node, url, { suspect }), suspect });
   }
 
   /** Whether the connection is an open question of this node. */
@@ -58,16 +56,16 @@ export class CopyDetector {
   }
 
   /** Answers an incoming question, or refuses a known copy. Returns false for any other connection. */
-  intercept(connection: Connection, { node, cluster }: Hello, own: StorageStanding | undefined): boolean {
-    const { ticket, address } = connection.socket;
+  intercept(connection: Connection, hello: Hello, own: StorageStanding | undefined): boolean {
+    const { node, cluster, suspect } = hello;
     if (cluster !== this.#host.settings.cluster) return false;
-    if (ticket?.startsWith(QUESTION)) {
-      const isCopied = own && ticket.startsWith(QUESTION + own.lineage) && ticket !== QUESTION + processIdOf(own);
+    if (suspect) {
+      const isCopied = own && suspect.lineage === own.lineage && suspect.id !== own.id;
       connection.close(isCopied ? copiedError(node) : renewedError());
       return true;
     }
-    if (!this.#copies.has(`${node} ${processIdIn(ticket)}`)) return false;
-    const error = copyError(node, address);
+    if (!hello.process || !this.#copies.has(keyOf(node, hello.process))) return false;
+    const error = copyError(node, connection.socket.address);
     this.#host.warn(error);
     connection.close(error);
     return true;
@@ -75,9 +73,10 @@ export class CopyDetector {
 
   /** Takes the answer if the connection was a question of this node. Returns whether it was. */
   takeAnswer(connection: Connection, { code, byPeer }: ConnectionEnd): boolean {
-    if (!this.isQuestion(connection)) return false;
     const { dialled = '' } = connection;
-    if (byPeer && code === 'NODE_COPY_REFUSED') this.#copies.add(`${dialled} ${this.#questions.get(dialled)?.id}`);
+    const question = this.#questions.get(dialled);
+    if (question?.connection !== connection) return false;
+    if (byPeer && code === 'NODE_COPY_REFUSED') this.#copies.add(keyOf(dialled, question.suspect));
     if (this.#copies.size > MAX_COPIES) this.#copies.delete(this.#copies.values().next().value as string);
     this.#questions.delete(dialled);
     return true;
@@ -94,11 +93,7 @@ export class CopyDetector {
   }
 }
 
-export const processIdOf = ({ lineage, id }: StorageStanding): string => lineage + id;
-
-export const withProcessId = (ticket: string, id: string | undefined): string => (id ? `${ticket} as ${id}` : ticket);
-
-const processIdIn = (ticket = ''): string | undefined => /^ask \S+ as (\w{16}) /.exec(ticket)?.[1];
+const keyOf = (node: string, { lineage, id }: ProcessId): string => `${node} ${lineage} ${id}`;
 
 const copiedError = (peer: string) =>
   new SynodError('NODE_COPY_REFUSED', `${peer} has met a process on a copy of this node's disk; remove that process.`);

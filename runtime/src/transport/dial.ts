@@ -1,16 +1,10 @@
 import { WebSocket } from 'ws';
 import type { ListenSettings } from './options.ts';
-import { TICKET_HEADER, WsSocket, wsOptions } from './ws-socket.ts';
+import { WsSocket, wsOptions } from './ws-socket.ts';
 
 /** Opens a socket to `node`; without a name, to whichever member is at the URL. */
-export function dialPeer(
-  { maxFrameBytes, tls, credentials }: ListenSettings,
-  url: string,
-  node?: string,
-  ticket?: string,
-): WsSocket {
-  const headers = ticket === undefined ? {} : { headers: { [TICKET_HEADER]: ticket } };
-  const options = { ...(credentials?.client(node) ?? tls.client), ...wsOptions(maxFrameBytes), ...headers };
+export function dialPeer({ maxFrameBytes, tls, credentials }: ListenSettings, url: string, node?: string): WsSocket {
+  const options = { ...(credentials?.client(node) ?? tls.client), ...wsOptions(maxFrameBytes) };
   // URLs may come from other nodes, and none of them may turn TLS off.
   const target = credentials ? url.replace(/^ws:/, 'wss:') : url;
   return new WsSocket(new WebSocket(target, options), maxFrameBytes, { credentials });

@@ -1,4 +1,5 @@
 import { SynodError } from '@synod/protocol';
+import { RELEASE } from '../release.ts';
 import type { OutgoingEnvelope } from './send-queue.ts';
 
 /** How a connection ended. */
@@ -40,11 +41,14 @@ export const tokenInUseError = (node: string) =>
     `Another tab or process is already connected as ${node}; close it, or give each tab its own name and token.`,
   );
 
+export const OTHER_WIRE = `the other side runs a release with another wire format than Synod ${RELEASE}; stop all nodes of the earlier release, and start them with the later one`;
+
 /** Says why the other side closed a connection of the node `self`. */
-export const closedByPeerText = (code: string, number: number, self: string): string =>
-  code === TOKEN_IN_USE_CODE
-    ? tokenInUseError(self).message
-    : `the other side closed it (${code === 'CONNECTION_LOST' ? number : code})`;
+export function closedByPeerText(code: string, number: number, self: string): string {
+  if (code === TOKEN_IN_USE_CODE) return tokenInUseError(self).message;
+  if (code === 'HANDSHAKE_VERSION') return OTHER_WIRE;
+  return `the other side closed it (${code === 'CONNECTION_LOST' ? number : code})`;
+}
 
 export const nodeStoppedError = () => new SynodError('NODE_STOPPED', 'The node has stopped; start it again.');
 
@@ -75,6 +79,7 @@ const REFUSALS: ReadonlySet<string> = new Set([
   'HANDSHAKE_SILENT',
   'HANDSHAKE_TLS',
   'HANDSHAKE_TOKEN',
+  'HANDSHAKE_VERSION',
   'NATS_PERMISSION',
   'NATS_REFUSED',
   'NATS_UNREACHABLE',
@@ -87,8 +92,8 @@ const REFUSALS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether a code means failed or weak authentication, another cluster, an exceeded limit, or a failure of a relay,
- * such as the NATS server. These are logged.
+ * Whether a code means failed or weak authentication, another cluster or wire format, an exceeded limit, or a failure
+ * of a relay, such as the NATS server. These are logged.
  */
 export const isRefusal = (code: string): boolean => REFUSALS.has(code);
 

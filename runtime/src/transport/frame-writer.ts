@@ -6,8 +6,6 @@ import type { Socket } from './socket.ts';
 export class FrameWriter {
   /** Whether the peer uses `PingFrame`s instead of WebSocket pings, which a browser answers even for a frozen page. */
   pingsByFrame = false;
-  /** Whether the peer has sent a receipt. Until then, it may run a release that only answers pings. */
-  getsReceipts = false;
   readonly #socket: Socket;
   readonly #written: () => void;
 
@@ -21,9 +19,7 @@ export class FrameWriter {
   }
 
   batch(items: readonly OutgoingEnvelope[]): void {
-    const frame = encodeBatch(items.map((item) => item.bytes));
-    if (this.getsReceipts || !this.#socket.sendWithPings) this.write(frame);
-    else this.#socket.sendWithPings(frame, this.#written);
+    this.write(encodeBatch(items.map((item) => item.bytes)));
   }
 
   ping(text: string): void {

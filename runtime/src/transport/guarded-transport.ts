@@ -1,8 +1,8 @@
 import { SynodError } from '@synod/protocol';
 import type { AdmissionPolicy } from './admission.ts';
-import type { Hello } from './codec.ts';
+import type { DialFields, Hello } from './codec.ts';
 import type { Connection } from './connection.ts';
-import { CopyDetector, processIdOf, withProcessId } from './copies.ts';
+import { CopyDetector } from './copies.ts';
 import { type ConnectionEnd, renewedError, surplusConnectionError, tokenInUseError } from './endings.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { NameOwners } from './name-owners.ts';
@@ -11,7 +11,7 @@ import type { TransportSettings } from './settings.ts';
 import type { SocketProvider } from './socket-provider.ts';
 import { SocketTransport } from './socket-transport.ts';
 import { StorageStanding } from './standing.ts';
-import { Successors, withIncarnation } from './successors.ts';
+import { Successors } from './successors.ts';
 import { TokenLookups } from './token-lookups.ts';
 
 /*
@@ -20,15 +20,12 @@ import { TokenLookups } from './token-lookups.ts';
  * connection:
  *
  *   caller                                      node with tokens
- *      | ---- hello, ticket "ask 7f3…" ------------> |    never answered; closed when the call-back is decided
- *      | <--- hello, ticket "answer 7f3…" ---------- |    a new connection, to the known address
+ *      | ---- hello, ticket 7f3… ------------------> |    never answered; closed when the call-back is decided
+ *      | <--- hello, isCallBack, ticket 7f3… ------- |    a new connection, to the known address
  *
- * To a caller without `tokens`, or of an earlier release, the call-back is an ordinary connection. A caller with
- * `tokens` needs a proof too, so it sends a random ticket. Only the node at the address that it dialled can return that
- * ticket.
+ * To a caller without `tokens`, the call-back is an ordinary connection. A caller with `tokens` needs a proof too, so
+ * it sends a random ticket. Only the node at the address that it dialled can return that ticket.
  */
-const ASK = 'ask ';
-const ANSWER = 'answer ';
 
 type GuardedSettings = TransportSettings & { readonly admission: AdmissionPolicy };
 
@@ -66,7 +63,7 @@ export class GuardedTransport extends SocketTransport {
     });
     this.#copies = new CopyDetector({
       settings,
-      dial: (node, url, ticket) => this.#dial(node, url, ticket),
+      dial: (node, url, fields) => this.#dial(node, url, fields),
       warn: ({ code, message }) => this.#owner?.host.warn(code, message),
     });
   }
@@ -120,7 +117,7 @@ export class GuardedTransport extends SocketTransport {
     const { node, token } = hello;
     const { nodeOf, hasTrust } = this.#policy;
     if (this.#copies.isQuestion(connection)) return connection.close(renewedError());
-    const outgoing = connection.dialled === undefined ? this.#answeredBy(connection, node) : connection;
+    const outgoing = connection.dialled === undefined ? this.#answeredBy(hello) : connection;
     if (outgoing) return this.#reached(connection, hello, outgoing);
     if (proof?.name !== undefined && proof.name !== node)
       return connection.close(certificateNameError(proof.name, node));
@@ -180,25 +177,29 @@ export class GuardedTransport extends SocketTransport {
 
   #ask(node: string, url: string): Connection {
     const incarnation = this.#successors.incarnationOf(this.self);
-    const id = this.#standing?.mayBeCopy ? processIdOf(this.#standing) : undefined;
-    if (!this.#callsBack && incarnation <= 1 && !id) return this.#dial(node, url);
+    const standing = this.#standing;
     // The option `random` is predictable. The value of a ticket does not affect a simulated run.
-    const secret = withIncarnation(withProcessId(this.#callsBack ? newSecret() : '-', id), incarnation);
-    const connection = this.#dial(node, url, ASK + secret);
-    if (this.#callsBack) this.#tickets.set(connection, ANSWER + secret);
+    const ticket = this.#callsBack && crypto.randomUUID();
+    const connection = this.#dial(node, url, {
+      ...(ticket && { ticket }),
+      ...(incarnation > 0 && { incarnation }),
+      ...(standing?.mayBeCopy && { process: { lineage: standing.lineage, id: standing.id } }),
+    });
+    if (ticket) this.#tickets.set(connection, ticket);
     return connection;
   }
 
-  #dial(node: string, url: string, ticket?: string): Connection {
-    const connection = super.dial(node, url, ticket);
+  #dial(node: string, url: string, fields: DialFields): Connection {
+    const connection = super.dial(node, url, fields);
     this.#urls.set(connection, url);
     return connection;
   }
 
   /** Returns the outgoing connection whose ticket a call-back returns. */
-  #answeredBy({ socket }: Connection, node: string): Connection | undefined {
+  #answeredBy({ node, isCallBack, ticket }: Hello): Connection | undefined {
+    if (!isCallBack) return undefined;
     for (const [sent, answer] of this.#tickets)
-      if (sent.dialled === node && sent.phase === 'greeting' && socket.ticket === answer) return sent;
+      if (sent.dialled === node && sent.phase === 'greeting' && ticket === answer) return sent;
     return undefined;
   }
 
@@ -246,8 +247,7 @@ export class GuardedTransport extends SocketTransport {
     }
   }
 
-  #callBack(claim: Connection, { node, cluster }: Hello): void {
-    const { ticket } = claim.socket;
+  #callBack(claim: Connection, { node, cluster, ticket, isCallBack }: Hello): void {
     const isPeer = cluster === this.settings.cluster && node !== this.self;
     const url = isPeer ? this.#owners.callBackUrl(node) : undefined;
     if (url === undefined) return claim.close(noTokenError(node));
@@ -258,8 +258,8 @@ export class GuardedTransport extends SocketTransport {
       return current.check();
     }
     // A call-back is never called back, or two nodes would call each other forever.
-    if (ticket !== undefined && !ticket.startsWith(ASK)) return claim.close(noTokenError(node));
-    const callBack = this.#dial(node, url, ANSWER + (ticket?.slice(ASK.length) ?? '-'));
+    if (isCallBack) return claim.close(noTokenError(node));
+    const callBack = this.#dial(node, url, { isCallBack: true, ...(ticket && { ticket }) });
     this.#successors.dialling(node, callBack);
     this.#waiting.set(claim, callBack);
     this.limitHandshakes(callBack);
@@ -270,9 +270,6 @@ export class GuardedTransport extends SocketTransport {
       if (other === awaited) connection.close(errorFor(connection.peer ?? ''));
   }
 }
-
-/** In base 36, because a ticket has at most 64 characters. */
-const newSecret = (): string => BigInt(`0x${crypto.randomUUID().replaceAll('-', '')}`).toString(36);
 
 const noTokenError = (node: string) =>
   new SynodError(

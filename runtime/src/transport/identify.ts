@@ -4,7 +4,7 @@ import { errorCodeOfClose } from './close-codes.ts';
 import { decodeFrame, encodeHello, type Hello } from './codec.ts';
 import { dialPeer } from './dial.ts';
 import { peerUrl } from './directory.ts';
-import { handshakeTimeoutError, textFrameError, unexpectedFrameError } from './endings.ts';
+import { handshakeTimeoutError, OTHER_WIRE, textFrameError, unexpectedFrameError } from './endings.ts';
 import { duplicateHandshakeError } from './handshake.ts';
 import { certificateNameError } from './mutual-tls.ts';
 import { WITHIN_SECURITY } from './option-names.ts';
@@ -54,7 +54,12 @@ export async function identifyNode(url: string, options: IdentifyOptions): Promi
 }
 
 /** Sends a hello, and resolves with that of the other side. */
-function exchange(socket: WsSocket, own: Omit<Hello, 'kind'>, settings: ListenSettings, url: string): Promise<Hello> {
+function exchange(
+  socket: WsSocket,
+  own: Omit<Hello, 'kind' | 'release'>,
+  settings: ListenSettings,
+  url: string,
+): Promise<Hello> {
   const { clock, handshakeMs, maxFrameBytes } = settings;
   return new Promise<Hello>((resolve, reject) => {
     const deadline = clock.setTimer(() => reject(handshakeTimeoutError(handshakeMs)), handshakeMs);
@@ -78,6 +83,8 @@ function exchange(socket: WsSocket, own: Omit<Hello, 'kind'>, settings: ListenSe
         deadline.cancel();
         const code = errorCodeOfClose(number);
         if (code === 'HANDSHAKE_DUPLICATE') reject(duplicateHandshakeError(own.node));
+        else if (code === 'HANDSHAKE_VERSION')
+          reject(new SynodError(code, `No node can be joined at ${url}: ${OTHER_WIRE}.`));
         else reject(code === 'HANDSHAKE_CLUSTER' ? otherCluster(url, own.cluster) : unreachable(url, code));
       },
     });

@@ -13,7 +13,7 @@ import type { BoundAddress, ListenSettings } from './options.ts';
 import { rotatedTls, serverTlsError } from './server-tls.ts';
 import type { SocketProviderEvents } from './socket-provider.ts';
 import { printable } from './text.ts';
-import { TICKET_HEADER, WsSocket, wsOptions } from './ws-socket.ts';
+import { WsSocket, wsOptions } from './ws-socket.ts';
 
 /** The HTTP server that accepts the WebSockets of peers. It answers and closes all other requests. */
 export class Listener {
@@ -198,9 +198,8 @@ export class Listener {
     const { socket } = request;
     const { origin } = request.headers;
     const { maxFrameBytes } = this.#settings;
-    const ticket = request.headers[TICKET_HEADER]?.toString().match(/^[\w -]{1,64}$/)?.[0];
     this.#webSockets.handleUpgrade(request, socket, head, (webSocket) =>
-      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, ticket, proof, url: request.url })),
+      this.#accept(new WsSocket(webSocket, maxFrameBytes, { stream: socket, origin, proof, url: request.url })),
     );
   }
 

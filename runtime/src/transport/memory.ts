@@ -1,5 +1,6 @@
 import { assert, type Envelope, isSynodError, nodeOf } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import { RELEASE } from '../release.ts';
 import { BATCH_OVERHEAD, decodeFrame, encodeBatch, encodeEnvelope } from './codec.ts';
 import { deliveryOf, WITHDRAWN } from './delivery.ts';
 import type { Transport, TransportEvents } from './transport.ts';
@@ -78,6 +79,10 @@ class MemoryTransport implements Transport {
     const deliver = () => schedule(() => this.#deliver(envelope, sent, events));
     if (route) route(sent, deliver, (detail) => events.drop('fault', sent, detail));
     else deliver();
+  }
+
+  releaseOf(node: string): string | undefined {
+    return this.#nodes.has(node) ? RELEASE : undefined;
   }
 
   async stop(): Promise<void> {

@@ -19,7 +19,7 @@ export interface WebSocketTransport extends Transport {
   stats(): TransportStats;
 }
 
-/** Browsers allow more missed heartbeats, because nodes of older releases do not send large frames in pieces. */
+/** Browsers allow more missed heartbeats, because a page's network pauses more often than a server's. */
 const MISSED_BEATS = 10;
 
 /**

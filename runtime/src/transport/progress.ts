@@ -23,7 +23,6 @@ interface ProgressParts {
 /**
  * Tells a slow link from a dead one. On a slow link, a ping waits behind this node's data, and its pong waits behind
  * the peer's data. A node therefore sends receipts while it reads: pongs that no ping has asked for.
- * Older releases send none, but take them as a sign of life.
  */
 export class ReadProgress {
   readonly #parts: ProgressParts;

@@ -11,8 +11,7 @@ export interface SocketProviderEvents {
 
 /** Opens and accepts the sockets of a transport. */
 export interface SocketProvider {
-  /** Opens a socket. `ticket` becomes that of the socket which the other side accepts. */
-  dial(node: string, url: string, ticket?: string): Socket;
+  dial(node: string, url: string): Socket;
   /** Authenticates an incoming peer. Resolves with an error if it may not use the name in its hello. */
   refusalOf?(socket: Socket, hello: Hello): Promise<SynodError | undefined> | undefined;
   /** Starts accepting connections. */

@@ -1,7 +1,7 @@
 import { assert, type Envelope, isSynodError, nodeOf, SynodError } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
 import type { DropReason } from '@synod/protocol/internal/trace';
-import { BATCH_OVERHEAD, encodeEnvelope, type Hello } from './codec.ts';
+import { BATCH_OVERHEAD, type DialFields, encodeEnvelope, type Hello } from './codec.ts';
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { deliveryOf } from './delivery.ts';
 import { type ConnectionEnd, isRefusal, nodeStoppedError, RENEWED_CODE, tooFastError } from './endings.ts';
@@ -92,6 +92,10 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     this.settings.directory.forget(node);
   }
 
+  releaseOf(node: string): string | undefined {
+    return this.connectionTo(node)?.hello?.release;
+  }
+
   /** The nodes that are connected. */
   protected connected(): readonly string[] {
     return [...this.#peers.all()].filter(({ current }) => current).map(({ node }) => node);
@@ -126,8 +130,8 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   // Called by peers, and by the socket provider.
 
-  dial(node: string, url: string, ticket?: string): Connection {
-    return this.#connection(this.#provider.dial(node, url, ticket), node);
+  dial(node: string, url: string, fields?: DialFields): Connection {
+    return this.#connection(this.#provider.dial(node, url), node, fields);
   }
 
   drop(reason: DropReason, envelope: Envelope | undefined, detail: string): void {
@@ -275,9 +279,9 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     oldest.close(new SynodError('HANDSHAKE_BUSY', text));
   }
 
-  #connection(socket: Socket, dialled: string | undefined): Connection {
+  #connection(socket: Socket, dialled: string | undefined, fields?: DialFields): Connection {
     const { self, settings } = this;
-    const options = { settings, node: self, url: settings.directory.takenAt(self) };
+    const options = { settings, node: self, url: settings.directory.takenAt(self), fields };
     const connection = new Connection(socket, dialled, options, this);
     this.connections.add(connection);
     void connection.gone.then(() => this.connections.delete(connection));

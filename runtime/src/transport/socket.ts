@@ -30,15 +30,11 @@ export interface Socket {
   readonly origin?: string | undefined;
   /** Set if the other side presented a cluster key, or a certificate with this name. */
   readonly proof?: { readonly name?: string } | undefined;
-  /** The ticket that the other side passed to `dial`. */
-  readonly ticket?: string | undefined;
   /** Milliseconds until the peer must authenticate again. Undefined if it presented no key or certificate. */
   provenForMs?(): number | undefined;
   listen(events: SocketEvents): void;
   /** Sends a frame. Calls `written` once it is flushed, if the socket supports that. */
   send(frame: Uint8Array, written?: () => void): void;
-  /** As `send`, with native pings between the bytes. Their pongs show that the peer is reading. */
-  sendWithPings?(frame: Uint8Array, written: () => void): void;
   /** Buffers the following frames until the end of the tick, so that several share one write. */
   gather?(): void;
   /** Sends a reply. Reports a fault if the peer keeps requesting replies without reading them. */

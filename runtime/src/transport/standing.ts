@@ -52,11 +52,6 @@ export class StorageStanding {
     return this.#lineage;
   }
 
-  /** Whether another process of this node has the same lineage. A process of 0.5.0 reports none. */
-  hasLineage(lineage = defaultLineage(this.#node)): boolean {
-    return lineage === this.#lineage;
-  }
-
   /** Call before the transport starts. @throws SynodError `NODE_COPY_REFUSED`, or an error of the storage. */
   async check(): Promise<void> {
     const { host, incarnation } = this.#owner;
@@ -99,7 +94,7 @@ export class StorageStanding {
   }
 }
 
-/** For a used storage without a lineage, such as one of 0.5.0. A random id would differ from an earlier copy's. */
+/** A storage of 0.5.0 or earlier has no lineage. A random one would differ from that of an earlier copy. */
 const defaultLineage = (node: string): string => seedFrom(node).toString(16).padStart(8, '0');
 
 const copyRefusedError = (node: string, id: string) =>

@@ -79,7 +79,7 @@ export class Successors {
     const isGone = outgoing && this.#detours.get(outgoing);
     const isChecked = !outgoing || (isGone !== undefined && outgoing.dialled === node);
     if (!member || !isChecked || cluster !== settings.cluster || !this.#isElsewhere(hello)) return proceed();
-    if (!outgoing && incarnationIn(connection.socket.ticket) <= member.incarnation) {
+    if (!outgoing && (hello.incarnation ?? 0) <= member.incarnation) {
       member.rival = url;
       return proceed();
     }
@@ -176,11 +176,6 @@ export class Successors {
     for (const decide of check?.waiting.values() ?? []) decide();
   }
 }
-
-/** A ticket ends with the incarnation of the node that dials. */
-export const withIncarnation = (ticket: string, incarnation: number): string => `${ticket} of ${incarnation}`;
-
-const incarnationIn = (ticket = ''): number => Number(/^ask .* of (\d+)$/.exec(ticket)?.[1] ?? 0);
 
 const secondProcessError = (node: string) =>
   new SynodError(

@@ -41,6 +41,8 @@ export interface Transport {
   release?(node: string, seedUrl?: string): void;
   /** Drops what the transport has learnt about a node that is gone. */
   forget?(node: string): void;
+  /** The release of Synod that `node` runs, such as `0.9.0`. Undefined while it is not connected. */
+  releaseOf?(node: string): string | undefined;
   /** Closes all connections. Idempotent. */
   stop(): Promise<void>;
 }

@@ -135,8 +135,8 @@ class WsProvider implements SocketProvider {
     return this.#url;
   }
 
-  dial(node: string, url: string, ticket?: string): Socket {
-    return dialPeer({ ...this.#settings, credentials: this.#credentials }, url, node, ticket);
+  dial(node: string, url: string): Socket {
+    return dialPeer({ ...this.#settings, credentials: this.#credentials }, url, node);
   }
 
   async start(node: string, accept: (socket: Socket) => void, events: SocketProviderEvents): Promise<void> {

@@ -12,9 +12,6 @@ import { encodeSmallFrame, SMALL_FRAME_BYTES } from './ws-frame.ts';
 /** Maximum number of unwritten replies. A well-behaved node has far fewer pings outstanding. */
 const MAX_ANSWERS = 1_000;
 
-/** The bytes between two pings of `sendWithPings`: half a second at 1 Mbit/s. */
-const PING_BYTES = 64 * 1024;
-
 /** Maximum number of frames per system call. With larger batches, each side would idle while the other works. */
 const MAX_GATHERED = 16;
 
@@ -31,17 +28,10 @@ export const wsOptions = (maxPayload: number) => ({
   maxPayload,
 });
 
-/**
- * Carries the ticket of a call-back, and the incarnation of a restarted member.
- * Earlier releases ignore a header, but would refuse a new field in the hello.
- */
-export const TICKET_HEADER = 'synod-ticket';
-
 /** Details of a socket. An outgoing one has only `credentials`. */
 interface SocketDetails {
   readonly stream?: Stream;
   readonly origin?: string | undefined;
-  readonly ticket?: string | undefined;
   /** The path and query that the peer requested. */
   readonly url?: string | undefined;
   readonly proof?: PeerProof | undefined;
@@ -51,7 +41,6 @@ interface SocketDetails {
 /** A WebSocket of the package `ws`. */
 export class WsSocket implements Socket {
   readonly origin: string | undefined;
-  readonly ticket: string | undefined;
   readonly address: string | undefined;
   readonly #socket: WebSocket;
   readonly #maxFrameBytes: number;
@@ -63,16 +52,13 @@ export class WsSocket implements Socket {
   #events: SocketEvents | undefined;
   #answers = 0;
   #gathered = 0;
-  /** The bytes that `sendWithPings` has sent since the last ping. */
-  #unpinged = 0;
 
   constructor(
     socket: WebSocket,
     maxFrameBytes: number,
-    { stream, origin, ticket, url, proof, credentials }: SocketDetails = {},
+    { stream, origin, url, proof, credentials }: SocketDetails = {},
   ) {
     this.origin = origin;
-    this.ticket = ticket;
     this.address = stream?.remoteAddress;
     this.#socket = socket;
     this.#maxFrameBytes = maxFrameBytes;
@@ -136,18 +122,6 @@ export class WsSocket implements Socket {
     else socket.send(frame, { binary: true }, written);
   }
 
-  sendWithPings(frame: Uint8Array, written: () => void): void {
-    if (this.#sendsPieces) return this.send(frame, written);
-    for (let at = 0; at < frame.length; at += PING_BYTES) {
-      const fin = at + PING_BYTES >= frame.length;
-      // RFC 6455, 5.4: a ping may stand between the fragments of a message.
-      if (at === 0 && fin) this.send(frame, written);
-      else this.#socket.send(frame.subarray(at, at + PING_BYTES), { binary: true, fin }, fin ? written : undefined);
-      this.#unpinged += Math.min(PING_BYTES, frame.length - at);
-      if (this.#unpinged >= PING_BYTES) this.ping('');
-    }
-  }
-
   gather(): void {
     const stream = this.#stream;
     if (!stream) return;
@@ -163,7 +137,6 @@ export class WsSocket implements Socket {
   }
 
   ping(text: string): void {
-    this.#unpinged = 0;
     if (this.#socket.readyState === this.#socket.OPEN) this.#socket.ping(text);
   }
 

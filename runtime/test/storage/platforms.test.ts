@@ -3,9 +3,8 @@
 // LMDB chooses its binary by the platform, so it is loaded before a test pretends another one.
 import 'lmdb';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { pretendPlatform } from '@synod/test-support/platform';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -66,32 +65,6 @@ describe('the lock of a directory with a long path, on macOS', () => {
       onTestFinished(() => lock.release());
     }
     expect(await holderOf(join(parent, 'n2'))).toBe(process.pid);
-  });
-
-  /** Where releases up to 0.4.0 have the socket of a token. */
-  const cutPath = (directory: string, token: string) => join(directory, `${token}.sock`).slice(0, 104);
-
-  it.each([95, 150])('respects the holder of an earlier release, with a path of %i bytes', async (bytes) => {
-    const directory = directoryOf(bytes);
-    const token = '0123456789ab';
-    const earlier = createServer((connection) => connection.destroy()).listen(cutPath(directory, token));
-    onTestFinished(() => void earlier.close());
-    writeFileSync(join(directory, 'lock'), JSON.stringify({ pid: 1, token }));
-    pretendPlatform('darwin');
-    expect(await codeOf(lockDirectory(directory))).toBe('STORAGE_LOCKED');
-    await once(earlier.close(), 'close');
-    await (await lockDirectory(directory)).release();
-  });
-
-  it.each([87, 95, 102])('answers where an earlier release looks for it, with a path of %i bytes', async (bytes) => {
-    const directory = directoryOf(bytes);
-    pretendPlatform('darwin');
-    const lock = await lockDirectory(directory);
-    onTestFinished(() => lock.release());
-    const [token = ''] = readdirSync(directory).flatMap((name) => /^\w+(?=\.sock$)/.exec(name) ?? []);
-    const earlier = connect(cutPath(directory, token));
-    onTestFinished(() => void earlier.destroy());
-    await once(earlier, 'connect');
   });
 });
 

@@ -8,6 +8,7 @@ import fc from 'fast-check';
 // without it.
 import { Packr } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
+import { RELEASE } from '../../src/release.ts';
 import {
   BATCH_OVERHEAD,
   decodeFrame,
@@ -150,7 +151,7 @@ describe('a message that would not arrive unchanged is refused', () => {
 });
 
 describe('a frame', () => {
-  const hello = { kind: 'hello', node: 'n1', cluster: 'c' };
+  const hello = { kind: 'hello', release: RELEASE, node: 'n1', cluster: 'c' };
   const good = envelope('n1', 'n2', { type: 'M' });
 
   it('begins with the version of the wire', () => {
@@ -189,12 +190,12 @@ describe('a frame', () => {
     ['hello with a bad name', 'FRAME_MALFORMED', rawFrame({ ...hello, node: 'no name' })],
     ['hello with a place that is none', 'FRAME_MALFORMED', rawFrame({ ...hello, url: 7 })],
     ['hello that wants something unknown', 'FRAME_MALFORMED', rawFrame({ ...hello, keep: 'up' })],
-    ['hello with another field', 'FRAME_MALFORMED', rawFrame({ ...hello, more: 1 })],
+    ['hello without a release', 'FRAME_MALFORMED', rawFrame({ ...hello, release: undefined })],
     ['batch without envelopes', 'FRAME_MALFORMED', rawFrame({ kind: 'batch', envelopes: [] })],
     ['batch whose envelopes are an object', 'FRAME_MALFORMED', rawFrame({ kind: 'batch', envelopes: {} })],
     ['envelope without id', 'FRAME_MALFORMED', without('id')],
     ['envelope without clock', 'FRAME_MALFORMED', without('clock')],
-    ['envelope with a field too many', 'FRAME_MALFORMED', withEnvelope({ more: 1 })],
+    ['envelope whose traceparent is no text', 'FRAME_MALFORMED', withEnvelope({ traceparent: 1 })],
     ['envelope with an empty id', 'FRAME_MALFORMED', withEnvelope({ id: '' })],
     ['envelope from nowhere', 'FRAME_MALFORMED', withEnvelope({ from: 'n1' })],
     ['envelope to two places', 'FRAME_MALFORMED', withEnvelope({ to: 'a@b c@d' })],
@@ -209,6 +210,12 @@ describe('a frame', () => {
     ['envelope with a clock of no node', 'FRAME_MALFORMED', withEnvelope({ clock: { '': 1 } })],
   ])('%s is refused: %s', (_, code, bytes) => {
     expect(codeOf(() => decode(bytes))).toBe(code);
+  });
+
+  it('may have fields of a later release, which are ignored', () => {
+    expect(decode(rawFrame({ ...hello, more: 1 }))).toStrictEqual(hello);
+    expect(decode(rawFrame({ kind: 'welcome', more: 1 }))).toStrictEqual({ kind: 'welcome' });
+    expect(decode(withEnvelope({ receipt: 1 }))).toStrictEqual({ kind: 'batch', envelopes: [good] });
   });
 
   it('cut off anywhere is malformed', () => {

@@ -25,7 +25,7 @@ import { SocketTransport } from '../../src/transport/socket-transport.ts';
 import { createVirtualClock } from '../../src/virtual-clock.ts';
 import { FakeProvider } from './fake-socket.ts';
 
-const hello = (node: string, more = {}): Hello => ({ kind: 'hello', node, cluster: 'test', ...more });
+const hello = (node: string, more = {}): Hello => ({ kind: 'hello', release: '1.0.0', node, cluster: 'test', ...more });
 const from = (node: string): Frame => ({ kind: 'batch', envelopes: [numberedEnvelope(node, 'n1', 1)] });
 const GREETINGS = ['n0', 'n1', 'n2'].flatMap((node) => [hello(node), hello(node, { token: node, keep: true })]);
 const OTHERS: Frame[] = [

@@ -210,7 +210,7 @@ describe('a hello', () => {
     ['from a node with the own name', { node: 'n1', cluster: 'blue' }, 'HANDSHAKE_OWN_NODE'],
     ['from another node than was dialled', { node: 'n3', cluster: 'blue' }, 'HANDSHAKE_NODE'],
   ])('%s', (_, hello, code) => {
-    expect(refuseHello({ kind: 'hello', ...hello }, here)?.code).toBe(code);
+    expect(refuseHello({ kind: 'hello', release: '1.0.0', ...hello }, here)?.code).toBe(code);
   });
 
   it.each([
@@ -218,7 +218,7 @@ describe('a hello', () => {
     ['elsewhere', { url: 'ws://a:2/synod' }, 'HANDSHAKE_DUPLICATE'],
     ['and does not say where', {}, undefined],
   ])("with a member's name is checked against that member's URL, for a node that listens %s", (_, place, code) => {
-    const hello = { kind: 'hello', node: 'n3', cluster: 'blue', ...place } as const;
+    const hello = { kind: 'hello', release: '1.0.0', node: 'n3', cluster: 'blue', ...place } as const;
     const knocked = { ...here, dialled: undefined, takenAt: 'ws://a:1/synod' };
     expect(refuseHello(hello, knocked)?.code).toBe(code);
     expect(refuseHello({ ...hello, node: 'n2' }, { ...knocked, dialled: 'n2' })).toBeUndefined();
@@ -226,7 +226,7 @@ describe('a hello', () => {
 
   it('from any node of the cluster is accepted on an incoming connection', () => {
     expect(
-      refuseHello({ kind: 'hello', node: 'n3', cluster: 'blue' }, { ...here, dialled: undefined }),
+      refuseHello({ kind: 'hello', release: '1.0.0', node: 'n3', cluster: 'blue' }, { ...here, dialled: undefined }),
     ).toBeUndefined();
   });
 });

@@ -19,7 +19,7 @@ import {
   createWebSocketTransport,
   type WebSocketTransportOptions,
 } from '../../src/index.ts';
-import { encodeHello } from '../../src/transport/codec.ts';
+import { type DialFields, encodeHello } from '../../src/transport/codec.ts';
 
 const TOKEN = randomUUID();
 const TOKENS = {
@@ -38,11 +38,9 @@ function network() {
 }
 
 /** Claims a name without a token, and returns the code of the refusal. */
-async function claim(at: TestNode, node: string, { url, ticket }: { url?: string; ticket?: string } = {}) {
-  const { socket, closed, frames } = await rawClient(at.transport.url, {
-    headers: ticket ? { 'synod-ticket': ticket } : {},
-  });
-  socket.send(encodeHello({ node, cluster: 'test', ...(url && { url }) }));
+async function claim(at: TestNode, node: string, fields: DialFields & { url?: string } = {}) {
+  const { socket, closed, frames } = await rawClient(at.transport.url);
+  socket.send(encodeHello({ node, cluster: 'test', ...fields }));
   const { reason } = await closed;
   expect(frames).toEqual([]);
   return reason;
@@ -84,7 +82,7 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
   it('does not call the URL that a client claims', async () => {
     const server = await startNode('server', { tokens });
     const other = await startNode('n2');
-    expect(await claim(server, 'n2', { url: other.transport.url, ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
+    expect(await claim(server, 'n2', { url: other.transport.url, ticket: '1' })).toBe('HANDSHAKE_TOKEN');
     expect(other.notes).toEqual([]);
   });
 
@@ -124,7 +122,7 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
     if (status === 'dead') server.transport.release?.('visitor');
     server.transport.send(numberedEnvelope('server', 'visitor', 1));
     await eventually(() => expect(server.noted('HANDSHAKE_TOKEN')).toHaveLength(1));
-    expect(await claim(server, 'visitor', { ticket: 'ask 1' })).toBe('HANDSHAKE_TOKEN');
+    expect(await claim(server, 'visitor', { ticket: '1' })).toBe('HANDSHAKE_TOKEN');
     expect(impostor.received).toEqual([]);
   });
 
@@ -181,13 +179,16 @@ describe("a client that claims a peer's name", () => {
     await deliver(peer, server);
   });
 
-  it.each(['ask 1', 'answer 1', ''])('is refused with the ticket "%s", and does not block the name', async (ticket) => {
-    const start = network();
-    const server = await start('server', { tokens });
-    const peer = await start('n2', { tokens });
-    expect(await claim(server, 'n2', { ticket })).toBe('HANDSHAKE_TOKEN');
-    await deliver(peer, server);
-  });
+  it.each<DialFields>([{ ticket: '1' }, { ticket: '1', isCallBack: true }, {}])(
+    'is refused with %j, and does not block the name',
+    async (fields) => {
+      const start = network();
+      const server = await start('server', { tokens });
+      const peer = await start('n2', { tokens });
+      expect(await claim(server, 'n2', fields)).toBe('HANDSHAKE_TOKEN');
+      await deliver(peer, server);
+    },
+  );
 
   it('cannot pass for the call-back that the node waits for', async () => {
     const start = network();
@@ -201,7 +202,7 @@ describe("a client that claims a peer's name", () => {
     const server = await start('server', { tokens, token: TOKEN });
     server.transport.send(numberedEnvelope('server', 'n2', 1));
     await eventually(() => expect(isAsked).toBe(true));
-    expect(await claim(server, 'n2', { ticket: `answer ${randomUUID()}` })).toBe('HANDSHAKE_TOKEN');
+    expect(await claim(server, 'n2', { ticket: randomUUID(), isCallBack: true })).toBe('HANDSHAKE_TOKEN');
   });
 
   it('does not shorten the timeout of the established connection', async () => {

@@ -3,7 +3,7 @@
 import type { Message } from '@synod/protocol';
 import { startTransport } from '@synod/test-support/transport/contract';
 import { meteredProxy } from '@synod/test-support/transport/metered-proxy';
-import { envelope, eventually, rawPeer, startNode, upTo } from '@synod/test-support/transport/support';
+import { envelope, eventually, startNode, upTo } from '@synod/test-support/transport/support';
 import { expect, it, vi } from 'vitest';
 import { WebSocket as NodeWebSocket } from 'ws';
 import { PageTransport } from '../../src/transport/page.ts';
@@ -53,15 +53,6 @@ it.each([
     () => to.received.length > 0,
   );
   expect([to.received[0]?.message, n0.drops]).toEqual([LARGE, []]);
-});
-
-it('a large message reaches a peer that sends no receipts', async () => {
-  const { n1, url, run } = await slowNode();
-  const { frames } = await rawPeer(`${url}/synod`, 'n2');
-  await run(
-    () => n1.transport.send(envelope('n1', 'n2', LARGE)),
-    () => frames.some(({ length }) => length > 2_000_000),
-  );
 });
 
 it('a rotation waits for a large message', async () => {

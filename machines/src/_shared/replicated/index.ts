@@ -16,6 +16,7 @@ export {
   countSchema,
   type Entry,
   entry,
+  forwardedObject,
   type InternalEntry,
   noop,
   type RegisterClient,

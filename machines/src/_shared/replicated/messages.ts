@@ -6,22 +6,28 @@ import * as v from 'valibot';
 export const countSchema = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const address = v.custom<Address>(isAddress, 'not an address');
 
+/**
+ * The schema of an object that a server stores or passes on. It keeps unknown fields, so that those of a later release
+ * reach the other servers. Its type has only the known fields.
+ */
+export const forwardedObject = v.looseObject as unknown as typeof v.object;
+
 // --- Log entries -------------------------------------------------------------------------------------------------
 
 /** An entry without effect, with which a new leader fills gaps in the log. */
-export const noop = v.strictObject({ kind: v.literal('noop') });
+export const noop = forwardedObject({ kind: v.literal('noop') });
 
 /** The session's owner. Client ids are easy to guess, so a host with several users checks it. */
 const owner = v.exactOptional(v.string());
 
 /** Registers a client session (dissertation §6.3). The index of this entry is the client's id. */
-export const session = v.strictObject({ kind: v.literal('session'), owner });
+export const session = forwardedObject({ kind: v.literal('session'), owner });
 
 /**
  * A client's command, with the numbers that make retries safe.
  * Its type is `unknown` here; the state machine's schema validates it on receipt.
  */
-export const command = v.strictObject({
+export const command = forwardedObject({
   kind: v.literal('command'),
   clientId: countSchema,
   sequenceNum: countSchema,
@@ -31,7 +37,7 @@ export const command = v.strictObject({
 });
 
 /** The record that a schema has accepted a command. */
-export const commandCheck = v.strictObject({
+export const commandCheck = forwardedObject({
   /** The schema's fingerprint. */
   schema: v.string(),
   /** The version of the schema's state machine. Default 1. */
@@ -55,12 +61,12 @@ export interface InternalEntry {
 // --- Messages between clients and servers ---------------------------------------------------------------------------
 
 /** RegisterClient RPC, arguments: client → leader (dissertation figure 6.1). */
-export const registerClient = v.strictObject({ type: v.literal('RegisterClient'), owner });
+export const registerClient = v.object({ type: v.literal('RegisterClient'), owner });
 
 /** RegisterClient RPC, results: leader → client (dissertation figure 6.1). */
 export const registerClientReply = v.variant('status', [
-  v.strictObject({ type: v.literal('RegisterClientReply'), status: v.literal('OK'), clientId: countSchema }),
-  v.strictObject({
+  v.object({ type: v.literal('RegisterClientReply'), status: v.literal('OK'), clientId: countSchema }),
+  v.object({
     type: v.literal('RegisterClientReply'),
     status: v.literal('NOT_LEADER'),
     leaderHint: v.nullable(address),
@@ -69,29 +75,29 @@ export const registerClientReply = v.variant('status', [
 
 /** ClientRequest RPC, results: leader → client (dissertation figure 6.1). */
 export const clientReply = v.variant('status', [
-  v.strictObject({
+  v.object({
     type: v.literal('ClientReply'),
     status: v.literal('OK'),
     sequenceNum: countSchema,
     response: v.unknown(),
   }),
-  v.strictObject({
+  v.object({
     type: v.literal('ClientReply'),
     status: v.literal('NOT_LEADER'),
     sequenceNum: countSchema,
     leaderHint: v.nullable(address),
   }),
   /** The session does not exist or was closed to make room. The command may have been applied before. */
-  v.strictObject({ type: v.literal('ClientReply'), status: v.literal('SESSION_EXPIRED'), sequenceNum: countSchema }),
+  v.object({ type: v.literal('ClientReply'), status: v.literal('SESSION_EXPIRED'), sequenceNum: countSchema }),
   /** The command did not enter the log: no majority has space on its disks. The reply lists the full disks. */
-  v.strictObject({
+  v.object({
     type: v.literal('ClientReply'),
     status: v.literal('STORAGE_FULL'),
     sequenceNum: countSchema,
-    disks: v.array(v.strictObject({ node: v.string(), where: v.string() })),
+    disks: v.array(v.object({ node: v.string(), where: v.string() })),
   }),
   /** The command did not enter the log: the state has reached its largest size. */
-  v.strictObject({
+  v.object({
     type: v.literal('ClientReply'),
     status: v.literal('QUOTA_REACHED'),
     sequenceNum: countSchema,
@@ -101,7 +107,7 @@ export const clientReply = v.variant('status', [
 
 /** ClientRequest RPC, arguments: client → leader (dissertation figure 6.1), for commands of one kind. */
 export const clientRequest = <C extends v.GenericSchema>(command: C) =>
-  v.strictObject({
+  v.object({
     type: v.literal('ClientRequest'),
     clientId: countSchema,
     /** Increases by one with each new command. A retry keeps its number. */
@@ -112,7 +118,7 @@ export const clientRequest = <C extends v.GenericSchema>(command: C) =>
 
 /** Several commands of one client in one message, numbered consecutively from `sequenceNum`. */
 export const clientRequests = <C extends v.GenericSchema>(command: C) =>
-  v.strictObject({
+  v.object({
     type: v.literal('ClientRequests'),
     clientId: countSchema,
     sequenceNum: countSchema,
@@ -125,18 +131,18 @@ export const clientRequests = <C extends v.GenericSchema>(command: C) =>
  * each command separately.
  */
 export const clientReplies = v.variant('status', [
-  v.strictObject({
+  v.object({
     type: v.literal('ClientReplies'),
     status: v.literal('OK'),
     sequenceNum: countSchema,
     responses: v.array(v.unknown()),
   }),
   /** None of the commands was applied. */
-  v.strictObject({ type: v.literal('ClientReplies'), status: v.literal('SESSION_EXPIRED'), sequenceNum: countSchema }),
+  v.object({ type: v.literal('ClientReplies'), status: v.literal('SESSION_EXPIRED'), sequenceNum: countSchema }),
   /** None of the commands entered the log. */
-  v.strictObject({ type: v.literal('ClientReplies'), status: v.literal('NOT_TAKEN'), sequenceNum: countSchema }),
+  v.object({ type: v.literal('ClientReplies'), status: v.literal('NOT_TAKEN'), sequenceNum: countSchema }),
   /** The commands are in the log of a server that is no longer the leader. */
-  v.strictObject({ type: v.literal('ClientReplies'), status: v.literal('NOT_LEADER'), sequenceNum: countSchema }),
+  v.object({ type: v.literal('ClientReplies'), status: v.literal('NOT_LEADER'), sequenceNum: countSchema }),
 ]);
 
 export type RegisterClient = v.InferOutput<typeof registerClient>;

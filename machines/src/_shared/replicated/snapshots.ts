@@ -1,6 +1,6 @@
 import { Map as immutableMap, OrderedMap } from 'immutable';
 import * as v from 'valibot';
-import { countSchema } from './messages.ts';
+import { countSchema, forwardedObject } from './messages.ts';
 import { ownerField, type ReplicatedState, type SessionRecord } from './sessions.ts';
 import { sizeOf } from './size.ts';
 import type { StateMachine } from './state-machine.ts';
@@ -23,8 +23,8 @@ type SavedSession = v.InferOutput<typeof savedSession>;
 /** A part of the replicated state at some index of the log: some sessions, or a part of the application's state. */
 export const snapshotPart = (state: v.GenericSchema) =>
   v.variant('kind', [
-    v.strictObject({ kind: v.literal('sessions'), sessions: v.array(savedSession) }),
-    v.strictObject({ kind: v.literal('state'), state }),
+    forwardedObject({ kind: v.literal('sessions'), sessions: v.array(savedSession) }),
+    forwardedObject({ kind: v.literal('state'), state }),
   ]);
 export type ReplicatedStatePart = v.InferOutput<ReturnType<typeof snapshotPart>>;
 

@@ -53,7 +53,7 @@ export function requestSchemas<Command>({
   if (!checker) return schemas;
   const checked = ({ entries }: { readonly entries: v.ObjectEntries }) =>
     v.pipe(
-      v.strictObject({ ...entries, checks: v.exactOptional(v.array(commandCheck)) }),
+      v.object({ ...entries, checks: v.exactOptional(v.array(commandCheck)) }),
       v.rawTransform(({ dataset, addIssue }) => {
         const result = checkRequest(checker, dataset.value as unknown as Request);
         if (typeof result === 'string') addIssue({ message: result });

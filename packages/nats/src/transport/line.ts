@@ -31,6 +31,8 @@ export class NatsSocketProvider extends RelayProvider {
   #started: ((error?: SynodError) => void) | undefined;
   /** The last error that was logged. Each attempt to reconnect may repeat it. */
   #noted: string | undefined;
+  /** The storage of the other process with this name that has spoken last. */
+  #namesake: { readonly life: string; readonly lineage: string } | undefined;
 
   constructor(options: NatsOptions, settings: TransportSettings, events: RelayEvents) {
     super('NATS', settings, events);
@@ -103,7 +105,13 @@ export class NatsSocketProvider extends RelayProvider {
     this.#enter('claiming');
     const timer = this.settings.clock.setTimer(() => this.#arrive(), CLAIM_MS);
     this.#cancelClaim = () => timer.cancel();
-    this.post(this.node, { kind: 'claim' });
+    this.#tellNamesakes({ kind: 'claim' });
+  }
+
+  #tellNamesakes(post: OutgoingPayload): void {
+    const lineage = this.events.standing()?.lineage;
+    if (lineage) this.post(this.node, { kind: 'storage', lineage });
+    this.post(this.node, post);
   }
 
   #arrive(): void {
@@ -117,7 +125,8 @@ export class NatsSocketProvider extends RelayProvider {
   /** `life` is the incarnation id of the process that has the name. */
   #yieldName(life: string): void {
     this.#cancelClaim?.();
-    if (this.#started) this.#started(this.refusalBy(life));
+    if (this.#started)
+      this.#started(this.refusalBy(this.#namesake?.life === life ? this.#namesake.lineage : undefined));
     else this.events.taken(this.takenError());
   }
 
@@ -138,10 +147,11 @@ export class NatsSocketProvider extends RelayProvider {
   }
 
   #fromNamesake(post: RelayPayload): void {
+    if (post.kind === 'storage') this.#namesake = post;
     if (post.kind === 'taken' && post.to === this.life) this.#yieldName(post.life);
     if (post.kind !== 'claim') return;
     if (this.#state === 'claiming' && post.life < this.life) this.#yieldName(post.life);
-    else this.post(this.node, { kind: 'taken', to: post.life });
+    else this.#tellNamesakes({ kind: 'taken', to: post.life });
   }
 
   protected partBytes(): number {

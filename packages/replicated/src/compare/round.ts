@@ -15,10 +15,10 @@ const about = { coordinator: v.string(), shard: countSchema };
 
 export const comparisonRequest = v.variant('type', [
   /** Take a checkpoint. The answer is its index. */
-  v.strictObject({ type: v.literal('checkpoint'), ...about }),
+  v.object({ type: v.literal('checkpoint'), ...about }),
   /** Hash the state at this index. The answer is `{ hash }`, or `'working'` if the question must be repeated. */
-  v.strictObject({ type: v.literal('hash'), ...about, index: countSchema }),
-  v.strictObject({ type: v.literal('result'), ...about, result: comparisonSchema }),
+  v.object({ type: v.literal('hash'), ...about, index: countSchema }),
+  v.object({ type: v.literal('result'), ...about, result: comparisonSchema }),
 ]);
 export type ComparisonRequest = v.InferOutput<typeof comparisonRequest>;
 

@@ -21,7 +21,7 @@ export interface Endpoint extends SocketOwner {
   readonly url: string;
   /** Receives incoming sockets. Without a listener, connections are refused. */
   listener: ((socket: SimulatedSocket) => void) | undefined;
-  dial(url: string, ticket?: string): SimulatedSocket;
+  dial(url: string): SimulatedSocket;
 }
 
 /** Machines with addresses, and a link in each direction between any two. The network opens no real socket. */
@@ -113,7 +113,7 @@ export class SimulatedNetwork {
       sent: (frame) => {
         for (const tap of this.taps) tap(frame as Buffer);
       },
-      dial: (url, ticket) => this.#dial(node, endpoint, url, ticket),
+      dial: (url) => this.#dial(node, endpoint, url),
     };
     host.endpoint = endpoint;
     return endpoint;
@@ -130,7 +130,7 @@ export class SimulatedNetwork {
     if (!hasPower) host.endpoint = undefined;
   }
 
-  #dial(from: string, near: Endpoint, url: string, ticket: string | undefined): SimulatedSocket {
+  #dial(from: string, near: Endpoint, url: string): SimulatedSocket {
     const [to = '', address] = new URL(url).hostname.split('.');
     const socket = new SimulatedSocket(near, to);
     const { roundTripMs } = this.worstOf([from, to]);
@@ -141,7 +141,7 @@ export class SimulatedNetwork {
       if (!far || this.link(from, to).cuts + this.link(to, from).cuts > 0)
         this.#time.setTimer(() => attempt(2 * retryMs), retryMs);
       else if (!far.listener) socket.fail('connect ECONNREFUSED');
-      else socket.connect(this.#time, new SimulatedSocket(far, from, ticket), this.link(from, to), this.link(to, from));
+      else socket.connect(this.#time, new SimulatedSocket(far, from), this.link(from, to), this.link(to, from));
     };
     this.#time.setTimer(() => attempt(SYN_MS), roundTripMs);
     return socket;

@@ -35,14 +35,12 @@ export class SimulatedSocket implements Socket {
   bytesRead = 0;
   /** The node at the other end. */
   readonly address: string;
-  readonly ticket: string | undefined;
   readonly #owner: SocketOwner;
   #stream: Stream<Packet> | undefined;
   #events: SocketEvents | undefined;
   #state: 'connecting' | 'open' | 'closing' | 'closed' = 'connecting';
 
-  constructor(owner: SocketOwner, address: string, ticket?: string) {
-    this.ticket = ticket;
+  constructor(owner: SocketOwner, address: string) {
     this.#owner = owner;
     this.address = address;
     owner.sockets.add(this);

@@ -11,7 +11,7 @@ export class SimulatedTransport extends GuardedTransport {
 
   constructor(endpoint: Endpoint, options: WebSocketTransportOptions) {
     super(readOptions(options), {
-      dial: (_node, url, ticket) => endpoint.dial(url, ticket),
+      dial: (_node, url) => endpoint.dial(url),
       async start(_node, accept) {
         endpoint.listener = accept;
       },

@@ -8,19 +8,22 @@ const linked = { life: id, to: id, link: id };
 
 /** `life` is the sender's incarnation id, and `to` is the receiver's. */
 const schema = v.variant('kind', [
-  v.strictObject({ kind: v.literal('claim'), life: id }),
-  v.strictObject({ kind: v.literal('taken'), life: id, to: id }),
-  v.strictObject({ kind: v.literal('here'), life: id }),
-  v.strictObject({ kind: v.literal('dial'), life: id, link: id }),
-  v.strictObject({ kind: v.literal('open'), ...linked }),
-  v.strictObject({
+  // Precedes `claim` and `taken`. Those two are the same in all wire formats, so that a name is never
+  // held twice.
+  v.object({ kind: v.literal('storage'), life: id, lineage: id }),
+  v.object({ kind: v.literal('claim'), life: id }),
+  v.object({ kind: v.literal('taken'), life: id, to: id }),
+  v.object({ kind: v.literal('here'), life: id }),
+  v.object({ kind: v.literal('dial'), life: id, link: id }),
+  v.object({ kind: v.literal('open'), ...linked }),
+  v.object({
     kind: v.literal('part'),
     ...linked,
     sequence: count,
     bytes: v.custom<Uint8Array>((bytes) => isBytes(bytes) && bytes.length > 0),
     isLast: v.boolean(),
   }),
-  v.strictObject({ kind: v.literal('close'), ...linked, number: count }),
+  v.object({ kind: v.literal('close'), ...linked, number: count }),
 ]);
 
 /** What one node tells another through a relay. */

@@ -27,10 +27,7 @@ export abstract class RelayProvider implements SocketProvider {
   protected readonly settings: TransportSettings;
   protected readonly events: RelayEvents;
   protected node = '';
-  /**
-   * This incarnation's id. It starts with the time, so that the older of two claimants of a name sorts first.
-   * `start` appends the lineage of the storage, because payloads of older nodes have no field for that.
-   */
+  /** This incarnation's id. It starts with the time, so that the older of two claimants of a name sorts first. */
   protected life = `${Date.now().toString(36)}-${crypto.randomUUID().replaceAll('-', '').slice(-16)}`;
   readonly #relay: string;
   readonly #sockets = new Map<string, RelaySocket>();
@@ -54,7 +51,6 @@ export abstract class RelayProvider implements SocketProvider {
   start(node: string, accept: (socket: Socket) => void): Promise<void> {
     this.node = node;
     this.#accept = accept;
-    this.life += `-${this.events.standing()?.lineage ?? ''}`;
     return this.join();
   }
 
@@ -88,14 +84,14 @@ export abstract class RelayProvider implements SocketProvider {
     return new SynodError('NODE_TAKEN', text);
   }
 
-  /** The error of a start, if the incarnation `life` has the name. */
-  protected refusalBy(life: string): SynodError {
+  /** The error of a start, if another process has the name. `lineage` is that of its storage. */
+  protected refusalBy(lineage: string | undefined): SynodError {
     const standing = this.events.standing();
-    return standing?.mayBeCopy && standing.hasLineage(life.split('-')[2]) ? standing.refuse() : this.takenError();
+    return standing?.mayBeCopy && standing.lineage === lineage ? standing.refuse() : this.takenError();
   }
 
   protected fromPeer(from: string, post: RelayPayload): void {
-    if (post.kind === 'claim' || post.kind === 'taken') return;
+    if (post.kind === 'storage' || post.kind === 'claim' || post.kind === 'taken') return;
     if (post.kind === 'here') return this.#cameBack(from);
     const socket = this.#sockets.get(`${from} ${post.link}`);
     if (post.kind !== 'dial') return post.to === this.life ? socket?.receive(post) : undefined;

@@ -46,12 +46,13 @@ export class PostgresSocketProvider extends RelayProvider {
   }
 
   protected async join(): Promise<void> {
+    this.life += `-${this.events.standing()?.lineage ?? ''}`;
     const mailbox = new Mailbox(this.#database, this.node, this.life, () => this.#wake());
     const joining = mailbox.prepare().then(async () => {
       const exposure = await mailbox.exposure();
       if (exposure) this.events.note(exposure, 'POSTGRES_TRANSPORT_EXPOSED');
       const holder = await this.#claim(mailbox);
-      if (holder) throw this.refusalBy(holder);
+      if (holder) throw this.refusalBy(holder.split('-')[2]);
     });
     this.#running = joining
       .then(

@@ -1,0 +1,35 @@
+/** @module-tag upgrade */
+
+import { startNatsServer } from '@synod/test-support/nats-server';
+import { describeBuilds, importOld, releasesFrom } from '@synod/test-support/old-build';
+import { startTransport } from '@synod/test-support/transport/contract';
+import { expect, it } from 'vitest';
+import { eventually, natsNode, numberedEnvelope } from './support/nodes.ts';
+
+describeBuilds('a node of $version, on NATS,', releasesFrom('0.8.0').slice(0, 1), (release) => {
+  async function oldNode(name: string, servers: string) {
+    const old = await importOld(release, 'packages/nats/dist/index.js');
+    return startTransport(name, old.createNatsTransport({ cluster: 'test', servers }));
+  }
+
+  it.for(['old', 'new'])('exchanges no message with this release if the %s node dials', async (dialler, context) => {
+    const { url } = await startNatsServer(context);
+    const old = await oldNode('old', url);
+    const current = await natsNode('new', url);
+    if (dialler === 'old') old.transport.send(numberedEnvelope('old', 'new', 1));
+    else current.transport.send(numberedEnvelope('new', 'old', 1));
+    await eventually(() => {
+      expect(old.noted('HANDSHAKE_VERSION')).toHaveLength(1);
+      expect(current.noted('HANDSHAKE_VERSION')[0]?.text).toContain('stop all nodes of the earlier release');
+    });
+    expect([...old.received, ...current.received]).toEqual([]);
+  });
+
+  it('neither loses its name to this release, nor takes one from it', async (context) => {
+    const { url } = await startNatsServer(context);
+    await oldNode('a', url);
+    await natsNode('b', url);
+    await expect(natsNode('a', url)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
+    await expect(oldNode('b', url)).rejects.toMatchObject({ code: 'NODE_TAKEN' });
+  });
+});
