@@ -11,7 +11,6 @@ import {
   hasEffects,
   type InternalActor,
   idPathOf,
-  isHostedPromise,
   isInterceptedBy,
   isNewWarning,
   type PromiseStart,
@@ -47,6 +46,7 @@ const NO_TIMER = { cancel() {} };
 export class Draft implements ActorHost {
   readonly defersEffects = true;
   readonly restoresSilently = true;
+  readonly holdsPromises = true;
   readonly name: string;
   readonly live: HostedActor;
   readonly work: Work;
@@ -211,13 +211,10 @@ export class Draft implements ActorHost {
       if ('to' in event && event.to === ENTITY_OUTBOX) this.#fail(needsEntitiesError(name, 'calls sendToEntity'));
       if (isRoot) this.#emitted.push(event);
     }
-    const own: DeferredEffect[] = [];
     for (const effect of step.effects) {
       if (effect.kind === 'action' || !isInterceptedBy(effect.actor, live)) this.#defer(effect);
-      else if (isHostedPromise(effect.actor.logic)) own.push(effect);
       else this.#fail(needsEntitiesError(name, `keeps the actor "${effect.actor.id}" running`));
     }
-    if (own.length > 0) this.#add(live.runEffects({ effects: own, deliveries: step.deliveries }));
     // A restore also lists the promises that have finished, if their state is still active.
     const promises = [...live.living].filter((actor) => hasEffects(actor) && actor.getSnapshot().status === 'active');
     this.work.follow(live.timers, promises, this.#now);

@@ -19,6 +19,8 @@ export interface ActorHost extends TimerHost {
   request(step: () => StepTransaction, event: EventObject): void;
   /** Calls the function of a deferred promise, at once or later. */
   runPromise?(start: PromiseStart): PromiseLike<unknown>;
+  /** Set if `runPromise` calls nothing before the step is stored. The actors of promises then start within the step. */
+  readonly holdsPromises?: boolean;
   /** Receives the promise of an async action. Its rejection goes to `effectFailed`. */
   actionPending?(action: Promise<unknown>): void;
   /** Receives the arguments of XState's `log`. */

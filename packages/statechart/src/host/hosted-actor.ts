@@ -5,7 +5,7 @@ import { setDueTime } from '../due-time.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
-import type { PromiseStart } from './contained-logic.ts';
+import { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
 import {
   hasEffects,
@@ -208,7 +208,8 @@ export class HostedActor implements Interceptor, ActorTree {
     if (this.isMuted || step?.failure) return;
     if (this.#skipsSnapshots && event.type.startsWith('xstate.snapshot.')) return;
     if (!step) return this.#request(source, event, () => this.onRelay(delivery));
-    const isEffect = !isInterceptedBy(target, this) || (hasEffects(target) && (source !== target || !!this.#sent));
+    const isEffect =
+      !isInterceptedBy(target, this) || (this.#hasEffects(target) && (source !== target || !!this.#sent));
     if (isEffect) this.#effect({ actor: target, kind: 'other', run: () => inRealTime(() => this.#deliver(delivery)) });
     else if (this.#sent) this.#sent.push(delivery);
     else this.#deliver(delivery);
@@ -217,7 +218,7 @@ export class HostedActor implements Interceptor, ActorTree {
   onStart(actor: InternalActor): void {
     if (this.isMuted || this.#step?.failure) return;
     this.#step?.touch(actor);
-    if (!this.#host.defersEffects || !hasEffects(actor)) {
+    if (!this.#host.defersEffects || !this.#hasEffects(actor)) {
       if (this.#step && hasEffects(actor)) this.#step.hasActed = true;
       const start = () => originalMethodsOf(actor).start.call(actor);
       return hasEffects(actor) ? inRealTime(start) : start();
@@ -237,7 +238,7 @@ export class HostedActor implements Interceptor, ActorTree {
       this.living.delete(actor);
       originalMethodsOf(actor)._stop.call(actor);
     };
-    if (this.isMuted || actor._processingStatus !== RUNNING || !hasEffects(actor)) run();
+    if (this.isMuted || actor._processingStatus !== RUNNING || !this.#hasEffects(actor)) run();
     else this.#effect({ actor, kind: 'other', run: () => inRealTime(run) });
     step?.stopped.push(actor);
   }
@@ -297,6 +298,10 @@ export class HostedActor implements Interceptor, ActorTree {
   onStrayError(actor: InternalActor, error: unknown, isFatal: boolean): void {
     if (!isFatal || !this.living.has(actor)) return this.#host.effectFailed?.(error);
     this.#request(actor, { type: 'xstate.error' }, () => this.living.has(actor) && this.#step?.crash(actor, error));
+  }
+
+  #hasEffects(actor: InternalActor): boolean {
+    return hasEffects(actor) && !(this.#host.holdsPromises && isHostedPromise(actor.logic));
   }
 
   /** Requests a step from the host. The step is skipped if `source` has stopped by then. */

@@ -68,9 +68,13 @@ export const escapeText = (text: string): string =>
     ? text
     : text.replace(/[\ud800-\udfff]|\ufdd0(?=\ufdef)/gu, (unit) => ESCAPE + unit.charCodeAt(0).toString(16));
 
+/** PostgreSQL refuses NUL in JSON. `text` is a result of `escapeText`. */
+export const escapeNul = (text: string): string =>
+  text.includes('\0') ? text.replaceAll('\0', `${ESCAPE}0000`) : text;
+
 export const unescapeText = (text: string): string =>
   hasEscape(text)
-    ? text.replace(/\ufdd0\ufdef(d[89a-f][\da-f]{2}|fdd0)/g, (_, code) => String.fromCharCode(Number(`0x${code}`)))
+    ? text.replace(/\ufdd0\ufdef(d[89a-f][\da-f]{2}|fdd0|0000)/g, (_, code) => String.fromCharCode(Number(`0x${code}`)))
     : text;
 
 /** An escape has six characters. The test of the length is faster than the search. */
