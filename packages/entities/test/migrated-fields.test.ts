@@ -36,7 +36,6 @@ const HISTORICAL = {
   SnapshotRecord: 'error',
   EntityState: 'error errorCause failures loops history',
   RowContent: 'answers',
-  StoredAnswers: 'patches',
   KeyReceipt: 'outcome use',
   CallerRecord: 'outcome',
 };
@@ -50,8 +49,8 @@ const BOOKKEEPING = {
   ChildRecord: 'id unlisted owner',
   TimerRecord: 'replaced',
   EntityState: `format revision isBusy receipts hasSpilled callers forgottenAt expiresAt deletedAt parkedBy attempts
-    updatedAt timedRevision failedRequests runsRevision createdBy kinds unclaimed reservation droppedAfter
-    creation sameRevisions scan importedAfter erasedAt stranded loopsRevision`,
+    updatedAt failedRequests createdBy kinds unclaimed reservation createdAt sameRevisions scan importedAfter erasedAt
+    stranded`,
   Correction: 'by tries',
   StrandedRecord: 'running tokens since newer unfit groups failing',
   ScanRecord: 'code at reported',
@@ -60,7 +59,6 @@ const BOOKKEEPING = {
   ResultFields: 'arrived',
   OutboxMessage: 'key name id revision isOptional from alias by type',
   PageReference: 'id sent',
-  StoredAnswers: 'revision',
   AttemptsRecord: 'deaths deathsAlone watchMs at by',
   KeyReceipt: 'key sender code',
   CallerRecord: 'caller floor applied at revision',

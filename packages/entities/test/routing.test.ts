@@ -1,10 +1,10 @@
 /** @module-tag slow */
 
 import { type Envelope, nodeOf } from '@synod/protocol';
-import { askRequestHandler, startRequestHandler } from '@synod/replicated/internal/request-handler';
+import { askRequestHandler } from '@synod/replicated/internal/request-handler';
 import { describe, expect, it } from 'vitest';
 import type { BundleAnswer, EntityBundle } from '../src/hosts/questions.ts';
-import { entityBatchSchema, packResults, unpackResults } from '../src/requests/requests.ts';
+import { unpackResults } from '../src/requests/requests.ts';
 import { JournalInstances, ownersSeenBy, shardCounts } from './journals.ts';
 
 async function pair() {
@@ -69,6 +69,40 @@ describe('a try', () => {
   });
 });
 
+describe('a request of a later release', () => {
+  /** Repeats the first note that `a` has sent to `b`, with a changed operation. `c` is a possible relay. */
+  async function repeatNote(change: object, through: string) {
+    const { world, a, b } = await pair();
+    await world.join('c');
+    await world.clock.advance(10_000);
+    await world.forAll(a, (each) => each.create());
+    const bundles = recordBundles(world);
+    await world.forAll(a, (each) => each.send({ type: 'NOTE', note: 'x' }));
+    const { members } = a.status().ownership;
+    const bundle = bundles.find(({ owner }) => members.find(({ id }) => id === owner)?.node === 'b');
+    const batch = bundle?.batches[0] ?? expect.fail('no batch');
+    const request = batch.requests[0] ?? expect.fail('no request');
+    const requests = [{ ...request, hint: 1, sequence: 1_000, operation: { ...request.operation, ...change } }];
+    const question = { ...bundle, hint: 2, number: 1_000, batches: [{ ...batch, hint: 3, requests }] };
+    const asked = askRequestHandler(world.nodes.system('a'), `journal.requests@${through}`, question, 100);
+    const [result] = ((await world.settle(asked)) as BundleAnswer).flatMap(([, results]) => unpackResults(results));
+    const arrived = bundles.at(-1);
+    return { result, question, arrived, notes: (await world.settle(b.get(batch.id).getSnapshot()))?.context.notes };
+  }
+
+  it.each(['b', 'c'])('takes effect in spite of unknown fields, which arrive unchanged through %s', async (node) => {
+    const { question, arrived, notes } = await repeatNote({ priority: { level: 1 } }, node);
+    expect(notes).toEqual(['x', 'x']);
+    expect(arrived).toEqual({ ...question, ...(node === 'c' && { origin: 'a' }) });
+  });
+
+  it.each(['b', 'c'])('has no effect if its operation is unknown, when it is sent to %s', async (node) => {
+    const { result, notes } = await repeatNote({ type: 'sendIfState', state: 'open' }, node);
+    expect(result).toEqual({ retry: expect.stringContaining('b does not understand the operation'), definite: true });
+    expect(notes).toEqual(['x']);
+  });
+});
+
 it('the batches of a turn share a message, and a slow entity does not delay the others', async () => {
   const { world, a } = await pair();
   const bundles = recordBundles(world);
@@ -107,29 +141,5 @@ describe('a request of a newer version', () => {
       message: expect.stringContaining('version 2'),
     });
     expect(ownersSeenBy(a)).toEqual(before);
-  });
-
-  it.each([true, false])('takes its shard from an owner of 0.3.0, which checks no version (host: %s)', async (host) => {
-    const world = new JournalInstances();
-    const client = await world.join('script', { version: 2, host: false });
-    await world.start('old');
-    const handled: unknown[] = [];
-    await startRequestHandler(
-      world.nodes.system('old'),
-      'journal.requests',
-      entityBatchSchema,
-      async ({ requests }) => {
-        handled.push(...requests);
-        return packResults([]);
-      },
-    );
-    await world.tables.get('journal')?.updateOwnership({
-      member: { id: 'old', node: 'old', url: null, version: 1, leaseMs: 60_000, heartbeat: 1, isLeaving: false },
-      evict: [],
-      assign: ownersSeenBy(client).map((_, shard) => ({ shard, owner: 'old', token: 0, version: 1 })),
-    });
-    const a = await world.join('a', { version: 2 });
-    await world.noteAll(host ? a : client);
-    expect(handled).toEqual([]);
   });
 });

@@ -209,7 +209,7 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     test('commits the SQL, and keeps no result', async () => {
       expect(await run(add, await connect(), { historyMs: 60_000 })).toEqual(PAID);
       expect(await count()).toBe(1);
-      expect(await storedRow()).toMatchObject({ format: 1, runs: undefined });
+      expect(await storedRow()).toMatchObject({ runs: undefined });
     });
 
     test.for(['event', 'deletion'])('an early %s rolls back, and ends the statement', async (cause) => {

@@ -33,6 +33,6 @@ export interface RetryingPromise {
   /** The number of its failures from `since` on, and the last of their errors. */
   readonly failures: number;
   readonly error: string;
-  /** When it first failed, in milliseconds since 1970. Missing if release 0.7.0 or earlier has stored the failure. */
+  /** When it first failed, in milliseconds since 1970. Missing if an early release has stored the failure. */
   readonly since?: number;
 }

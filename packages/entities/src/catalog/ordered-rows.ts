@@ -1,7 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { comparePlaces, placeOf } from '../contract/order.ts';
 import type { EntitySummary, OrderedQuery } from '../contract/store.ts';
-import { creationTimeOf } from '../row/creation.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkDetails, LOAD_PAGE, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
@@ -22,7 +21,7 @@ async function withTimes(table: BatchedTable, row: EntitySummary): Promise<Entit
   if (!state?.actor || state.updatedAt === undefined) return row;
   const { updatedAt, actor } = state;
   const details = row.details ?? { updatedAt, enteredAt: [], version: versionOf(actor), error: null, fields: null };
-  return { ...row, details: { ...details, createdAt: creationTimeOf(state) } };
+  return { ...row, details: { ...details, createdAt: state.createdAt } };
 }
 
 /** Reads all rows that pass the filter, and keeps at most two pages of them in memory. */

@@ -3,7 +3,6 @@ import type { Timer } from '@synod/runtime';
 import { askInstance, isHostMember } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import { ANSWER_MS, type ChangesQuestion } from '../hosts/questions.ts';
-import { logsChanges } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { setTimerOrStandstill } from '../shared/standstill.ts';
 import { MAX_VALUE_BYTES, packBytes, unpackBytes } from '../values/values.ts';
@@ -129,7 +128,7 @@ export class ChangeFeed {
   }
 
   #askAll(): Promise<unknown> {
-    const hosts = this.#ownership.table$.value.members.filter((each) => isHostMember(each) && logsChanges(each));
+    const hosts = this.#ownership.table$.value.members.filter(isHostMember);
     this.#sources = new Map(hosts.map(({ id }) => [id, this.#sources.get(id) ?? new Source()]));
     return Promise.all(hosts.map((host) => this.#update(host, this.#sources.get(host.id) as Source)));
   }
@@ -148,11 +147,11 @@ export class ChangeFeed {
     else this.#hasGap = true;
   }
 
-  async #ask({ id, node }: OwnershipMember, changesAfter: number): Promise<HostAnswer | undefined> {
+  async #ask({ id, node }: OwnershipMember, after: number): Promise<HostAnswer | undefined> {
     const { instance, internals, system } = this.#settings;
-    if (id === instance) return answerOf(this.#own, changesAfter);
+    if (id === instance) return answerOf(this.#own, after);
     if (!internals.transport || node === system.node) return undefined;
-    const question: ChangesQuestion = { changesAfter, caller: instance, receiver: id };
+    const question: ChangesQuestion = { type: 'changes', after, caller: instance, receiver: id };
     return unpackBytes((await askInstance(this.#settings, node, question, ANSWER_MS)) as Uint8Array) as HostAnswer;
   }
 }

@@ -68,7 +68,7 @@ export function clientSender(
   }
 
   async function poll(id: string, operation: EntityOperation, delivery: RequestDelivery): Promise<EntityResult> {
-    const { after, input: cursor, isServed } = operation;
+    const { after, cursor, isServed } = operation;
     if (cursor && !toHosts) {
       const error = noProgressError(settings.name);
       if (!isServed) return { error };

@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/runtime';
 import type { Subscriber } from 'rxjs';
 import type { EntityProgress } from '../api/progress.ts';
-import { packCursor, progressAfter } from '../progress/cursor.ts';
+import { cursorOf, progressAfter } from '../progress/cursor.ts';
 import { attemptOf, type ProgressLog, progressByName } from '../progress/logs.ts';
 import type { EntityOperation, StoredSnapshots } from '../requests/requests.ts';
 
@@ -26,7 +26,7 @@ export async function followProgress(
   // The owner answers at once if it is asked for the known revision.
   let after = revision - 1;
   for (let isFirst = true; !subscriber.closed; isFirst = false) {
-    const answer = await poll({ type: 'poll', after, input: packCursor(logs, !isFirst) });
+    const answer = await poll({ type: 'poll', after, cursor: cursorOf(logs, !isFirst) });
     const before: readonly ProgressLog[] = logs;
     const last = answer.at(-1);
     logs = progressAfter(before, answer);

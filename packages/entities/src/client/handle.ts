@@ -8,7 +8,7 @@ import type { EntityProgress } from '../api/progress.ts';
 import type { CreateFromOptions, EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import { readHistory } from '../history/read.ts';
 import { packImport } from '../requests/imports.ts';
-import { type EntityOperation, LONG_POLL_MS, type StoredSnapshots } from '../requests/requests.ts';
+import { type EntityOperation, LONG_POLL_MS, type OperationOf, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
 import { AsyncContext, requestContexts } from '../shared/async-context.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkKey } from '../values/ids.ts';
-import { packArgument, packBytes, packCaller } from '../values/values.ts';
+import { packArgument, packCaller } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
 import { readPersistedSnapshot } from './persisted-snapshot.ts';
@@ -38,6 +38,9 @@ export interface ServedWrite {
 }
 
 type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
+
+/** The operations behind the methods of a handle. */
+type Method = Exclude<EntityOperation['type'], 'late' | 'watch' | 'poll'>;
 
 /** The errors that a watcher outlasts, and its pause after one in milliseconds. */
 const OUTAGES = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TIMEOUT'];
@@ -193,12 +196,11 @@ export class EntityHandle {
   }
 
   /** Only `read` and `delete` may resolve without a snapshot. */
-  #request(type: EntityOperation['type'], options: EntityWriteOptions | undefined, argument?: unknown) {
+  #request(type: Method, options: WriteOptions | undefined, argument?: unknown) {
     try {
-      const operation: EntityOperation = type === 'send' ? { type, event: this.#pack('event', argument) } : { type };
-      if (type === 'create' || type === 'getOrCreate') operation.input = this.#pack('input', argument);
-      if (options !== undefined) this.#addOptions(operation, options);
-      if (type === 'createFrom') operation.snapshot = packImport(this.#settings, this.#label, argument, options);
+      if (options !== undefined) this.#checkOptions(type, options);
+      const operation = this.#operationOf(type, options, argument);
+      if (options !== undefined && operation.type !== 'read') this.#addOptions(operation, options);
       if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input ?? operation.snapshot))
         requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
@@ -207,34 +209,44 @@ export class EntityHandle {
     }
   }
 
-  #copyOf(type: EntityOperation['type'], snapshots: StoredSnapshots): SnapshotCopy | undefined {
+  #operationOf(type: Method, options: WriteOptions | undefined, argument: unknown): OperationOf<Method> {
+    if (type === 'send') return { type, event: this.#pack('event', argument) };
+    if (type === 'create' || type === 'getOrCreate') return { type, input: this.#pack('input', argument) };
+    if (type === 'createFrom') return { type, snapshot: packImport(this.#settings, this.#label, argument, options) };
+    if (type !== 'resume') return { type };
+    const event = options?.event !== undefined && { event: this.#pack('event', options.event) };
+    return { type, ...event, discardResults: options?.discardResults === true };
+  }
+
+  #copyOf(type: Method, snapshots: StoredSnapshots): SnapshotCopy | undefined {
     if (snapshots[0]) return new SnapshotCopy(this.#settings, snapshots[0]);
     if (type === 'read' || type === 'delete') return undefined;
     // A write has no snapshot if it was a duplicate, and the entity has been deleted since.
     throw entityNotFoundError(this.#label, type === 'resume');
   }
 
-  #addOptions(operation: EntityOperation, options: WriteOptions): void {
-    const method = operation.type === 'read' ? 'getSnapshot' : operation.type;
+  #checkOptions(type: Method, options: WriteOptions): void {
+    const method = type === 'read' ? 'getSnapshot' : type;
     const log = { log: this.#settings };
     if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults event', log);
     else if (method === 'createFrom')
       checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion', log);
     else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs', log);
-    if (method === 'resume' && options.discardResults === true) operation.input = packBytes(true);
-    if (method === 'resume' && options.event !== undefined) operation.event = this.#pack('event', options.event);
     if (typeof options === 'string')
       this.#settings.warn('OPTION_UNKNOWN', `${method} ignores a text in place of its options; pass { key }.`);
-    const { key, by, timeoutMs } = options;
-    if (timeoutMs !== undefined) checkNumericOption('timeoutMs', timeoutMs);
+    if (options.timeoutMs !== undefined) checkNumericOption('timeoutMs', options.timeoutMs);
+  }
+
+  #addOptions(operation: OperationOf<Exclude<Method, 'read'>>, options: WriteOptions): void {
+    const { key, by } = options;
     if (key !== undefined) {
       checkKey(key);
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
     }
     const served: ServedWrite | undefined = Object(options)[SERVED];
-    if (served?.revision !== undefined) operation.after = served.revision;
+    if (served?.revision !== undefined && operation.type === 'send') operation.ifRevision = served.revision;
     if (served?.alias !== undefined) operation.alias = `k${served.alias}`;
-    if (by !== undefined && operation.type !== 'read') operation.by = packCaller(this.#settings.name, by);
+    if (by !== undefined) operation.by = packCaller(this.#settings.name, by);
   }
 }

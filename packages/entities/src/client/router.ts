@@ -3,22 +3,7 @@ import { isSynodError } from '@synod/protocol';
 import { isHostMember, newestStayingVersion } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import {
-  checksVersions,
-  refusalOfBy,
-  refusalOfCorrection,
-  refusalOfDiscard,
-  refusalOfImport,
-  refusalOfRevision,
-  usesBundles,
-} from '../releases/hosts.ts';
-import {
-  discardsResults,
-  type EntityBatch,
-  type EntityResult,
-  isCorrection,
-  type SettleBatch,
-} from '../requests/requests.ts';
+import type { EntityBatch, EntityResult, SettleBatch } from '../requests/requests.ts';
 import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
 import { type BatchTry, OwnerLink } from '../routing/link.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -34,9 +19,6 @@ const RECOVERY_MS = 1_500;
 
 /** The most instances through which an owner that does not answer is tried. */
 const MAX_RELAYS = 3;
-
-const requiresRevision = ({ operation }: EntityBatch['requests'][number]): boolean =>
-  operation.type === 'send' && operation.after !== undefined;
 
 /** Carries batches of requests to the owners of their entities. An owner with too old a version never handles one. */
 export class EntityRouter {
@@ -78,32 +60,17 @@ export class EntityRouter {
   #forward(attempt: BatchTry, owner: string | null, version: number): EntityResult[] | undefined {
     const { system, internals, transportAdvice } = this.#settings;
     const { batch, shard, token } = attempt;
-    if (!this.#server.serves(shard)) {
-      const link = this.#links.get(owner);
-      if (!link) return notHandled(batch, 'its shard has no owner.');
-      const { node } = link.owner;
-      if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
-      if (!internals.transport)
-        return notHandled(batch, `its owner is ${node}, and this system has no transport.${transportAdvice}`);
-      if (checksVersions(link.owner) || link.owner.version >= version) {
-        const refusal =
-          (batch.requests.some(({ operation }) => operation.by) && refusalOfBy(link.owner)) ||
-          (batch.requests.some(({ operation }) => discardsResults(operation)) && refusalOfDiscard(link.owner)) ||
-          (batch.requests.some(({ operation }) => isCorrection(operation)) && refusalOfCorrection(link.owner)) ||
-          (batch.requests.some(requiresRevision) && refusalOfRevision(link.owner)) ||
-          (batch.requests.some(({ operation }) => operation.snapshot) && this.#refusalOfImport(link));
-        return refusal ? notHandled(batch, refusal) : void link.send(attempt);
-      }
+    if (this.#server.serves(shard)) {
+      this.#ownership.demand({ shard, token, version });
+      return awaitingVersion(batch, version);
     }
-    this.#ownership.demand({ shard, token, version });
-    return awaitingVersion(batch, version);
-  }
-
-  #refusalOfImport(link: OwnerLink): string | undefined {
-    const ofRelay = link.relay && refusalOfImport(this.#addressed.get(link.relay));
-    // A link looks for a better route only when it sends.
-    if (ofRelay) link.searchRoute();
-    return refusalOfImport(link.owner) ?? ofRelay;
+    const link = this.#links.get(owner);
+    if (!link) return notHandled(batch, 'its shard has no owner.');
+    const { node } = link.owner;
+    if (node === system.node) return notHandled(batch, `its owner is another process with the node name ${node}.`);
+    if (!internals.transport)
+      return notHandled(batch, `its owner is ${node}, and this system has no transport.${transportAdvice}`);
+    return void link.send(attempt);
   }
 
   #storeFailure(batch: EntityBatch): EntityResult[] | undefined {
@@ -132,7 +99,7 @@ export class EntityRouter {
 
   #relaysTo(owner: OwnershipMember): string[] {
     return [...this.#addressed.values()]
-      .filter(({ id, node, isLeaving }) => !isLeaving && node !== owner.node && usesBundles({ id }))
+      .filter(({ node, isLeaving }) => !isLeaving && node !== owner.node)
       .slice(0, MAX_RELAYS)
       .map(({ node }) => node);
   }

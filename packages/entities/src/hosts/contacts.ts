@@ -1,7 +1,6 @@
 import type { OwnerHealth, OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { isSynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { PROBE_BATCH, standsAsideIfCutOff, usesBundles } from '../releases/hosts.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { hasNoTransport } from '../values/ids.ts';
 import { askInstance, isHostMember, requestActorOf } from './members.ts';
@@ -16,8 +15,6 @@ const PROBE_PAUSE_MS = 250;
 
 interface Contact {
   member: OwnershipMember;
-  /** Whether it joined after this instance. */
-  readonly isJunior: boolean;
   wasReached: boolean;
   /**
    * How long the member has sent heartbeats without reaching this instance.
@@ -74,14 +71,13 @@ export class HostContacts {
     const { clock, instance } = this.#settings;
     const now = clock.now();
     const before = this.#contacts;
-    const isJunior = this.#members.length > 0;
     this.#members = members;
     this.#contacts = new Map();
     for (const member of members) {
       if (member.id === instance || !isHostMember(member)) continue;
       if (hasNoTransport(member.id) && !hasNoTransport(instance)) continue;
       const contact = before.get(member.id) ?? {
-        ...{ member, isJunior, wasReached: false, apartMs: 0, problem: 'it does not answer.' },
+        ...{ member, wasReached: false, apartMs: 0, problem: 'it does not answer.' },
         ...{ countedAt: now, heardAt: -Infinity, probedAt: -Infinity },
       };
       if (member.heartbeat !== contact.member.heartbeat) {
@@ -108,9 +104,9 @@ export class HostContacts {
   }
 
   /** Answers a probe, also from a host that is too new to be in this instance's table. */
-  async answer({ probe, caller, receiver }: ContactProbe, node: string): Promise<boolean> {
+  async answer({ type, caller, receiver }: ContactProbe, node: string): Promise<boolean> {
     const { instance, clock } = this.#settings;
-    if (probe === 'echo' || receiver !== instance) return receiver === instance;
+    if (type === 'echo' || receiver !== instance) return receiver === instance;
     const listed = this.#contacts.get(caller);
     const contact = listed?.member.node === node ? listed : undefined;
     if (contact) contact.heardAt = clock.now();
@@ -121,19 +117,13 @@ export class HostContacts {
   }
 
   async #call(contact: Contact): Promise<void> {
-    const { member } = contact;
-    const { allows } = this.#settings.internals;
-    const isReached = usesBundles(member)
-      ? await this.#ask('call', member)
-      : (await askInstance(this.#settings, member.node, PROBE_BATCH, ANSWER_MS)) &&
-        (!allows || allows(member.node, requestActorOf(this.#settings)));
-    if (isReached === true) this.#reached(contact);
+    if ((await this.#ask('call', contact.member)) === true) this.#reached(contact);
     else contact.problem = `its requests do not reach the actor ${requestActorOf(this.#settings)} here.`;
   }
 
-  #ask(probe: ContactProbe['probe'], { id, node }: Pick<OwnershipMember, 'id' | 'node'>): Promise<unknown> {
-    const question: ContactProbe = { probe, caller: this.#settings.instance, receiver: id };
-    return askInstance(this.#settings, node, question, probe === 'call' ? 2 * ANSWER_MS : ANSWER_MS);
+  #ask(type: ContactProbe['type'], { id, node }: Pick<OwnershipMember, 'id' | 'node'>): Promise<unknown> {
+    const question: ContactProbe = { type, caller: this.#settings.instance, receiver: id };
+    return askInstance(this.#settings, node, question, type === 'call' ? 2 * ANSWER_MS : ANSWER_MS);
   }
 
   #reached(contact: Contact): void {
@@ -152,11 +142,8 @@ export class HostContacts {
   }
 
   #verdictOn(contact: Contact): OwnerHealth['contacts'][string] | undefined {
-    const { member, wasReached, isJunior, heardAt } = contact;
+    const { wasReached, heardAt } = contact;
     if (!this.#isCut(contact)) return wasReached ? 'open' : undefined;
-    // A member that never stands aside must not get all shards for that.
-    const lacksAddress = member.url === null && this.#settings.url !== null;
-    if (!wasReached && (isJunior || lacksAddress) && !standsAsideIfCutOff(member) && !this.isIsolated) return 'ignored';
     return this.#settings.clock.now() - heardAt < (CUT_AFTER - PROBE_AFTER) * this.#leaseWith(contact)
       ? 'oneWay'
       : 'cut';

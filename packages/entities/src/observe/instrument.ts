@@ -4,6 +4,7 @@ import type { AnyActorLogic, AnyStateMachine } from 'xstate';
 import type { EntityCalls } from '../client/calls.ts';
 import type { EntitiesParts } from '../client/parts.ts';
 import type { EntityTable } from '../contract/store.ts';
+import { isEvent } from '../requests/requests.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import type { EntityCounts, EntityHistograms } from './metrics.ts';
 import { reportOutcome } from './outcomes.ts';
@@ -73,7 +74,7 @@ function observedRequest({ calls, owner, counts, histograms, spans }: ObservedPa
     const send = () => request(id, operation, ...rest);
     // A poll continues a watch, and lasts until the entity changes.
     if (operation.type === 'poll') return send();
-    const label = operation.sender ? 'message' : operation.type;
+    const label = operation.sender ? 'message' : isEvent(operation) ? 'send' : operation.type;
     const began = clock.now();
     return reportOutcome(spans ? spans.request(label, operation, send) : send(), (outcome) => {
       counts.requests.add(label, outcome);

@@ -7,16 +7,13 @@ import { answersAfter, packAnswers, unpackAnswers } from '../row/answers.ts';
 import { detailsOf, fieldsOf, stampTimes } from '../row/details.ts';
 import { droppedRowsOf, dropsFields, withDropped } from '../row/dropped.ts';
 import { hasGap, newSecretNames, recordChange } from '../row/recording.ts';
-import { resultFormatOf, withoutResults } from '../row/results.ts';
+import { withoutResults } from '../row/results.ts';
 import { wakeColumnOf } from '../row/retention.ts';
 import {
-  ABSENT_ENTITY,
-  CORRECTION_FORMAT,
   type Correction,
   type EntityState,
   entityStatusOf,
   MAX_REQUEST_AGE_MS,
-  PAGED_FORMAT,
   type RowContent,
   stateOfRow,
   statePathsOf,
@@ -48,7 +45,7 @@ export interface PlanContext {
   readonly settings?: EntitySettings;
 }
 
-const UNPARKED = { error: null, parkedBy: undefined };
+const UNPARKED = { error: null, errorCause: undefined, parkedBy: undefined };
 
 const labelOf = ({ kind, row }: PlanContext) => entityLabel(kind.name, idOfRow(row.id));
 
@@ -71,7 +68,6 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const { kind, row, now, by, settings } = context;
   const isStep = cause !== 'start';
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
-  if (draft.runs) draft.runsRevision = draft.revision;
   stampTimes(draft, before, now, cause === 'resumed', settings);
   const storedNames = before.history?.redact.filter((name) => !settings || !isExemption(name)) ?? [];
   const rules = {
@@ -117,11 +113,7 @@ const correctionWaitsError = (context: PlanContext) =>
 export function planCorrection(context: PlanContext, running: number, correction: Correction, discardsResults = false) {
   const state = runnableStateOf(context, running);
   if (entityStatusOf(state) !== 'parked') throw entityNotParkedError(labelOf(context));
-  const change = {
-    correction,
-    format: CORRECTION_FORMAT,
-    runs: (discardsResults ? withoutResults(state) : state).runs,
-  };
+  const change = { correction, runs: (discardsResults ? withoutResults(state) : state).runs };
   if (!state.correction) return editOf(context, state, 'start', change);
   const isSame = (field: 'event' | 'by') =>
     Buffer.compare(correction[field], (state.correction as Correction)[field]) === 0;
@@ -133,9 +125,7 @@ export function planResume(context: PlanContext, running: number, discardsResult
   const state = runnableStateOf(context, running);
   if (state.correction) throw correctionWaitsError(context);
   if (entityStatusOf(state) !== 'parked') return 'unchanged';
-  const { runs } = discardsResults ? withoutResults(state) : state;
-  const format = resultFormatOf({ runs }) ?? (state.pages ? PAGED_FORMAT : ABSENT_ENTITY.format);
-  return editOf(context, state, 'resumed', { ...UNPARKED, ...(discardsResults && { runs, format }) });
+  return editOf(context, state, 'resumed', { ...UNPARKED, ...(discardsResults && withoutResults(state)) });
 }
 
 /** `deferred`: only a host can make the change, because the entity has running work, or would start some. */

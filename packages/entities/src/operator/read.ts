@@ -142,7 +142,7 @@ export async function reportEntity(
   // The host has redacted the listed error, perhaps with more names.
   const error = listed.status === 'parked' ? (listed.error ?? state.error ?? undefined) : undefined;
   const isOwnError = state.error !== null && !(rollback && versionOf(state.actor) > rollback.running);
-  const cause = error && isOwnError && state.errorCause?.revision === state.revision && state.errorCause.text;
+  const cause = error && isOwnError && state.errorCause;
   const texts = { fields: listed.fields, error, ...(cause && { cause }), waiting: await loadWaiting(opened, state) };
   const history: HistoryRecord[] = [];
   if (state.history)

@@ -5,7 +5,6 @@ import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntitiesOptions } from '../api/types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { LOAD_PAGE, pagesOfRows } from '../catalog/rows.ts';
-import { refusalOfCorrection } from '../releases/hosts.ts';
 import type { Correction } from '../row/state.ts';
 import { ENTITIES_OPTIONS, readEntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityLabel, entityNotFoundError } from '../shared/errors.ts';
@@ -81,11 +80,11 @@ async function correctionOf(
 ): Promise<Correction> {
   const packed = { event: packArgument(name, 'event', event), by: packCaller(name, by) };
   const [version, other] = new Set(hosts.map((host) => host.version));
-  const refusal =
-    other === undefined
-      ? hosts.map(refusalOfCorrection).find(Boolean)
-      : `the hosts run versions ${version} and ${other} of the machine; finish the deployment.`;
-  if (refusal) throw new SynodError('ENTITY_UNSUPPORTED', `No entity was resumed, because ${refusal}`);
+  if (other !== undefined)
+    throw new SynodError(
+      'ENTITY_UNSUPPORTED',
+      `No entity was resumed, because the hosts run versions ${version} and ${other} of the machine; finish the deployment.`,
+    );
   return { ...packed, version: version ?? (await access.newestVersion?.(name)) ?? 0, tries: 0 };
 }
 

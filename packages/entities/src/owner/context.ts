@@ -100,7 +100,6 @@ export interface RowView {
   readonly historyBytes: number;
   /** Created for the first message. */
   readonly outbox: Outbox | undefined;
-  /** Whether steps get records in the history, and whether messages may move to pages. */
+  /** Whether steps get records in the history. */
   readonly isRecording: boolean;
-  readonly mayPage: boolean;
 }

@@ -5,7 +5,7 @@ import * as v from 'valibot';
 import type { StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { EntityStatus } from '../contract/store.ts';
-import { resultOrLast } from '../releases/hosts.ts';
+import { cursorSchema } from '../progress/cursor.ts';
 import { isEntityId } from '../values/ids.ts';
 import { countSchema, textSchema } from '../values/schemas.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient, unpackBytes } from '../values/values.ts';
@@ -23,53 +23,101 @@ export const LONG_POLL_MS = 5_000;
  */
 export const maxServedOf = ({ maxActive }: { readonly maxActive: number }): number => Math.ceil(maxActive / 2);
 
+// An owner ignores a field that it does not know, and refuses an operation whose type it does not know. So a later
+// release may add a hint as a field. A change of meaning, such as a further precondition, needs a new type.
+
 const bytes = v.custom<Uint8Array>((value) => isBytes(value));
 
-const operation = v.object({
-  /** `watch` is a `read` after which the owner keeps the snapshots for `poll`. */
-  type: v.picklist(['create', 'createFrom', 'getOrCreate', 'send', 'read', 'watch', 'poll', 'resume', 'delete']),
-  event: v.exactOptional(bytes),
-  /** For a `poll`, its `ProgressCursor`. A `resume` with any input discards the kept results. */
-  input: v.exactOptional(bytes),
-  /** For a `createFrom`, the result of `packImport`. */
-  snapshot: v.exactOptional(bytes),
-  /** The caller, packed like an input. */
-  by: v.exactOptional(bytes),
+const operationOf = <Type extends string, Fields extends v.ObjectEntries>(type: Type, fields: Fields) =>
+  v.object({
+    type: v.literal(type),
+    /** The caller's span, if it is sampled. */
+    traceparent: v.exactOptional(textSchema),
+    ...fields,
+  });
+
+/** The caller, packed like an input. */
+const by = v.exactOptional(bytes);
+
+const write = {
+  by,
   key: v.exactOptional(textSchema),
-  /** Another spelling of `key`. A use of either counts for both. An owner of 0.4.0 ignores it. */
+  /** Another spelling of `key`. A use of either counts for both. */
   alias: v.exactOptional(textSchema),
+};
+
+/** The fields of a write that delivers a stored message. */
+const message = {
   /** The name and id of the entity whose outbox holds the event. */
   sender: v.exactOptional(v.tuple([textSchema, textSchema])),
   /** The version of the receiver's machine on the instance that stored the message. */
   version: v.exactOptional(countSchema),
-  /** When the app's SQL sent the message, by the database's clock. An owner of 0.6.0 ignores it. */
+  /** When the app's SQL sent the message, by the database's clock. */
   sentAt: v.exactOptional(v.number()),
   /** The weight of the sender's unsent messages. */
   backlog: v.exactOptional(countSchema),
   /** Whether the sender may have tried the message before. */
   isRepeat: v.exactOptional(v.boolean()),
-  /** Whether the message is rejected if it takes no transition. Senders of older releases would not understand that. */
+  /** Whether the message is rejected if it takes no transition. */
   mustBeTaken: v.exactOptional(v.boolean()),
   /** The only epoch of the receiver's store in which the message may be taken. */
   epoch: v.exactOptional(textSchema),
-  /** Makes a `read` store the migrated entity. */
-  isMigration: v.exactOptional(v.boolean()),
-  /**
-   * The last revision that a `poll` has seen, or the only one at which a `send` may happen.
-   * Relays of 0.4.0 would drop a new field.
-   */
-  after: v.exactOptional(countSchema),
-  /** Whether a `poll` serves a stream of `serveEntities`. These have their own limit. */
-  isServed: v.exactOptional(v.boolean()),
-  /** The caller's span, if it is sampled. */
-  traceparent: v.exactOptional(textSchema),
-});
-export type EntityOperation = v.InferOutput<typeof operation>;
+};
 
-/** The option has no field of its own, because a relay of 0.6.0 would drop that. */
-export const discardsResults = ({ type, input }: EntityOperation): boolean => type === 'resume' && !!input;
+const operationSchema = v.variant('type', [
+  operationOf('send', {
+    ...write,
+    ...message,
+    event: bytes,
+    /** The input with which a message creates a missing receiver. */
+    input: v.exactOptional(bytes),
+    /** The event is refused if the entity has changed since this revision. */
+    ifRevision: v.exactOptional(countSchema),
+  }),
+  /** The `event` of a message is only a label for operators. */
+  operationOf('create', { ...write, ...message, input: v.exactOptional(bytes), event: v.exactOptional(bytes) }),
+  operationOf('getOrCreate', { ...write, input: bytes }),
+  /** `snapshot` is the result of `packImport`. */
+  operationOf('createFrom', { ...write, snapshot: bytes }),
+  /** An event that the app's code has sent to an actor of an entity that had left memory. */
+  operationOf('late', {
+    key: textSchema,
+    event: bytes,
+    /** Whether the event cannot be stored, so that `event` has only its type. */
+    isCut: v.boolean(),
+    /** The result of `identityOf`, and the ids of the actor from the entity's root. */
+    identity: textSchema,
+    path: v.pipe(v.array(textSchema), v.readonly()),
+  }),
+  operationOf('resume', { ...write, event: v.exactOptional(bytes), discardResults: v.exactOptional(v.boolean()) }),
+  operationOf('delete', write),
+  /** With `isMigration`, the owner stores the migrated entity. */
+  operationOf('read', { by, isMigration: v.exactOptional(v.boolean()) }),
+  /** A `read` after which the owner keeps the snapshots for `poll`. */
+  operationOf('watch', {}),
+  operationOf('poll', {
+    /** The last revision that the watcher has seen. */
+    after: countSchema,
+    /** Set if the watcher follows the progress of promises. */
+    cursor: v.exactOptional(cursorSchema),
+    /** Whether it serves a stream of `serveEntities`. These have their own limit. */
+    isServed: v.exactOptional(v.boolean()),
+  }),
+]);
 
-export const isCorrection = ({ type, event }: EntityOperation): boolean => type === 'resume' && !!event;
+type Operation = v.InferOutput<typeof operationSchema>;
+type FieldOf<Union> = Union extends unknown ? keyof Union : never;
+
+/** Declares the fields of the other types as absent, so that any operation can be asked for any field. */
+type WithAbsent<Union, Field extends PropertyKey> = Union extends unknown
+  ? Union & { readonly [Other in Exclude<Field, keyof Union>]?: never }
+  : never;
+
+export type EntityOperation = WithAbsent<Operation, FieldOf<Operation>>;
+export type OperationOf<Type extends Operation['type']> = Extract<EntityOperation, { type: Type }>;
+
+/** Whether an operation gives an event to a machine that is not parked. */
+export const isEvent = ({ type }: EntityOperation): boolean => type === 'send' || type === 'late';
 
 /** Whether a request fails if its entity exists. */
 export const needsFreeId = ({ type }: EntityOperation): boolean => type === 'create' || type === 'createFrom';
@@ -79,20 +127,46 @@ export const keysOf = ({ key, alias }: EntityOperation): string[] => [key, alias
 export const argumentBytesOf = ({ event, input, snapshot, by }: EntityOperation): number =>
   (event?.length ?? 0) + (input?.length ?? 0) + (snapshot?.length ?? 0) + (by?.length ?? 0);
 
-/** An instance has one batch in flight per entity. It has given up on all requests numbered below the first one. */
-export const entityBatchSchema = v.object({
+/** A batch as it travels. Only its owner looks into the operations, so a relay passes on what it does not know. */
+export const sentBatchSchema = v.looseObject({
   id: v.custom<string>(isEntityId),
-  /** The id of the calling instance. */
   caller: textSchema,
-  /** The number of the caller's oldest open request to any entity. It needs no answers to earlier ones. */
   oldestOpen: v.exactOptional(countSchema),
-  /** `at`: the caller's wall-clock time at the first try. `isFirst`: no earlier try can have taken effect. */
   requests: v.pipe(
-    v.array(v.object({ operation, sequence: countSchema, at: v.number(), isFirst: v.exactOptional(v.boolean()) })),
+    v.array(
+      v.looseObject({
+        operation: v.looseObject({ type: textSchema }),
+        sequence: countSchema,
+        at: v.number(),
+        isFirst: v.exactOptional(v.boolean()),
+      }),
+    ),
     v.maxLength(MAX_BATCH_REQUESTS),
   ),
 });
-export type EntityBatch = v.InferOutput<typeof entityBatchSchema>;
+
+/** An instance has one batch in flight per entity. It has given up on all requests numbered below the first one. */
+export interface EntityBatch<Sent = EntityOperation> {
+  readonly id: string;
+  /** The id of the calling instance. */
+  readonly caller: string;
+  /** The number of the caller's oldest open request to any entity. It needs no answers to earlier ones. */
+  readonly oldestOpen?: number;
+  /** `at`: the caller's wall-clock time at the first try. `isFirst`: no earlier try can have taken effect. */
+  readonly requests: readonly { operation: Sent; sequence: number; at: number; isFirst?: boolean }[];
+}
+export type SentBatch = EntityBatch<{ readonly type: string }>;
+
+/** Returns a batch without the unknown fields of its operations, or the type of one that this release cannot read. */
+export function readBatch(batch: SentBatch): EntityBatch | string {
+  const requests: EntityBatch['requests'][number][] = [];
+  for (const request of batch.requests) {
+    const { success, output } = v.safeParse(operationSchema, request.operation);
+    if (!success) return request.operation.type;
+    requests.push({ ...request, operation: output });
+  }
+  return { ...batch, requests };
+}
 
 /** A request of an instance, with the `floor` of its batch. */
 export interface NumberedRequest {
@@ -110,7 +184,7 @@ export type StoredOutcome = true | readonly string[];
 /**
  * The version of the machine that has made a snapshot, and the oldest one whose states and context have the same form.
  * `added` has one item for each still older version that can read it, newest first: the paths that the migration from
- * that version adds. Release 0.7.0 passes `added` on without reading it, and so refuses such a snapshot.
+ * that version adds.
  */
 export type ReadableRange = readonly [version: number, sameFormFrom: number, added?: readonly (readonly string[])[]];
 
@@ -165,7 +239,7 @@ export function packResults(results: readonly EntityResult[]): Uint8Array {
     const { code, message, definite } = result.error;
     return { error: { code, message: message.slice(0, 4_000), definite } };
   });
-  const packed = packBytes([plain]);
+  const packed = packBytes(plain);
   if (packed.length <= MAX_VALUE_BYTES) return packed;
   let bytes = 0;
   const fits = (snapshot: StoredSnapshot | null): boolean => {
@@ -180,13 +254,12 @@ export function packResults(results: readonly EntityResult[]): Uint8Array {
       ? { ...each, snapshots }
       : { retry: 'its answer is waiting behind large ones.', definite: false };
   });
-  return packBytes([shortened]);
+  return packBytes(shortened);
 }
 
 export function unpackResults(packed: Uint8Array): EntityResult[] {
-  const [results, last] = unpackBytes(packed) as [(EntityResult | null)[], StoredSnapshot];
-  return results.map((result) => {
-    if (!result || !('error' in result)) return resultOrLast(result, last);
+  return (unpackBytes(packed) as EntityResult[]).map((result) => {
+    if (!('error' in result)) return result;
     const { code, message, definite } = result.error;
     return { error: new SynodError(code, message, { definite }) };
   });

@@ -1,10 +1,10 @@
-import type { EntityBatch, EntityResult } from './requests.ts';
+import type { EntityBatch, EntityResult, SentBatch } from './requests.ts';
 
-export const resultForAll = ({ requests }: EntityBatch, result: EntityResult): EntityResult[] =>
+export const resultForAll = ({ requests }: SentBatch, result: EntityResult): EntityResult[] =>
   requests.map(() => result);
 
 /** The results of a try that no owner has handled. */
-export const notHandled = (batch: EntityBatch, retry: string) => resultForAll(batch, { retry, definite: true });
+export const notHandled = (batch: SentBatch, retry: string) => resultForAll(batch, { retry, definite: true });
 
 export const needsRetry = (result: EntityResult): boolean => 'retry' in result;
 

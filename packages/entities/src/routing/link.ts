@@ -7,7 +7,6 @@ import { RequestDelivery } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
 import { askInstance } from '../hosts/members.ts';
 import { ANSWER_MS, type BundleAnswer, batchAnswerMs, type EntityBundle, takeBundle } from '../hosts/questions.ts';
-import { usesBundles } from '../releases/hosts.ts';
 import {
   argumentBytesOf,
   type EntityBatch,
@@ -76,11 +75,6 @@ export class OwnerLink {
     this.#route = owner.node;
   }
 
-  /** The node through which bundles go, if they do not go directly. */
-  get relay(): string | undefined {
-    return this.#route === this.owner.node ? undefined : this.#route;
-  }
-
   send(attempt: BatchTry): void {
     if (this.#waiting.push(attempt) === 1) this.#settings.internals.host.later(() => this.#flush());
   }
@@ -102,11 +96,10 @@ export class OwnerLink {
       if (attempt.delivery.isWithdrawn) attempt.settle(notHandled(attempt.batch, 'its batch was withdrawn.'));
       else (isPoll(attempt) ? polls : requests).push(attempt);
     }
-    const limit = usesBundles(this.owner) ? undefined : 1;
     const timeoutMs = batchAnswerMs(this.#settings);
-    while (requests.length > 0) void this.#exchange(takeBundle(requests, bytesOf, limit), timeoutMs);
-    while (polls.length > 0) void this.#exchange(takeBundle(polls, bytesOf, limit), timeoutMs + LONG_POLL_MS);
-    if (this.relay) this.searchRoute();
+    while (requests.length > 0) void this.#exchange(takeBundle(requests, bytesOf), timeoutMs);
+    while (polls.length > 0) void this.#exchange(takeBundle(polls, bytesOf), timeoutMs + LONG_POLL_MS);
+    if (this.#route !== this.owner.node) this.#searchRoute();
   }
 
   /** An answer has the results that are ready, so a slow entity delays no other. Further questions fetch the rest. */
@@ -121,12 +114,10 @@ export class OwnerLink {
     const bundle = this.#begin(tries);
     let answer: BundleAnswer | undefined;
     try {
-      const question = usesBundles(this.owner) ? bundle : bundle.batches[0];
-      const first = await askInstance(this.#settings, this.#route, question, timeoutMs, delivery);
-      answer = (usesBundles(this.owner) ? first : [[0, first]]) as BundleAnswer;
+      answer = (await askInstance(this.#settings, this.#route, bundle, timeoutMs, delivery)) as BundleAnswer;
       for (;;) {
         for (const [index, results] of answer) {
-          open[index]?.settle(this.#resultsOf(results));
+          open[index]?.settle(unpackResults(results));
           open[index] = undefined;
         }
         if (!open.some(Boolean)) break;
@@ -137,22 +128,9 @@ export class OwnerLink {
       const why = describeError(error) + (delivery.isUnsent ? CONNECTION_ADVICE + this.#settings.transportAdvice : '');
       for (const index of open.keys()) this.#fail(open, index, why, definite);
       // A relay must not get around the owner's rules.
-      if (usesBundles(this.owner) && !isSynodError(error, 'ACTOR_FORBIDDEN')) this.searchRoute();
+      if (!isSynodError(error, 'ACTOR_FORBIDDEN')) this.#searchRoute();
     }
     this.#open.delete(bundle.number);
-  }
-
-  /** An owner of 0.6.0 does not say who can read its snapshots, so only its own version and later ones may. */
-  #resultsOf(packed: Uint8Array): EntityResult[] {
-    const results = unpackResults(packed);
-    const { version } = this.owner;
-    if (version <= this.#settings.version) return results;
-    const readable = [version, version] as const;
-    return results.map((result) =>
-      'snapshots' in result
-        ? { ...result, snapshots: result.snapshots.map((each) => each && { readable, ...each }) }
-        : result,
-    );
   }
 
   #begin(tries: BatchTry[]): EntityBundle {
@@ -161,7 +139,7 @@ export class OwnerLink {
     const { instance: caller, version } = this.#settings;
     const batches = tries.map(({ batch }) => batch);
     const tokens = tries.map(({ token }) => token);
-    return { caller, version, owner: this.owner.id, number, floor, batches, tokens };
+    return { type: 'bundle', caller, version, owner: this.owner.id, number, floor, batches, tokens };
   }
 
   #ask(node: string, timeoutMs: number, continues?: number): Promise<BundleAnswer> {
@@ -178,7 +156,7 @@ export class OwnerLink {
   }
 
   /** Sends an empty bundle along each route, and takes one that answers. The direct route has priority. */
-  searchRoute(): void {
+  #searchRoute(): void {
     const { clock, name, warn } = this.#settings;
     const { node } = this.owner;
     if (clock.now() < this.#searchedAt + ANSWER_MS) return;

@@ -8,9 +8,8 @@ import { askInstance, isHostMember, requestActorOf } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import { batchAnswerMs, type ChangesQuestion, type EntityBundle, entityQuestionSchema } from '../hosts/questions.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
-import { usesBundles } from '../releases/hosts.ts';
-import { type EntityBatch, type EntityResult, LONG_POLL_MS, packResults } from '../requests/requests.ts';
-import { awaitingVersion, needsRetry, notHandled, resultForAll, versionNeededFor } from '../requests/results.ts';
+import { type EntityResult, LONG_POLL_MS, packResults, readBatch, type SentBatch } from '../requests/requests.ts';
+import { awaitingVersion, needsRetry, notHandled, versionNeededFor } from '../requests/results.ts';
 import { MAX_REQUEST_AGE_MS } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { rowIdOf, shardOfRow } from '../values/ids.ts';
@@ -54,18 +53,10 @@ export class EntityListener {
   listen(contacts: HostContacts): Promise<{ stop(): Promise<void> }> {
     const { system } = this.#settings;
     return startRequestHandler(system, requestActorOf(this.#settings), entityQuestionSchema, (question, from) => {
-      if ('batches' in question) return this.#answerBundle(question, nodeOf(from));
-      if ('changesAfter' in question) return this.#answerChanges(question, nodeOf(from));
-      return 'probe' in question ? contacts.answer(question, nodeOf(from)) : this.#answerBatch(question, nodeOf(from));
+      if (question.type === 'bundle') return this.#answerBundle(question, nodeOf(from));
+      if (question.type === 'changes') return this.#answerChanges(question, nodeOf(from));
+      return contacts.answer(question, nodeOf(from));
     });
-  }
-
-  /** A single batch from a caller that uses bundles was meant for a predecessor of this instance. */
-  async #answerBatch(batch: EntityBatch, node: string): Promise<Uint8Array> {
-    const caller = this.#members.get(batch.caller);
-    const isMisdirected = usesBundles({ id: batch.caller });
-    if (caller?.node === node && !isMisdirected) return this.#pack(await this.#handle(batch, caller.version));
-    return this.#pack(resultForAll(batch, { retry: this.#unknownCaller, definite: !isMisdirected }));
   }
 
   /** A client stays known after the table has dropped it, for as long as `#callers` has it. */
@@ -79,12 +70,12 @@ export class EntityListener {
     return { key, tries, isKnown };
   }
 
-  async #answerChanges({ changesAfter, caller, receiver }: ChangesQuestion, node: string): Promise<Uint8Array> {
+  async #answerChanges({ after, caller, receiver }: ChangesQuestion, node: string): Promise<Uint8Array> {
     const { key, tries, isKnown } = this.#recognise(caller, node);
     if (!isKnown || receiver !== this.#settings.instance) throw refusal(this.#unknownCaller);
     this.#callers.set(key, tries);
     tries.usedAt = this.#settings.clock.now();
-    return packChanges(this.#server, changesAfter);
+    return packChanges(this.#server, after);
   }
 
   #answerBundle(bundle: EntityBundle, sender: string): Promise<unknown> {
@@ -131,12 +122,16 @@ export class EntityListener {
   }
 
   /** `sentFor` is the token that the batch's bundle names. */
-  #handle(batch: EntityBatch, callerVersion: number, sentFor?: number): Promise<EntityResult[]> {
+  #handle(sent: SentBatch, callerVersion: number, sentFor: number): Promise<EntityResult[]> {
     const { system, shards, version: own } = this.#settings;
-    const shard = shardOfRow(rowIdOf(batch.id), shards);
+    const shard = shardOfRow(rowIdOf(sent.id), shards);
     const token = this.#server.tokenOf(shard);
-    if (token === undefined || token !== (sentFor ?? token))
-      return Promise.resolve(notHandled(batch, `${system.node} does not serve its shard.`));
+    if (token !== sentFor) return Promise.resolve(notHandled(sent, `${system.node} does not serve its shard.`));
+    const batch = readBatch(sent);
+    if (typeof batch === 'string') {
+      const why = `its owner ${system.node} does not understand the operation "${batch}"; upgrade Synod there.`;
+      return Promise.resolve(notHandled(sent, why));
+    }
     const version = versionNeededFor(batch, callerVersion);
     if (version <= own) return new Promise((settle) => this.#server.handle(batch, settle));
     this.#ownership.demand({ shard, token, version });

@@ -1,8 +1,7 @@
-import { stillHolds } from '../releases/rows.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
 import { applyPatch, createPatch, type Patch } from '../values/patch.ts';
 import { packBytes, unpackBytes } from '../values/values.ts';
-import { type EntityState, MAX_REQUEST_AGE_MS, type StoredAnswers } from './state.ts';
+import { type EntityState, MAX_REQUEST_AGE_MS } from './state.ts';
 import { storedSnapshotOf } from './stored-snapshot.ts';
 
 // A request that is repeated after a lost answer or a failover must get the snapshot after its own event. So a row
@@ -51,10 +50,10 @@ export function answersAfter(
   return snapshot ? [{ caller, sequence, keptUntil: now + KEEP_MS, snapshot }, ...earlier] : earlier;
 }
 
-/** A patch names fields by their position, so all releases must apply it to a snapshot with the same fields. */
+/** A patch names fields by their position, so the fields of this snapshot are part of the row's format. */
 const patchedFieldsOf = ({ runs: _, readable: __, ...snapshot }: StoredSnapshot): StoredSnapshot => snapshot;
 
-export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, freeBytes: number): StoredAnswers {
+export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, freeBytes: number): Uint8Array[] {
   const patches: Uint8Array[] = [];
   let base = storedSnapshotOf(state);
   let left = Math.min(freeBytes, MAX_BYTES);
@@ -71,13 +70,13 @@ export function packAnswers(kept: readonly KeptAnswer[], state: EntityState, fre
     patches.push(answer.packed.bytes);
     base = snapshot;
   }
-  return { revision: state.revision, patches };
+  return patches;
 }
 
-export function unpackAnswers(stored: StoredAnswers | undefined, state: EntityState): readonly KeptAnswer[] {
-  if (!stored || !stillHolds(stored.revision, state)) return NO_ANSWERS;
+export function unpackAnswers(patches: readonly Uint8Array[] | undefined, state: EntityState): readonly KeptAnswer[] {
+  if (!patches) return NO_ANSWERS;
   let snapshot = storedSnapshotOf(state) as StoredSnapshot;
-  return stored.patches.map((bytes) => {
+  return patches.map((bytes) => {
     const [caller, sequence, keptUntil, patch] = unpackBytes(bytes) as PackedAnswer;
     snapshot = applyPatch(snapshot && patchedFieldsOf(snapshot), patch) as StoredSnapshot;
     return { caller, sequence, keptUntil, snapshot };

@@ -9,7 +9,6 @@ import type { BatchedTable } from '../table/batched-table.ts';
 import { storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';
 import { decodeStored, storableText } from '../values/values.ts';
-import { creationTimeOf } from './creation.ts';
 import { hasGap, newSecretNames } from './recording.ts';
 import { wakeColumnOf } from './retention.ts';
 import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
@@ -30,8 +29,7 @@ export function stampTimes(
 ): void {
   const known = before.actor ? before.enteredAt : undefined;
   const at = Math.floor(now);
-  if (draft.actor && !before.actor) draft.creation = [at, draft.deletedAt ?? 0];
-  draft.timedRevision = draft.revision;
+  if (draft.actor && !before.actor) draft.createdAt = at;
   draft.updatedAt = isChange || !known ? at : before.updatedAt;
   draft.enteredAt = known;
   if (known && before.actor?.snapshot.value === draft.actor?.snapshot.value) return;
@@ -91,7 +89,7 @@ export function detailsOf(
   const { actor, updatedAt, enteredAt, error } = state;
   if (!actor || updatedAt === undefined || !enteredAt) return undefined;
   return {
-    createdAt: creationTimeOf(state),
+    createdAt: state.createdAt,
     updatedAt,
     enteredAt,
     version: versionOf(actor),
@@ -124,7 +122,7 @@ export function isStale(settings: EntitySettings, table: BatchedTable, row: Deco
   if (state.updatedAt === undefined || row.wakeAt !== wakeColumnOf(settings, state, row.unsent)) return true;
   if (settings.historyMs > 0 && table.keepsHistory && hasGap(state)) return true;
   const createdAt = row.mayLackCreationTime ? undefined : details?.createdAt;
-  if (details && table.keepsCreationTimes && createdAt !== creationTimeOf(state)) return true;
+  if (details && table.keepsCreationTimes && createdAt !== state.createdAt) return true;
   if (newSecretNames(state, settings.redact)) return true;
   if (details && state.error && details.error !== redactedError(state.actor, state.error, settings.redact)) return true;
   return details ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state, details)) : table.keepsDetails;

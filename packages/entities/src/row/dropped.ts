@@ -39,7 +39,7 @@ function recordOf({ fields, ...record }: DroppedRecord): DroppedRecord {
 /** The change that replaces the dropped fields of `state`. */
 export function withDropped(state: EntityState, dropped: readonly DroppedFields[] | undefined): Partial<EntityState> {
   if (!dropped || !(dropped.length > 0 || state.dropped)) return {};
-  return { dropped: dropped.length > 0 ? dropped.map(recordOf) : undefined, droppedAfter: state.deletedAt };
+  return { dropped: dropped.length > 0 ? dropped.map(recordOf) : undefined };
 }
 
 /** When the first of them is erased. */

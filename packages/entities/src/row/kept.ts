@@ -1,7 +1,7 @@
 import type { DueRow } from '../contract/store.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { isKeptRowId, keptRowId, resentKeyOf } from '../values/ids.ts';
-import { ABSENT_ENTITY, KEPT_FORMAT, KEPT_FROM, type KeptRecord, type RowContent } from './state.ts';
+import { ABSENT_ENTITY, KEPT_FROM, type KeptRecord, type RowContent } from './state.ts';
 import { eventTypeOf } from './waiting.ts';
 
 // A message that its receiver has rejected, and whose rejection its sender has not taken, gets a row of its own in the
@@ -15,7 +15,7 @@ const PAGE = 512;
 
 export const keptRowOf = (kept: KeptRecord): { id: string; content: RowContent } => ({
   id: keptRowId(`${kept.message.name}/${eventTypeOf(kept.message)}`, kept.message.key),
-  content: { ...ABSENT_ENTITY, format: KEPT_FORMAT, kept, expiresAt: KEPT_FROM + kept.at },
+  content: { ...ABSENT_ENTITY, kept, expiresAt: KEPT_FROM + kept.at },
 });
 
 /** The row after its message is dropped. It stays, because the sender may still repeat the write that created it. */
@@ -28,7 +28,6 @@ export const resentContent = (
   now: number,
 ): RowContent => ({
   ...droppedContent(now),
-  format: KEPT_FORMAT,
   outbox: [{ ...message, key: resentKeyOf(rowId), revision: 0, from }],
 });
 

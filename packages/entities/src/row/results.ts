@@ -1,19 +1,13 @@
 import { entityTooLargeError } from '../shared/errors.ts';
-import { MAX_VALUE_BYTES, packBytes, unpackBytes } from '../values/values.ts';
-import { fieldsOfResult, resultOf, storedResultOf } from './run-result.ts';
-import { type EntityState, ERROR_FORMAT, RESULT_FORMAT, type RowContent, type RunRecord } from './state.ts';
+import { MAX_VALUE_BYTES, packBytes } from '../values/values.ts';
+import { fieldsOfResult, resultOf } from './run-result.ts';
+import { type EntityState, type RunRecord, stateOfRow } from './state.ts';
 
 // The results of all promises of a row.
 
 export const isCommitted = (run: RunRecord): boolean => resultOf(run).kind === 'committed';
 
 const survivesDiscard = (run: RunRecord): boolean => isCommitted(run) || resultOf(run).kind === 'none';
-
-/** Undefined for a row without a result. */
-export function resultFormatOf({ runs }: Pick<EntityState, 'runs'>): number | undefined {
-  if (!runs?.some(storedResultOf)) return undefined;
-  return runs.some((run) => resultOf(run).kind === 'error') ? ERROR_FORMAT : RESULT_FORMAT;
-}
 
 /**
  * The change that discards the results, except those whose SQL has committed.
@@ -28,8 +22,7 @@ export const withSqlResult = <State extends EntityState>(state: State, id: strin
 
 /** Adds a result to the data of a row. @throws SynodError `ENTITY_TOO_LARGE`. */
 export function packWithSqlResult(data: Uint8Array, id: string, result: Uint8Array, label: string): Uint8Array {
-  const state = withSqlResult(unpackBytes(data) as RowContent, id, result);
-  const content = { ...state, format: resultFormatOf(state) ?? RESULT_FORMAT };
+  const content = withSqlResult(stateOfRow({ data }, label), id, result);
   let packed = packBytes(content);
   // Answers are stored only as far as there is room.
   if (packed.length > MAX_VALUE_BYTES) packed = packBytes({ ...content, answers: undefined });

@@ -5,7 +5,7 @@ import type { EntityState, RevisionRange } from './state.ts';
 /** Each undone step adds a range. A revision in a forgotten range counts as changed. */
 const MAX_RANGES = 16;
 
-/** Any other step outdates the stored ranges by raising the revision, also at an owner that does not know them. */
+/** Any other step outdates the stored ranges by raising the revision. */
 function rangesOf({ sameRevisions, revision }: EntityState): readonly RevisionRange[] {
   return sameRevisions?.at(-1)?.[1] === revision ? sameRevisions : [[revision, revision]];
 }

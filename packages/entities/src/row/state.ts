@@ -2,7 +2,7 @@ import { type ActorRecord, leafPathsOf } from '@synod/statechart/internal/host';
 import type { StateValue } from 'xstate';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
-import { stillHolds } from '../releases/rows.ts';
+import { LAST_OLD_FORMAT, upgradeRow } from '../old-data/rows.ts';
 import type { ReadableRange, StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError, isMismatch } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
@@ -12,23 +12,11 @@ import { firstTimerOf, type PromiseFailures, type RetryLoop } from './unfinished
 
 // The content of a row, which is stored as MessagePack.
 
-/** This format may gain optional fields; see `releases/rows.ts`. */
-const FORMAT = 1;
-
-/** The format of a page of messages, and of a row while it has pages. */
-export const PAGED_FORMAT = 2;
-
-/** The format of a row with a kept or resent message. Earlier releases leave it alone. */
-export const KEPT_FORMAT = 3;
-
-/** The format of a row while it has the output of a promise. 0.5.0 would drop that, so it must refuse the row. */
-export const RESULT_FORMAT = 4;
-
-/** The format of a row while it has the error of a promise. 0.6.0 would take that for an output. */
-export const ERROR_FORMAT = 5;
-
-/** The format of a row while it has a `correction`. 0.7.0 would resume the entity without that event. */
-export const CORRECTION_FORMAT = 6;
+/**
+ * The format of each row that is written. A release refuses a later one.
+ * An owner keeps an unknown field, but does not update it. A new field that cannot bear that needs a new format.
+ */
+const FORMAT = 7;
 
 /** The `wakeAt` of a kept message is this plus its time. So every store can list such rows, and none is ever due. */
 export const KEPT_FROM = 2 ** 52;
@@ -80,7 +68,7 @@ export interface RunRecord extends ResultFields {
   readonly retryAt?: number;
   /** The length of the pause that ends at `retryAt`. */
   readonly pauseMs?: number;
-  /** Whether the promise's next call has not begun. Release 0.5.0 calls without clearing it. */
+  /** Whether the promise's next call has not begun. */
   readonly isWaiting?: boolean;
 }
 
@@ -89,12 +77,6 @@ export interface PageReference {
   readonly id: string;
   /** One bit for each message of the page, which is set once the message needs no delivery. */
   readonly sent: Uint8Array;
-}
-
-/** Earlier snapshots for callers that may repeat requests. The first patch applies to the snapshot at `revision`. */
-export interface StoredAnswers {
-  readonly revision: number;
-  readonly patches: readonly Uint8Array[];
 }
 
 /** The latest repetitions of unfinished work; see `Attempt`. */
@@ -117,7 +99,7 @@ export interface KeyReceipt {
   /** The code of the error with which the message was rejected. */
   readonly code?: string;
   readonly outcome?: StoredOutcome;
-  /** The request that used the key, and the revision after it. Releases up to 0.5.0 do not record this. */
+  /** The request that used the key, and the revision after it. An old receipt may lack this. */
   readonly use?: readonly [purpose: string, calledAt: number, revision: number];
 }
 
@@ -129,8 +111,8 @@ export interface CallerRecord {
   readonly applied: readonly number[];
   /** The time of the caller's latest request, on the caller's wall clock. */
   readonly at: number;
-  /** The entity's revision after the last applied request. */
-  readonly revision?: number;
+  /** The entity's revision after the last applied request, or 0 if that was undone. */
+  readonly revision: number;
   /** The outcome of that request, if it was an event. */
   readonly outcome?: StoredOutcome | undefined;
 }
@@ -159,31 +141,37 @@ export interface Correction {
 
 export type RevisionRange = readonly [first: number, last: number];
 
+/**
+ * A row holds an entity, the remains of a deleted one, or the content of a side row. A side row never has an `actor`,
+ * and has at most one of `droppedFields`, `kept`, `scan`, `stranded` and `page`.
+ */
 export interface EntityState {
   readonly format: number;
-  /** Counts the steps. Several steps may share one write of the row. */
+  /** Counts the steps, and never falls: an undo and a deletion raise it too. Several steps may share one write. */
   readonly revision: number;
   /** The revisions between which the entity has only refused events. They hold if they end at `revision`. */
   readonly sameRevisions?: readonly RevisionRange[] | undefined;
   /** Null: the entity does not exist, and the row only has its receipts and last messages. */
   readonly actor: ActorRecord | null;
-  /** Whether the machine has a running promise, callback or observable. */
+  /** Whether the machine has a running promise, callback or observable. False without an `actor`. */
   readonly isBusy: boolean;
-  /** Why the entity is parked. */
+  /** Why the entity is parked. Null without an `actor`. */
   readonly error: string | null;
-  /** The redacted causes of that error. They hold only for their revision, because 0.7.0 does not renew them. */
-  readonly errorCause?: { readonly revision: number; readonly text: string } | undefined;
-  /** Empty in an owner's copy, whose messages are in an `Outbox`. */
+  /** The redacted causes of `error`. Set only with it. */
+  readonly errorCause?: string | undefined;
+  /** Empty in an owner's copy, whose messages are in an `Outbox`. The messages outlast a deletion. */
   readonly outbox: readonly OutboxMessage[];
-  /** The latest receipts. With `hasSpilled`, older ones have rows of their own. */
+  /** The latest receipts. They outlast a deletion. */
   readonly receipts: readonly KeyReceipt[];
+  /** Whether older receipts may have rows of their own. It stays set for as long as the row exists. */
   readonly hasSpilled: boolean;
+  /** One record for each instance. The caller of the latest request is last. */
   readonly callers: readonly CallerRecord[];
   /** The highest `at` among the removed caller records. Requests up to this time count as expired. */
   readonly forgottenAt: number;
-  /** When a row without an actor may be deleted. */
+  /** When a row without an actor may be deleted. It means nothing while there is one. */
   readonly expiresAt: number;
-  /** The revision of the last deletion. */
+  /** The revision of the last deletion. Messages and receipts up to it belong to an earlier entity with this id. */
   readonly deletedAt?: number;
   /** The revision of the last erasure. Earlier snapshots in an owner's memory have the erased values. */
   readonly erasedAt?: number;
@@ -193,34 +181,32 @@ export interface EntityState {
   readonly importedAfter?: number | undefined;
   /** The version that has parked the entity without migrating it. An older version resumes it. */
   readonly parkedBy?: number | undefined;
+  /** Set only while the entity is parked. The row is then due. */
   readonly correction?: Correction | undefined;
-  /** It holds only for the version that it names, because an owner of 0.6.0 does not renew it. */
+  /** It holds only for the version that it names, because an operator's migration does not renew it. */
   readonly readable?: ReadableRange;
   readonly failures?: PromiseFailures | undefined;
-  /** The list holds only for the revision `loopsRevision`, because 0.7.0 does not renew it. */
+  /** Set only with an `actor`. The `id` of each loop names one of `failures`, unless newer ones have displaced it. */
   readonly loops?: readonly RetryLoop[] | undefined;
-  readonly loopsRevision?: number;
   readonly attempts?: AttemptsRecord | undefined;
-  /** When the entity was created, and the `deletedAt` of that moment. Read it with `creationTimeOf`. */
-  readonly creation?: readonly [at: number, deletedAt: number] | undefined;
-  /** When the entity last changed, and when it entered each state. They hold for the revision `timedRevision`. */
+  /** When the present entity was created. Unset without one, and if an old row does not tell. */
+  readonly createdAt?: number | undefined;
+  /** When the entity last changed. Like `enteredAt`, it is unset in an old row until its next write. */
   readonly updatedAt?: number | undefined;
+  /** When the entity entered each of the states of `statePathsOf`, in that order. */
   readonly enteredAt?: readonly number[] | undefined;
-  readonly timedRevision?: number;
   readonly history?: HistoryMark;
   readonly failedRequests?: readonly FailedRequest[];
-  /** The unfinished promises. The list holds only for the revision `runsRevision`. */
+  /** The unfinished promises of `actor`. A promise that an old row has no run for gets one when it starts again. */
   readonly runs?: readonly RunRecord[] | undefined;
-  readonly runsRevision?: number;
   /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
   /** The key of the message whose `input` has created the entity. */
   readonly createdBy?: string | undefined;
   /** The number of kinds that the app opens at its start. The entity's promises wait for that many. */
   readonly kinds?: number | undefined;
+  /** Set only with an `actor`, and never empty. */
   readonly dropped?: readonly DroppedRecord[] | undefined;
-  /** The `deletedAt` with which `dropped` was stored. An owner of 0.5.0 leaves that list when it deletes the entity. */
-  readonly droppedAfter?: number | undefined;
   /** Set in a row that holds the `fields` of a `DroppedRecord`. */
   readonly droppedFields?: unknown;
   readonly kept?: KeptRecord;
@@ -236,7 +222,8 @@ export type EntityDraft = { -readonly [Field in keyof EntityState]: EntityState[
 export interface RowContent extends EntityState {
   /** The pages with the messages before those of `outbox`. */
   readonly pages?: readonly PageReference[];
-  readonly answers?: StoredAnswers;
+  /** Earlier snapshots for callers that may repeat requests. The first patch applies to the snapshot at `revision`. */
+  readonly answers?: readonly Uint8Array[];
 }
 
 export const ABSENT_ENTITY: EntityState = {
@@ -258,15 +245,11 @@ export function stateOfRow(row: Pick<EntityRow, 'data'> | undefined, label: stri
   try {
     const state = row ? (unpackBytes(row.data) as RowContent) : ABSENT_ENTITY;
     const { format, actor, outbox, receipts, callers } = state;
-    if (!(Number.isInteger(format) && format >= FORMAT && format <= CORRECTION_FORMAT))
-      throw new Error(`its format is ${format}, and this release reads ${FORMAT} to ${CORRECTION_FORMAT}`);
+    if (!(Number.isInteger(format) && format >= 1 && format <= FORMAT))
+      throw new Error(`its format is ${format}, and this release reads 1 to ${FORMAT}`);
     const hasActor = actor === null || (actor.snapshot.value != null && Array.isArray(actor.timers));
     if (!hasActor || ![outbox, receipts, callers].every(Array.isArray)) throw new Error('it lacks a field');
-    if (state.runs && !stillHolds(state.runsRevision, state)) (state as EntityDraft).runs = undefined;
-    if (state.loops && !stillHolds(state.loopsRevision, state)) (state as EntityDraft).loops = undefined;
-    if (state.dropped && (!actor || state.droppedAfter !== state.deletedAt)) (state as EntityDraft).dropped = undefined;
-    if (stillHolds(state.timedRevision, state)) return state;
-    return { ...state, creation: undefined, updatedAt: undefined, enteredAt: undefined };
+    return format > LAST_OLD_FORMAT ? state : ({ ...upgradeRow(state), format: FORMAT } as RowContent);
   } catch (error) {
     throw entityUnreadableError(label, error);
   }

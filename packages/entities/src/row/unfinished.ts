@@ -11,7 +11,7 @@ export type PromiseFailures = readonly {
   readonly error: string;
   readonly cause?: string;
   readonly failures: number;
-  /** The id of the run that has failed last, and the time of its first failure. Releases up to 0.7.0 omit both. */
+  /** The id of the run that has failed last, and the time of its first failure. An old row may lack both. */
   readonly run?: string;
   readonly since?: number;
   /** The number of failures from `since` on. Both run on across the runs of a `RetryLoop`. */

@@ -1,7 +1,6 @@
 import type { Message } from '@synod/protocol';
 import { packValue, unpackValue } from '@synod/runtime/internal';
 import { type EncoderOptions, StorageDecoder, StorageEncoder, type ValueTraits } from '@synod/statechart/internal/host';
-import { TRAITS_TYPE } from '../releases/hosts.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 
 /** Maximum size of an event, input or entity in bytes. The row limit is higher, to leave space for metadata. */
@@ -23,6 +22,7 @@ export const decodeStored = (value: unknown, traits?: ValueTraits): unknown =>
 
 /** An argument's traits precede it in a MessagePack extension: a tag, four bytes of length, a type and the content. */
 const EXTENSION_TAG = 0xc9;
+const TRAITS_TYPE = 0x69;
 const HEADER_BYTES = 6;
 
 /** Leaves out traits that do not fit. */

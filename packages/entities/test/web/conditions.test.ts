@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { and, assign, createMachine, not, or, setup } from 'xstate';
 import { SERVED } from '../../src/client/handle.ts';
 import { callerOf } from '../../src/index.ts';
-import { refusalOfRevision } from '../../src/releases/hosts.ts';
 import { serveEntities } from '../../src/web/server/index.ts';
 import { callerKey } from '../../src/web/server/keys.ts';
 import { range, TestInstances } from '../instances.ts';
@@ -116,11 +115,6 @@ describe('a precondition', () => {
     const { api } = await servedClaims();
     const approve = (user: string) => api(requestOf(user, 'POST 1', { type: 'APPROVE' }, { 'if-match': '"1"' }));
     expect(await Promise.all(['ann', 'meg'].map(approve))).toMatchObject([{ status: 409 }, { status: 200 }]);
-  });
-
-  it('goes to no owner that would ignore it', () => {
-    const isRefused = (id: string) => refusalOfRevision({ id, node: 'b' } as never) !== undefined;
-    expect(['abc', 'abc.2', 'abc-.2', 'abc.3'].map(isRefused)).toEqual([true, true, true, false]);
   });
 });
 

@@ -27,8 +27,6 @@ export function erasedRow(row: EntityRow, before: RowContent, eraser: Eraser, no
   const revision = before.revision + 1;
   const { answers, ...erased } = erasedContent(before, eraser);
   const draft = { ...erased, revision, erasedAt: revision };
-  if (draft.runs) draft.runsRevision = revision;
-  if (draft.errorCause?.revision === before.revision) draft.errorCause = { ...draft.errorCause, revision };
   stampTimes(draft, before, now, false);
   const { actor, history: mark } = draft;
   const status = entityStatusOf(draft);

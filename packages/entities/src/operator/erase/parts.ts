@@ -87,7 +87,7 @@ export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
   return changed(content, {
     actor: (actor) => erasedActor(actor, eraser),
     error: copies,
-    errorCause: (cause) => changed(cause, { text: copies }),
+    errorCause: copies,
     correction: (correction) => changed(correction, { event: packed('event'), by: packed('by') }),
     failures: each<PromiseFailures[number]>({ error: cutError, cause: cutError }),
     runs: each<RunRecord>({ result: packed('result') }),

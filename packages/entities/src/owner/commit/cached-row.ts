@@ -1,24 +1,19 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
 import { type EntityRow, type HistoryRow, MAX_ROW_BYTES } from '../../contract/store.ts';
 import type { HistoryMark } from '../../history/format.ts';
-import { isUpgraded } from '../../releases/hosts.ts';
-import { withRevisions } from '../../releases/rows.ts';
 import { NO_ANSWERS, packAnswers, unpackAnswers } from '../../row/answers.ts';
 import { detailsOf, fieldsOf } from '../../row/details.ts';
 import { droppedRowsOf, dropsFields, loadDropped, spillDropped } from '../../row/dropped.ts';
 import { Outbox } from '../../row/outbox.ts';
 import type { RecordedChange } from '../../row/recording.ts';
-import { resultFormatOf, withSqlResult } from '../../row/results.ts';
+import { withSqlResult } from '../../row/results.ts';
 import { wakeColumnOf } from '../../row/retention.ts';
 import {
   ABSENT_ENTITY,
-  CORRECTION_FORMAT,
   type EntityState,
   entityStatusOf,
   MIN_KEEP_MS,
   type OutboxMessage,
-  PAGED_FORMAT,
-  RESULT_FORMAT,
   type RowContent,
   stateOfRow,
   statePathsOf,
@@ -77,10 +72,6 @@ export class CachedRow implements RowView {
   get isRecording(): boolean {
     const { historyMs, table } = this.host.context;
     return historyMs > 0 && table.keepsHistory;
-  }
-
-  get mayPage(): boolean {
-    return isUpgraded(this.host.context.ownership().members);
   }
 
   get label(): string {
@@ -232,18 +223,16 @@ export class CachedRow implements RowView {
     const { state, outbox, answers } = this;
     const { context } = this.host;
     let pages: RowValues['pages'] = spilled?.rows;
-    const format = state.correction ? CORRECTION_FORMAT : resultFormatOf(state);
-    if (this.unsent > 0 || answers.length > 0 || format) {
+    if (this.unsent > 0 || answers.length > 0) {
       const free = () =>
         MAX_ROW_BYTES - NAMES_BYTES - data.length - (outbox ? outbox.inlineBytes + outbox.referenceBytes : 0);
       outbox?.compact(free());
-      if (outbox?.inline.size && (free() < 0 || (outbox.wantsPages && this.mayPage)))
+      if (outbox?.inline.size && (free() < 0 || outbox.wantsPages))
         pages = [...(pages ?? []), ...this.#pagesOf(outbox)];
       data = packTransient({
         ...state,
         ...(outbox && { outbox: [...outbox.inline] }),
-        ...(outbox?.referenceBytes && { format: PAGED_FORMAT, pages: outbox.pages }),
-        ...(format && { format }),
+        ...(outbox?.referenceBytes && { pages: outbox.pages }),
         ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
       } satisfies RowContent);
     }
@@ -268,15 +257,14 @@ export class CachedRow implements RowView {
   }
 
   #pagesOf(outbox: Outbox): NonNullable<RowValues['pages']> {
-    const blank = { ...ABSENT_ENTITY, format: PAGED_FORMAT, expiresAt: this.#expiry };
+    const blank = { ...ABSENT_ENTITY, expiresAt: this.#expiry };
     return outbox
       .moveToPages(() => pageRowId(this.host.nextId()))
       .map(({ id, messages }) => ({ id, content: { ...blank, page: { of: this.id, messages } } }));
   }
 
   async #decode({ pages, answers, ...content }: RowContent): Promise<void> {
-    const { format } = pages || content.format >= RESULT_FORMAT ? ABSENT_ENTITY : content;
-    const state = { ...content, format, outbox: ABSENT_ENTITY.outbox };
+    const state = { ...content, outbox: ABSENT_ENTITY.outbox };
     if (pages) {
       const rows = await Promise.all(pages.map(({ id }) => this.host.context.table.load(id)));
       this.outbox = new Outbox();
@@ -290,8 +278,8 @@ export class CachedRow implements RowView {
       await loadDropped(state, (id) => this.host.context.table.load(id));
       this.#droppedRows = droppedRowsOf(state);
     }
-    for (const message of withRevisions(content)) this.#addMessage(message);
-    // An owner of an earlier release removes messages without their marks.
+    for (const message of content.outbox) this.#addMessage(message);
+    // An old row may have marks of messages that are gone, which only its pages can tell.
     if (state.unclaimed?.length)
       state.unclaimed = state.unclaimed.filter(([key]) => this.outbox?.messages.some((each) => each.key === key));
     const inherited = this.answers.filter(

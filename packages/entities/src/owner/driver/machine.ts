@@ -222,7 +222,7 @@ export class EntityMachine implements CellDriver {
   park(cause: unknown, errors?: readonly ArrivedResult[]): void {
     this.#runner?.keepResults(true, errors);
     const change = parkingOf(this.#row, cause, this.loggedError(cause));
-    this.change(change, { kind: 'parked', error: change.error, cause: change.errorCause?.text });
+    this.change(change, { kind: 'parked', error: change.error, cause: change.errorCause });
   }
 
   kill(ending: EntityCell['ending'] = this.#isStored ? undefined : 'interrupted'): void {

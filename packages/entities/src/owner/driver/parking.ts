@@ -16,7 +16,5 @@ export function parkingOf({ host, label, state }: RowView, cause: unknown, logge
   const { code, message } = entityParkedError(label, errorTextOf(logged), advice);
   warn(code, message, logged);
   const parkedBy = versionOf(state.actor) < version ? version : undefined;
-  const text = causeTextOf(logged);
-  const errorCause = text ? { revision: state.revision + 1, text } : undefined;
-  return { error: errorTextOf(cause), errorCause, parkedBy, attempts: undefined };
+  return { error: errorTextOf(cause), errorCause: causeTextOf(logged), parkedBy, attempts: undefined };
 }

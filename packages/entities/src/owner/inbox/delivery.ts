@@ -3,9 +3,7 @@ import { describeError } from '@synod/statechart/internal';
 import type { InboxPage } from '../../contract/inbox.ts';
 import type { InboxRow } from '../../contract/store.ts';
 import { newestStayingVersion } from '../../hosts/members.ts';
-import { knowsAppMessages } from '../../releases/hosts.ts';
 import { APP, messageOfInboxRow, unreadableMessageOf } from '../../row/app-messages.ts';
-import { checkMessage } from '../../row/message-versions.ts';
 import { MAX_REQUEST_AGE_MS, type OutboxMessage } from '../../row/state.ts';
 import { entitiesClosedError, entityLabel, outdatedError } from '../../shared/errors.ts';
 import { rowIdOf, shardOfRow } from '../../values/ids.ts';
@@ -72,23 +70,17 @@ export class InboxDelivery {
   }
 
   /** Throws if a message must wait for a deployment. A request would occupy its slot until it times out. */
-  #checkHosts(message: OutboxMessage): void {
+  #checkHosts({ version = 0 }: OutboxMessage): void {
     const { context } = this.#host;
-    const { version = 0, type } = message;
     if (version > Math.max(context.version, newestStayingVersion(context.ownership())))
       throw new Error(`no host runs version ${version} of the machine.`);
-    const { owner } = this.#shardOf(message);
-    if (!owner || knowsAppMessages({ id: owner })) return;
-    if (context.migrate && version !== context.version && (context.schemas || type === 'create'))
-      throw new Error('its owner runs Synod 0.5.0, which cannot convert and check it; upgrade that host.');
-    checkMessage(message, entityLabel(context.name, message.id), context);
   }
 
   #shardOf({ id }: OutboxMessage) {
     const { shards, ownership } = this.#host.context;
     const shard = shardOfRow(rowIdOf(id), shards);
-    const { owner = null, token = 0 } = ownership().shards[shard] ?? {};
-    return { shard, owner, token };
+    const { token = 0 } = ownership().shards[shard] ?? {};
+    return { shard, token };
   }
 
   async #keep(message: OutboxMessage, code: string, epoch: string | undefined): Promise<void> {

@@ -2,7 +2,6 @@ import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { Timer } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
-import { inboxReaderOf } from '../../releases/hosts.ts';
 import { pauseAfter } from '../../shared/pace.ts';
 import { Slots } from '../../shared/slots.ts';
 import type { BatchedInbox } from '../../table/batched-inbox.ts';
@@ -63,10 +62,9 @@ export class InboxReader {
     return this.#shards[shardOfRow(rowIdOf(id), this.#host.context.shards)] === true;
   }
 
-  #follow({ shards, members }: OwnershipTable): void {
+  #follow({ shards }: OwnershipTable): void {
     const before = this.#shards;
-    const owners = members.filter((each) => inboxReaderOf(each, members)?.id === this.#host.context.instance);
-    this.#shards = shards.map(({ owner }) => owners.some(({ id }) => id === owner));
+    this.#shards = shards.map(({ owner }) => owner === this.#host.context.instance);
     if (this.#shards.some((isRead, shard) => isRead && !before[shard])) void this.#sweep();
   }
 

@@ -3,7 +3,7 @@ import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { ActorOutput } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityMessage } from '../../api/send-to-entity.ts';
-import type { EntityOperation } from '../../requests/requests.ts';
+import type { EntityOperation, OperationOf } from '../../requests/requests.ts';
 import { APP } from '../../row/app-messages.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { entityLabel, entityTooLargeError } from '../../shared/errors.ts';
@@ -64,7 +64,7 @@ export const outboxMessagesOf = (
   });
 
 /** The request that delivers a message in an epoch of its receiver's store. */
-export function operationOfMessage(message: OutboxMessage, epoch: string | undefined): EntityOperation {
+export function operationOfMessage(message: OutboxMessage, epoch: string | undefined): OperationOf<'send' | 'create'> {
   const { name, id, revision, from, isOptional, type = 'send', ...content } = message;
   return { type, ...content, mustBeTaken: !isOptional, ...(epoch && { epoch }) };
 }

@@ -1,6 +1,6 @@
-import { unpackCursor } from '../../progress/cursor.ts';
+import type { ProgressCursor } from '../../progress/cursor.ts';
 import { changesNothing } from '../../progress/logs.ts';
-import { type EntityOperation, type EntityResult, LONG_POLL_MS, type StoredSnapshot } from '../../requests/requests.ts';
+import { type EntityResult, LONG_POLL_MS, type OperationOf, type StoredSnapshot } from '../../requests/requests.ts';
 import { ABSENT_ENTITY, type EntityState } from '../../row/state.ts';
 import { viewedSnapshotOf } from '../../row/view.ts';
 import { withUnsent } from '../../row/waiting.ts';
@@ -66,7 +66,7 @@ export class Watchers {
 
   /** Resolves with the snapshots after a revision as soon as there are any or there is progress, or else with none. */
   async poll(
-    { after = 0, input, isServed }: EntityOperation,
+    { after, cursor, isServed }: OperationOf<'poll'>,
     read: () => Promise<EntityResult>,
   ): Promise<EntityResult> {
     // A watcher that comes from another owner, or that is ahead of this copy, begins with a read.
@@ -81,7 +81,7 @@ export class Watchers {
     // The recent states omit undone steps, but a client may have read one from the store.
     const hasSeenUndone = (this.#recent?.at(-1)?.state.revision ?? 0) < after && after < this.#latest.revision;
     const states = () => (hasSeenUndone ? [this.#latest] : newer());
-    if (input) return this.#pollWithProgress({ after, input, isServed }, states);
+    if (cursor) return this.#pollWithProgress({ after, cursor, isServed }, states);
     this.#polls ??= new Set();
     if (states().length === 0) await pause(this.#row.host.context.clock, LONG_POLL_MS, this.#polls);
     // A stream shows only the latest state.
@@ -95,11 +95,10 @@ export class Watchers {
   }
 
   async #pollWithProgress(
-    { after, input, isServed }: { after: number; input: Uint8Array; isServed: boolean | undefined },
+    { after, cursor, isServed }: { after: number; cursor: ProgressCursor; isServed: boolean | undefined },
     states: () => EntityState[],
   ): Promise<EntityResult> {
     const { host, location } = this.#row;
-    const cursor = unpackCursor(input);
     this.#progress ??= new ProgressPolls(this.#row);
     if (!isServed) this.#progress.keepEndings();
     if (states().length === 0 && changesNothing(cursor.known, this.#progress.read(after, cursor).changes))

@@ -1,5 +1,5 @@
 import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
-import { discardsResults, type EntityOperation } from '../../requests/requests.ts';
+import type { EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
 import { withDropped } from '../../row/dropped.ts';
 import { newSecretNames } from '../../row/recording.ts';
@@ -17,7 +17,7 @@ const currentView = ({ row }: LoadedEntity): EntityView | null =>
   row.state.actor && viewOf(row.host.context, idOfRow(row.id), row.state.actor, row.state.dropped);
 
 function unpark({ row, machine, driver }: LoadedEntity, operation?: EntityOperation): Promise<void> {
-  const discarded = operation && discardsResults(operation) && withoutResults(row.state);
+  const discarded = operation?.discardResults && withoutResults(row.state);
   machine.change({ error: null, parkedBy: undefined, ...discarded }, requestEntry('resumed', operation));
   return driver.commit();
 }

@@ -1,6 +1,6 @@
 import { MAX_ROW_BYTES } from '../../contract/store.ts';
 import type { EntityOperation } from '../../requests/requests.ts';
-import { bytesOfMessage, weightOfMessage } from '../../row/outbox.ts';
+import { weightOfMessage } from '../../row/outbox.ts';
 import type { EntityState, OutboxMessage } from '../../row/state.ts';
 import { entityBusyError, entityTooLargeError } from '../../shared/errors.ts';
 import { MAX_VALUE_BYTES, packTransient } from '../../values/values.ts';
@@ -35,8 +35,7 @@ export function checkSize(row: RowView, state: EntityState, bytes: number, messa
   const added = messages.reduce((sum, each) => sum + weightOfMessage(each), 0);
   if (added > MAX_OUTBOX_WEIGHT)
     throw entityTooLargeError(`The output of one step of ${row.label}`, added, MAX_OUTBOX_WEIGHT);
-  const { weight = 0, referenceBytes = 0, inlineBytes = 0 } = row.outbox ?? {};
-  const inline = row.mayPage ? 0 : messages.reduce((sum, each) => sum + bytesOfMessage(each), inlineBytes);
-  if (weight + added > MAX_OUTBOX_WEIGHT || bytes + referenceBytes + inline > MAX_STEP_BYTES)
+  const { weight = 0, referenceBytes = 0 } = row.outbox ?? {};
+  if (weight + added > MAX_OUTBOX_WEIGHT || bytes + referenceBytes > MAX_STEP_BYTES)
     throw entityBusyError(`the space for unsent messages of ${row.label}`);
 }

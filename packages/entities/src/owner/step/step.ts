@@ -105,14 +105,12 @@ function stepTo(row: RowView, draft: EntityDraft, now: number, reason?: Recorded
   const step = new RowStep(row, effects);
   step.state = draft;
   if (draft.revision > row.state.revision) step.kind = 'step';
-  if (draft.runs) draft.runsRevision = draft.revision;
   if (draft.loops && !draft.actor) draft.loops = undefined;
-  if (draft.loops) draft.loopsRevision = draft.revision;
   const { version } = row.host.context;
   if (version > 1 && draft.readable?.[0] !== version && versionOf(draft.actor) === version)
     draft.readable = readableRangeOf(row.host.context);
   if (draft.errorCause && draft.error === null) draft.errorCause = undefined;
-  if (draft.creation && !draft.actor) draft.creation = undefined;
+  if (draft.createdAt !== undefined && !draft.actor) draft.createdAt = undefined;
   if (draft.history && !(draft.actor && row.state.actor)) draft.history = withoutRecords(draft.history);
   if (reason && draft.actor && row.isRecording)
     step.history = recordChange(draft, row.state, reason, row.host.context, now);
@@ -180,7 +178,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
     recordRequest(state, cause.request, now, isFirst, cause.outcome, code, effects.causes[0]?.event.type);
   if (!before.actor && cause?.operation?.sender) state.createdBy = cause.operation.key;
   const sentAt = before.actor ? undefined : (cause?.request?.operation ?? cause?.operation)?.sentAt;
-  if (sentAt !== undefined) state.creation = [Math.floor(sentAt), state.deletedAt ?? 0];
+  if (sentAt !== undefined) state.createdAt = Math.floor(sentAt);
   const undelivered =
     isFirst && cause?.undelivered && cause.outcome === true
       ? messageRemovedByReport(state, effects, cause.undelivered)
@@ -200,7 +198,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
 /** A change to the row's bookkeeping. */
 export function noteStep(row: RowView, change: Partial<EntityState>, now: number, reason?: RecordedChange): RowStep {
   const state = draftOf(row.state, change);
-  if (state.actor && state.timedRevision !== state.revision) stampTimes(state, state, now, false);
+  if (state.actor && !state.enteredAt) stampTimes(state, state, now, false);
   return stepTo(row, state, now, reason);
 }
 
@@ -235,7 +233,8 @@ export function undoStep(row: RowView, undo: StepUndo, now: number): RowStep {
   const receipts = request && withoutReceipt(row.state, request);
   const sameRevisions = sameRevisionsAt(revision, before);
   const change = { actor, isBusy, updatedAt, enteredAt, failures, runs, revision, sameRevisions, ...receipts };
-  if (before.error !== null) Object.assign(change, { error: before.error, parkedBy: before.parkedBy });
+  if (before.error !== null)
+    Object.assign(change, { error: before.error, errorCause: before.errorCause, parkedBy: before.parkedBy });
   if (before.loops !== row.state.loops) Object.assign(change, { loops: before.loops });
   if (before.dropped !== row.state.dropped) Object.assign(change, { dropped: before.dropped });
   if (before.importedAfter !== row.state.importedAfter) Object.assign(change, { importedAfter: before.importedAfter });

@@ -56,6 +56,6 @@ export const reservationForRefusal = ({ keyTtlMs }: EntitySettings, now: number)
   until: now + keyTtlMs,
 });
 
-/** A later deletion ends the reservation, also on a host that does not know it. */
+/** A later deletion ends the reservation. */
 export const isReserved = ({ reservation, deletedAt }: EntityState, now: number): boolean =>
   !!reservation && reservation.deletedAt === deletedAt && now < reservation.until;

@@ -56,7 +56,7 @@ async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
   const { history } = row.state;
   const oldest = history ? await oldestRecord(entity) : Infinity;
   if (oldest === undefined) return false;
-  // A step on 0.4.0 drops `hasRemains`.
+  // A row that 0.4.0 has stored may have lost `hasRemains`, and only the store can tell.
   if (history && oldest < history.first) row.note({ history: { ...history, hasRemains: true } });
   const reservation = reservationOf(row.host.context, row.state);
   if (reservation) row.note({ reservation });

@@ -1,6 +1,6 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { discardsResults, type EntityOperation, type NumberedRequest } from '../../requests/requests.ts';
+import type { EntityOperation, NumberedRequest, OperationOf } from '../../requests/requests.ts';
 import { checkMessage, currentMessage } from '../../row/message-versions.ts';
 import { withoutResults } from '../../row/results.ts';
 import { entityNotFoundError, entityNotParkedError } from '../../shared/errors.ts';
@@ -18,7 +18,7 @@ const MAX_TRIES = 3;
 
 async function correct(entity: LoadedEntity, operation: EntityOperation, request?: NumberedRequest) {
   const { row, machine } = entity;
-  const { event, ...withoutEvent } = operation;
+  const { event, ...withoutEvent } = operation as OperationOf<'resume'>;
   checkRoom(row, operation);
   await entity.restore(withoutEvent);
   try {
@@ -36,7 +36,7 @@ export function resumeWithEvent(entity: LoadedEntity, request: NumberedRequest) 
   const { row } = entity;
   if (!row.state.actor) throw entityNotFoundError(row.label);
   if (row.state.error === null) throw entityNotParkedError(row.label);
-  if (discardsResults(request.operation)) row.note(withoutResults(row.state));
+  if (request.operation.discardResults) row.note(withoutResults(row.state));
   return correct(entity, request.operation, request);
 }
 

@@ -1,6 +1,5 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
-import { hasKeptAnswers } from '../../releases/rows.ts';
-import { type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
+import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
 import { isFromApp } from '../../row/app-messages.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
@@ -58,7 +57,7 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (kind === 'expired') throw entityTimeoutError(row.label, "it is too old; check the instances' clocks.", false);
   if (sender) return receive(entity, request, isAlone);
   if (type === 'send') reserveIfDone(row, request);
-  if (type === 'send') return sendRequest(entity, request, isAlone);
+  if (isEvent(request.operation)) return sendRequest(entity, request, isAlone);
   if (type === 'resume' && event) return resumeWithEvent(entity, request);
   if (type === 'resume') return resumeEntity(entity, request.operation);
   if (type === 'delete') return deleteEntity(entity, request);
@@ -107,7 +106,7 @@ function reserveIfDone(row: CachedRow, { operation }: NumberedRequest): void {
 async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }: NumberedRequest) {
   const { state, answers } = row;
   const record = state.callers.find((each) => each.caller === caller);
-  if (!record || !hasKeptAnswers(record) || !state.actor) return undefined;
+  if (!record || !state.actor) return undefined;
   const isLatest = record.revision === state.revision && record.applied.at(-1) === sequence;
   const kept = answers.find((each) => each.caller === caller && each.sequence === sequence)?.snapshot;
   if (!isLatest && !kept) {
@@ -146,12 +145,14 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
 function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean) {
   if (entity.machine.isRunning) checkRoom(entity.row, request.operation);
   const { row } = entity;
-  const { event, after } = request.operation;
-  const late = lateEventOf(request.operation);
-  if (late && late.identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
-  if (late) return send(entity, late.event, { request, path: late.path }, isAlone);
+  const { operation } = request;
+  if (operation.type === 'late') {
+    if (operation.identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
+    return send(entity, lateEventOf(operation), { request, path: operation.path }, isAlone);
+  }
+  const { event, ifRevision } = operation;
   // Timers and promises may take steps until the event's turn comes.
-  const refusal = after === undefined ? undefined : () => changedError(row, after);
+  const refusal = ifRevision === undefined ? undefined : () => changedError(row, ifRevision);
   return send(entity, unpackArgument(event as Uint8Array) as Message, { request, refusal }, isAlone);
 }
 
@@ -176,7 +177,7 @@ export async function reportUndelivered(
   if (!row.outbox?.has(message) || revision <= (row.state.deletedAt ?? 0)) return true;
   if (code === 'ENTITY_MESSAGE_IN_DOUBT') return true;
   const type = code === 'EVENT_NOT_TAKEN' ? 'entity.notTaken' : 'entity.undelivered';
-  // A wildcard in a machine for an earlier release does not expect this event.
+  // A wildcard would take this event for any other, so only a machine that names it gets it.
   if (type === 'entity.notTaken' && !row.host.context.machine.events.includes(type)) return !entity.isStranded;
   await entity.start(isRepeat);
   if (entity.obstacle || entity.heldTimers?.timers.size || entity.isStranded) return false;

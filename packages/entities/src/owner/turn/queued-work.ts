@@ -1,4 +1,4 @@
-import { type EntityResult, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests/requests.ts';
+import { type EntityResult, isEvent, MAX_BATCH_REQUESTS, type NumberedRequest } from '../../requests/requests.ts';
 import { isFromInbox } from '../../row/app-messages.ts';
 import type { KeyReceipt } from '../../row/state.ts';
 
@@ -37,8 +37,10 @@ export class QueuedWork {
  * next. Two tries in one turn could thus both count as new. In a later turn, the second finds the record of the first.
  */
 const canShareTurn = ({ request: a }: QueuedWork, { request: b }: QueuedWork): boolean =>
-  a?.operation.type === 'send' &&
-  b?.operation.type === 'send' &&
+  !!a &&
+  !!b &&
+  isEvent(a.operation) &&
+  isEvent(b.operation) &&
   (a.caller !== b.caller || a.sequence < b.sequence) &&
   (a.operation.alias ?? b.operation.alias) === undefined &&
   (a.operation.key === undefined || a.operation.key !== b.operation.key);

@@ -54,7 +54,7 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
   // A plain read agrees with the lists. A request to resume also stores the migration, and records its caller.
   const mayResume = type === 'read' ? isMigration : type !== 'resume';
   if (mayResume && entity.row.state.error !== null) await resumeIfRepaired(entity);
-  if (type === 'send') return entity.start(isForMessage).then(() => entity.obstacle);
+  if (type === 'send' || type === 'late') return entity.start(isForMessage).then(() => entity.obstacle);
   const { startUp, instance } = entity.row.host.context;
   // The machine of a new entity could send to a kind that is still opening, whose version is unknown.
   if (startUp.isOpening && (type === 'create' || type === 'createFrom' || type === 'getOrCreate'))
@@ -125,7 +125,7 @@ async function answerWithCurrent({ driver }: LoadedEntity, work: QueuedWork, wat
   const { type, event, sender } = request?.operation ?? {};
   const current = !request || sender || type === 'delete' ? null : watchers.read(type === 'watch');
   const outcome = event ? receipt?.outcome : undefined;
-  // A receipt of 0.3.0 has no outcome that could carry the mark.
+  // A damaged receipt, or one that 0.3.0 has stored, has no outcome that could carry the mark.
   const mark = isRepeated && (type !== 'send' || outcome) && { isRepeated };
   work.settle({ snapshots: [current && { ...current, outcome, ...mark }] });
 }

@@ -7,8 +7,8 @@ import { DURABLE, type PostgresQuery, sqlStateOf } from '@synod/runtime/internal
 import type { DumpedPart } from '../../contract/inbox.ts';
 import type { StorePart } from '../../contract/store.ts';
 import { withoutClients } from '../../hosts/members.ts';
+import { withCreationTime } from '../../old-data/rows.ts';
 import { INSUFFICIENT_PRIVILEGE, SCHEMA_2_COLUMNS } from '../../releases/postgres.ts';
-import { withCreationTime } from '../../row/creation.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { restoreInbox } from './inbox.ts';

@@ -15,7 +15,6 @@ import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable, EntityWrite } from '../../contract/store.ts';
-import { answerIdentity, limitedWrite, replicasLimitation } from '../../releases/replicas.ts';
 import { throwAsFull } from '../../table/full-disk.ts';
 import { withSweeps } from '../sorted/history-sweeper.ts';
 import { checkLocalTable, localEntitiesError, raftActorOf, rowsActorOf } from '../sorted/node-data.ts';
@@ -27,10 +26,18 @@ import { nodesOf, replicaErrors } from './identity.ts';
 import { IndexFeed } from './index-feed.ts';
 import { openStoreMembers } from './members.ts';
 import { tableRecovery } from './recover.ts';
-import { RowTables, rowChunkSchema, rowKeySchema, sendableBytes } from './row-tables.ts';
+import { RowTables, rowChunkSchema, sendableBytes } from './row-tables.ts';
 import { RowWriter } from './row-writer.ts';
 import { type EntityTableCommand, entityTableMachine, type TableReplica } from './state.ts';
-import { answerNames, checkAllOpen, dumpReplicas, restoreReplicas, runningGroups } from './transfer.ts';
+import {
+  checkAllOpen,
+  dumpReplicas,
+  type GroupQuestion,
+  groupQuestionSchema,
+  namesWith,
+  restoreReplicas,
+  runningGroups,
+} from './transfer.ts';
 
 export { recoverStore } from './recover.ts';
 
@@ -131,19 +138,18 @@ async function openGroup(system: System, name: string, { peers, join = false, ra
     replica,
     tables,
     clock,
-    fetchChunk: async (leader, from) =>
-      v.parse(rowChunkSchema, await askRequestHandler(system, address(source, nodeOf(leader)), from, CHUNK_MS)),
+    async fetchChunk(leader, from) {
+      const question: GroupQuestion = { type: 'chunk', from };
+      return v.parse(
+        rowChunkSchema,
+        await askRequestHandler(system, address(source, nodeOf(leader)), question, CHUNK_MS),
+      );
+    },
     failed: (error) => system.failed(`Storing the entities "${name}"`, error),
   });
   void system.closed.then(() => writer.close());
-  const handler = await startRequestHandler(
-    system,
-    source,
-    rowKeySchema,
-    async (question, from) =>
-      answerIdentity(question, replica.context, nodesOf(replica.context)) ??
-      answerNames(system, question, nodeOf(from)) ??
-      writer.serveChunk(question),
+  const handler = await startRequestHandler(system, source, groupQuestionSchema, async (question, from) =>
+    question.type === 'names' ? namesWith(system, nodeOf(from)) : writer.serveChunk(question.from),
   );
   members.follow(replica);
   const close = async () => {
@@ -197,8 +203,6 @@ function tableOn({ system, name, replica, tables, feed, writer }: OpenGroup, sha
     setPause: (pause) => commit({ writes: [], pause }),
   };
   const pauseEnded = pauseWaiter(internalsOf(system).host.clock, pausable);
-  const peers = () => nodesOf(replica.context).filter((node) => node !== replica.node);
-  const limitation = () => replicasLimitation(replica.state.releases, peers);
   const table: Omit<EntityTable, 'close'> = {
     shards,
     ...rowQueries(
@@ -219,9 +223,8 @@ function tableOn({ system, name, replica, tables, feed, writer }: OpenGroup, sha
         isStarting = false;
         return execute({ type: 'ownership', shards, update: { ...update, member } }, 'ownership');
       }),
-    limitation,
     commit(writes) {
-      const send = () => commit({ writes: (limitation() ? writes.map(limitedWrite) : writes).map(sendableWrite) });
+      const send = () => commit({ writes: writes.map(sendableWrite) });
       return pauseEnded()?.then(send) ?? send();
     },
   };

@@ -3,7 +3,7 @@
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { processWide } from '@synod/statechart/internal';
-import { isOldGroupOfStore } from '../../releases/replicas.ts';
+import { isOldGroupOfStore } from '../../old-data/groups.ts';
 import { raftActorOf, storedRaftState } from '../sorted/node-data.ts';
 import { storageTableOf } from '../sorted/storage-tables.ts';
 import { nodesOf } from './identity.ts';

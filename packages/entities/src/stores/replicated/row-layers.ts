@@ -40,7 +40,7 @@ export const bytesOfChanges = ({ changes, growth }: SizedChanges): number =>
 
 /**
  * Adds changes to the open layer, and opens the next one after `layerBytes`.
- * The `extra` changes do not count, so that a replica of 0.3.0 ends its layers at the same commands.
+ * The `extra` changes do not count, because a stored log must end its layers where the table on disk has them.
  */
 export function changeLayers(
   { first, open, layers, filled: before }: RowLayers,

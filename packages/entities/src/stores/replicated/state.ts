@@ -10,14 +10,6 @@ import type { SortedPages } from '@synod/runtime/internal/hosting';
 import { isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { EntityDetails, EntityFields, EntityWrite } from '../../contract/store.ts';
-import {
-  ALL_UPGRADED,
-  noteRelease,
-  noteWrites,
-  type Releases,
-  releasesSchema,
-  UNKNOWN_RELEASES,
-} from '../../releases/replicas.ts';
 import { isRemoval } from '../../table/full-disk.ts';
 import { bytesOfRecord } from '../sorted/history.ts';
 import { planCommit } from '../sorted/rows.ts';
@@ -40,7 +32,6 @@ export interface EntityTableState {
   readonly rows: RowLayers;
   /** The bytes of details and history in the open layer. Senders subtract them from `layerBytes`. */
   readonly extraBytes: number;
-  readonly releases: Releases;
   /** The index of the command with which an export has asked all nodes to hold their commits back, or 0. */
   readonly pause: number;
 }
@@ -65,7 +56,8 @@ const bytes = v.custom<Uint8Array>((value) => isBytes(value));
 const isField = (value: unknown) => value === null || ['string', 'number', 'boolean'].includes(typeof value);
 const shards = v.pipe(number, v.integer(), v.minValue(1), v.maxValue(65_536));
 const shardOwner = { owner: v.nullable(text), token: number, version: number };
-const member = v.object({
+/** A replica keeps the fields of a member that it does not know. */
+const member = v.looseObject({
   id: text,
   node: text,
   url: v.nullable(text),
@@ -132,7 +124,6 @@ const snapshotHead = v.object({
   filled: number,
   groups: v.array(number),
   extraBytes: v.optional(number),
-  releases: v.optional(releasesSchema),
   pause: v.optional(number),
 });
 
@@ -161,7 +152,6 @@ export const EMPTY_TABLE: EntityTableState = {
   bytes: 0,
   rows: NO_LAYERS,
   extraBytes: 0,
-  releases: ALL_UPGRADED,
   pause: 0,
 };
 
@@ -181,9 +171,10 @@ export const entityTableMachine = (
     const rows = dropLayersBefore(state.rows, stored.layers);
     if (command.type === 'ownership') {
       const ownership = updateOwnership(table, command.update);
-      const releases = noteRelease(state.releases, command.update.member);
-      const next = { ...state, ownership, rows, releases };
-      return [next, { shards, ownership }];
+      return [
+        { ...state, ownership, rows },
+        { shards, ownership },
+      ];
     }
     const plan = planCommit(readLayers(rows, stored.table.reader()), table, command.writes, 'apart');
     const changed = changeLayers(rows, plan, command.layerBytes);
@@ -192,7 +183,6 @@ export const entityTableMachine = (
       bytes: state.bytes + plan.growth + plan.extra.growth,
       rows: changed,
       extraBytes: changed.open === rows.open ? state.extraBytes + bytesOfChanges(plan.extra) : 0,
-      releases: noteWrites(state.releases, command.writes),
       pause: command.pause ? index : command.pause === false ? 0 : state.pause,
     };
     return [next, { shards, refused: plan.refused }];
@@ -212,9 +202,9 @@ export const entityTableMachine = (
       ...layers.flat(),
     ],
     restore([head, ...parts]) {
-      const { groups, first, open, filled, ...rest } = head as SnapshotHead;
+      const { groups, first, open, filled, ownership, bytes, extraBytes = 0, pause = 0 } = head as SnapshotHead;
       const layers = groups.map((count) => parts.splice(0, count) as SortedPages);
-      return { ...EMPTY_TABLE, releases: UNKNOWN_RELEASES, ...rest, rows: { first, open, filled, layers } };
+      return { ownership, bytes, extraBytes, pause, rows: { first, open, filled, layers } };
     },
     part: v.union([v.pipe(v.array(v.strictTuple([text, bytes])), v.nonEmpty()), snapshotHead]),
   },

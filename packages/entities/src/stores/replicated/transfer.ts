@@ -5,6 +5,7 @@ import { address } from '@synod/protocol';
 import { askRequestHandler } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
+import * as v from 'valibot';
 import type { StorePart } from '../../contract/store.ts';
 import { attached } from '../../shared/attached.ts';
 import { type DumpedTable, dumpTables } from '../sorted/dump.ts';
@@ -16,7 +17,7 @@ import { atOneMoment, type PausableGroup } from './commit-pause.ts';
 import { nodesOf } from './identity.ts';
 import { foundStore } from './recover.ts';
 import { readLayers } from './row-layers.ts';
-import { AFTER_ROW_KEYS, RowTables } from './row-tables.ts';
+import { RowTables, rowKeySchema } from './row-tables.ts';
 import { type EntityTableState, entityTableMachine } from './state.ts';
 
 /** How long another node has to say that it runs a group, in milliseconds. */
@@ -32,20 +33,21 @@ interface RunningGroup extends Group, PausableGroup {
   members(): readonly string[];
 }
 
-/**
- * Asks for the names of a node's open groups.
- * A node of 0.3.0 takes the question for a key, and answers with an empty chunk.
- */
-const NAMES_QUESTION = `${AFTER_ROW_KEYS}names`;
+/** The questions that the actor `NAME.rows` answers: a chunk of its rows, or the result of `namesWith`. */
+export const groupQuestionSchema = v.variant('type', [
+  v.object({ type: v.literal('chunk'), from: rowKeySchema }),
+  v.object({ type: v.literal('names') }),
+]);
+export type GroupQuestion = v.InferOutput<typeof groupQuestionSchema>;
+
+const NAMES_QUESTION: GroupQuestion = { type: 'names' };
 
 /** The open groups of all replicated stores of a system, by name. */
 export const runningGroups = attached<System, Map<string, RunningGroup>>('storeGroups', () => new Map());
 
-/** Returns the names of the open groups that have `node` as a member, if `question` asks for them. */
-export function answerNames(system: System, question: string, node: string): string[] | undefined {
-  if (question !== NAMES_QUESTION) return undefined;
-  return [...runningGroups(system).values()].filter((group) => group.members().includes(node)).map(({ name }) => name);
-}
+/** The names of the open groups that have `node` as a member. */
+export const namesWith = (system: System, node: string): string[] =>
+  [...runningGroups(system).values()].filter((group) => group.members().includes(node)).map(({ name }) => name);
 
 const notOpenError = (system: System, name: string, node: string) =>
   exportFailedError(`"${name}" is open on ${node}, but not on ${system.node}; open it here too.`);
@@ -83,7 +85,7 @@ async function stoppedGroups(system: System, open: readonly Group[]) {
 /** This node's replica of a stopped group is outdated if the group runs elsewhere. */
 async function checkStopped(system: System, name: string, peers: readonly string[]): Promise<void> {
   const answers = await Promise.allSettled(
-    peers.map((node) => askRequestHandler(system, address(rowsActorOf(name), node), AFTER_ROW_KEYS, ANSWER_MS)),
+    peers.map((node) => askRequestHandler(system, address(rowsActorOf(name), node), NAMES_QUESTION, ANSWER_MS)),
   );
   const node = peers.find((_, at) => answers[at]?.status === 'fulfilled');
   if (node) throw notOpenError(system, name, node);

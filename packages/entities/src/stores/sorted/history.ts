@@ -66,7 +66,7 @@ export function historyPage(reader: TableReader, { id, from, limit }: HistoryQue
 
 export const needsSweep = (reader: TableReader): boolean => reader.keys('g', 'g', 1).length > 0;
 
-/** Collects the changes of one commit to the keys that 0.3.0 does not write. */
+/** Collects the changes of one commit to the keys of records, and of details that lie apart from their rows. */
 export class ExtraChanges {
   readonly changes: TableChange[] = [];
   /** About how many bytes the map grows. */

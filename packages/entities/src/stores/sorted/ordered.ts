@@ -5,7 +5,7 @@ import type { TableReader } from '@synod/runtime/internal';
 import { predicateOf } from '../../contract/filter.ts';
 import { type ListShape, placeOf, shapeOf, sortKeyOf } from '../../contract/order.ts';
 import type { EntitySummary, OrderedQuery, RowFilter, RowPlace } from '../../contract/store.ts';
-import { withCreationTime } from '../../row/creation.ts';
+import { withCreationTime } from '../../old-data/rows.ts';
 import type { FieldIndexes } from './field-indexes.ts';
 import { nextTurn, SCAN_BYTES, SCAN_KEYS, successor, tolerantReader } from './keys.ts';
 import { type IndexedRow, tagOf } from './row-index.ts';

@@ -1,5 +1,5 @@
 /*
- * An index in memory, so that the stored format stays that of older releases. It is a sorted map:
+ * An index in memory, which costs no write to the disk. It is a sorted map:
  *   v PREFIX ID  an entity with this prefix
  *   i ID         the entity's prefixes, one on each line
  */

@@ -5,14 +5,14 @@
  *   t "STATUS" ID      an index key for the status
  *   w TIME SHARD : ID  an index key for `wakeAt`, in 14 hexadecimal digits
  * The local store keeps `details` as the last column. The replicated store keeps them, after the row's revision, as the
- * value of the key for the status: its rows must have the same bytes as on a replica of 0.3.0.
+ * value of the key for the status.
  * A damaged row does not tell its index keys, so they outlive it. Queries therefore check each key against its row.
  */
 
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
 import type { EntityDetails, EntityRow, EntityWrite } from '../../contract/store.ts';
-import { withCreationTime } from '../../row/creation.ts';
+import { withCreationTime } from '../../old-data/rows.ts';
 import { needsSpace } from '../../table/full-disk.ts';
 import { ExtraChanges } from './history.ts';
 import { bufferOf, NO_BYTES, sortableNumber, tolerantReader } from './keys.ts';

@@ -3,7 +3,7 @@ import type { Timer } from '@synod/runtime';
 import { Subscription } from 'rxjs';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SnapshotCopy } from '../../client/snapshot-copy.ts';
-import { packCursor, progressAfter } from '../../progress/cursor.ts';
+import { cursorOf, progressAfter } from '../../progress/cursor.ts';
 import type { ProgressLog } from '../../progress/logs.ts';
 import { LONG_POLL_MS } from '../../requests/requests.ts';
 import { stateIfReadable } from '../../row/state.ts';
@@ -92,7 +92,7 @@ export class SharedWatch {
   async #ask(after: number, following?: Subscription) {
     const { calls, owner } = this.#service.parts;
     const known = this.progress;
-    const cursor = this.#service.options.progress && { input: packCursor(known) };
+    const cursor = this.#service.options.progress && { cursor: cursorOf(known) };
     const operation = { type: 'poll', after, isServed: true, ...cursor } as const;
     const answer = await calls.request(this.#id, operation, OVERDUE_MS, following);
     const stored = answer.at(-1);
