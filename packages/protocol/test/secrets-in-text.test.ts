@@ -45,3 +45,20 @@ it('Basic hides only the base64 of a user and a password', () => {
   for (const plain of ['Basic plan', 'Basic information', `Basic ${btoa('no colon')}`])
     expect(SecretPolicy.of().text(plain)).toBe(plain);
 });
+
+it.each([
+  'POST /charges HTTP/1.1\r\nx-api-key: §\r\nHost: a.test\r\n\r\n',
+  'GET / HTTP/1.1\r\napikey: §\r\nPrivate-Token:§\r\nCookie: §\r\n',
+  'refused with Authorization: §\nafter 3 tries',
+  "curl -H 'Authorization: Bearer §' -H 'X-Auth-Token: §' a.test",
+  "{ 'api-key': '§', cookie: '§', accept: 'text/plain' }",
+])('the headers in %j are hidden', (pattern) => {
+  const hidden = pattern.replaceAll('§', '(secret)');
+  for (const secret of ['SEKRET', 'a=SEKRET; b=SEKRET', 'SSWS SEKRET'])
+    expect(SecretPolicy.of().text(pattern.replaceAll('§', secret))).toBe(hidden);
+  expect(SecretPolicy.of().text(hidden)).toBe(hidden);
+});
+
+it.each(['Invalid option token: give a text', 'the primary-key: 17', 'Cookie:\nnone'])('%j has no header', (text) => {
+  expect(SecretPolicy.of().text(text)).toBe(text);
+});

@@ -1,10 +1,11 @@
 import { unlessThrown } from '@synod/statechart/internal';
-import { isCredentialField, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
+import { isCredentialField, isSecretHeader, LABEL_FIELDS, SECRET_PLACEHOLDER } from './credentials.ts';
 
 // A text may be truncated, or quote a body within a sentence, so this module scans it instead of parsing it.
 // Every pattern takes linear time. A truncated text ends with `…`.
 
-const MAY_HOLD_CREDENTIAL = /["=]|:\/\/|eyJ|Bearer |Basic |-----/i;
+const MAY_HOLD_CREDENTIAL =
+  /["=]|:\/\/|eyJ|Bearer |Basic |-----|(?:key|token|secret|password|cookie|authorization)'?:/i;
 /** A bearer token, a private key, a password in a URL, which may contain `@`, and a Basic header. */
 const KNOWN_FORMAT =
   /(\bBearer )(?:[\w.~+/=-]{12}[\w.~+/=-]*|[\w.~+/=-]+(?=…$))|-----BEGIN [A-Z ]*PRIVATE KEY[\s\S]*|(:\/\/[^\s/:@]*:)[^\s/][^\s/@]*(?:@[^\s/?#"]*)?(?=@|…$)|(Authorization: ?Basic )[\w+/=-]+/gi;
@@ -14,6 +15,10 @@ const PASSWORD_WITH_SLASH =
 const BASIC = /(\bBasic )([\w+/]+=*)/g;
 const WEB_TOKEN = /\beyJ[\w-]{8}[\w-]*(\.[\w-]+(?:\.[\w-]*|…$))?/g;
 const MULTIPART_FIELD = /(; name="([^"\r\n]*)"\r?\n\r?\n)([^\r\n]+)/g;
+/** The name of a header: in a request's text, a quoted argument of `curl`, or an object that `inspect` has printed. */
+const HEADER_NAME = /(?<![\w-])([\w-]+)('?: ?'?)((?:Bearer|Basic) )?/gi;
+const QUOTED_HEADER_VALUE = /[^'\r\n]*/y;
+const HEADER_VALUE = /[^\r\n]*/y;
 const FORM_NAME = /(?<![\w.%[\]-])([\w.%[\]-]+)=/g;
 const FORM_VALUE = /"[^"]+"|[^\s&]+/y;
 /** A field's name, a string that holds JSON, or a list of entries. */
@@ -74,12 +79,15 @@ function redactPlainText(text: string, level: number, scan: Scan): string {
     .replace(MULTIPART_FIELD, (all, head, name, value) =>
       isFormCredential(name, value, scan) ? head + hidden(value, scan) : all,
     );
-  return redactForm(shown, scan).replace(/(?<==)[^\s&=]+/g, (value) => {
-    if (!/%(22|3D)/i.test(value)) return value;
-    const decoded = new URLSearchParams(`v=${value}`).get('v') ?? '';
-    const redacted = redact(decoded, level + 1, scan);
-    return redacted === decoded ? value : encodeURIComponent(redacted);
-  });
+  return redactForm(scan.isSavedTrace ? shown : redactHeaders(shown, scan), scan).replace(
+    /(?<==)[^\s&=]+/g,
+    (value) => {
+      if (!/%(22|3D)/i.test(value)) return value;
+      const decoded = new URLSearchParams(`v=${value}`).get('v') ?? '';
+      const redacted = redact(decoded, level + 1, scan);
+      return redacted === decoded ? value : encodeURIComponent(redacted);
+    },
+  );
 }
 
 /** Whether a text is the base64 of `user:password` in printable ASCII. */
@@ -91,6 +99,32 @@ const isFormCredential = (name: string, value: unknown, scan: Scan): boolean =>
     .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
     .split('.')
     .some((part) => scan.names?.(part) || isCredentialField({}, part, value));
+
+/** A word such as `token` also occurs in sentences, so it counts only at the start of a line of HTTP. */
+function isHeaderCredential(text: string, at: number, name: string, scan: Scan): boolean {
+  if (isSecretHeader(name)) return true;
+  return (name.includes('-') || text.endsWith('\r\n', at)) && isFormCredential(name, '', scan);
+}
+
+function redactHeaders(text: string, scan: Scan): string {
+  let shown = '';
+  let copied = 0;
+  let at = 0;
+  for (let header = matchAt(HEADER_NAME, text, 0); header; header = matchAt(HEADER_NAME, text, at)) {
+    const [head, name = '', colon = '', scheme] = header;
+    at = header.index + head.length;
+    // The end of a bearer token is known, so the rest of its line stays.
+    if (scheme && text.startsWith(SECRET_PLACEHOLDER, at)) continue;
+    if (!isHeaderCredential(text, header.index, name, scan)) continue;
+    const isQuoted = colon.endsWith("'") || text[header.index - 1] === "'";
+    const value = matchAt(isQuoted ? QUOTED_HEADER_VALUE : HEADER_VALUE, text, at)?.[0];
+    if (!value || value === SECRET_PLACEHOLDER) continue;
+    shown += text.slice(copied, at) + hidden(value, scan);
+    at += value.length;
+    copied = at;
+  }
+  return shown + text.slice(copied);
+}
 
 function redactForm(text: string, scan: Scan): string {
   let shown = '';
