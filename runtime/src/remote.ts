@@ -4,7 +4,7 @@ import type { AnyStateMachine, ContextFrom, OutputFrom, StateValueFrom } from 'x
 import type { AskOptions } from './asks.ts';
 import type { EventOf, UntypedMessage } from './typing.ts';
 
-/** A snapshot that came from another node: plain data, without the functions of XState's snapshots. */
+/** A snapshot that came from another node. It has plain data, Sets, Maps, Dates and bigints, but no functions. */
 export interface RemoteSnapshot<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly value: StateValueFrom<TMachine>;

@@ -113,9 +113,18 @@ describe('snapshots of an actor on another node', () => {
     expect(ofType(b.trace, 'send').length).toBe(before + 1);
   });
 
+  it('have the Sets, Maps, Dates and bigints of the context', async () => {
+    const { a, b, clock } = await pair();
+    const context = { seats: new Set(['1A']), sold: new Map([[new Date(5), new Set([-7n])]]), never: new Date(NaN) };
+    await b.system.spawn('m', setup({}).createMachine({ context }));
+    const last: Promise<RemoteSnapshot> = firstValueFrom(a.system.at('b').actor('m').snapshots$);
+    await clock.advance(1);
+    expect(await last).toEqual({ status: 'active', value: {}, context, omitted: [] });
+  });
+
   it('omit and list values that cannot be serialised', async () => {
     const { a, b, clock } = await pair();
-    const context = { items: ['tea', () => 1], at: new Date(0), bytes: new Uint8Array([1]), nothing: undefined };
+    const context = { items: ['tea', () => 1], at: /tea/, bytes: new Uint8Array([1]), nothing: undefined };
     const machine = setup({ types: { context: {} as typeof context } }).createMachine({ context });
     await b.system.spawn('m', machine);
     const last: Promise<RemoteSnapshot> = firstValueFrom(a.system.at('b').actor('m').snapshots$);
