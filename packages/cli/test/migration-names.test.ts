@@ -129,12 +129,12 @@ it('accepts a delayed event that the old machine did not handle either', () => {
   expect(checkUpgrade(machine, machine).snapshots).toBeGreaterThan(0);
 });
 
-it('logs a stored delayed event that the machine does not handle', async () => {
+it('logs a stored delayed event that the machine has never handled', async () => {
   const storage = createMemoryStorage();
   const logs = [] as string[];
-  for (const type of ['REMIND', 'NOTIFY']) {
+  for (const type of ['OTHER', 'NOTIFY']) {
     const system = await createSystem({ node: 'n', storage, log: ({ code, text }) => logs.push(`${code}: ${text}`) });
-    const kind = await entities({ system, name: 'booking', machine: reminding(type), shards: 1 });
+    const kind = await entities({ system, name: 'booking', machine: reminding('REMIND', type), shards: 1 });
     await kind.get('a').getOrCreate();
     if (type === 'NOTIFY') await kind.get('a').send({ type });
     await system.shutdown();

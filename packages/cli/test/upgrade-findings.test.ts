@@ -131,9 +131,7 @@ describe('unconverted', () => {
   const total = 'the context field "total", which the new machine lacks';
 
   it.each<[string, object, Migration, string[]]>([
-    ['is renamed', { sum: 0 }, {}, [total]],
     ['is removed', {}, {}, [total]],
-    ['is renamed beside a conversion', { sum: 0, tax: 0 }, { context: (old) => ({ ...old, tax: 1 }) }, [total]],
     ['is converted', { sum: 0 }, { context: (old) => ({ sum: old.total }) }, []],
     ['is copied', { sum: 0 }, { context: (old) => ({ ...old, sum: old.total }) }, []],
     ['begins as undefined', { total: undefined, sum: 0 }, {}, []],
@@ -141,9 +139,9 @@ describe('unconverted', () => {
     expect(await listed('unconverted', before, holding(context), migration)).toEqual(expected);
   });
 
-  it('has a renamed field of a child machine', async () => {
+  it('has a removed field of a child machine', async () => {
     const parent = (child: AnyStateMachine) => chart({}, { invoke: { src: 'child' } }, { actors: { child } });
-    expect(await listed('unconverted', parent(before), parent(holding({ sum: 0 })), {})).toEqual([
+    expect(await listed('unconverted', parent(before), parent(holding({})), {})).toEqual([
       'the context field "total" of "child", which the new machine lacks',
     ]);
   });
@@ -152,6 +150,28 @@ describe('unconverted', () => {
     const strict = holding({ total: 9 }, { schemas: { context: v.object({ total: v.literal(10) }) } });
     expect(await listed('unconverted', before, strict, {})).toEqual([expect.stringContaining('refuses context.total')]);
     expect(await listed('unconverted', strict, strict, {})).toEqual([]);
+  });
+});
+
+describe('a renamed field', () => {
+  const holding = (context: object): AnyStateMachine => setup({}).createMachine({ context });
+  const needingInput = (field: string) =>
+    holding(({ input = {} }) => (typeof input === 'object' ? { [field]: Object(input).total } : JSON.parse('{')));
+
+  it.each<[string, AnyStateMachine, AnyStateMachine, Migration]>([
+    ['without a conversion', holding({ total: 9 }), holding({ sum: 0 }), {}],
+    [
+      'beside a conversion',
+      holding({ total: 9 }),
+      holding({ sum: 0, tax: 0 }),
+      { context: (old) => ({ ...old, tax: 1 }) },
+    ],
+    ['that only a real input shows', needingInput('total'), needingInput('sum'), {}],
+  ])('%s fails both kinds of check', async (_, before, after, migration) => {
+    const text = '"total" has gone, and "sum" has appeared';
+    expect(() => checkUpgrade(before, after, by(migration))).toThrow(text);
+    const { kind } = await open(before);
+    await expect(checkUpgrade(before, after, { ...by(migration), entities: kind })).rejects.toThrow(text);
   });
 });
 

@@ -13,11 +13,11 @@ const FORMATS = [
 
 /** A migration converts or renames these fields, or their parts. */
 const MIGRATED = {
-  ActorRecord: 'machineVersion snapshot timers schedules traits',
+  ActorRecord: 'machineVersion snapshot timers schedules traits initialFields',
   ScheduleRecord: 'source name',
   SnapshotRecord: 'value context input output historyValue children ended',
   ChildRecord: 'snapshot src systemId syncSnapshot invoked',
-  TimerRecord: 'source target id event delayMs dueAt isDeadline time schedule',
+  TimerRecord: 'source target id event delayMs dueAt isDeadline time schedule isHandled',
   EntityState: 'actor outbox page enteredAt kept runs dropped droppedFields readable correction',
   Correction: 'event version',
   KeptRecord: 'message',

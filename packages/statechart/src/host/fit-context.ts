@@ -5,17 +5,23 @@ import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
+import { describeRenaming, initialFieldNamesOf } from './initial-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import type { SnapshotRecord } from './record.ts';
 
 /**
  * Migrates the context of a machine with `convert`. If the machine's context is an object, its new fields get their
- * initial values. Returns their names, and the path of an added NaN.
+ * initial values. Returns their names, the path of an added NaN, and what may be a renaming since `formerFields`.
  */
 export function fitContext(
   { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
   convert: (context: unknown) => unknown,
-): { readonly added: readonly string[]; readonly notNumber: string | undefined } {
+  formerFields: readonly string[],
+): {
+  readonly added: readonly string[];
+  readonly notNumber?: string | undefined;
+  readonly renaming?: string | undefined;
+} {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
   const context = convert(snapshot.context);
@@ -26,16 +32,18 @@ export function fitContext(
   // JSON omits a field that is undefined, and plain XState leaves it so.
   if (isPlain && !isMigrated) {
     snapshot.context = { ...Object.fromEntries(added.map((field) => [field, undefined])), ...(context as object) };
-    return { added: [], notNumber: undefined };
+    return { added: [] };
   }
   const lost = added.filter(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
   if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
+  const lacks = (field: string) => !(field in Object(context));
+  const renaming = describeRenaming({ before: formerFields, after: initialFieldNamesOf(machine), migrations, lacks });
   snapshot.context = (
     added.length > 0 ? { ...copyOfInitial(initial), ...(context as object) } : context
   ) as SnapshotRecord['context'];
-  return { added, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
+  return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
 interface SchemaResult {

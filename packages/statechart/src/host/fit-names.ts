@@ -12,9 +12,14 @@ const matches = (descriptor: string, type: string): boolean =>
 
 const statesOf = (machine: AnyStateMachine) => [...stateIndexOf(machine).byPath.values()];
 
+const descriptors = new WeakMap<AnyStateMachine, readonly string[]>();
+
 /** The event types and wildcards for which any state of a machine has a transition. */
-export const eventDescriptorsOf = (machine: AnyStateMachine): readonly string[] =>
-  statesOf(machine).flatMap(({ transitions }) => [...transitions.keys()]);
+export function eventDescriptorsOf(machine: AnyStateMachine): readonly string[] {
+  const own = descriptors.get(machine) ?? statesOf(machine).flatMap(({ transitions }) => [...transitions.keys()]);
+  descriptors.set(machine, own);
+  return own;
+}
 
 export const handlesEvent = (machine: AnyStateMachine, type: string): boolean =>
   eventDescriptorsOf(machine).some((each) => matches(each, type));

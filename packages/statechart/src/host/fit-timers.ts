@@ -160,3 +160,6 @@ export function mayHaveFired({ source, eventType }: DelayedTransition): boolean 
 /** Whether a machine has no transition for the event of a delayed `raise` or `sendTo`. */
 export const ignoresDelayedEvent = ({ _snapshot: snapshot }: InternalActor, { type }: EventObject): boolean =>
   !type.startsWith(AFTER_TIMER_PREFIX) && isMachineSnapshot(snapshot) && !handlesEvent(snapshot.machine, type);
+
+export const describeUnhandled = (type: string): string =>
+  `no transition takes its delayed event ${type}; convert it in "events" of a migration, or return it unchanged there to drop it`;

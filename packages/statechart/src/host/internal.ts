@@ -16,7 +16,9 @@ export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { dropFinishedChildren, type FinishedChildren, type FinishedChildrenPolicy } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
+export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
+export { describeRenaming, initialFieldNamesOf } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,
@@ -53,12 +55,11 @@ export {
 } from './migration.ts';
 export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
-export type { ActorRecord, DroppedFields } from './record.ts';
+export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';
 export { RestoredLinks } from './restore-links.ts';
 export {
   describeRemaining,
-  describeUnhandled,
   describeUnrecovered,
   isNewWarning,
   warnOfAdditions,

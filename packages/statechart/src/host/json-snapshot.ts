@@ -27,7 +27,7 @@ export interface SnapshotContent<Work = unknown> {
 
 /** The record's traits are left out, so an object in two places becomes two. @throws SynodError `NOT_SERIALISABLE`. */
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
-  const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed } = record;
+  const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed, initialFields } = record;
   const content = {
     snapshot: own,
     format: FORMAT,
@@ -35,6 +35,7 @@ export function toPersistedSnapshot(name: string, { record, dropped, work }: Sna
     timers: timers.length > 0 ? timers : undefined,
     fired,
     schedules,
+    initialFields,
     unnamed: unnamed || undefined,
     dropped: dropped?.length ? dropped : undefined,
     work,
@@ -123,9 +124,9 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
   if (field.format > FORMAT) throw new Error('a later release of Synod has written it; upgrade Synod');
   const content = Object.assign(field, { snapshot: stored });
   reviveTypes(content, field.types ?? []);
-  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, dropped, work } = content;
+  const { version, snapshot, timers = [], unnamed = 0, fired, schedules, initialFields, dropped, work } = content;
   const record = { version: RECORD_VERSION, machineVersion: version, snapshot, timers, unnamed, fired, schedules };
-  return { record: record as ActorRecord, dropped, work: work as Work };
+  return { record: { ...record, initialFields } as ActorRecord, dropped, work: work as Work };
 }
 
 function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions & PlainOrigin): ActorRecord {

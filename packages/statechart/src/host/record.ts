@@ -23,6 +23,8 @@ export interface ActorRecord {
   readonly fired?: FiredTimes;
   /** Releases up to 0.6.0 drop this field with their first step, so it is never outdated. */
   readonly schedules?: readonly ScheduleRecord[];
+  /** The fields of each machine's initial context: the root's under '', and a child's under its `logicKeyOf`. */
+  readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
@@ -103,6 +105,8 @@ export interface TimerRecord {
   /** The due time in milliseconds since 1970. */
   dueAt: number;
   readonly replaced?: true;
+  /** Set for the event of a delayed `raise` or `sendTo` if its receiver has a transition for it in any state. */
+  readonly isHandled?: true;
   /** Set if the timer follows the time of day. Releases up to 0.5.0 ignore this field. */
   readonly isDeadline?: true;
   /** The time that a `deadline` has returned. A schedule has none. */
@@ -115,6 +119,9 @@ export type MachineStateNode = AnyStateMachine['root'];
 
 /** The prefix of the ids and event types of `after` timers. The delay and the state's id follow it. */
 export const AFTER_TIMER_PREFIX = 'xstate.after.';
+
+/** A restore would lose or misread a value, whatever that value is. */
+export class UnconvertedError extends Error {}
 
 /** The error for a stored actor that does not match its machine. */
 export const snapshotMismatchError = (actor: string, why: string, cause?: unknown): SynodError =>

@@ -1,11 +1,9 @@
 import type { OptionLog } from '../check-options.ts';
 import { type ContextPath, KEEP_DROPPED_DAYS } from './dropped.ts';
 import { describeNaN } from './fit-numbers.ts';
+import { describeUnhandled } from './fit-timers.ts';
 import { describeInput } from './fit-values.ts';
 import type { RestoreResult } from './restore.ts';
-
-export const describeUnhandled = (type: string): string =>
-  `no transition takes its delayed event ${type}; convert it in "events" of a migration, or return it unchanged there to drop it`;
 
 export const describeRemaining = ({ actor, version, path }: ContextPath): string =>
   `migrate.${version} names "${path}" in "drops", but the context of ${actor} still has it; remove it in "context"`;

@@ -7,10 +7,17 @@ import { ContextConverter } from './dropped.ts';
 import { type ActiveInvoke, type MigratedChild, migrateChildren } from './fit-children.ts';
 import { fitContext, fitSchema } from './fit-context.ts';
 import { migrateHistory, migrateStateValue, type SnapshotToRestore, stateLabelOf } from './fit-states.ts';
-import { type DelayedTransition, ignoresDelayedEvent, type MigratedTimer, migrateTimers } from './fit-timers.ts';
+import {
+  type DelayedTransition,
+  describeUnhandled,
+  ignoresDelayedEvent,
+  type MigratedTimer,
+  migrateTimers,
+} from './fit-timers.ts';
 import { fitInput, migratedTimerEvent, migrateValues } from './fit-values.ts';
 import { addChild, explained, hasNewAlways, INIT } from './gained.ts';
 import { HostedActor } from './hosted-actor.ts';
+import { storedFieldNamesAt } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import {
   type ConvertedField,
@@ -28,10 +35,11 @@ import {
   RECORD_VERSION,
   type SnapshotRecord,
   snapshotMismatchError,
+  UnconvertedError,
 } from './record.ts';
 import { RestoredLinks } from './restore-links.ts';
 import { type DecodedTimer, RestoredTimers } from './restore-timers.ts';
-import { unescapeText } from './storable.ts';
+import { escapeId, unescapeText } from './storable.ts';
 import { traitsByKey, type ValueTraits } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
 import { withWallClock } from './wall-clock.ts';
@@ -52,7 +60,7 @@ export interface RestoreResult {
   /** The stored values of a migrated record, and the migrations of each of its actors. */
   readonly values: readonly StoredValue[];
   readonly migrations: readonly (readonly Migration[])[];
-  /** The stored types of the delayed events for which their receiver has no transition in any state. */
+  /** The stored types of the delayed events without a transition, if the record does not say that they had one. */
   readonly unhandled: readonly string[];
   /** For each context to which a migration has added NaN, the path of one such field. */
   readonly notNumbers: readonly string[];
@@ -71,6 +79,8 @@ export interface RestoreResult {
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
   actorAt(path: ActorIdPath): InternalActor | undefined;
   readonly migrationsAt: (storedPath: ActorIdPath) => readonly Migration[];
+  /** The context fields of an actor that have got their initial values. */
+  readonly addedFieldsAt: (storedPath: ActorIdPath) => readonly string[];
   /** Sets the timers, and takes the first step. */
   start(): StepTransaction;
 }
@@ -106,6 +116,7 @@ interface RestorePlan {
   readonly timers: readonly MigratedTimer[];
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
+  readonly addedFields?: readonly string[];
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -125,6 +136,8 @@ class Restoration implements RestoreResult {
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
   readonly migrationsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.migrations ?? [];
+  readonly addedFieldsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.addedFields ?? [];
+  readonly #record: ActorRecord;
   readonly #decoder = new StorageDecoder(true);
   readonly #actors = new Map<string, { readonly actor: InternalActor; readonly plan: RestorePlan }>();
   readonly #timers: RestoredTimers;
@@ -134,6 +147,8 @@ class Restoration implements RestoreResult {
   readonly #isMigrated: boolean;
   readonly #from: number;
   readonly #plain: ActorRecord['plain'];
+  /** Describes the first value that needs a migration. */
+  #unconverted: string | undefined;
 
   constructor(
     name: string,
@@ -149,6 +164,7 @@ class Restoration implements RestoreResult {
       throw new Error(`its format has version ${record.version}, and this release reads version ${RECORD_VERSION}`);
     if (from > to) throw new Error(`it was stored by version ${from} of the machine, and this is version ${to}`);
     this.#isMigrated = from < to;
+    this.#record = record;
     this.#from = from;
     this.#plain = record.plain;
     if (from < to) this.contexts = new ContextConverter(dropped, from, host.wallTime());
@@ -172,6 +188,7 @@ class Restoration implements RestoreResult {
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
     if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan.path);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
+    if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
   }
 
   actorAt(path: ActorIdPath): InternalActor | undefined {
@@ -237,7 +254,11 @@ class Restoration implements RestoreResult {
     const convert = this.#convert(snapshot, fitting.migrations, path, owner, name);
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
-    const { added, notNumber } = fitContext(fitting, convert);
+    const formerFields = storedFieldNamesAt(this.#record, path.map(escapeId));
+    const { added, notNumber, renaming } = fitContext(fitting, convert, formerFields);
+    // A view may show a finished root, but nothing reads a finished child.
+    if (renaming && (path.length === 0 || snapshot.status === 'active'))
+      this.#unconverted ??= `in ${name}, ${renaming}`;
     this.#addFields(added);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
@@ -261,7 +282,7 @@ class Restoration implements RestoreResult {
       };
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
-    return { path, owner, children, migrations: fitting.migrations, timers, delays, invokes };
+    return { path, owner, children, migrations: fitting.migrations, timers, delays, invokes, addedFields: added };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {
@@ -296,8 +317,10 @@ class Restoration implements RestoreResult {
         isConverted ? migratedTimerEvent(copyOfEvent(), plan.migrations) : timer.event,
       ) as EventObject;
       // A conversion that keeps the type says that the event may go unhandled.
-      if (!(isConverted && event.type === timer.event.type) && ignoresDelayedEvent(target, event))
-        this.unhandled.push(timer.event.type);
+      if (!(isConverted && event.type === timer.event.type) && ignoresDelayedEvent(target, event)) {
+        if (timer.isHandled) this.#unconverted ??= describeUnhandled(timer.event.type);
+        else this.unhandled.push(timer.event.type);
+      }
       if (this.#isMigrated && Object.keys(event).length > 1)
         this.values.push({ name: `the delayed event ${event.type}`, migrations: plan.migrations, source: copyOfEvent });
       this.#timers.keep(source, target, event, migrated);

@@ -1,6 +1,8 @@
 import type { AnyMachineSnapshot, EventObject, Snapshot } from 'xstate';
 import { SynodError } from '../errors.ts';
 import { type EncoderOptions, StorageEncoder } from './encoder.ts';
+import { handlesEvent } from './fit-names.ts';
+import { initialFieldNamesOf, logicKeyOf } from './initial-fields.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { checkActiveStates } from './irregular-states.ts';
 import {
@@ -64,6 +66,7 @@ const NO_FIELDS = Object.freeze({});
 
 interface SaveLocation {
   readonly path: ActorIdPath;
+  readonly logicKey: string;
   children: Map<string, InternalActor> | undefined;
   readonly timerIds: (string | undefined)[];
 }
@@ -75,13 +78,14 @@ class Saving {
   readonly #tree: ActorTree;
   readonly #places = new Map<InternalActor, SaveLocation>();
   readonly #encoder: StorageEncoder;
+  #initialFields: Record<string, readonly string[]> | undefined;
 
   constructor(name: string, tree: ActorTree, stopping: readonly InternalActor[], options?: EncoderOptions) {
     this.#name = name;
     this.#options = options;
     this.#tree = tree;
     this.#encoder = new StorageEncoder(name, (actor) => this.#linkTo(actor), options);
-    this.#add(tree.root, ROOT_PATH);
+    this.#add(tree.root, ROOT_PATH, '');
     // Add the running children that the snapshot omits. If `spawnChild` repeats an id or gives none, XState lists
     // only the last child.
     for (const actor of tree.living) {
@@ -98,6 +102,7 @@ class Saving {
       .filter(({ target }) => this.#places.has(target))
       .map((timer, at) => this.#timer(timer, at));
     const record = { version: RECORD_VERSION, machineVersion, unnamed, snapshot: this.#snapshot(root, ''), timers };
+    if (this.#initialFields) Object.assign(record, { initialFields: this.#initialFields });
     if (fired) Object.assign(record, { fired });
     if (positions) Object.assign(record, { schedules: this.#schedules(positions) });
     const traits = this.#encoder.traitsOf(record);
@@ -114,12 +119,14 @@ class Saving {
     );
   }
 
-  #add(actor: InternalActor, path: ActorIdPath): void {
+  #add(actor: InternalActor, path: ActorIdPath, logicKey: string): void {
     if (path.length > 0 && typeof actor.src !== 'string') throw unnamedLogic(path.join('/'));
-    const place: SaveLocation = { path, children: undefined, timerIds: [] };
+    const place: SaveLocation = { path, logicKey, children: undefined, timerIds: [] };
     this.#places.set(actor, place);
     const snapshot = this.#tree.snapshotOf(actor);
     if (!isMachineSnapshot(snapshot)) return;
+    const fields = initialFieldNamesOf(snapshot.machine);
+    if (fields.length > 0) this.#initialFields = { ...this.#initialFields, [logicKey]: fields };
     for (const key of Object.keys(snapshot.children))
       if (snapshot.children[key]) this.#addChild(place, key, snapshot.children[key]);
   }
@@ -127,7 +134,7 @@ class Saving {
   #addChild(parent: SaveLocation, key: string, child: InternalActor): void {
     parent.children ??= new Map();
     parent.children.set(key, child);
-    this.#add(child, [...parent.path, escapeId(key)]);
+    this.#add(child, [...parent.path, escapeId(key)], logicKeyOf(parent.logicKey, child.src as string));
   }
 
   #timer(timer: HostedTimer, at: number): TimerRecord {
@@ -146,6 +153,9 @@ class Saving {
     };
     if (timer.isDeadline) Object.assign(record, { isDeadline: true }, time !== undefined && { time });
     if (schedule !== undefined) Object.assign(record, { schedule: escapeText(schedule) });
+    const receiver = id?.startsWith(AFTER_TIMER_PREFIX) ? undefined : this.#tree.snapshotOf(target);
+    if (receiver && isMachineSnapshot(receiver) && handlesEvent(receiver.machine, timer.event.type))
+      Object.assign(record, { isHandled: true });
     if (isReplaced) return Object.assign(record, { replaced: true as const });
     if (source === this.#tree.root && id?.startsWith(AFTER_TIMER_PREFIX)) timer.record = record;
     return record;

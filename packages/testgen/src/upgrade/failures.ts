@@ -1,18 +1,15 @@
 import { isSynodError } from '@synod/protocol';
-import { type ActorRecord, convertsContext } from '@synod/statechart/internal/host';
+import { type ActorRecord, convertsContext, UnconvertedError } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { initialFieldsOf } from './generated.ts';
-import {
-  LackingFieldError,
-  type Release,
-  reasonOfFailure,
-  structuralFailureOf,
-  UnhandledEventError,
-} from './restore.ts';
+import { LackingFieldError, type Release, reasonOfFailure, structuralFailureOf } from './restore.ts';
 
 /** The reasons may quote generated values, so their number is limited. */
 const MAX_UNCHECKED = 20;
+
+const isUnconverted = (error: unknown): boolean =>
+  (isSynodError(error) ? error.cause : error) instanceof UnconvertedError;
 
 /**
  * The failed restores of a search, with the first way to each reason.
@@ -40,7 +37,7 @@ export class Failures {
     const reason = reasonOfFailure(error);
     if (isSynodError(error, 'NOT_SERIALISABLE'))
       note(isGenerated && error.details.place ? this.#unchecked : this.#certain, reason, error.code);
-    else if (!isGenerated || !record || error instanceof UnhandledEventError) note(this.#certain, reason);
+    else if (!isGenerated || !record || isUnconverted(error)) note(this.#certain, reason);
     else if (error instanceof LackingFieldError) note(this.#lacking, reason);
     else {
       const structural = structuralFailureOf(this.#next, record);

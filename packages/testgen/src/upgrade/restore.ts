@@ -18,6 +18,7 @@ import {
   restoreActor,
   type StepTransaction,
   saveActor,
+  UnconvertedError,
   type Versions,
 } from '@synod/statechart/internal/host';
 import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
@@ -50,9 +51,6 @@ const LACKS_SOMETHING = /entered the state is not stored|has no logic|is unknown
 
 /** A restored context lacks a field that the new machine always has. */
 export class LackingFieldError extends Error {}
-
-/** No transition takes a stored delayed event. */
-export class UnhandledEventError extends Error {}
 
 interface CheckedRestore {
   readonly restored: Restored;
@@ -101,7 +99,7 @@ export function restorerOf(
     if (unhandled.length === 0) return;
     const before = restoreInOld(record)?.unhandled;
     const lost = unhandled.find((type) => !before?.includes(type));
-    if (lost !== undefined) throw new UnhandledEventError(describeUnhandled(lost));
+    if (lost !== undefined) throw new UnconvertedError(describeUnhandled(lost));
   };
   return (record, dropped) => {
     const restored = restoreActor(machine.id, machine, record, options, host, dropped);

@@ -1,0 +1,149 @@
+/** @module-tag slow */
+
+import { createMemoryStorage, createSystem } from '@synod/runtime';
+import { storedMachine } from '@synod/stored';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
+import { entities } from '../src/index.ts';
+
+/** Stores an actor of `before` that has taken `TAG`, and returns its context after an event in `after`. */
+type Upgrade = (before: AnyStateMachine, after: AnyStateMachine, versions?: object, input?: object) => Promise<unknown>;
+
+const NOTE = { owner: 'ann', hidden: true, author: { name: 'Ann' } };
+
+function systems() {
+  const storage = createMemoryStorage();
+  return async () => {
+    const system = await createSystem({ node: 'a', storage, log() {} });
+    onTestFinished(() => system.shutdown());
+    return system;
+  };
+}
+
+const asEntity: Upgrade = async (before, machine, versions, input = NOTE) => {
+  const start = systems();
+  const system = await start();
+  const old = await entities({ system, name: 'note', machine: before, shards: 1 });
+  await old.get('1').create(input);
+  await old.get('1').send({ type: 'TAG' });
+  await system.shutdown();
+  const notes = await entities({ system: await start(), name: 'note', machine, ...versions });
+  const { error } = (await notes.get('1').getSnapshot()) ?? {};
+  if (error) throw new Error(error);
+  await notes.get('2').create({ owner: 'bob', coupon: 'X', author: {} });
+  return (await notes.get('1').send({ type: 'READ' })).context;
+};
+
+const asPersisted: Upgrade = async (before, machine, versions, input = NOTE) => {
+  const start = systems();
+  const system = await start();
+  await (await system.spawn('note', before, { persist: true, input })).dispatch({ type: 'TAG' });
+  await system.shutdown();
+  return (await (await start()).spawn('note', machine, { persist: true, ...versions })).getSnapshot().context;
+};
+
+const asRow: Upgrade = async (before, machine, versions, input = NOTE) => {
+  let row: string | undefined;
+  const rows = {
+    onError() {},
+    load: () => row && JSON.parse(row),
+    save(_: unknown, { snapshot }: { snapshot: object }, revision: unknown) {
+      row = JSON.stringify({ snapshot, revision: Number(revision ?? 0) + 1 });
+      return true;
+    },
+  };
+  const old = storedMachine({ machine: before, ...rows });
+  await old.create('1', input);
+  await old.send('1', { type: 'TAG' });
+  return (await storedMachine({ machine, ...rows, ...versions }).send('1', { type: 'READ' })).snapshot.context;
+};
+
+type Given = { input: Record<string, never> };
+
+const note = (context: object, TAG: object = {}): AnyStateMachine =>
+  createMachine({ id: 'note', context, on: { TAG, READ: {} } } as never) as never;
+const to2 = (migration: object) => ({ version: 2, migrate: { 1: migration } });
+
+describe.each([
+  ['an entity', asEntity],
+  ['a persisted actor', asPersisted],
+  ['a row', asRow],
+])('%s', (_, upgrade) => {
+  const hidden = note({ owner: 'ann', hidden: true });
+  const renamed = note({ owner: '', isPrivate: false });
+  const RENAMED = '"hidden" has gone, and "isPrivate" has appeared';
+
+  test.each([
+    ['no version', {}],
+    ['an empty migration', to2({})],
+    ['a migration that loses the field', to2({ context: ({ owner }: { owner: string }) => ({ owner }) })],
+  ])('with a renamed field and %s waits', async (_, versions) => {
+    await expect(upgrade(hidden, renamed, versions)).rejects.toThrow(RENAMED);
+  });
+
+  test('waits if a function as context renames a field, before any creation', async () => {
+    const before = note(({ input }: Given) => ({ name: Object(input.author).name, hidden: input.hidden }));
+    const after = note(({ input }: Given) => ({ name: Object(input.author).name, isPrivate: input.isPrivate }));
+    await expect(upgrade(before, after)).rejects.toThrow(RENAMED);
+  });
+
+  test('waits if a running child machine renames a field', async () => {
+    const parent = (child: AnyStateMachine) =>
+      createMachine({ id: 'note', invoke: { id: 'page', src: 'child' } }, { actors: { child } });
+    await expect(upgrade(parent(hidden), parent(renamed))).rejects.toThrow(`in "child", the context field ${RENAMED}`);
+  });
+
+  test('goes on once a migration sets the new field, or names the old one in drops', async () => {
+    const context = ({ hidden, ...rest }: typeof NOTE) => ({ ...rest, isPrivate: hidden });
+    expect(await upgrade(hidden, renamed, to2({ context }))).toEqual({ owner: 'ann', isPrivate: true });
+    const unrelated = { context: ({ owner }: typeof NOTE) => ({ owner }), drops: ['hidden'] };
+    expect(await upgrade(hidden, renamed, to2(unrelated))).toEqual({ owner: 'ann', isPrivate: false });
+  });
+
+  test('goes on if a migration replaces one field, and another is new', async () => {
+    const context = ({ hidden, ...rest }: typeof NOTE) => ({ ...rest, isPrivate: hidden });
+    const after = note({ owner: '', isPrivate: false, tip: 0 });
+    expect(await upgrade(hidden, after, to2({ context }))).toEqual({ owner: 'ann', isPrivate: true, tip: 0 });
+  });
+
+  test('goes on if a field is only added or only removed', async () => {
+    expect(await upgrade(hidden, note({ owner: '', hidden: false, tip: 0 }))).toMatchObject({ hidden: true, tip: 0 });
+    expect(await upgrade(hidden, note({ owner: '' }))).toMatchObject({ owner: 'ann' });
+  });
+
+  test('goes on with an optional field that a step has added, beside a new one', async () => {
+    const before = note({ owner: 'ann' }, { actions: assign({ tag: 'red' }) });
+    expect(await upgrade(before, note({ owner: '', tip: 0 }))).toEqual({ owner: 'ann', tag: 'red', tip: 0 });
+  });
+
+  test.each<[string, (given: Given) => object]>([
+    ['spreads its input', ({ input }) => ({ ...input })],
+    ['chooses fields by its input', ({ input }) => (input.owner === 'ann' ? { a: 1 } : { b: 1 })],
+    ['reads its input until that runs out', ({ input }) => ({ depth: depthOf(input) })],
+    ['refuses other inputs', ({ input }) => (typeof input.owner === 'string' ? input : JSON.parse('{'))],
+  ])('goes on under an unchanged function that %s', async (_, context) => {
+    const copy = (given: Given) => context(given);
+    expect(await upgrade(note(context), note(copy))).toEqual(context({ input: NOTE as never }));
+  });
+
+  const reminding = (handled: string) =>
+    createMachine({ id: 'note', entry: raise({ type: 'REMIND' }, { delay: 86_400_000 }), on: { [handled]: {} } });
+
+  test('whose delayed event has lost its handler waits for a migration', async () => {
+    const before = reminding('REMIND');
+    const after = reminding('NOTIFY');
+    await expect(upgrade(before, after)).rejects.toThrow('no transition takes its delayed event REMIND');
+    for (const REMIND of [() => ({ type: 'NOTIFY' }), (old: object) => old])
+      expect(await upgrade(before, after, to2({ events: { REMIND } }))).toEqual({});
+  });
+
+  test('whose delayed event never had a handler goes on', async () => {
+    expect(await upgrade(reminding('OTHER'), reminding('OTHER'))).toEqual({});
+  });
+});
+
+function depthOf(input: { next?: object }): number {
+  let depth = 0;
+  for (let part: { next?: object } | undefined = input; part; part = part.next) depth++;
+  return depth;
+}
