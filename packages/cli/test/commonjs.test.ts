@@ -20,6 +20,7 @@ const FOR_SERVERS = [
   'synod/inspector/xstate',
   'synod/runtime',
   'synod/stored',
+  'synod/stored/test',
 ];
 
 const DECORATORS = { experimentalDecorators: true, emitDecoratorMetadata: true, skipLibCheck: true };

@@ -125,7 +125,7 @@ describe('an app, in an empty folder', { tags: 'exhaustive' }, () => {
     // The running app must not fire the timers of the tests.
     const env = { ...environment(), DATABASE_URL: (await startPostgres()).url };
     const tests = await run('npm', ['test', '--silent', '--', '--json'], { cwd: folder, env });
-    expect(JSON.parse(tests.stdout)).toMatchObject({ numPassedTests: 6, numFailedTests: 0 });
+    expect(JSON.parse(tests.stdout)).toMatchObject({ numPassedTests: 7, numFailedTests: 0 });
   });
 
   it.for(['order', 'react'])('%s names its replacement', async (name) => {

@@ -8,7 +8,7 @@ import { EXPECTED_REPORT } from './scenario.ts';
 
 const open = useBrowser();
 
-it('a stored machine runs the scenario in Chromium, on IndexedDB', async (context) => {
+it('a stored machine passes testRows and runs the scenario in Chromium, on IndexedDB', async (context) => {
   const { code, warnings } = await bundleForBrowser(fileURLToPath(new URL('indexeddb-page.ts', import.meta.url)));
   expect(warnings).toEqual([]);
   const { page, complaints } = await open(context, await serveBundle(code));

@@ -1,21 +1,20 @@
 import type { StoredMachine, StoredRows } from '@synod/stored';
 import { and, eq, lte } from 'drizzle-orm';
-import type { NodePgQueryResultHKT } from 'drizzle-orm/node-postgres';
-import { bigint, integer, jsonb, type PgDatabase, pgTable, text } from 'drizzle-orm/pg-core';
+import { bigint, integer, json, type PgDatabase, type PgQueryResultHKT, pgTable, text } from 'drizzle-orm/pg-core';
 import type { order } from './order.ts';
 
-/** The database, or one of its transactions. */
-type Database = PgDatabase<NodePgQueryResultHKT>;
+export const payments = pgTable('payments', { orderId: text('order_id').primaryKey() });
 
 export const table = pgTable('orders', {
   id: text('id').primaryKey(),
   status: text('status').notNull(),
-  snapshot: jsonb('snapshot'),
-  revision: integer('revision').notNull(),
+  snapshot: json('snapshot'),
+  revision: integer('revision').notNull().default(0),
   wakeAt: bigint('wake_at', { mode: 'number' }),
 });
 
-export const payments = pgTable('payments', { orderId: text('order_id').primaryKey() });
+/** The database, or one of its transactions. */
+type Database = PgDatabase<PgQueryResultHKT>;
 
 export const orderRows = (db: Database): StoredRows<typeof order, number> => ({
   async load(id) {
@@ -24,9 +23,12 @@ export const orderRows = (db: Database): StoredRows<typeof order, number> => ({
   },
   async save(id, { snapshot, wakeAt, state }, revision) {
     const row = { id, snapshot, wakeAt, status: state.value, revision: (revision ?? 0) + 1 };
-    if (revision === undefined) return (await db.insert(table).values(row).onConflictDoNothing()).rowCount === 1;
+    if (revision === undefined) {
+      const insert = db.insert(table).values(row).onConflictDoNothing({ target: table.id });
+      return (await insert.returning({ id: table.id })).length === 1;
+    }
     const isUnchanged = and(eq(table.id, id), eq(table.revision, revision));
-    return (await db.update(table).set(row).where(isUnchanged)).rowCount === 1;
+    return (await db.update(table).set(row).where(isUnchanged).returning({ id: table.id })).length === 1;
   },
 });
 

@@ -2,7 +2,7 @@ import type { StoredRows } from '@synod/stored';
 import type { Collection } from 'mongodb';
 import type { order } from './order.ts';
 
-export type Orders = Collection<{ _id: string; snapshot: unknown; revision?: number; wakeAt: number | null }>;
+export type Orders = Collection<{ _id: string; snapshot: unknown; revision?: number | null; wakeAt: number | null }>;
 
 export const orderRows = (collection: Orders): StoredRows<typeof order, number> => ({
   async load(_id) {
@@ -13,10 +13,12 @@ export const orderRows = (collection: Orders): StoredRows<typeof order, number> 
     const fields = { snapshot, wakeAt, revision: (revision ?? 0) + 1 };
     if (revision === undefined)
       return (await collection.updateOne({ _id }, { $setOnInsert: fields }, { upsert: true })).upsertedCount === 1;
-    const isUnchanged = { _id, revision: revision || { $exists: false } };
+    const isUnchanged = { _id, revision: revision || { $in: [0, null] } };
     return (await collection.updateOne(isUnchanged, { $set: fields })).matchedCount === 1;
   },
 });
 
-export const dueOrders = (collection: Orders, now: number): Promise<string[]> =>
-  collection.distinct('_id', { wakeAt: { $lte: now } });
+export async function dueOrders(collection: Orders, now: number): Promise<string[]> {
+  const due = await collection.find({ wakeAt: { $lte: now } }, { projection: { _id: true } }).toArray();
+  return due.map(({ _id }) => _id);
+}

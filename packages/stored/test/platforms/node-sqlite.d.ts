@@ -10,7 +10,7 @@ declare module 'node:sqlite' {
     prepare(sql: string): {
       get(...values: Value[]): Row | undefined;
       all(...values: Value[]): Row[];
-      run(values: Row): { changes: number | bigint };
+      run(...values: Value[]): { changes: number | bigint };
     };
   }
 }

@@ -3,3 +3,4 @@
 export { deadline } from '@synod/protocol';
 export { cron } from '@synod/protocol/cron';
 export { storedMachine } from '@synod/stored';
+export { testRows } from '@synod/stored/test';

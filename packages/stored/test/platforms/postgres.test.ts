@@ -16,7 +16,7 @@ import { EXPECTED_REPORT, runScenario } from './scenario.ts';
 const SCHEMA = `
   DROP TABLE IF EXISTS orders, payments;
   CREATE TABLE orders (
-    id text PRIMARY KEY, status text NOT NULL, snapshot jsonb, revision integer NOT NULL, wake_at bigint);
+    id text PRIMARY KEY, status text NOT NULL, snapshot json, revision integer NOT NULL, wake_at bigint);
   CREATE TABLE payments (order_id text PRIMARY KEY)`;
 
 describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', () => {
@@ -63,6 +63,7 @@ describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', ()
 
   it('runs the scenario in a jsonb column', async () => {
     const db = await emptyDatabase();
+    await db.execute('ALTER TABLE orders ALTER snapshot TYPE jsonb');
     expect(await runScenario(orderRows(db), (now) => dueOrders(db, now))).toEqual(EXPECTED_REPORT);
     const { rows } = await db.execute("SELECT status, snapshot->'context'->'count' AS n FROM orders WHERE id = 'busy'");
     expect(rows).toEqual([{ status: 'expired', n: 20 }]);

@@ -2,19 +2,22 @@ import type { DatabaseSync } from 'node:sqlite';
 import type { StoredRows } from '@synod/stored';
 import type { order } from './order.ts';
 
-export const SCHEMA = 'CREATE TABLE orders (id TEXT PRIMARY KEY, snapshot TEXT, revision INTEGER, wake_at INTEGER)';
+export const SCHEMA = `CREATE TABLE orders (
+  id TEXT PRIMARY KEY, snapshot TEXT, revision INTEGER NOT NULL DEFAULT 0, wake_at INTEGER)`;
 
 export const orderRows = (db: DatabaseSync): StoredRows<typeof order, number> => ({
   load(id) {
     const row = db.prepare('SELECT snapshot, revision FROM orders WHERE id = ?').get(id);
     return row && { snapshot: JSON.parse(row.snapshot as string), revision: row.revision as number };
   },
-  save(id, { snapshot, wakeAt }, revision = 0) {
-    const upsert = db.prepare(`
-      INSERT INTO orders VALUES (:id, :json, :revision + 1, :wakeAt)
-      ON CONFLICT (id) DO UPDATE SET snapshot = :json, revision = :revision + 1, wake_at = :wakeAt
-      WHERE revision = :revision`);
-    return upsert.run({ id, json: JSON.stringify(snapshot), revision, wakeAt }).changes === 1;
+  save(id, { snapshot, wakeAt }, revision) {
+    const values = [JSON.stringify(snapshot), wakeAt, id];
+    if (revision === undefined) {
+      const insert = 'INSERT INTO orders (snapshot, wake_at, id) VALUES (?, ?, ?) ON CONFLICT (id) DO NOTHING';
+      return db.prepare(insert).run(...values).changes === 1;
+    }
+    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1 WHERE id = ? AND revision = ?';
+    return db.prepare(update).run(...values, revision).changes === 1;
   },
 });
 

@@ -1,3 +1,5 @@
+import { testRows } from '@synod/stored/test';
+import { order } from './order.ts';
 import { runScenario } from './scenario.ts';
 import app, { type Env, orderRows } from './worker.ts';
 
@@ -12,6 +14,7 @@ export default {
     if (path === 'node') return Response.json(['process', 'Buffer'].filter((name) => name in globalThis));
     if (path !== 'scenario') return Response.json(await env.ORDERS.getByName('shop').load(path));
     const table = env.ORDERS.getByName('scenario');
+    await testRows({ machine: order, ...orderRows(table), remove: (id) => table.remove(id) });
     return Response.json(await runScenario(orderRows(table), (now) => table.due(now)));
   },
 };

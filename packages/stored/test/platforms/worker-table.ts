@@ -14,12 +14,18 @@ export class OrderTable extends DurableObject {
     return row && { snapshot: JSON.parse(row.snapshot as string), revision: row.revision as number };
   }
 
-  async save(id: string, json: string, wakeAt: number | null, revision = 0): Promise<boolean> {
-    const upsert = `
-      INSERT INTO orders VALUES (?1, ?2, ?3 + 1, ?4)
-      ON CONFLICT (id) DO UPDATE SET snapshot = ?2, revision = ?3 + 1, wake_at = ?4 WHERE revision = ?3
-      RETURNING id`;
-    return this.#sql.exec(upsert, id, json, revision, wakeAt).toArray().length === 1;
+  async save(id: string, json: string, wakeAt: number | null, revision: number | undefined): Promise<boolean> {
+    if (revision === undefined) {
+      const insert = 'INSERT INTO orders VALUES (?, ?, 1, ?) ON CONFLICT (id) DO NOTHING RETURNING id';
+      return this.#sql.exec(insert, id, json, wakeAt).toArray().length === 1;
+    }
+    const update = `UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1
+      WHERE id = ? AND revision = ? RETURNING id`;
+    return this.#sql.exec(update, json, wakeAt, id, revision).toArray().length === 1;
+  }
+
+  async remove(id: string): Promise<void> {
+    this.#sql.exec('DELETE FROM orders WHERE id = ?', id);
   }
 
   async due(now: number): Promise<string[]> {

@@ -62,7 +62,7 @@ async function startWorker(charge: () => Promise<Response>) {
   return async (path: string, init?: RequestInit) => (await fetch(`http://127.0.0.1:${port}/${path}`, init)).json();
 }
 
-it("a stored machine runs the scenario in workerd, without Node's APIs", async () => {
+it("a stored machine passes testRows and runs the scenario in workerd, without Node's APIs", async () => {
   const ask = await startWorker(async () => new Response('unused'));
   expect(await ask('node')).toEqual([]);
   expect(await ask('scenario')).toEqual(EXPECTED_REPORT);

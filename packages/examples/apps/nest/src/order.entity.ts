@@ -5,8 +5,8 @@ export class Order {
   @PrimaryColumn('text')
   id!: string;
 
-  /** XState's persisted snapshot. */
-  @Column('jsonb')
+  /** XState's persisted snapshot. `jsonb` would change the order of its keys. */
+  @Column('json')
   snapshot!: object;
 
   /** Counts the writes of the snapshot, so that a write from an outdated one fails. */

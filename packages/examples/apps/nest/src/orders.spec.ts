@@ -2,10 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import type { INestApplication } from '@nestjs/common';
 import { Test } from '@nestjs/testing';
+import { testRows } from 'synod/stored/test';
 import { DataSource } from 'typeorm';
 import { AppModule } from './app.module';
 import { Mailer } from './mailer';
 import { Order } from './order.entity';
+import { orderMachine } from './order.machine';
+import { orderRows } from './order.rows';
 import { OrdersService } from './orders.service';
 import { Payment } from './payment.entity';
 
@@ -33,6 +36,16 @@ const request = async (method: string, path: string) => fetch(`${await app.getUr
 const row = () => app.get(DataSource).manager.findOneByOrFail(Order, { id });
 const payments = () => app.get(DataSource).manager.countBy(Payment, { orderId: id });
 const statusesOf = async (requests: Promise<Response>[]) => (await Promise.all(requests)).map(({ status }) => status);
+
+it('has a correct load and save', () => {
+  const { manager } = app.get(DataSource);
+  return testRows({
+    machine: orderMachine,
+    ...orderRows(manager),
+    input: (id) => ({ id, payWithinMs: 60_000 }),
+    remove: (id) => manager.delete(Order, { id }),
+  });
+});
 
 it('answers 404 for an order that does not exist', async () => {
   expect((await request('GET', id)).status).toBe(404);

@@ -1,0 +1,2 @@
+export { testRows } from './test-rows.ts';
+export type { TestRowsOptions } from './types.ts';

@@ -1,0 +1,31 @@
+import type { StoredRows } from '@synod/stored';
+import type { Connection, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
+import type { order } from './order.ts';
+
+export const SCHEMA = `CREATE TABLE orders (
+  id varchar(255) PRIMARY KEY, snapshot longtext, revision int NOT NULL DEFAULT 0, wake_at bigint, INDEX (wake_at)
+) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`;
+
+export const orderRows = (db: Connection, { inTransaction = false } = {}): StoredRows<typeof order, number> => ({
+  async load(id) {
+    const select = `SELECT snapshot, revision FROM orders WHERE id = ? ${inTransaction ? 'FOR UPDATE' : ''}`;
+    const [[row]] = await db.execute<RowDataPacket[]>(select, [id]);
+    return row && { snapshot: JSON.parse(row.snapshot), revision: row.revision };
+  },
+  async save(id, { snapshot, wakeAt }, revision) {
+    const values = [JSON.stringify(snapshot), wakeAt, id];
+    if (revision === undefined)
+      return db.execute('INSERT INTO orders (snapshot, wake_at, id) VALUES (?, ?, ?)', values).then(
+        () => true,
+        (error) => (error.code === 'ER_DUP_ENTRY' ? false : Promise.reject(error)),
+      );
+    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1 WHERE id = ? AND revision = ?';
+    const [{ affectedRows }] = await db.execute<ResultSetHeader>(update, [...values, revision]);
+    return affectedRows === 1;
+  },
+});
+
+export async function dueOrders(db: Connection, now: number): Promise<string[]> {
+  const [due] = await db.execute<RowDataPacket[]>('SELECT id FROM orders WHERE wake_at <= ?', [now]);
+  return due.map(({ id }) => id);
+}

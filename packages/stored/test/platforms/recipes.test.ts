@@ -1,0 +1,182 @@
+/** @module-tag slow */
+/** @module-tag core */
+
+import { execFile } from 'node:child_process';
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { storedMachine } from '@synod/stored';
+import { testRows } from '@synod/stored/test';
+import { emptyDirectory } from '@synod/test-support/command/synod';
+import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer } from '@synod/test-support/postgres';
+import { drizzle as drizzleOnPg } from 'drizzle-orm/node-postgres';
+import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js';
+import { MongoClient } from 'mongodb';
+import { createConnection, createPool } from 'mysql2/promise';
+import type { Pool } from 'pg';
+import postgresJs from 'postgres';
+import { createClient, type RedisClientType } from 'redis';
+import { DataSource } from 'typeorm';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { filesOfBook } from './book.ts';
+import { bundleInto } from './bundle.ts';
+import * as drizzle from './drizzle.ts';
+import * as mongodb from './mongodb.ts';
+import * as mysql from './mysql.ts';
+import { order } from './order.ts';
+import { type Recipe, tryRecipe } from './recipe.ts';
+import * as redis from './redis.ts';
+import { EXPECTED_REPORT } from './scenario.ts';
+import { startMariaDb, startMongo, startRedis } from './servers.ts';
+import * as typeorm from './typeorm.ts';
+
+// The recipes of the book on their databases. That for pg is read from its page. The pages copy the others from the
+// files of this folder, and a test of the docs compares the copies.
+
+const expectCorrect = async (recipe: Recipe) => expect(await tryRecipe(recipe)).toEqual(EXPECTED_REPORT);
+
+describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
+  let server: PostgresServer;
+  beforeAll(async () => {
+    server = await startPostgresServer({ settings: { fsync: 'off' } });
+  });
+  afterAll(() => server.close());
+
+  async function emptyDatabase() {
+    const pool = postgresPool(server.url);
+    await pool.query('DROP TABLE IF EXISTS orders');
+    return { pool, remove: (id: string) => pool.query('DELETE FROM orders WHERE id = $1', [id]) };
+  }
+
+  async function openBook() {
+    const { remove } = await emptyDatabase();
+    vi.stubEnv('DATABASE_URL', server.url);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const importFile = await filesOfBook();
+    const { pool, rowsOn, orders } = await importFile('orders');
+    onTestFinished(() => pool.end());
+    return { pool: pool as Pool, rows: rowsOn(pool) as Recipe['rows'], orders, remove, importFile };
+  }
+
+  it('the recipe for pg is correct', async () => {
+    const { pool, rows, remove } = await openBook();
+    const findDue = async (now: number) =>
+      (await pool.query('SELECT id FROM orders WHERE wake_at <= $1', [now])).rows.map(({ id }) => id);
+    await expectCorrect({ rows, findDue, remove, insert: (id) => pool.query('INSERT INTO orders VALUES ($1)', [id]) });
+  });
+
+  it('testRows finds that jsonb reorders keys', async () => {
+    const { pool, rows, remove } = await openBook();
+    await pool.query('ALTER TABLE orders ALTER snapshot TYPE jsonb');
+    await expect(testRows({ machine: order, ...rows, remove })).rejects.toThrow('in another order');
+    await testRows({ machine: order, ...rows, remove, allowReorderedKeys: true });
+  });
+
+  it("the book's job wakes a row behind 600 that cannot be read", async () => {
+    const { pool, orders, importFile } = await openBook();
+    await pool.query("INSERT INTO orders SELECT n, '{}', 0, 'cart', n FROM generate_series(1, 600) AS n");
+    const ago = vi.spyOn(Date, 'now').mockReturnValue(Date.now() - 2 * 86_400_000);
+    await orders.create('late').finally(() => ago.mockRestore());
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => logged.mockRestore());
+    await importFile('wake');
+    expect(logged).toHaveBeenCalledTimes(600);
+    expect((await pool.query("SELECT status FROM orders WHERE id = 'late'")).rows).toEqual([{ status: 'expired' }]);
+  });
+
+  it.each(['pg', 'postgres.js'])('the recipe for Drizzle is correct with %s', async (driver) => {
+    const { pool, remove } = await emptyDatabase();
+    await pool.query(`CREATE TABLE orders (
+      id text PRIMARY KEY, status text NOT NULL, snapshot json, revision integer NOT NULL DEFAULT 0, wake_at bigint)`);
+    const client = postgresJs(server.url);
+    onTestFinished(() => client.end());
+    const db = driver === 'pg' ? drizzleOnPg(pool) : drizzleOnPostgresJs(client);
+    await expectCorrect({
+      rows: drizzle.orderRows(db),
+      findDue: (now) => drizzle.dueOrders(db, now),
+      remove,
+      insert: (id) => pool.query("INSERT INTO orders VALUES ($1, 'new')", [id]),
+    });
+    // The column holds an object that queries can read, and no JSON text within JSON.
+    const { rows } = await pool.query("SELECT snapshot->'context'->'count' AS count FROM orders WHERE id = 'busy'");
+    expect(rows).toEqual([{ count: 20 }]);
+  });
+
+  it('the recipe for TypeORM is correct', async () => {
+    const { remove } = await emptyDatabase();
+    const source = new DataSource({ type: 'postgres', url: server.url, entities: [typeorm.Order], synchronize: true });
+    const { manager } = await source.initialize();
+    onTestFinished(() => source.destroy());
+    await expectCorrect({
+      rows: typeorm.orderRows(manager),
+      findDue: (now) => typeorm.dueOrders(manager, now),
+      remove,
+      insert: (id) => manager.insert(typeorm.Order, { id }),
+    });
+  });
+});
+
+it('the recipe for MySQL is correct on MariaDB, also in a transaction that has read an older row', async (context) => {
+  const url = await startMariaDb(context);
+  const connection = await createConnection(url);
+  onTestFinished(() => connection.end());
+  for (const statement of ['CREATE DATABASE shop', 'USE shop', mysql.SCHEMA]) await connection.query(statement);
+  const pool = createPool(`${url}/shop`);
+  onTestFinished(() => pool.end());
+  await expectCorrect({
+    rows: mysql.orderRows(pool),
+    findDue: (now) => mysql.dueOrders(pool, now),
+    remove: (id) => pool.execute('DELETE FROM orders WHERE id = ?', [id]),
+    insert: (id) => pool.execute('INSERT INTO orders (id) VALUES (?)', [id]),
+  });
+
+  const orders = storedMachine({ machine: order, ...mysql.orderRows(pool) });
+  await orders.create('a');
+  expect((await orders.create('A')).isRepeat).toBe(false);
+  await connection.beginTransaction();
+  await connection.query('SELECT * FROM orders');
+  await orders.send('a', { type: 'ADD' });
+  await orders.send('a', { type: 'ADD' }, { rows: mysql.orderRows(connection, { inTransaction: true }), defer() {} });
+  await connection.commit();
+  expect((await orders.wake('a')).snapshot.context.count).toBe(2);
+});
+
+/** Node 20 has no SQLite. CI runs this file on Node 24. */
+const lacksSqlite = !isBuiltin('node:sqlite') && !process.env.CI;
+
+// It runs in a process of its own, because some versions of Node print a warning when they load the module.
+it.skipIf(lacksSqlite)('the recipe for SQLite is correct', async () => {
+  const folder = await emptyDirectory();
+  const program = await bundleInto(folder, 'sqlite-process', 'node');
+  const { stdout } = await promisify(execFile)(process.execPath, [program, join(folder, 'shop.db')]);
+  expect(JSON.parse(stdout)).toEqual(EXPECTED_REPORT);
+});
+
+it('the recipe for MongoDB is correct, also for a revision that is missing, null or 0', async (context) => {
+  const client = await MongoClient.connect(await startMongo(context));
+  onTestFinished(() => client.close());
+  const collection: mongodb.Orders = client.db('shop').collection('orders');
+  for (const fields of [{}, { revision: null }, { revision: 0 }]) {
+    await collection.deleteMany();
+    await expectCorrect({
+      rows: mongodb.orderRows(collection),
+      findDue: (now) => mongodb.dueOrders(collection, now),
+      remove: (_id) => collection.deleteOne({ _id }),
+      insert: (_id) => collection.insertOne({ _id, snapshot: null, wakeAt: null, ...fields }),
+    });
+  }
+  // The snapshot is a document that queries can read, and its Date is one of MongoDB.
+  expect(await collection.distinct('_id', { 'snapshot.context.deliverAt': { $type: 'date' } })).toEqual(['quote']);
+});
+
+it('the recipe for Redis is correct', async (context) => {
+  const client: RedisClientType = createClient({ url: await startRedis(context) });
+  await client.connect();
+  onTestFinished(() => client.close());
+  await expectCorrect({
+    rows: redis.orderRows(client),
+    findDue: (now) => redis.dueOrders(client, now),
+    remove: (id) => redis.removeOrder(client, id),
+    insert: (id) => client.hSet(`order:${id}`, 'customer', 'Ada'),
+  });
+});
