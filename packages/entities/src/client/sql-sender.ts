@@ -6,6 +6,7 @@ import type { CreateArguments, Entities, EntitiesOptions, EntityWriteOptions } f
 import { packMessageValues } from '../row/app-messages.ts';
 import { ArgumentSchemas } from '../settings/schemas.ts';
 import { entityInvalidError, entityLabel, entityTooLargeError } from '../shared/errors.ts';
+import { SCHEMA_VERSION } from '../stores/postgres/version.ts';
 import { checkEntitiesName, checkEntityId, checkKey, checkSchemaName } from '../values/ids.ts';
 import { MAX_VALUE_BYTES, packTransient, storableText } from '../values/values.ts';
 import { partsOfEntities } from './parts.ts';
@@ -108,9 +109,10 @@ export function sqlSender<TMachine extends AnyStateMachine, TFields>(
 ): SqlSender<TMachine> {
   const { name, version, schemas, schema } = receiverOf(kind);
   // Named or omitted arguments would make the server a fifth slower.
-  const createSql = `SELECT "${schema}".entity_create($1, $2, NULL, $3, NULL, $4::text::bigint, decode($5, 'base64'))`;
+  const createSql = `SELECT "${schema}".entity_create($1, $2, NULL, $3, NULL, $4::text::bigint, decode($5, 'base64'),
+    ${SCHEMA_VERSION})`;
   const sendSql = `SELECT "${schema}".entity_send($1, $2, $3::text::jsonb, NULL, $4, NULL, $5::text::bigint,
-    $6::text::boolean, decode($7, 'base64'))`;
+    $6::text::boolean, decode($7, 'base64'), ${SCHEMA_VERSION})`;
   const versionText = String(version);
 
   function checkAndPack(id: string, values: { event?: EventObject; input?: unknown }, options: SqlWriteOptions) {

@@ -10,6 +10,17 @@ export type EntityStatus = 'active' | 'done' | 'parked';
 /** The result of the option `fields`. Numbers are finite, and text is well-formed and has no NUL. */
 export type EntityFields = Readonly<Record<string, string | number | boolean | null>>;
 
+/** The failed last call of an active entity's promise. Its texts are well-formed, and have no NUL. */
+export interface CallFailure {
+  /** The name of the promise's actor. */
+  readonly actor: string;
+  readonly error: string;
+  /** When the first of these failures happened, if that is known. */
+  readonly since?: number;
+  /** Whether a retry policy, a restart or a timer will call again. */
+  readonly isRetrying: boolean;
+}
+
 /** The columns for queries. Times are in whole milliseconds since 1970. */
 export interface EntityDetails {
   /** Missing if an early release has created the entity. */
@@ -23,6 +34,9 @@ export interface EntityDetails {
   /** Why it is parked. */
   readonly error: string | null;
   readonly fields: EntityFields | null;
+  readonly failure?: CallFailure | undefined;
+  /** The time of an active entity's first timer, while a `wakeAt` of 0 hides it. */
+  readonly timerAt?: number | undefined;
 }
 
 /** One record of an entity's history, as a store keeps it. */
@@ -169,7 +183,7 @@ export interface RowGroup extends Pick<EntitySummary, 'states'> {
   readonly status: EntityStatus;
   readonly count: number;
   /** Each time is the earliest one in the group. Missing for a group of rows without details. */
-  readonly details?: Omit<EntityDetails, 'fields' | 'createdAt'>;
+  readonly details?: Omit<EntityDetails, 'fields' | 'createdAt' | 'failure' | 'timerAt'>;
 }
 
 /** The rows that no host can run, beyond those that a later version has stored. */

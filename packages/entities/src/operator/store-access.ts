@@ -7,6 +7,7 @@ import { isHostMember } from '../hosts/members.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { localStore } from '../stores/local/index.ts';
 import { type PostgresPool, postgresStore } from '../stores/postgres/index.ts';
+import { SCHEMA_VERSION } from '../stores/postgres/version.ts';
 import { localVersion, storedKinds } from '../stores/sorted/node-data.ts';
 import { BatchedTable } from '../table/batched-table.ts';
 import { packBytes, storableText, unpackArgument } from '../values/values.ts';
@@ -72,16 +73,6 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
   const store = postgresStore(pool, { schema, timeoutMs: CALL_MS });
   const query = createPostgresQuery(connectionsOf(pool), 'rows', CALL_MS);
   const sets = `"${schema}".entity_sets`;
-  let hasInbox: boolean | undefined;
-  async function checkInbox() {
-    if (!hasInbox)
-      [hasInbox] = await query<boolean>('SELECT to_json(to_regclass($1) IS NOT NULL)', `"${schema}".entity_inbox`);
-    if (!hasInbox)
-      throw new SynodError(
-        'ENTITY_UNSUPPORTED',
-        `The schema "${schema}" has no inbox for events yet; upgrade all hosts, or call send() in the app.`,
-      );
-  }
   return {
     system,
     store,
@@ -102,7 +93,6 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
       return { hosts: members.filter(isHostMember), tokens, versions };
     },
     async isInInbox(name, id, key) {
-      await checkInbox();
       const found = await query<boolean>(
         `SELECT to_json(true) FROM "${schema}".entity_inbox WHERE name = $1 AND id = $2 AND message::jsonb->>'key' = $3 LIMIT 1`,
         name,
@@ -112,10 +102,10 @@ export function postgresAccess(system: System, pool: PostgresPool, schema = 'syn
       return found.length > 0;
     },
     async addToInbox(name, { id, key = null, version = null, ...values }) {
-      await checkInbox();
       const json = JSON.stringify({ type: storableText((unpackArgument(values.event) as { type: string }).type) });
       await query(
-        `SELECT to_json("${schema}".entity_send($1, $2, $3, key => $4, version => $5, packed => decode($6, 'base64')))`,
+        `SELECT to_json("${schema}".entity_send($1, $2, $3, key => $4, version => $5, packed => decode($6, 'base64'),
+          packed_for => ${SCHEMA_VERSION}))`,
         name,
         id,
         json,

@@ -5,17 +5,14 @@ import { lacksPostgres, type PostgresServer, postgresPool, startPostgresServer }
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { groupRows, searchRows } from '../../src/catalog/rows.ts';
+import { groupRows } from '../../src/catalog/rows.ts';
 import type { EntityStore, StorePart } from '../../src/contract/store.ts';
 import { entities } from '../../src/index.ts';
-import { RELEASE_MARK } from '../../src/releases/hosts.ts';
-import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
-import { SCHEMA_1 } from './postgres-support.ts';
+import { postgresStore } from '../../src/stores/postgres/index.ts';
 import {
   assignment,
   DETAILS,
   entityWrite,
-  historyOf,
   historyRows,
   MEMBER,
   numberedIds,
@@ -148,34 +145,6 @@ function testRestore(): void {
   });
 }
 
-function testUpgrade(): void {
-  test('schema 1 can be counted and dumped, names its limit, and a client notices the migration', async () => {
-    await admin.query(SCHEMA_1);
-    const system = await startStoreSystem();
-    const store = storeOf();
-    const table = await openOrders(store);
-    await table.commit([entityWrite('x', { details: DETAILS })]);
-    expect(await groupRows(table, { state: 'open' })).toEqual([{ status: 'active', states: ['open'], count: 1 }]);
-    expect(await searchRows(table, { isByStay: true, limit: 9 })).toMatchObject([{ id: 'x' }]);
-    expect(await collect(store.dump(system))).toMatchObject([{ name: 'order' }, { rows: [{ id: 'x' }] }]);
-    await expect(store.restore(system, smallDump())).rejects.toMatchObject(NOT_EMPTY);
-    await expect(groupRows(table, { version: 1 })).rejects.toThrow("postgresSchema('synod')");
-    await admin.query(postgresSchema());
-    expect([await historyOf(table, 'x'), table.limitation?.()]).toEqual([[], undefined]);
-  });
-
-  test('a lone host has migrated before its first step, and a write of 0.3.0 clears the details', async () => {
-    await admin.query(SCHEMA_1);
-    const table = await openOrders(storeOf());
-    await table.updateOwnership({ member: { ...MEMBER, id: `a${RELEASE_MARK}` }, evict: [], assign: [] });
-    await table.commit([entityWrite('x', { details: DETAILS, history: { put: historyRows(1, 1) } })]);
-    const write = JSON.stringify([{ ...entityWrite('x', { revision: 2 }), start: 1, size: 0 }]);
-    await admin.query(`CALL synod.entity_write('commit', 1, $1, '', NULL)`, [write]);
-    expect(await table.list({ limit: 9 })).toEqual([{ id: 'x', status: 'active', states: ['open'] }]);
-    expect(await historyOf(table, 'x')).toEqual(historyRows(1, 1));
-  });
-}
-
 function testScans(): void {
   test('many slow counts use two connections', async () => {
     const pool = postgresPool(server.url);
@@ -242,7 +211,6 @@ describe.skipIf(lacksPostgres)('the data of the PostgreSQL store', { tags: ['exh
 
   testDump();
   testRestore();
-  testUpgrade();
   testScans();
   testViews();
 });

@@ -11,9 +11,7 @@ import {
 } from '@synod/test-support/postgres';
 import pg from 'pg';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { RELEASE_MARK } from '../../src/releases/hosts.ts';
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
-import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
 import { assignment, entityWrite, MEMBER, numberedIds, revisionOf, SHARDS } from './support.ts';
 
 let server: PostgresServer;
@@ -31,7 +29,7 @@ async function open(pool = postgresPool(server.url), name = 'order') {
   const onReset = vi.fn();
   const table = await postgresStore(pool).open({ system, name, shards: SHARDS, onReset });
   onTestFinished(() => table.close().then(() => system.shutdown()));
-  const id = `${++starts}${RELEASE_MARK}`;
+  const id = `${++starts}`;
   let heartbeat = 0;
   const beat = (assign: ReturnType<typeof assignment>['assign'] = []) =>
     table.updateOwnership({ member: { ...MEMBER, id, heartbeat: ++heartbeat }, evict: [], assign });
@@ -54,8 +52,6 @@ function recordingPool(url = server.url) {
   });
   return { pool, texts };
 }
-
-const schemaNumber = async () => (await admin.query('SELECT * FROM synod.entity_schema')).rows[0].migration ?? 1;
 
 function testDurability(): void {
   test.for([
@@ -123,16 +119,16 @@ function testLease(): void {
   });
 }
 
-function testIdentity(creation: string): void {
+function testIdentity(): void {
   test.each([
     ['dropped', 'DROP SCHEMA synod CASCADE', []],
-    ['recreated', `DROP SCHEMA synod CASCADE; ${creation}`, ['order']],
+    ['recreated', `DROP SCHEMA synod CASCADE; ${postgresSchema()}`, ['order']],
     [
       'renumbered',
       `UPDATE synod.entity_sets SET name = 'other', id = DEFAULT; ALTER TABLE synod.entity_sets ALTER id RESTART`,
       ['invoice'],
     ],
-  ])('tables that were %s are refused', async (what, sql, names) => {
+  ])('tables that were %s are refused', async (_, sql, names) => {
     const writer = await open();
     const reader = await open();
     const idle = await open();
@@ -141,8 +137,7 @@ function testIdentity(creation: string): void {
     const changed = { code: 'POSTGRES_STORE_CHANGED' };
     await expect(idle.beat()).rejects.toMatchObject(changed);
     await expect(reader.table.load(['x'])).rejects.toMatchObject(changed);
-    // A commit on schema 1 cannot see a change within the same tables before a heartbeat or read has.
-    const { table, logs } = what === 'renumbered' && (await schemaNumber()) === 1 ? idle : writer;
+    const { table, logs } = writer;
     await expect(table.commit([entityWrite('x')])).rejects.toMatchObject(changed);
     expect(logs).toMatchObject([changed]);
   });
@@ -233,45 +228,6 @@ function testRows(): void {
   });
 }
 
-function testMigration(): void {
-  test('the migration waits for an old member to die and for a lock to end, and rewrites no table', async () => {
-    await admin.query(`${SCHEMA_1} ${oldMemberSql(100)}`);
-    const files = async () => (await admin.query(`SELECT pg_relation_filenode('synod.entities')`)).rows;
-    const before = await files();
-    const first = await open();
-    await first.beat();
-    await first.table.close();
-    expect(await schemaNumber()).toBe(1);
-
-    const { table, beat, logs, onReset } = await open();
-    const end = await hold('SELECT FROM synod.entities');
-    await expect.poll(() => beat().then(() => logs), SLOWLY).toMatchObject([{ code: 'POSTGRES_MIGRATION_NEEDED' }]);
-    await table.commit([entityWrite('x')]);
-    await end();
-    await expect.poll(() => beat().then(schemaNumber), SLOWLY).toBe(3);
-    expect([await files(), await revisionOf(table, 'x'), onReset.mock.calls]).toEqual([before, 1, []]);
-    // 0.3.0 refuses any other version.
-    expect((await admin.query('SELECT version FROM synod.entity_schema')).rows).toEqual([{ version: 1 }]);
-  });
-
-  test("a role that may not migrate gets a warning, and follows the owner's migration without new grants", async () => {
-    await admin.query(`CREATE ROLE "the app" LOGIN PASSWORD '${new URL(server.url).password}';
-      ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON ROUTINES FROM PUBLIC; ${SCHEMA_1}
-      CREATE PUBLICATION schema_table FOR TABLE synod.entity_schema;
-      GRANT USAGE ON SCHEMA synod TO "the app"; GRANT EXECUTE ON ALL ROUTINES IN SCHEMA synod TO "the app";
-      GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA synod TO "the app"`);
-    const { pool, texts } = recordingPool(server.url.replace('//postgres:', '//the%20app:'));
-    const { table, beat, logs } = await open(pool);
-    await beat();
-    await expect.poll(() => logs[0]?.text, SLOWLY).toContain(`postgresSchema('synod')`);
-    await table.commit([entityWrite('x')]);
-    await admin.query(postgresSchema());
-    await expect.poll(() => beat().then(() => texts.at(-1)), SLOWLY).toContain('entity_is');
-    expect(await table.commit([entityWrite('x', { revision: 2 })])).toEqual([]);
-    expect(await table.load(['x', 'y'], () => {})).toMatchObject([{ revision: 2 }]);
-  });
-}
-
 describe.skipIf(lacksPostgres)('the PostgreSQL store in operation', { tags: ['exhaustive'] }, () => {
   beforeAll(async () => {
     server = await startPostgresServer({ settings });
@@ -283,16 +239,12 @@ describe.skipIf(lacksPostgres)('the PostgreSQL store in operation', { tags: ['ex
     await server?.close();
   });
 
-  describe.each([
-    [1, `${SCHEMA_1} ${oldMemberSql()}`],
-    [3, postgresSchema()],
-  ])('on schema %i', (_, creation) => {
-    beforeEach(async () => void (await admin.query(creation)));
+  describe('on an existing schema', () => {
+    beforeEach(async () => void (await admin.query(postgresSchema())));
     testDurability();
     testLease();
-    testIdentity(creation);
+    testIdentity();
   });
   testPool();
   testRows();
-  testMigration();
 });

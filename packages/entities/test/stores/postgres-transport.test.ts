@@ -116,7 +116,6 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL', () => {
       await server.sql(postgresTransportSchema('given'));
       await talk(url, 'given');
       expect(await rightsOf('sender', 'given')).toMatch('fff');
-      expect(await server.sql(`SELECT concat(version, ' ', migration) FROM given.entity_schema`)).toMatch('1 3');
     });
 
     it('warns if a later grant opens the messages to a reader', async () => {

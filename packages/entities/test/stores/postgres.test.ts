@@ -17,7 +17,6 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test
 import { postgresSchema, postgresStore } from '../../src/stores/postgres/index.ts';
 import { testStoreContract } from './contract.ts';
 import { testHistoryContract } from './history-contract.ts';
-import { oldMemberSql, SCHEMA_1 } from './postgres-support.ts';
 import { testQueryContract } from './query-contract.ts';
 import {
   ALL_DUE,
@@ -87,14 +86,14 @@ function testSchema(): void {
   });
 
   test('a newer schema is refused', async () => {
-    await admin.query(`${postgresSchema()} UPDATE synod.entity_schema SET version = 2`);
+    await admin.query(`${postgresSchema()} UPDATE synod.entity_schema SET version = version + 1`);
     await expect(open()).rejects.toMatchObject({ code: 'POSTGRES_SCHEMA_VERSION' });
   });
 
   test('a role that cannot create anything works once the schema exists', async () => {
     await admin.query(`CREATE ROLE app LOGIN PASSWORD '${new URL(server.url).password}'`);
     const url = server.url.replace('//postgres:', '//app:');
-    await expect(open(url)).rejects.toThrow(/permission denied/);
+    await expect(open(url)).rejects.toThrow(/permission denied.*postgresSchema\('synod'\)/);
     const [, grants] =
       /```sql\n(.*?)```/s.exec(readFileSync(new URL('../../../docs/reference/postgres.md', import.meta.url), 'utf8')) ??
       [];
@@ -253,12 +252,6 @@ describe.skipIf(lacksPostgres)('the PostgreSQL store', { tags: ['exhaustive'] },
     const create = async () => openPairs(await startPgbouncer(server));
     testStoreContract(create);
     testQueryContract(create, 20);
-  });
-  describe('on schema 1, beside an instance of 0.3.0', () => {
-    testStoreContract(async () => {
-      await admin.query(`${SCHEMA_1} ${oldMemberSql()}`);
-      return openPairs(server.url);
-    });
   });
   testSchema();
   testFaults();

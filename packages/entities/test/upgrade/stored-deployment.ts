@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OldRelease } from '@synod/test-support/old-build';
+import { postgresPool } from '@synod/test-support/postgres';
 import { releasedData, restorePostgres, savePostgres } from '@synod/test-support/released-data';
 import { importEntities } from '../../src/index.ts';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
@@ -14,7 +15,6 @@ import {
   type Site,
   type StoreKind,
   startInstance,
-  watchSchema,
 } from './deployment.ts';
 
 /** `exported`: the release has exported its local store, and an empty local store imports the file. */
@@ -71,11 +71,14 @@ export async function storedDeployment<Notes>(
 
   const site = await createSite(kind, directory, new CustomStore(notes.custom));
   if (site.databaseUrl) await restorePostgres(site.databaseUrl, directory);
-  if (kind === 'restricted postgres') await createAppRole(site);
+  if (kind === 'restricted postgres') {
+    await createAppRole(site);
+    await postgresPool(site.databaseUrl).query(NEW_BUILD.postgresSchema());
+  }
   const { restart } = instancesAt(site, offsetMs);
   if (source === 'exported') {
     const [{ system }] = await restart(NEW_BUILD);
     await importEntities({ system, from: join(directory, EXPORT) });
   }
-  return { site, restart, written: notes.written, isSchemaMigrated: watchSchema(site) };
+  return { site, restart, written: notes.written };
 }

@@ -95,7 +95,6 @@ describe.skipIf(lacksPostgres).each(releasesFrom('0.6.0'))(
       const pool = postgresPool(site.databaseUrl);
       const [job] = (await pool.query("SELECT data FROM synod.entities WHERE id = '1'")).rows;
       expect(unpack(job.data)).toMatchObject({ format: 4 });
-      expect((await pool.query('TABLE synod.entity_schema')).rows[0].migration).toBeGreaterThanOrEqual(3);
       expect((await pool.query('SELECT FROM synod.entity_inbox')).rowCount).toBe(4);
       await expectToGoOn((await restart(NEW_BUILD))[0], site.databaseUrl);
     });

@@ -1,8 +1,8 @@
 /** @module-tag slow */
 /** @module-tag upgrade */
 
-import { describeBuilds, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
-import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
+import { type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import { postgresPool } from '@synod/test-support/postgres';
 import { describe, expect, it } from 'vitest';
 import type { AnyEventObject } from 'xstate';
 import {
@@ -14,7 +14,7 @@ import {
   resumeStored,
 } from '../../src/operator/index.ts';
 import { numberedIds } from '../stores/support.ts';
-import { type Build, loadOldBuild, NEW_BUILD, RELEASES } from './builds.ts';
+import { type Build, NEW_BUILD, RELEASES } from './builds.ts';
 import { type Instance, listedIds, SHARED_STORES } from './deployment.ts';
 import { type Source, storedDeployment } from './stored-deployment.ts';
 
@@ -194,7 +194,6 @@ describe.each(RELEASES)('entities that $version stored', { tags: 'exhaustive' },
     const orders = await expectToGoOn(stored);
     if (release.version === '0.3.0' && kind !== 'custom' && kind !== 'restricted postgres')
       await expectDetailsFilled(orders);
-    if (kind === 'postgres') await expect.poll(stored.isSchemaMigrated).toBe(true);
   });
 
   it.for(['local', ...SHARED_STORES.filter((kind) => kind === 'postgres')] as const)(
@@ -224,15 +223,3 @@ it.for(releasesFrom('0.4.0'))(
     await expectToGoOn(await ordersOf(release, 'exported'));
   },
 );
-
-describeBuilds('an instance of $version', RELEASES, (release) => {
-  it.skipIf(lacksPostgres)('can use PostgreSQL after the current build has migrated its schema', async () => {
-    const stored = await ordersOf(release, 'postgres');
-    const orders = await expectToGoOn(stored);
-    if (release.version === '0.3.0') await expectDetailsFilled(orders);
-    await expect.poll(stored.isSchemaMigrated).toBe(true);
-    const after = await openAll(await stored.restart(await loadOldBuild(release), HOUR_MS), 'order');
-    expect((await after.get('timer').send({ type: 'ADD', item: 1 })).context.items).toEqual(['due', 1]);
-    expect(await listedIds(after.list({ status: 'done' }))).toEqual(['finished']);
-  });
-});

@@ -1,4 +1,5 @@
 import type {
+  CallFailure,
   EntityDetails,
   EntityRow,
   EntityStatus,
@@ -29,7 +30,7 @@ export class JoinedBytes {
   }
 }
 
-export const DETAIL_COLUMNS = 'updated_at, entered_at, version, error, fields, created_at';
+export const DETAIL_COLUMNS = 'updated_at, entered_at, version, error, fields, created_at, failure, timer_at';
 
 export const ROW_COLUMNS = `shard, revision, wake_at, state_hash, id, status, states, data, ${DETAIL_COLUMNS}`;
 
@@ -49,9 +50,11 @@ export function encodeRow(row: EntityRow | EntityWrite, bytes: JoinedBytes): obj
     fields: details?.fields ?? undefined,
     states,
     status,
+    failure: details?.failure,
     version: details && `${details.version}`,
     wake_at: wakeAt === null ? undefined : `${safeTime(wakeAt)}`,
     revision: `${revision}`,
+    timer_at: details?.timerAt?.toString(),
     created_at: details?.createdAt?.toString(),
     entered_at: details && `{${details.enteredAt}}`,
     updated_at: details && `${details.updatedAt}`,
@@ -62,7 +65,8 @@ export const encodedRowsSql = (json: string, bytes: string): string => `
     SELECT *, hashtextextended(status || states::text, 0) AS state_hash, substr(${bytes}, start, size) AS data
     FROM jsonb_to_recordset(${json}) AS (id text, shard integer, token bigint, revision bigint, status text,
       states text[], wake_at bigint, start integer, size integer,
-      updated_at bigint, entered_at bigint[], version bigint, error text, fields jsonb, created_at bigint)`;
+      updated_at bigint, entered_at bigint[], version bigint, error text, fields jsonb, created_at bigint,
+      failure jsonb, timer_at bigint)`;
 
 /** Valid JSON cannot contain this character. */
 const RECORD_SEPARATOR = '\x1e';
@@ -92,24 +96,46 @@ export const encodedRecordsSql = (json: string, bytes: string): string => `
       unnest(string_to_array(convert_from(substr(${bytes}, (${json}->>'texts')::integer), 'UTF8'), chr(${RECORD_SEPARATOR.charCodeAt(0)})))
     ) columns (id, sequence, at, start, size, record)`;
 
-type DetailsJson = [number, number[], number, string | null, EntityDetails['fields'], (number | null)?] | null;
+type DetailsJson = [
+  updatedAt: number,
+  enteredAt: number[],
+  version: number,
+  error: string | null,
+  fields: EntityDetails['fields'],
+  createdAt: number | null,
+  failure: CallFailure | null,
+  timerAt: number | null,
+];
 
 const DETAILS_JSON = `CASE WHEN version IS NOT NULL THEN json_build_array(${DETAIL_COLUMNS}) END`;
 
 export const SUMMARY_JSON = `json_build_object('id', id, 'status', status, 'states', states, 'details', ${DETAILS_JSON})`;
 
-export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details?: DetailsJson | undefined };
+export type SummaryJson = Omit<EntitySummary, 'details'> & { readonly details: DetailsJson | null };
 
 export function decodeSummary({ id, status, states, details }: SummaryJson): EntitySummary {
   if (!details) return { id, status, states };
-  const [updatedAt, enteredAt, version, error, fields, createdAt] = details;
-  const creation = typeof createdAt === 'number' && { createdAt };
-  return { id, status, states, details: { updatedAt, enteredAt, version, error, fields, ...creation } };
+  const [updatedAt, enteredAt, version, error, fields, createdAt, failure, timerAt] = details;
+  const optional = {
+    ...(createdAt !== null && { createdAt }),
+    ...(failure && { failure }),
+    ...(timerAt !== null && { timerAt }),
+  };
+  return { id, status, states, details: { updatedAt, enteredAt, version, error, fields, ...optional } };
 }
 
 export const ROW_JSON = `json_build_array(id, shard, revision, status, states, wake_at, encode(data, 'base64'), ${DETAILS_JSON})`;
 
-export type RowJson = [string, number, number, EntityStatus | null, string[], number | null, string, DetailsJson?];
+export type RowJson = [
+  string,
+  number,
+  number,
+  EntityStatus | null,
+  string[],
+  number | null,
+  string,
+  DetailsJson | null,
+];
 
 export const decodeRow = ([id, shard, revision, status, states, wakeAt, data, details]: RowJson): EntityRow =>
   Object.assign(decodeSummary({ id, status, states, details }), {

@@ -52,8 +52,16 @@ function createScanQuery(connections: PostgresConnections, timeoutMs: number): P
 /** The time limit of `maintain`, in milliseconds. */
 const MAINTAIN_MS = 6 * 3_600_000;
 
-/** These replace the limits of the pool and the role. The build of an index waits for all older transactions. */
-const MAINTAIN_LIMITS = { statement_timeout: MAINTAIN_MS, lock_timeout: 0, transaction_timeout: 0 };
+/**
+ * These replace the settings of the pool and the role. The build of an index waits for all older transactions, and a
+ * migration must see the heartbeats that are committed while it waits.
+ */
+const MAINTAIN_SETTINGS = {
+  statement_timeout: MAINTAIN_MS,
+  lock_timeout: 0,
+  transaction_timeout: 0,
+  default_transaction_isolation: 'read committed',
+};
 
 /** Runs a long statement outside a transaction. `signal` closes its connection, so that the app can end its pool. */
 async function maintain(connections: PostgresConnections, timeoutMs: number, text: string, signal: AbortSignal) {
@@ -64,7 +72,7 @@ async function maintain(connections: PostgresConnections, timeoutMs: number, tex
     await new Promise((resolve, reject) => {
       onAbort = () => reject(signal.reason);
       signal.addEventListener('abort', onAbort);
-      connections.abandoned.query(client, MAINTAIN_MS, text, [], MAINTAIN_LIMITS).then(resolve, reject);
+      connections.abandoned.query(client, MAINTAIN_MS, text, [], MAINTAIN_SETTINGS).then(resolve, reject);
     });
   } finally {
     signal.removeEventListener('abort', onAbort);

@@ -2,12 +2,13 @@ import type { System } from '@synod/runtime';
 import type { PostgresQuery } from '@synod/runtime/internal/postgres';
 import type { DumpedPart } from '../../contract/inbox.ts';
 import { MAX_ROW_BYTES, type StorePart } from '../../contract/store.ts';
-import { entitiesSql } from '../../releases/postgres.ts';
+import { tablesOfVersion } from '../../old-data/postgres.ts';
 import { successor } from '../sorted/keys.ts';
 import { decodeRecord, decodeRow, type RecordJson, ROW_JSON, type RowJson } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { readInbox } from './inbox.ts';
-import { schemaNumberOf } from './version.ts';
+import { STORE_LAYOUT } from './schema.ts';
+import { versionOfTables } from './schema-change.ts';
 
 const PAGE = 2_000;
 
@@ -56,17 +57,17 @@ export async function* dumpPostgres(database: PostgresDatabase, system: System):
   const { begin, schema, schemaName } = database;
   const { query, end } = await begin(system, 'REPEATABLE READ, READ ONLY');
   try {
-    const schemaNumber = await schemaNumberOf(query, schemaName);
-    if (schemaNumber === 0) return;
+    const schemaVersion = await versionOfTables(query, schemaName, STORE_LAYOUT);
+    if (schemaVersion === 0) return;
+    const { entities, hasHistory, hasInbox } = tablesOfVersion(schema, schemaVersion);
     const sets = await query<[number, string, number, number]>(`SET LOCAL enable_sort = off;
       SELECT json_build_array(id, name, cardinality(tokens), (SELECT max(each) FROM unnest(versions) each))
       FROM ${schema}.entity_sets ORDER BY name COLLATE "C"`);
     for (const [set, name, shards, version] of sets) {
       yield { type: 'table', name, shards, version };
-      yield* rowsOf(query, entitiesSql(schema, schemaNumber), set);
-      if (schemaNumber > 1) yield* recordsOf(query, schema, set);
-      if (schemaNumber > 2)
-        for await (const messages of readInbox(query, schema, name)) yield { type: 'inbox', messages };
+      yield* rowsOf(query, entities, set);
+      if (hasHistory) yield* recordsOf(query, schema, set);
+      if (hasInbox) for await (const messages of readInbox(query, schema, name)) yield { type: 'inbox', messages };
     }
   } finally {
     end();

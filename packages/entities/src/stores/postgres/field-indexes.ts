@@ -95,8 +95,7 @@ export function postgresIndexBuilder(set: PostgresSet, signal: AbortSignal): (in
   }
 
   return (index) => {
-    // Schema 1 has no fields.
-    if (!set.stored.identity || performance.now() < (lookAt.get(index.name) ?? 0)) return;
+    if (performance.now() < (lookAt.get(index.name) ?? 0)) return;
     lookAt.set(index.name, Number.POSITIVE_INFINITY);
     queue = queue.then(async () => {
       const pauseMs = await ensure(index);

@@ -2,7 +2,7 @@
 export const GRANTEE = `coalesce(nullif(grantee, 0)::regrole::text, 'PUBLIC')`;
 
 /**
- * Gives each role the rights on new tables and routines that it has on those of schema 1.
+ * Gives each role the rights on new tables and routines that it has on the first ones.
  * So a running app needs no new grants. The block must declare the variable `granting`.
  */
 export function copyGrants(schema: string, tables: readonly string[], routines: readonly string[]): string {
@@ -15,7 +15,7 @@ FOR granting IN
     FROM pg_class WHERE oid = '${schema}.entities'::regclass
     UNION ALL
     SELECT coalesce(proacl, acldefault('f', proowner)), 'ROUTINE ${list(routines)}'
-    FROM pg_proc WHERE oid = '${schema}.entity_write'::regproc
+    FROM pg_proc WHERE oid = '${schema}.entity_commit'::regproc
   ) rights (acl, objects), aclexplode(acl)
 LOOP
   EXECUTE granting;

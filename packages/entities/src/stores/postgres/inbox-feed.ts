@@ -35,7 +35,6 @@ export class InboxFeed {
   readonly #database: PostgresDatabase;
   readonly #listener: PostgresListener;
   readonly #watchers = new Set<Watcher>();
-  #hasInbox = false;
   #last: Poll | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isPolling = false;
@@ -50,14 +49,6 @@ export class InboxFeed {
       this.#activeAt = performance.now();
       void this.#run();
     });
-  }
-
-  async hasInbox(): Promise<boolean> {
-    const { query, schema } = this.#database;
-    if (this.#hasInbox) return true;
-    const [exists] = await query(`SELECT to_json(to_regclass('${schema}.entity_inbox') IS NOT NULL)`);
-    if (exists) this.#hasInbox = true;
-    return this.#hasInbox;
   }
 
   watch(watcher: Watcher): () => void {
@@ -77,7 +68,7 @@ export class InboxFeed {
     this.#isPolling = true;
     const begunAt = performance.now();
     try {
-      if (await this.hasInbox()) await this.#poll();
+      await this.#poll();
       this.#failedAt = undefined;
     } catch (error) {
       this.#failed(error);
@@ -115,7 +106,6 @@ export class InboxFeed {
 
   #failed(error: unknown): void {
     // The database may have been replaced, or the poll may have too much to read.
-    this.#hasInbox = false;
     this.#last = undefined;
     this.#failedAt ??= performance.now();
     const [watcher] = this.#watchers;

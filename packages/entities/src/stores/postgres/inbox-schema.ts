@@ -1,9 +1,10 @@
-// The table and the routines with which an app sends to entities inside its own transaction. They are part of schema 3.
+// The table and the routines with which an app sends to entities inside its own transaction.
 
-import { ORDERED_PLANS } from '../../releases/postgres-schema-1.ts';
 import { MAX_ID_BYTES, MAX_KEY_LENGTH } from '../../values/ids.ts';
 import { MAX_CALLER_BYTES, MAX_VALUE_BYTES } from '../../values/values.ts';
 import { GRANTEE } from './grants.ts';
+import { ORDERED_PLANS } from './routine-parts.ts';
+import { SCHEMA_VERSION } from './version.ts';
 
 /** Senders notify on this channel, with the schema's name as the payload. */
 export const CHANNEL = 'synod_entities';
@@ -56,7 +57,9 @@ CREATE CONSTRAINT TRIGGER entity_notify AFTER INSERT ON ${schema}.entity_inbox I
 
 /** The rest of both senders' bodies. The variable `content` has the event, if there is one. */
 const enqueue = (schema: string) => `
-  IF (octet_length(replace(id, chr(1), '..')) BETWEEN 1 AND ${MAX_ID_BYTES}) IS NOT TRUE THEN
+  IF packed IS NOT NULL AND packed_for IS DISTINCT FROM ${SCHEMA_VERSION} THEN
+    ${raise('POSTGRES_SCHEMA_VERSION', `This sqlSender is of another release of Synod than the schema, which has version ${SCHEMA_VERSION}; use the release of the hosts.`)};
+  ELSIF (octet_length(replace(id, chr(1), '..')) BETWEEN 1 AND ${MAX_ID_BYTES}) IS NOT TRUE THEN
     ${raise('ENTITY_INVALID', `Invalid id of an entity; use text of 1 to ${MAX_ID_BYTES} bytes.`)};
   ELSIF length(key) NOT BETWEEN 1 AND ${MAX_KEY_LENGTH} THEN
     ${raise('ENTITY_INVALID', `Invalid key; use text of 1 to ${MAX_KEY_LENGTH} characters.`)};
@@ -90,10 +93,12 @@ DECLARE
 
 const OPTIONS = 'input jsonb = NULL, key text = NULL, "by" jsonb = NULL, version bigint = NULL';
 
-/** `packed` has the values of `sqlSender`, which JSON could not hold. */
+/** The values of `sqlSender`, which JSON could not hold, and the version of the schema that it knows. */
+const PACKED = 'packed bytea = NULL, packed_for integer = NULL';
+
 const senders = (schema: string) => `
-CREATE FUNCTION ${schema}.entity_send(name text, id text, event jsonb, ${OPTIONS}, optional boolean = false,
-  packed bytea = NULL) RETURNS boolean LANGUAGE plpgsql ${AS_OWNER} AS $$
+CREATE OR REPLACE FUNCTION ${schema}.entity_send(name text, id text, event jsonb, ${OPTIONS}, optional boolean = false,
+  ${PACKED}) RETURNS boolean LANGUAGE plpgsql ${AS_OWNER} AS $$
 ${declarations(`jsonb_build_object('event', event, 'optional', optional)`)}
 BEGIN
   IF jsonb_typeof(event->'type') IS DISTINCT FROM 'string' OR starts_with(event->>'type', 'xstate.') THEN
@@ -103,7 +108,7 @@ BEGIN
 END
 $$;
 
-CREATE FUNCTION ${schema}.entity_create(name text, id text, ${OPTIONS}, packed bytea = NULL)
+CREATE OR REPLACE FUNCTION ${schema}.entity_create(name text, id text, ${OPTIONS}, ${PACKED})
 RETURNS boolean LANGUAGE plpgsql ${AS_OWNER} AS $$
 ${declarations(`'{}'`)}
 BEGIN
@@ -115,7 +120,7 @@ const READS = `LANGUAGE plpgsql STABLE ${ORDERED_PLANS} SET lock_timeout = '4s'`
 
 /** `entity_sent` reads no row of an open transaction, and no deleted row that such a transaction keeps from vacuum. */
 const receivers = (schema: string) => `
-CREATE FUNCTION ${schema}.entity_sent(earlier pg_snapshot, later pg_snapshot, size integer) RETURNS json ${READS} AS $$
+CREATE OR REPLACE FUNCTION ${schema}.entity_sent(earlier pg_snapshot, later pg_snapshot, size integer) RETURNS json ${READS} AS $$
 BEGIN
   RETURN to_json(ARRAY(SELECT json_build_array(name, id) FROM (
     (SELECT name, id FROM ${schema}.entity_inbox
@@ -127,7 +132,7 @@ BEGIN
 END
 $$;
 
-CREATE FUNCTION ${schema}.entity_receivers(the_name text, last_id text, size integer) RETURNS SETOF text ${READS} AS $$
+CREATE OR REPLACE FUNCTION ${schema}.entity_receivers(the_name text, last_id text, size integer) RETURNS SETOF text ${READS} AS $$
 BEGIN
   FOR count IN 1..size LOOP
     SELECT id INTO last_id FROM ${schema}.entity_inbox WHERE name = the_name AND id > last_id ORDER BY id LIMIT 1;
@@ -143,7 +148,7 @@ export const INBOX_ROW_JSON = `json_build_array(r.id, r.sequence, r.key, round(1
 
 /** `entity_waiting` returns a receiver's id in place of its further rows. */
 const rows = (schema: string) => `
-CREATE FUNCTION ${schema}.entity_waiting(the_name text, ids jsonb) RETURNS SETOF text ${READS} AS $$
+CREATE OR REPLACE FUNCTION ${schema}.entity_waiting(the_name text, ids jsonb) RETURNS SETOF text ${READS} AS $$
 BEGIN
   RETURN QUERY SELECT CASE WHEN fits AND total - size < ${RESULT_BYTES} THEN ${INBOX_ROW_JSON} ELSE to_json(id) END::text
   FROM (
@@ -156,7 +161,7 @@ BEGIN
 END
 $$;
 
-CREATE FUNCTION ${schema}.entity_delivered(the_name text, delivered jsonb) RETURNS text
+CREATE OR REPLACE FUNCTION ${schema}.entity_delivered(the_name text, delivered jsonb) RETURNS text
 ${READS.replace(' STABLE', '')} AS $$
 BEGIN
   DELETE FROM ${schema}.entity_inbox WHERE ctid = ANY (ARRAY(
@@ -171,7 +176,7 @@ $$;`;
  * Each role gets the rights on the inbox that it has on `entities`.
  * Only the roles that may write entities may send, whatever the default privileges say.
  */
-function grants(schema: string): string {
+export function inboxGrants(schema: string): string {
   const routines = ['send', 'create', 'notify', 'sent', 'receivers', 'waiting', 'delivered'].map(
     (name) => `${schema}.entity_${name}`,
   );
@@ -194,5 +199,7 @@ LOOP
 END LOOP;`;
 }
 
-export const createInbox = (schema: string): string =>
-  [table, notification, senders, receivers, rows, grants].map((part) => part(schema)).join('\n');
+/** Part of a released migration, so it never changes. */
+export const inboxTables = (schema: string): string => table(schema) + notification(schema);
+
+export const INBOX_ROUTINES = [senders, receivers, rows];

@@ -44,14 +44,12 @@ export const restoreInbox = (query: PostgresQuery, schema: string, set: unknown,
     JSON.stringify(rows.map((row) => ({ ...row, data: Buffer.from(row.data).toString('base64') }))),
   );
 
-/** The schema may be migrated while the table is open. Until then, the inbox is empty. */
 export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
   const { schema, schemaName, query } = set.database;
   const name = sqlText(set.options.name);
 
   /** Calls a routine that returns rows of JSON. `holds` is a further condition on the server that it reaches. */
-  async function call<Row>(routine: string, holds = (_: StoredSet) => true) {
-    if (!(await feed.hasInbox())) return { rows: [], epoch: undefined };
+  function call<Row>(routine: string, holds = (_: StoredSet) => true) {
     return set.checked(async (stored) => {
       if (!holds(stored)) throw new Error('the database has restarted');
       // A deletion that is lost only causes a duplicate, which the receiver filters.
@@ -81,11 +79,8 @@ export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
       const isCurrent = ({ epoch }: StoredSet) => pages.every((page) => page.epoch === epoch);
       await call(`entity_delivered(${name}, ${sqlText(JSON.stringify(rows))})`, isCurrent);
     },
-    async *all() {
-      if (await feed.hasInbox()) yield* readInbox(query, schema, set.options.name);
-    },
+    all: () => readInbox(query, schema, set.options.name),
     async backlog() {
-      if (!(await feed.hasInbox())) return { count: 0, seconds: 0 };
       const [[count, seconds] = [0, 0]] = await set.read<[number, number]>(
         `SELECT json_build_array(count(*), greatest(0, date_part('epoch', now() - min(sent_at))))::text
         FROM ${schema}.entity_inbox WHERE name = ${name}`,

@@ -1,12 +1,12 @@
 import { checkNodeOptions } from '@synod/protocol/internal/host';
+import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
 import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
-import { postgresMigration, schema1Limitation, schema2Migration } from '../../releases/postgres.ts';
 import { attached } from '../../shared/attached.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
-import { postgresDatabase } from './database.ts';
+import { type PostgresDatabase, postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
 import { indexOfField, postgresIndexBuilder } from './field-indexes.ts';
 import { postgresInbox } from './inbox.ts';
@@ -18,12 +18,12 @@ import { publicSendersCheck } from './public-senders.ts';
 import { postgresReport } from './reports.ts';
 import { restorePostgres } from './restore.ts';
 import { postgresRows } from './rows.ts';
-import { postgresSchema } from './schema.ts';
+import { checkEncoding, postgresSchema, STORE_LAYOUT } from './schema.ts';
+import { migrateTables } from './schema-change.ts';
 import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
 import { watchPools } from './sql-outside.ts';
 import { postgresSqlRuns } from './sql-runs.ts';
-import { schemaNumberOf } from './version.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
 export { createPostgresTransport, type PostgresTransportOptions } from './transport/index.ts';
@@ -61,7 +61,8 @@ const storesOfPool = attached<PostgresPool, Map<string, EntityStore>>('postgresE
 /**
  * Stores entities in PostgreSQL, through the app's `pg.Pool`. It opens up to nine connections beyond the pool.
  * It never ends the pool.
- * @throws SynodError `POSTGRES_INVALID`. Opening it may also throw `POSTGRES_FAILED` or `POSTGRES_SCHEMA_VERSION`.
+ * @throws SynodError `POSTGRES_INVALID`. Opening it may also throw `POSTGRES_FAILED`, `POSTGRES_SCHEMA_VERSION`,
+ * `POSTGRES_SCHEMA_IN_USE` or `POSTGRES_MIGRATION_NEEDED`.
  */
 export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions = {}): EntityStore {
   checkNodeOptions('postgresStore', options, 'schema timeoutMs otherPools');
@@ -75,16 +76,23 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   return { ...store };
 }
 
+/** A migration may read a large table, or wait for another instance that does, so it has the limits of `maintain`. */
+async function prepareSchema({ query, maintain, schemaName }: PostgresDatabase, system: System): Promise<void> {
+  await checkEncoding(query);
+  // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
+  await migrateTables(query, schemaName, STORE_LAYOUT, (sql, exist) => {
+    if (!exist) return query(BEGIN_BRIEFLY + sql);
+    const closed = new AbortController();
+    void system.closed.then(() => closed.abort());
+    return maintain(sql, closed.signal);
+  });
+}
+
 function createStore(pool: PostgresPool, schema: string, timeoutMs: number): EntityStore & Extras {
   const connections = connectionsOf(pool);
   const database = postgresDatabase(connections, schema, timeoutMs);
-  const { query } = database;
   const feed = new InboxFeed(database, connections, timeoutMs);
   const sendHeartbeat = joinHeartbeats(database);
-  // At a higher isolation level, an instance that has waited for the lock would not see what another has created.
-  const schemaSql = BEGIN_BRIEFLY + postgresSchema(schema);
-  const advanceMigration = postgresMigration(schema, () => query(schemaSql));
-  const advanceSchema2 = schema2Migration(schema, () => query(schemaSql));
   return {
     hasInbox: true,
     transportAdvice: TRANSPORT_ADVICE,
@@ -96,15 +104,12 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
       await warnOfHiddenEntities(system, name);
       const release = connections.retain();
       try {
-        // The second look notices if another release has created the schema first.
-        const number =
-          (await schemaNumberOf(query, schema)) || (await query(schemaSql).then(() => schemaNumberOf(query, schema)));
+        await prepareSchema(database, system);
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
         const update = postgresOwnership(set, sendHeartbeat);
         const closed = new AbortController();
         const buildIndex = postgresIndexBuilder(set, closed.signal);
         const checkSenders = publicSendersCheck(set, logError);
-        let migrating: Promise<void> | undefined;
         return {
           shards: set.stored.shards,
           // A call waits for a connection, and then for a response.
@@ -115,24 +120,16 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           sqlRuns: postgresSqlRuns(set, connections),
           index: (field) => buildIndex(indexOfField(field)),
           ordered: postgresOrdered(set, buildIndex),
-          keepsCreationTimes: () => set.stored.hasCreationTimes,
+          keepsCreationTimes: () => true,
           inbox: postgresInbox(set, feed),
           report: postgresReport(set),
-          limitation: () => (set.stored.identity ? undefined : schema1Limitation(schema)),
-          async updateOwnership(change) {
-            const isFirst = !migrating;
-            // A script never migrates. A new host is listed as leaving until the others have reached it.
-            if (set.stored.identity === null && !change.member.isLeaving) migrating = advanceMigration(set);
-            else if (number === 2 && isHostMember(change.member))
-              migrating = Promise.all([migrating, advanceSchema2(set)]).then(() => {});
-            // The first steps after an upgrade get their history and fields too.
-            if (isFirst && migrating) await migrating;
+          updateOwnership(change) {
             if (isHostMember(change.member)) void checkSenders();
             return update(change);
           },
-          close() {
+          async close() {
             closed.abort();
-            return Promise.resolve(migrating).then(release);
+            release();
           },
         };
       } catch (error) {

@@ -3,11 +3,10 @@
 import { BEGIN_BRIEFLY, sqlText } from '@synod/runtime/internal/postgres';
 import { type ListShape, SORTED_TEXT_BYTES, shapeOf } from '../../contract/order.ts';
 import type { EntityTable, OrderedQuery, RowOrder, RowPlace } from '../../contract/store.ts';
-import { entitiesSql } from '../../releases/postgres.ts';
 import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import { fieldSql, hashSql, indexNameOf, type WantedIndex } from './field-indexes.ts';
 import { detailConditions, hashesSql, scan, sqlNumber } from './search.ts';
-import { numberOfSchema, type PostgresSet } from './set.ts';
+import type { PostgresSet } from './set.ts';
 
 const TIME_COLUMNS = { createdAt: 'created_at', updatedAt: 'updated_at' };
 
@@ -69,12 +68,12 @@ function rangeSql({ filter: { updatedAfter, updatedBefore }, order: { by, isDesc
 }
 
 /** Reads a page for each combination of states that passes the filter, and merges them. */
-function indexedPageSql(set: PostgresSet, entities: string, shape: ListShape, query: OrderedQuery): string {
+function indexedPageSql(set: PostgresSet, shape: ListShape, query: OrderedQuery): string {
   const { filter } = query;
   const wanted = groupSql(shape, (field) => jsonSql(filter.where?.[field]), 'hash');
   const conditions = [entitiesOf(set), ...detailConditions(filter), rangeSql(query)];
   if (wanted) conditions.push(`(${groupSql(shape, fieldSql, 'state_hash')}) = (${wanted})`);
-  const rows = `SELECT * FROM ${entities} WHERE ${conditions.join(' AND ')}`;
+  const rows = `SELECT * FROM ${set.database.schema}.entities WHERE ${conditions.join(' AND ')}`;
   if (!shape.hasState && !shape.hasStatus) return `${rows} ${orderSql(query)}`;
   return `SELECT e.* FROM unnest(${hashesSql(set, filter)}) hash,
     LATERAL (${rows} AND state_hash = hash ${orderSql(query)}) e ${orderSql(query)}`;
@@ -96,7 +95,7 @@ export function postgresOrdered(
   /** The rows are null unless the index is valid. Anybody may drop it at any time. */
   const readIndex = ({ name }: WantedIndex, shape: ListShape, query: OrderedQuery) =>
     set.checked(async (stored) => {
-      const page = indexedPageSql(set, entitiesSql(schema, numberOfSchema(stored)), shape, query);
+      const page = indexedPageSql(set, shape, query);
       const text = `${WITHOUT_SORTS} SELECT json_build_object('rows', CASE
           WHEN (SELECT indisvalid FROM pg_index WHERE indexrelid = to_regclass('${schema}.${name}'))
           THEN ARRAY(SELECT ${SUMMARY_JSON} FROM (${page}) page) END)
@@ -107,8 +106,6 @@ export function postgresOrdered(
 
   return async (query) => {
     const { filter, order, mayIndex } = query;
-    await set.noticeMigration();
-    if (order.by === 'createdAt' && !set.stored.hasCreationTimes) return undefined;
     const shape = shapeOf(filter, order);
     const index = indexOf(set, shape);
     const { rows } = await readIndex(index, shape, query);

@@ -2,9 +2,7 @@ import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/
 import { SynodError } from '@synod/protocol';
 import { BEGIN_BRIEFLY, DURABLE, sqlArray, sqlText } from '@synod/runtime/internal/postgres';
 import type { EntityTable } from '../../contract/store.ts';
-import { schema1IsSql } from '../../releases/postgres.ts';
 import type { PostgresDatabase } from './database.ts';
-import { epochOf } from './routine-parts.ts';
 import type { PostgresSet, StoredSet } from './set.ts';
 
 /** The longest time for which a heartbeat waits for those of other sets, in milliseconds. */
@@ -23,16 +21,7 @@ type OwnershipColumns = [...TableColumns, previous?: number | null];
 
 interface Heartbeat extends Pick<StoredSet, 'identity' | 'epoch'> {
   readonly set: number;
-  readonly name: string;
   readonly member: OwnershipMember;
-}
-
-/** `PostgresSet.conditionOf` for a heartbeat `b`. Sets notice the migration of schema 1 one by one. */
-function conditionSql(schema: string, beats: readonly Heartbeat[]): string {
-  const current = `${schema}.entity_is(b.set_id, b.identity, b.epoch)`;
-  if (beats.every(({ identity }) => identity)) return current;
-  const old = schema1IsSql(schema, `${epochOf(schema)} = b.epoch`, 'b.set_id', 'b.name');
-  return beats.some(({ identity }) => identity) ? `CASE WHEN b.identity IS NULL THEN ${old} ELSE ${current} END` : old;
 }
 
 /**
@@ -47,8 +36,8 @@ function heartbeatsSql(schema: string, beats: readonly Heartbeat[]): string {
     WITH beats AS (
       SELECT *, (member->>'heartbeat')::bigint AS heartbeat, (SELECT heartbeat ${row}) AS previous
       FROM jsonb_to_recordset(${sqlText(json)})
-        b (at integer, set_id integer, name text, identity uuid, epoch text, member jsonb)
-      WHERE ${conditionSql(schema, beats)}
+        b (at integer, set_id integer, identity uuid, epoch text, member jsonb)
+      WHERE ${schema}.entity_is(b.set_id, b.identity, b.epoch)
     ), written AS (
       INSERT INTO ${schema}.entity_members AS m
       SELECT DISTINCT ON (1, 2) set_id, member->>'id', heartbeat, member FROM beats b
@@ -103,8 +92,7 @@ export function joinHeartbeats({ leaseQuery, schema }: PostgresDatabase): SendHe
  */
 function sendUpdate(set: PostgresSet, send: SendHeartbeat, update: OwnershipUpdate): Promise<OwnershipColumns> {
   const { member, evict, assign } = update;
-  const beat = () =>
-    set.checked(({ identity, epoch }) => send({ set: set.id, name: set.options.name, identity, epoch, member }));
+  const beat = () => set.checked(({ identity, epoch }) => send({ set: set.id, identity, epoch, member }));
   if (evict.length === 0 && assign.length === 0) return beat();
   const changed = set.checked((stored) => set.write<OwnershipColumns>(stored, 'ownership', update));
   if (evict.some(({ id }) => id === member.id)) return changed;
@@ -120,7 +108,6 @@ export function postgresOwnership(set: PostgresSet, sendHeartbeat: SendHeartbeat
   /** From the last answer. Neither number decreases in a database that keeps its commits. */
   let known = { heartbeat: 0, tokens: 0 };
   return async (update) => {
-    set.member = update.member.id;
     const before = known;
     const [members, owners, tokens, versions, previous] = await sendUpdate(set, sendHeartbeat, update);
     known = { heartbeat: update.member.heartbeat, tokens: tokens.reduce((sum, token) => sum + token, 0) };

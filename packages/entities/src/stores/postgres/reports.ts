@@ -1,8 +1,6 @@
-import { BEGIN_BRIEFLY, sqlArray, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
+import { BEGIN_BRIEFLY, sqlArray, sqlText } from '@synod/runtime/internal/postgres';
 import type { EntityTable, StrandedRows } from '../../contract/store.ts';
 import type { PostgresSet } from './set.ts';
-
-const UNDEFINED_TABLE = '42P01';
 
 /** The combinations of states by version, in the form that the view compares. */
 function unfitJson({ unfit }: StrandedRows): string {
@@ -15,7 +13,7 @@ function unfitJson({ unfit }: StrandedRows): string {
   return JSON.stringify(byVersion);
 }
 
-/** The view shows a report only while its author is a member, so none outlives a crash or a rollback of Synod. */
+/** The view shows a report only while its author is a member, so none outlives a crash. */
 export const postgresReport =
   (set: PostgresSet): NonNullable<EntityTable['report']> =>
   async (member, rows) => {
@@ -29,8 +27,5 @@ export const postgresReport =
         ON CONFLICT (set_id) DO UPDATE
         SET member = excluded.member, unfit = excluded.unfit, senders = excluded.senders, sleepers = excluded.sleepers`
       : `DELETE FROM ${schema}.entity_reports WHERE set_id = ${set.id} AND member = ${sqlText(member)} AND ${isSet}`;
-    await query(BEGIN_BRIEFLY + sql).catch((error: unknown) => {
-      // The host has logged that the schema needs its migration.
-      if (sqlStateOf(error) !== UNDEFINED_TABLE) throw error;
-    });
+    await query(BEGIN_BRIEFLY + sql);
   };

@@ -2,18 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { OwnershipMember } from '@synod/machines/internal/shard-ownership';
 import { SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
-import { internalsOf } from '@synod/runtime/internal/hosting';
-import { DURABLE, type PostgresQuery, sqlStateOf } from '@synod/runtime/internal/postgres';
+import { DURABLE, type PostgresQuery } from '@synod/runtime/internal/postgres';
 import type { DumpedPart } from '../../contract/inbox.ts';
 import type { StorePart } from '../../contract/store.ts';
 import { withoutClients } from '../../hosts/members.ts';
 import { withCreationTime } from '../../old-data/rows.ts';
-import { INSUFFICIENT_PRIVILEGE, SCHEMA_2_COLUMNS } from '../../releases/postgres.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { restoreInbox } from './inbox.ts';
-import { postgresSchema } from './schema.ts';
-import { schemaNumberOf } from './version.ts';
+import { freeShards } from './routine-parts.ts';
+import { checkEncoding, STORE_LAYOUT } from './schema.ts';
+import { migrateTables, versionOfTables } from './schema-change.ts';
 
 /**
  * A host counts as running until it has been silent for its lease.
@@ -40,40 +39,20 @@ async function checkUnused(query: PostgresQuery, schema: string, before?: readon
   return hosts;
 }
 
-const migrationAdvice = (name: string) => `run the SQL of postgresSchema('${name}') as the schema's owner`;
-
-/** Creates or migrates the schema. Like a host, a role that may not do so goes on with schema 2. */
-async function migrate(query: PostgresQuery, name: string): Promise<void> {
-  await query(`SAVEPOINT migration; ${postgresSchema(name)} RELEASE migration`).catch(async (error: unknown) => {
-    if (sqlStateOf(error) !== INSUFFICIENT_PRIVILEGE) throw error;
-    await query('ROLLBACK TO migration; RELEASE migration');
-    if ((await schemaNumberOf(query, name)) < 2) throw error;
-  });
-}
-
-/**
- * Checks that the store is unused before locking it, so that a refused restore does not hold up a running app.
- * Returns whether its schema is migrated.
- */
-async function lockUnused(query: PostgresQuery, name: string): Promise<boolean> {
+/** Checks that the store is unused before locking it, so that a refused restore does not hold up a running app. */
+async function lockUnused(query: PostgresQuery, name: string): Promise<void> {
   const schema = `"${name}"`;
-  const hosts = (await schemaNumberOf(query, name)) > 0 ? await checkUnused(query, schema) : [];
+  await checkEncoding(query);
+  const hosts = (await versionOfTables(query, name, STORE_LAYOUT)) > 0 ? await checkUnused(query, schema) : [];
   const until = performance.now() + Math.max(0, ...hosts.map(({ leaseMs }) => leaseMs));
   while (performance.now() < until) await sleep(LOOK_MS).then(() => checkUnused(query, schema, hosts));
-  await migrate(query, name);
+  await migrateTables(query, name, STORE_LAYOUT, (sql) => query(sql));
   await query(`LOCK ${schema}.entity_sets, ${schema}.entity_members, ${schema}.entities IN EXCLUSIVE MODE`);
   await checkUnused(query, schema, hosts);
-  const isMigrated = (await schemaNumberOf(query, name)) > 2;
   const inbox = `${schema}.entity_inbox`;
-  const [receiver] = isMigrated
-    ? await query(`LOCK ${inbox} IN EXCLUSIVE MODE; SELECT to_json(name) FROM ${inbox} LIMIT 1`)
-    : [];
+  const [receiver] = await query(`LOCK ${inbox} IN EXCLUSIVE MODE; SELECT to_json(name) FROM ${inbox} LIMIT 1`);
   if (receiver) throw notEmpty(schema, `already has messages for the entities "${receiver}"; use an empty database`);
-  // New tokens fence a host that was only paused.
-  await query(`DELETE FROM ${schema}.entity_members; DELETE FROM ${schema}.entity_history;
-    UPDATE ${schema}.entity_sets SET owners = array_fill(NULL::text, ARRAY[cardinality(tokens)]),
-      tokens = ARRAY(SELECT token + (owner IS NOT NULL)::integer FROM unnest(tokens, owners) shard (token, owner))`);
-  return isMigrated;
+  await query(`DELETE FROM ${schema}.entity_history; ${freeShards(schema)}`);
 }
 
 /** A set with another number of shards is replaced, which tells those who have it open. */
@@ -90,11 +69,11 @@ async function addSet(query: PostgresQuery, schema: string, { name, shards, vers
   return id;
 }
 
-function insertionOf(schema: string, columns: string, part: Exclude<StorePart, { type: 'table' }>, bytes: JoinedBytes) {
+function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>, bytes: JoinedBytes) {
   if (part.type === 'rows')
     return {
-      sql: `INSERT INTO ${schema}.entities (set_id, ${columns})
-        SELECT $1, ${columns} FROM (${encodedRowsSql('$2', '$3::bytea')}) r`,
+      sql: `INSERT INTO ${schema}.entities (set_id, ${ROW_COLUMNS})
+        SELECT $1, ${ROW_COLUMNS} FROM (${encodedRowsSql('$2', '$3::bytea')}) r`,
       items: part.rows.map((row) => encodeRow(withCreationTime(row), bytes)),
     };
   const ids = part.records.map(({ id }) => id);
@@ -106,36 +85,25 @@ function insertionOf(schema: string, columns: string, part: Exclude<StorePart, {
 
 /**
  * Stores a dump in one transaction, which also creates or migrates the schema.
- * @throws SynodError `ENTITY_STORE_NOT_EMPTY`, `ENTITY_UNSUPPORTED`.
+ * @throws SynodError `ENTITY_STORE_NOT_EMPTY`, and those of `migrateTables`.
  */
 export async function restorePostgres(database: PostgresDatabase, system: System, parts: AsyncIterable<DumpedPart>) {
   const { begin, schema, schemaName } = database;
   const { query, end } = await begin(system, 'READ COMMITTED');
   try {
-    const isMigrated = await lockUnused(query, schemaName);
+    await lockUnused(query, schemaName);
     let set: number | undefined;
     for await (const part of parts)
       if (part.type === 'table') set = await addSet(query, schema, part);
-      else if (part.type === 'inbox') {
-        if (!isMigrated)
-          throw new SynodError(
-            'ENTITY_UNSUPPORTED',
-            `The export has messages from SQL that still wait, which schema 2 cannot store; ${migrationAdvice(schemaName)}. Nothing was imported.`,
-          );
-        await restoreInbox(query, schema, set, part.messages);
-      } else {
+      else if (part.type === 'inbox') await restoreInbox(query, schema, set, part.messages);
+      else {
         const bytes = new JoinedBytes();
-        const { sql, items } = insertionOf(schema, isMigrated ? ROW_COLUMNS : SCHEMA_2_COLUMNS, part, bytes);
+        const { sql, items } = insertionOf(schema, part, bytes);
         await query(sql, set, JSON.stringify(items), bytes.all());
       }
     // ANALYZE skips the tables of another owner.
     await query(`ANALYZE (SKIP_LOCKED) ${schema}.entities; SELECT to_json(${DURABLE})`);
     await query('COMMIT');
-    if (!isMigrated)
-      internalsOf(system).host.warn(
-        'POSTGRES_MIGRATION_NEEDED',
-        `The import has left ${schema} at schema 2, because its role may not migrate it; ${migrationAdvice(schemaName)}, and then call migrateAll().`,
-      );
   } finally {
     end();
   }

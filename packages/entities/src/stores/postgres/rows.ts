@@ -6,7 +6,6 @@ import {
   MAX_ROW_BYTES,
   type SummaryQuery,
 } from '../../contract/store.ts';
-import { entitiesSql } from '../../releases/postgres.ts';
 import { successor } from '../sorted/keys.ts';
 import {
   decodeRecord,
@@ -21,7 +20,7 @@ import {
   type SummaryJson,
   safeTime,
 } from './columns.ts';
-import { numberOfSchema, type PostgresSet, type StoredSet } from './set.ts';
+import type { PostgresSet, StoredSet } from './set.ts';
 import { isUpdate, singleUpdateSql, valuesOfUpdate } from './single-update.ts';
 
 /** After a commit has met a lock, commits first look for locked rows for this many milliseconds. */
@@ -55,7 +54,7 @@ function encodeHistory(writes: readonly EntityWrite[], bytes: JoinedBytes): obje
 async function sendWrites(set: PostgresSet, stored: StoredSet, writes: readonly EntityWrite[]) {
   const bytes = new JoinedBytes();
   const [first, second] = writes;
-  if (first && !second && isUpdate(first) && numberOfSchema(stored) >= 3) {
+  if (first && !second && isUpdate(first)) {
     const { query, schema } = set.database;
     const history = encodeHistory(writes, bytes);
     const values = [...valuesOfUpdate(first), JSON.stringify(history), history && bytes.all()];
@@ -78,7 +77,7 @@ async function listAll(set: PostgresSet, { after, limit }: SummaryQuery): Promis
   if (from >= AFTER_KEYS) {
     const size = Math.ceil(1.25 * limit);
     const rows = await set.read<SummaryJson>(
-      (stored) => `SELECT ${SUMMARY_JSON}::text FROM ${entitiesSql(schema, numberOfSchema(stored))}
+      `SELECT ${SUMMARY_JSON}::text FROM ${schema}.entities
         WHERE set_id = ${set.id} AND id >= ${sqlText(from)} ORDER BY id LIMIT ${size}`,
     );
     const listed = rows.filter(({ status }) => status !== null);
@@ -136,7 +135,7 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       const rows = await set.read<RowJson | string | { tokens: number[] }>(
         (stored) => {
           reached = stored;
-          return `SELECT ${schema}.${stored.identity ? some : 'entity_load($1, $2)'} ${shards.length > 0 ? standing : ''}`;
+          return `SELECT ${schema}.${some} ${shards.length > 0 ? standing : ''}`;
         },
         set.id,
         ids,
@@ -154,12 +153,9 @@ export function postgresRows(set: PostgresSet): Pick<EntityTable, 'commit' | 'lo
       return set.read(`SELECT ${schema}.entity_due($1, $2, $3, $4, $5, $6)`, set.id, shards, ...start, end, limit);
     },
     async list(query) {
-      await set.noticeMigration();
       return (await listRows(set, query)).map(decodeSummary);
     },
     async history({ id, from, limit }) {
-      if (!set.stored.identity) await set.check();
-      if (!set.stored.identity) return [];
       const values = [set.id, id, from, Math.min(limit, MAX_INTEGER)];
       const records = await set.read<RecordJson>(`SELECT ${schema}.entity_records($1, $2, $3, $2, $4)`, ...values);
       return records.map(decodeRecord);

@@ -1,10 +1,9 @@
 import { sqlArray, sqlText } from '@synod/runtime/internal/postgres';
 import { MAX_GROUPS, OTHER_ERRORS } from '../../contract/filter.ts';
 import type { EntityTable, RowFilter, RowGroup, SearchQuery } from '../../contract/store.ts';
-import { entitiesSql } from '../../releases/postgres.ts';
 import { decodeSummary, SUMMARY_JSON, type SummaryJson } from './columns.ts';
 import { fieldSql, hashSql } from './field-indexes.ts';
-import { numberOfSchema, type PostgresSet } from './set.ts';
+import type { PostgresSet } from './set.ts';
 
 // Searches use plain SQL, not stored routines, so the server plans each with its values, and can use a field's index.
 
@@ -70,10 +69,7 @@ export async function scan<Row>(set: PostgresSet, filter: RowFilter, { lane, pla
     set.checked(async (stored) => {
       const states = hashes ? hasHashSql(hashes) : stateSql(filter);
       const conditions = [`set_id = ${set.id}`, states, ...detailConditions(filter)].join(' AND ');
-      const { select, isOrdered } = plan(
-        `FROM ${entitiesSql(schema, numberOfSchema(stored))} WHERE ${conditions}`,
-        isFew,
-      );
+      const { select, isOrdered } = plan(`FROM ${schema}.entities WHERE ${conditions}`, isFew);
       const isWhole = hashes ? `${hashesSql(set, filter)} <@ '{${hashes}}'` : 'true';
       const [answer] = await scanQueries[lane]<{ rows: Row[]; isWhole: boolean }>(
         `SET LOCAL enable_sort = ${!isOrdered};
@@ -81,8 +77,7 @@ export async function scan<Row>(set: PostgresSet, filter: RowFilter, { lane, pla
       );
       return answer;
     });
-  await set.noticeMigration();
-  if (!set.stored.identity || (filter.state ?? filter.status) === undefined) return (await run()).rows;
+  if ((filter.state ?? filter.status) === undefined) return (await run()).rows;
   const [[hashes, count] = [[], 0]] = await set.read<[string[], number]>(
     `SELECT json_build_array(hashes::text[], (SELECT count(*) FROM (
         SELECT FROM unnest(hashes) hash, LATERAL (SELECT FROM ${schema}.entities

@@ -1,6 +1,5 @@
 import { SynodError } from '@synod/protocol';
-import { BEGIN_BRIEFLY, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
-import { LOOK_MS, schema1IsSql, schema1WriteSql } from '../../releases/postgres.ts';
+import { BEGIN_BRIEFLY, DURABLE, sqlStateOf, sqlText } from '@synod/runtime/internal/postgres';
 import type { PostgresDatabase } from './database.ts';
 import { epochOf } from './routine-parts.ts';
 
@@ -23,20 +22,11 @@ const ORDERED_SCAN = `${BEGIN_BRIEFLY} SET LOCAL enable_sort = off;`;
 export interface StoredSet {
   readonly id: number;
   readonly shards: number;
-  /** Null on schema 1. */
-  readonly identity: string | null;
-  /** False before schema 3. */
-  readonly hasCreationTimes: boolean;
+  readonly identity: string;
   readonly epoch: string;
-  /** Stands in for `identity`. It names the table in this cluster and its physical copies, if the role may know it. */
-  readonly lineage?: string | undefined;
   /** Changes when a standby is promoted, if the server tells that. */
   readonly timeline?: string | undefined;
-  readonly members: readonly string[];
 }
-
-export const numberOfSchema = ({ identity, hasCreationTimes }: StoredSet): number =>
-  hasCreationTimes ? 3 : identity ? 2 : 1;
 
 interface SetOptions {
   readonly name: string;
@@ -51,12 +41,10 @@ const noRowsIf = (states: string[]) => (error: unknown) =>
 async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): Promise<StoredSet | undefined> {
   // A standby refuses READ WRITE. Its rows may be old.
   const [found] = await leaseQuery<StoredSet>(`${BEGIN_BRIEFLY} SET TRANSACTION READ WRITE;
-    SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', to_jsonb(s)->'identity',
-      'hasCreationTimes', EXISTS (SELECT FROM pg_attribute
-        WHERE attrelid = to_regclass('${schema}.entities') AND attname = 'created_at'),
-      'epoch', ${epochOf(schema)}, 'members', ARRAY(SELECT id FROM ${schema}.entity_members WHERE set_id = s.id))
-    FROM ${schema}.entity_sets s WHERE name = ${sqlText(name)}`).catch(noRowsIf(MISSING));
+    SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', identity, 'epoch', ${epochOf(schema)})
+    FROM ${schema}.entity_sets WHERE name = ${sqlText(name)}`).catch(noRowsIf(MISSING));
   if (!found) return undefined;
+  // It names the table in this cluster and its physical copies, if the role may know that.
   const [lineage] = await leaseQuery<string>(
     `SELECT to_json(concat_ws(' ', system_identifier, oid, '${schema}.entity_sets'::regclass::oid))
     FROM pg_control_system(), pg_database WHERE datname = current_database() AND ${epochOf(schema)} = $1`,
@@ -67,7 +55,7 @@ async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): 
     `SELECT to_json(left(pg_walfile_name(pg_current_wal_lsn()), 8)) WHERE ${epochOf(schema)} = $1`,
     found.epoch,
   ).catch((error) => (LASTING.test(sqlStateOf(error)) ? [] : Promise.reject(error)));
-  return { ...found, lineage, timeline: lineage && timeline && `${lineage} ${timeline}` };
+  return { ...found, timeline: lineage && timeline && `${lineage} ${timeline}` };
 }
 
 /**
@@ -79,10 +67,7 @@ export class PostgresSet {
   readonly options: SetOptions;
   readonly id: number;
   stored: StoredSet;
-  /** The id of this instance, once it has sent an update. */
-  member: string | undefined;
   #isLost = false;
-  #lookAt = performance.now() + LOOK_MS;
   #checking: Promise<void> | undefined;
 
   static async open(database: PostgresDatabase, options: SetOptions): Promise<PostgresSet> {
@@ -91,7 +76,8 @@ export class PostgresSet {
     for (let tries = 0; tries < MAX_OPEN_TRIES; tries++) {
       const stored = await findSet(database, name);
       if (stored) return new PostgresSet(database, options, stored);
-      await query(`CALL ${schema}.entity_write('open', 0, $1, NULL, NULL)`, JSON.stringify({ name, shards }));
+      const request = sqlText(JSON.stringify({ name, shards }));
+      await query(`${BEGIN_BRIEFLY} SELECT ${schema}.entity_open(${request}), ${DURABLE}`);
     }
     throw new SynodError(
       'POSTGRES_FAILED',
@@ -108,9 +94,7 @@ export class PostgresSet {
 
   /** An SQL condition that holds where `stored` is still true. */
   conditionOf({ id, identity, epoch }: StoredSet): string {
-    const { schema } = this.database;
-    if (identity) return `${schema}.entity_is(${id}, ${sqlText(identity)}, ${sqlText(epoch)})`;
-    return schema1IsSql(schema, `${epochOf(schema)} = ${sqlText(epoch)}`, `${id}`, sqlText(this.options.name));
+    return `${this.database.schema}.entity_is(${id}, ${sqlText(identity)}, ${sqlText(epoch)})`;
   }
 
   read<Row>(select: string | ((stored: StoredSet) => string), ...values: unknown[]): Promise<Row[]> {
@@ -132,9 +116,7 @@ export class PostgresSet {
     const { schema, query } = this.database;
     const values = [kind, this.id, JSON.stringify(request), data];
     const call = `CALL ${schema}.entity_write_if($1, $2, $3, $4, $5, $6, $7, NULL)`;
-    const [result] = await (identity
-      ? query<Result>(call, ...values, JSON.stringify(history), identity, epoch)
-      : query<Result>(schema1WriteSql(schema, `${epochOf(schema)} = $5`), ...values, epoch));
+    const [result] = await query<Result>(call, ...values, JSON.stringify(history), identity, epoch);
     return result;
   }
 
@@ -153,13 +135,6 @@ export class PostgresSet {
     return (await call(this.stored)) ?? this.#lost('reaches different servers by turns');
   }
 
-  /** Looks whether somebody else has migrated the schema. Never rejects: the next call reports an outage. */
-  async noticeMigration(): Promise<void> {
-    if (this.stored.hasCreationTimes || performance.now() < this.#lookAt) return;
-    this.#lookAt = performance.now() + LOOK_MS;
-    await this.check().catch(() => {});
-  }
-
   /** Reads `stored` again. @throws SynodError `POSTGRES_STORE_CHANGED`. */
   check(): Promise<void> {
     this.#checking ??= this.#check().finally(() => {
@@ -170,19 +145,13 @@ export class PostgresSet {
 
   async #check(): Promise<void> {
     const found = await findSet(this.database, this.options.name);
-    if (!found || !this.#isSame(found)) return this.#lost('now reaches another database, or tables that were replaced');
+    const { id, shards, identity } = this.stored;
+    if (found?.identity !== identity || found.id !== id || found.shards !== shards)
+      return this.#lost('now reaches another database, or tables that were replaced or migrated');
     const isReset = this.#isLost || found.epoch !== this.stored.epoch;
     this.#isLost = false;
     this.stored = found;
     if (isReset) this.options.onReset?.();
-  }
-
-  #isSame({ id, shards, identity, epoch, lineage, members }: StoredSet): boolean {
-    const { stored } = this;
-    if (id !== stored.id || shards !== stored.shards) return false;
-    if (identity && stored.identity) return identity === stored.identity;
-    if (epoch === stored.epoch || (lineage && lineage === stored.lineage)) return true;
-    return members.some((each) => each === this.member || stored.members.includes(each));
   }
 
   #lost(what: string): never {

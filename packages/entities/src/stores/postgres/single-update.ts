@@ -2,10 +2,9 @@
 // Plain parameters save the server a quarter of its time. The checks and locks are those of `entity_write_if`.
 
 import type { EntityWrite } from '../../contract/store.ts';
-import { INDEX_PLANS, LOCK_CLASS } from '../../releases/postgres-schema-1.ts';
 import { storableText } from '../../values/values.ts';
 import { safeTime } from './columns.ts';
-import { BEGIN_WRITE, epochOf, UPDATED_COLUMNS } from './routine-parts.ts';
+import { BEGIN_WRITE, epochOf, INDEX_PLANS, LOCK_CLASS, UPDATED_COLUMNS } from './routine-parts.ts';
 
 const PARAMETERS = {
   the_set: 'integer',
@@ -25,6 +24,8 @@ const PARAMETERS = {
   new_error: 'text',
   new_fields: 'jsonb',
   new_created_at: 'bigint',
+  new_failure: 'jsonb',
+  new_timer_at: 'bigint',
 };
 
 const NAMES = Object.keys(PARAMETERS);
@@ -33,7 +34,7 @@ const NEW_COLUMNS = NAMES.filter((name) => name.startsWith('new_')).map((name) =
 
 /** A procedure with settings cannot commit, so a function has them. */
 export const createSingleUpdate = (schema: string): string => `
-CREATE FUNCTION ${schema}.entity_update_row(${DECLARATIONS}) RETURNS text
+CREATE OR REPLACE FUNCTION ${schema}.entity_update_row(${DECLARATIONS}) RETURNS text
 LANGUAGE plpgsql ${INDEX_PLANS} SET lock_timeout = '4s' AS $$
 DECLARE
   locked text := pg_advisory_xact_lock_shared(${LOCK_CLASS}, the_set);
@@ -52,7 +53,7 @@ BEGIN
 END
 $$;
 
-CREATE PROCEDURE ${schema}.entity_update(${DECLARATIONS}, history jsonb, bytes bytea, INOUT result text)
+CREATE OR REPLACE PROCEDURE ${schema}.entity_update(${DECLARATIONS}, history jsonb, bytes bytea, INOUT result text)
 LANGUAGE plpgsql AS $$
 BEGIN
   ${BEGIN_WRITE}
@@ -72,10 +73,11 @@ type RowUpdate = EntityWrite & { readonly data: Uint8Array };
 export const isUpdate = (write: EntityWrite): write is RowUpdate => write.revision > 1 && write.data !== null;
 
 export function valuesOfUpdate({ id, shard, token, revision, status, states, wakeAt, data, details }: RowUpdate) {
-  const { updatedAt, enteredAt, version, error, fields, createdAt } = details ?? {};
+  const { updatedAt, enteredAt, version, error, fields, createdAt, failure, timerAt } = details ?? {};
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   const columns = [id, shard, token, revision, status, states, wakeAt && safeTime(wakeAt), bytes];
   const errorText = error && storableText(error);
   const fieldsJson = fields && JSON.stringify(fields);
-  return [...columns, updatedAt, enteredAt, version, errorText, fieldsJson, createdAt];
+  const marks = [failure && JSON.stringify(failure), timerAt];
+  return [...columns, updatedAt, enteredAt, version, errorText, fieldsJson, createdAt, ...marks];
 }

@@ -3,7 +3,7 @@ import type { PostgresConnections } from '@synod/runtime/internal/postgres';
 import type { SqlRuns } from '../../contract/sql-runs.ts';
 import { attached } from '../../shared/attached.ts';
 import { Slots } from '../../shared/slots.ts';
-import { numberOfSchema, type PostgresSet } from './set.ts';
+import type { PostgresSet } from './set.ts';
 import { PostgresSqlTransaction } from './sql-transaction.ts';
 
 /** How long a transaction may hold the last server connection of a pooler: at least and at most, in milliseconds. */
@@ -36,11 +36,6 @@ function isStoreServed({ database }: PostgresSet, roundTripMs: number): Promise<
  * So the transactions of all hosts never have them all, and no host needs to know their number.
  */
 async function begin(set: PostgresSet, connections: PostgresConnections, limitMs: number, signal: AbortSignal) {
-  const { schemaName } = set.database;
-  if (numberOfSchema(set.stored) < 3)
-    throw new Error(
-      `the PostgreSQL schema is not migrated; run the SQL of postgresSchema('${schemaName}') as its owner.`,
-    );
   const share = shareOf(connections);
   await share.slots.acquire();
   const entrance = share.mayHavePooler ? share.entrance : undefined;

@@ -1,17 +1,19 @@
 import { createHash } from 'node:crypto';
-import { SynodError } from '@synod/protocol';
+import { isSynodError, SynodError } from '@synod/protocol';
 import {
   BEGIN_BRIEFLY,
+  ownLimitsSql,
   type PostgresConnections,
   PostgresListener,
+  type PostgresQuery,
   postgresFailedError,
   queryWithin,
   sqlStateOf,
   sqlText,
 } from '@synod/runtime/internal/postgres';
 import { describeError } from '@synod/statechart/internal';
-import { lacksTable } from '../schema-change.ts';
-import { grantsSql, strangersSql, transportSchema } from './schema.ts';
+import { migrateTables } from '../schema-change.ts';
+import { grantsSql, strangersSql, TRANSPORT_LAYOUT, TRANSPORT_VERSION } from './schema.ts';
 
 export interface MailboxSettings {
   readonly connections: PostgresConnections;
@@ -37,6 +39,10 @@ type Letter = readonly [node: string, bytes: Uint8Array];
 /** A snapshot that has seen no transaction. */
 const NOTHING_SEEN = '1:1:';
 
+/** The time limit of a migration, in milliseconds. It waits for old claims, or for another node that does. */
+const MIGRATION_MS = 600_000;
+const ANY_WAIT = 'SET LOCAL lock_timeout = 0;';
+
 /** The SQLSTATEs of a missing right, schema, table and routine. */
 const NO_ACCESS = ['42501', '3F000', '42P01', '42883'];
 
@@ -59,19 +65,28 @@ export class Mailbox {
     this.listener = new PostgresListener(connections, channel, timeoutMs, onNotified, `node ${life}`);
   }
 
-  /** Creates the tables if they are missing. @throws SynodError `POSTGRES_FAILED` or `POSTGRES_INVALID`. */
+  /**
+   * Creates or migrates the tables.
+   * @throws SynodError `POSTGRES_FAILED`, `POSTGRES_INVALID`, and those of `migrateTables`.
+   */
   async prepare(): Promise<void> {
     const { schema } = this.#settings;
-    const [role, isMissing] = await this.#query<[string, boolean]>(
-      `SELECT json_build_array(quote_ident(current_user), ${lacksTable(schema, 'node_messages')})`,
-    );
+    const role = await this.#query<string>('SELECT to_json(quote_ident(current_user))');
+    const query: PostgresQuery = async (text) => [await this.#query<never>(text)];
+    let isMigration = false;
     try {
-      if (isMissing) await this.#query(BEGIN_BRIEFLY + transportSchema(schema));
+      await migrateTables(query, schema, TRANSPORT_LAYOUT, (sql, exist) => {
+        isMigration = exist;
+        return exist
+          ? this.#query(ownLimitsSql(MIGRATION_MS) + ANY_WAIT + sql, [], MIGRATION_MS)
+          : query(BEGIN_BRIEFLY + sql);
+      });
       // Without a claim, these take no messages.
       await this.exchange([]);
       await this.#query(`SELECT FROM "${schema}".node_messages LIMIT 0`);
     } catch (error) {
-      if (!NO_ACCESS.includes(sqlStateOf(error))) throw error;
+      if (isSynodError(error, 'POSTGRES_MIGRATION_NEEDED') ? isMigration : !NO_ACCESS.includes(sqlStateOf(error)))
+        throw error;
       const { cause } = error as Error;
       const text = `The role ${role} cannot use the tables of the transport (${describeError(cause)}). As an administrator, run the SQL that postgresTransportSchema('${schema}') returns, and then: GRANT USAGE ON SCHEMA "${schema}" TO ${role}; ${grantsSql(`"${schema}"`, role)}`;
       throw new SynodError('POSTGRES_INVALID', text, { cause });
@@ -89,7 +104,7 @@ export class Mailbox {
   /** Claims the name for `leaseMs`, unless another process has it. 0 gives it up. */
   async claim(leaseMs = this.#settings.timeoutMs): Promise<Claim> {
     const { schema, cluster } = this.#settings;
-    const call = `"${schema}".node_claim(${sqlText(this.#name)}, ${sqlText(this.#life)}, ${Math.ceil(leaseMs)})`;
+    const call = `"${schema}".node_claim(${sqlText(this.#name)}, ${sqlText(this.#life)}, ${Math.ceil(leaseMs)}, ${TRANSPORT_VERSION})`;
     const { names, ...claim } = await this.#query<Claim & { names: string[] }>(`${BEGIN_BRIEFLY} SELECT ${call}`);
     // After a crash or a failover, the server may use the ids of transactions again.
     if (!claim.isRenewal) this.#seen = NOTHING_SEEN;
@@ -126,13 +141,13 @@ export class Mailbox {
   }
 
   /** Returns the JSON in the first row. */
-  async #query<Result>(text: string, values: unknown[] = []): Promise<Result> {
+  async #query<Result>(text: string, values: unknown[] = [], limitMs = this.#settings.timeoutMs): Promise<Result> {
     const { connections, timeoutMs } = this.#settings;
     const purpose = `node ${this.#life}` as const;
     const connecting = connections.fromSpare(purpose, timeoutMs) ?? connections.connect(purpose, timeoutMs);
     const client = await connecting.catch((error: unknown) => Promise.reject(postgresFailedError(error, true)));
     try {
-      const [row] = (await queryWithin(client, timeoutMs, text, values)) as [string | null][];
+      const [row] = (await queryWithin(client, limitMs, text, values)) as [string | null][];
       client.release();
       return JSON.parse(row?.[0] ?? 'null');
     } catch (error) {

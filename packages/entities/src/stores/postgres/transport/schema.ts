@@ -1,7 +1,10 @@
-// The tables and routines of the transport. They are not part of the store's numbered schemas.
+// The tables and routines of the transport. They have their own version, because they work without the store.
 
 import { GRANTEE } from '../grants.ts';
-import { changeSchema, lacksTable } from '../schema-change.ts';
+import { type Layout, type Migration, migrationSql } from '../schema-change.ts';
+
+/** The number of the migrations below. */
+export const TRANSPORT_VERSION = 2;
 
 /** A table is rewritten when it exceeds this size. Vacuum comes too seldom, and a long transaction holds it back. */
 const MAX_MESSAGES_BYTES = 4 * 1024 * 1024;
@@ -34,7 +37,7 @@ ALTER TABLE ${schema}.node_messages ALTER data SET STORAGE EXTERNAL;`;
  * It runs as the owner, because it truncates. Its caller learns and changes nothing.
  */
 const compact = (schema: string) => `
-CREATE FUNCTION ${schema}.node_compact() RETURNS void
+CREATE OR REPLACE FUNCTION ${schema}.node_compact() RETURNS void
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
 DECLARE
   names ${schema}.node_names[];
@@ -53,13 +56,19 @@ EXCEPTION WHEN lock_not_available THEN NULL;
 END
 $$;`;
 
-/** Frees the names that have expired, with their messages. Then it claims or renews one. */
+/**
+ * Frees the names that have expired, with their messages. Then it claims or renews one.
+ * A node of another release gets no name, and so can neither send nor receive.
+ */
 const claim = (schema: string) => `
-CREATE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer) RETURNS json
-LANGUAGE plpgsql AS $$
+CREATE OR REPLACE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer, the_version integer = NULL)
+RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
   is_renewal boolean;
 BEGIN
+  IF the_version IS DISTINCT FROM ${TRANSPORT_VERSION} THEN
+    RAISE 'POSTGRES_SCHEMA_VERSION: The tables of the transport have version ${TRANSPORT_VERSION}, which this release of Synod cannot use; use the release that wrote them.';
+  END IF;
   SET LOCAL synchronous_commit = off;
   PERFORM ${schema}.node_compact();
   WITH expired AS (
@@ -81,7 +90,7 @@ $$;`;
  * It commits before it answers, so a paused caller holds no lock.
  */
 const exchange = (schema: string) => `
-CREATE PROCEDURE ${schema}.node_exchange(
+CREATE OR REPLACE PROCEDURE ${schema}.node_exchange(
   the_name text, the_life text, seen pg_snapshot, parts json, bytes bytea, INOUT result text)
 LANGUAGE plpgsql AS $$
 DECLARE
@@ -117,7 +126,7 @@ $$;`;
 
 /** The statements that let `role` use the transport. */
 export const grantsSql = (schema: string, role: string): string =>
-  `GRANT SELECT, INSERT, UPDATE, DELETE ON ${tablesOf(schema)} TO ${role}; GRANT EXECUTE ON ROUTINE ${routinesOf(schema)} TO ${role};`;
+  `GRANT SELECT, INSERT, UPDATE, DELETE ON ${tablesOf(schema)} TO ${role}; GRANT SELECT ON ${schema}.node_schema TO ${role}; GRANT EXECUTE ON ROUTINE ${routinesOf(schema)} TO ${role};`;
 
 /** Whoever can write these tables is a trusted node. So default privileges do not apply. */
 const revokeAll = (schema: string) => `
@@ -147,18 +156,35 @@ export const strangersSql = (schema: string): string => `
     WHERE oid = '"${schema}".node_messages'::regclass AND grantee <> relowner AND (grantee = 0
       OR NOT has_table_privilege(grantee, to_regclass('"${schema}".entities'), 'UPDATE'))))`;
 
-const create = (schema: string, ...further: ((quoted: string) => string)[]) => `
-IF ${lacksTable(schema, 'node_messages')} AND has_schema_privilege('${schema}', 'CREATE') THEN
-${[tables, compact, claim, exchange, revokeAll, ...further].map((part) => part(`"${schema}"`)).join('\n')}
-END IF;`;
+/** A node that was paused loses its name. The version is no secret, and each node must be able to read it. */
+const versioning: Migration = {
+  tables: (schema) => `
+DROP TABLE IF EXISTS ${schema}.node_schema;
+CREATE TABLE ${schema}.node_schema AS SELECT 1 AS version;
+GRANT SELECT ON ${schema}.node_schema TO PUBLIC;
+TRUNCATE ${tablesOf(schema)};`,
+  replaces: ['node_claim'],
+};
 
 /** For the app's own role, which then is the only one with access. */
-export const transportSchema = (schema: string): string => changeSchema(schema, create);
+export const TRANSPORT_LAYOUT: Layout = {
+  sqlName: 'postgresTransportSchema',
+  mainTable: 'node_messages',
+  versionTable: 'node_schema',
+  migrations: [{ tables, grants: revokeAll }, versioning],
+  routines: (schema) => [compact, claim, exchange].map((part) => part(schema)).join('\n'),
+  leases: (schema) => `SELECT name AS holder, concat_ws(' ', name, expires_at) AS beat,
+      expires_at - clock_timestamp() AS lasts
+    FROM ${schema}.node_names`,
+  locked: ['node_names', 'node_messages'],
+};
 
 /**
- * The SQL that creates the tables and routines of `createPostgresTransport`, for a migration tool. The roles that may
- * write entities get access, and no others.
+ * The SQL that creates the tables and routines of `createPostgresTransport` or migrates them, for a migration tool.
+ * When it creates them, the roles that may write entities get access, and no others.
  * @throws SynodError `POSTGRES_INVALID`
  */
-export const postgresTransportSchema = (schema = 'synod'): string =>
-  changeSchema(schema, (name) => create(name, grantToWriters));
+export function postgresTransportSchema(schema = 'synod'): string {
+  const first = { tables, grants: (quoted: string) => revokeAll(quoted) + grantToWriters(quoted) };
+  return migrationSql(schema, { ...TRANSPORT_LAYOUT, migrations: TRANSPORT_LAYOUT.migrations.with(0, first) });
+}
