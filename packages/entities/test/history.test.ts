@@ -246,15 +246,12 @@ test('refuses bad options and a store without history, and notes the steps that 
   for (const bad of [{ historyMs: -1 }, { keepDoneMs: '1d' }, { fields: ['total'] }, { redact: 'iban' }] as object[])
     await expect(entities({ ...options, ...bad })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
   await expect(entities({ ...options, store: storeWith({ history: undefined }) })).rejects.toThrow('method history');
-  let limitation: string | undefined = 'a node is old';
   const claims = await entities({
     ...options,
-    store: storeWith({ limitation: () => limitation }),
     fields: ({ context }) => ({ n: Number(context.n) }),
   });
   await claims.get('1').create();
-  limitation = undefined;
   await claims.get('1').send(set({ n: 1 }));
-  expect((await claims.get('1').history().next()).value).toMatchObject({ kind: 'start', revision: 1 });
+  expect((await claims.get('1').history().next()).value).toMatchObject({ kind: 'created', revision: 1 });
   for await (const { fields } of claims.list()) expectTypeOf(fields?.n).toExtend<number | null | undefined>();
 });

@@ -95,7 +95,6 @@ export function Attention({ name, overview, counts }: DashboardProps) {
   const groups = Object.entries(result ? groupsOf(overview, result, scanTime(counts), counts?.now) : {});
   const bare = result?.versions.unknown;
   const notes = [
-    result?.limitation,
     bare &&
       `The store has no fields or times for ${countOf(bare, name)}. Call migrateAll() to add them. A custom store must keep the "details" of its rows.`,
     whyForbidden(overview, 'history'),

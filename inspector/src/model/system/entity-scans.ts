@@ -52,7 +52,6 @@ const counts = v.object({
   causes: v.array(v.object({ key: text, error, count, isVaried: v.boolean(), firstAt: time })),
   /** The number of kept messages. */
   kept: count,
-  limitation: error,
   isIncomplete,
 });
 export type EntityCounts = v.InferOutput<typeof counts>;

@@ -26,7 +26,6 @@ function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable 
   return {
     isInByteOrder,
     list: (query) => table.call((store) => store.list(query)),
-    limitation: () => opened.limitation?.(),
     ...(search && { search: (query) => search.call(opened, query).catch(fail) }),
     ...(ordered && { ordered: (query) => ordered.call(opened, query).catch(fail) }),
     ...(groups && { groups: (filter) => groups.call(opened, filter).catch(fail) }),

@@ -7,7 +7,7 @@ import { checkEntityId, rowIdOf } from '../values/ids.ts';
 import { cursorOf, placeOfCursor } from './cursors.ts';
 import { orderedPages } from './ordered-rows.ts';
 import { listedEntityOf } from './results.ts';
-import { checkDetails, checkFieldsExist, pagesOfRows, type QueriedTable, SAMPLE_ROWS } from './rows.ts';
+import { checkFieldsExist, pagesOfRows, type QueriedTable, SAMPLE_ROWS } from './rows.ts';
 
 /** Each index costs memory and slows writes, so lists of further shapes scan. */
 const MAX_SHAPES = 16;
@@ -92,7 +92,6 @@ export class ListPlanner {
   async #proveFields({ where = {} }: RowFilter, { by }: RowOrder): Promise<boolean> {
     const used = typeof by === 'string' ? Object.keys(where) : [...Object.keys(where), by.field];
     if (used.every((field) => this.#proven.has(field))) return true;
-    await checkDetails(this.#rows);
     const sample = await this.#rows.list({ limit: SAMPLE_ROWS });
     if (sample.length === 0) return false;
     const unseen = used.filter((field) => !sample.some((row) => hasField(row, field)));

@@ -110,7 +110,6 @@ export function migratedRows(stored: QueriedTable, map: StateMap, isCurrent: () 
 
   const table: QueriedTable = {
     isInByteOrder: stored.isInByteOrder ?? false,
-    limitation: () => stored.limitation?.(),
     async list(query) {
       if (map.isForeign(query.state)) return stored.list(query);
       if (query.state === undefined || isCurrent()) return migrated(await stored.list(query));

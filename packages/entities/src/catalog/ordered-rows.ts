@@ -3,7 +3,7 @@ import { comparePlaces, placeOf } from '../contract/order.ts';
 import type { EntitySummary, OrderedQuery } from '../contract/store.ts';
 import { stateIfReadable, versionOf } from '../row/state.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
-import { checkDetails, LOAD_PAGE, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
+import { LOAD_PAGE, PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 
 // Ordered lists on any store.
 
@@ -42,14 +42,13 @@ async function scanPage(rows: QueriedTable, table: BatchedTable, { filter, order
   return best;
 }
 
-/** All rows that pass a filter, in an order. @throws SynodError `ENTITY_UNSUPPORTED`. */
+/** All rows that pass a filter, in an order. */
 export async function* orderedPages(
   rows: QueriedTable,
   table: BatchedTable,
   query: Query,
   firstSize = FIRST_PAGE,
 ): AsyncGenerator<readonly EntitySummary[], void> {
-  await checkDetails(rows);
   for (let { after } = query, limit = firstSize; ; limit = Math.min(PAGE, 4 * limit)) {
     const ordered = await rows.ordered?.({ ...query, after, limit });
     const page = ordered ?? (await scanPage(rows, table, { ...query, after }));

@@ -6,7 +6,7 @@ import { MISSING_DETAILS_ADVICE } from '../releases/queries.ts';
 
 // Queries on any store. They need no machine, and their ids are those of rows.
 
-export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'ordered' | 'groups' | 'limitation' | 'isInByteOrder'>;
+export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'ordered' | 'groups' | 'isInByteOrder'>;
 
 export const PAGE = 1_000;
 
@@ -22,19 +22,6 @@ export const SAMPLE_ROWS = 100;
 const unsupported = (why: string) =>
   new SynodError('ENTITY_UNSUPPORTED', `Cannot select entities by their fields, times or version: ${why}`);
 
-async function checkSupport(table: QueriedTable, filter: RowFilter): Promise<void> {
-  if (needsDetails(filter)) await checkDetails(table);
-}
-
-/** @throws SynodError `ENTITY_UNSUPPORTED` if the table cannot store details at present. */
-export async function checkDetails(table: QueriedTable): Promise<void> {
-  if (!table.limitation?.()) return;
-  // An idle client learns only from a call that the limitation has ended.
-  await table.list({ limit: 1 });
-  const limitation = table.limitation();
-  if (limitation) throw unsupported(limitation);
-}
-
 /** All rows that pass a filter, in pages of at most `size` rows. A page may be empty. */
 export async function* pagesOfRows(
   table: QueriedTable,
@@ -42,7 +29,6 @@ export async function* pagesOfRows(
   from?: string,
   size = PAGE,
 ): AsyncGenerator<readonly EntitySummary[], void> {
-  await checkSupport(table, filter);
   const { state, status, where, lacks } = filter;
   const hint = (where ?? lacks) && { hint: { where, lacks } };
   const search = needsDetails(filter) ? table.search?.bind(table) : undefined;
@@ -61,7 +47,6 @@ export async function* pagesOfRows(
 
 /** One page of the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
 export async function searchRows(table: QueriedTable, query: SearchQuery): Promise<readonly EntitySummary[]> {
-  await checkSupport(table, query);
   const { state, status, after, limit } = query;
   if (!needsDetails(query) && !query.lacks && !query.isByStay)
     return table.list({ state, status, after: after?.id, limit });
@@ -80,7 +65,6 @@ export async function groupPages(pages: AsyncIterable<readonly EntitySummary[]>)
 
 /** Counts the rows that pass a filter. @throws SynodError `ENTITY_UNSUPPORTED`. */
 export async function groupRows(table: QueriedTable, filter: RowFilter): Promise<readonly RowGroup[]> {
-  await checkSupport(table, filter);
   return table.groups ? table.groups(filter) : groupPages(pagesOfRows(table, filter));
 }
 

@@ -270,8 +270,6 @@ export interface EntityTable {
    * To keep a page small, it may return fewer than `limit`, but at least one if any is left.
    */
   history?(query: HistoryQuery): Promise<readonly HistoryRow[]>;
-  /** Says why the table cannot store details and history at present, for example during an upgrade. */
-  limitation?(): string | undefined;
   /**
    * Without this method, Synod filters the pages of `list`. Only the last page has fewer rows than `limit`.
    * `search` and `groups` may read each row at another moment.
@@ -280,7 +278,7 @@ export interface EntityTable {
   search?(query: SearchQuery): Promise<readonly EntitySummary[]>;
   /** Like `search`, in an order. Without this method, or if it returns undefined, Synod sorts the rows itself. */
   ordered?(query: OrderedQuery): Promise<readonly EntitySummary[] | undefined>;
-  /** Whether `details.createdAt` is stored at present. Otherwise a list in that order loads the rows that lack it. */
+  /** Whether `details.createdAt` is stored. Otherwise a list in that order loads the rows that lack it. */
   keepsCreationTimes?(): boolean;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;

@@ -52,7 +52,7 @@ export async function countEntities({ settings, table, rows }: InspectedEntities
     const [row] = await table.load([cause.example]);
     cause.error = shownValue(settings, cause.error, stateIfReadable(row)?.actor) as string | undefined;
   }
-  return { total, ...statuses, versions, states: [...states.values()], causes, limitation: table.limitation?.() };
+  return { total, ...statuses, versions, states: [...states.values()], causes };
 }
 
 /** The values that a typed text may mean: `20` is a text or a number. */

@@ -65,7 +65,7 @@ function withAnswers(
 
 /** The cause `start` only renews the columns and begins a history. It is no step. */
 function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['kind'], change: Partial<EntityState>) {
-  const { kind, row, now, by, settings } = context;
+  const { row, now, by, settings } = context;
   const isStep = cause !== 'start';
   const draft = { ...before, ...change, revision: before.revision + Number(isStep) };
   stampTimes(draft, before, now, cause === 'resumed', settings);
@@ -76,13 +76,11 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
     keepDoneMs: settings?.keepDoneMs ?? Infinity,
   };
   Object.assign(draft, newSecretNames(draft, rules.redact));
-  const isLimited = !!kind.opened.limitation?.();
-  const records =
-    rules.historyMs > 0 && !isLimited ? recordChange(draft, before, { entry: { kind: cause, by } }, rules, now) : [];
+  const records = rules.historyMs > 0 ? recordChange(draft, before, { entry: { kind: cause, by } }, rules, now) : [];
   const fields = settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft, row.details) : row.details?.fields;
   // The host has redacted the listed error, perhaps with more names.
   const error = draft.error && (row.details?.error ?? draft.error);
-  const details = !isLimited && detailsOf({ ...draft, error }, fields ?? null, rules.redact);
+  const details = detailsOf({ ...draft, error }, fields ?? null, rules.redact);
   const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
   const wakeAt = wakeColumnOf(rules, draft, draft.outbox.length + (draft.pages?.length ?? 0));
   const expiry = draft.dropped ? Math.min(row.wakeAt ?? Infinity, wakeAt ?? Infinity) : row.wakeAt;

@@ -112,7 +112,6 @@ export function needsRefresh(settings: EntitySettings, table: BatchedTable, row:
 interface DecodedRow extends Pick<EntityRow, 'id' | 'wakeAt'> {
   readonly details?: EntityDetails | undefined;
   readonly state: EntityState;
-  readonly mayLackCreationTime?: boolean;
   readonly unsent: number;
 }
 
@@ -120,9 +119,8 @@ export function isStale(settings: EntitySettings, table: BatchedTable, row: Deco
   const { state, details } = row;
   if (!state.actor || versionOf(state.actor) > settings.version) return false;
   if (state.updatedAt === undefined || row.wakeAt !== wakeColumnOf(settings, state, row.unsent)) return true;
-  if (settings.historyMs > 0 && table.keepsHistory && hasGap(state)) return true;
-  const createdAt = row.mayLackCreationTime ? undefined : details?.createdAt;
-  if (details && table.keepsCreationTimes && createdAt !== state.createdAt) return true;
+  if (settings.historyMs > 0 && table.hasHistory && hasGap(state)) return true;
+  if (details && table.keepsCreationTimes && details.createdAt !== state.createdAt) return true;
   if (newSecretNames(state, settings.redact)) return true;
   if (details && state.error && details.error !== redactedError(state.actor, state.error, settings.redact)) return true;
   return details ? !isDeepStrictEqual(details.fields, fieldsOf(settings, row.id, state, details)) : table.keepsDetails;

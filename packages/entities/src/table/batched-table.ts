@@ -135,13 +135,8 @@ export class BatchedTable {
     return this.#table.history !== undefined;
   }
 
-  /** Whether the store can keep these parts of a write at present. */
-  get keepsHistory(): boolean {
-    return this.hasHistory && this.#table.limitation?.() === undefined;
-  }
-
   get keepsDetails(): boolean {
-    return (this.#table.history ?? this.#table.search) !== undefined && this.#table.limitation?.() === undefined;
+    return (this.#table.history ?? this.#table.search) !== undefined;
   }
 
   get keepsCreationTimes(): boolean {

@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { SynodError } from '@synod/protocol';
 import { isActorName } from '@synod/protocol/internal/define';
 import { murmur3 } from '@synod/quorum/internal';
-import { RELEASE_MARK } from '../releases/hosts.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 
 // These functions decide where users' data is stored, so no version may change their results.
@@ -94,6 +93,7 @@ export function checkSchemaName(schema: unknown): void {
     );
 }
 
+/** Ends the id of an instance without a transport. An app's own store may keep only fixed fields of a member. */
 const NO_TRANSPORT_MARK = '-';
 
 /**
@@ -102,7 +102,7 @@ const NO_TRANSPORT_MARK = '-';
  */
 export function instanceIdOf(startedAt: number, random: string, hasTransport: boolean): string {
   const time = Math.max(0, Math.floor(startedAt)).toString(36).padStart(9, '0');
-  return time + random.slice(0, 12) + (hasTransport ? '' : NO_TRANSPORT_MARK) + RELEASE_MARK;
+  return time + random.slice(0, 12) + (hasTransport ? '' : NO_TRANSPORT_MARK);
 }
 
-export const hasNoTransport = (instance: string): boolean => instance.includes(`${NO_TRANSPORT_MARK}.`);
+export const hasNoTransport = (instance: string): boolean => instance.endsWith(NO_TRANSPORT_MARK);

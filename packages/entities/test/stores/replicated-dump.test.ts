@@ -115,6 +115,5 @@ test('the other nodes copy an import with its details and history', async () => 
   await nodes.clock.advance(500);
   await nodes.kill('a');
   expect(await nodes.dump('b')).toEqual(parts);
-  expect(nodes.table('c').limitation?.()).toBeUndefined();
   expect(await nodes.settle(historyOf(nodes.table('c'), 'x'))).toEqual(historyRows(1, 3));
 });

@@ -4,7 +4,6 @@ import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/
 import { onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
 import type { EntitiesApi, EntitiesOptions, EntityStore } from '../../src/index.ts';
-import { newDirectory } from '../stores/support.ts';
 import type { Build } from './builds.ts';
 import { CustomStore } from './custom-store.ts';
 
@@ -39,12 +38,6 @@ export async function createAppRole({ databaseUrl }: Site): Promise<void> {
   await postgresPool(databaseUrl).query(`CREATE ROLE app LOGIN PASSWORD '${new URL(databaseUrl).password}';
     GRANT USAGE ON SCHEMA synod TO app;
     GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA synod TO app`);
-}
-
-/** Returns a function that says whether PostgreSQL has a later schema than that of 0.3.0. */
-export function watchSchema({ databaseUrl }: Site): () => Promise<boolean> {
-  const pool = databaseUrl ? postgresPool(databaseUrl) : undefined;
-  return async () => (await pool?.query('TABLE synod.entity_schema'))?.rows[0].migration > 1;
 }
 
 function createStore({ kind, custom, databaseUrl }: Site, build: Build, node: string): EntityStore | undefined {
@@ -94,28 +87,6 @@ export async function startInstance(site: Site, { build, aheadMs, ...options }: 
     kill,
     open: (name, machine, options) => build.entities({ ...common, name, machine, ...options }),
   };
-}
-
-/** Instances of two builds in one process. Each uses its own build's sockets and disk format, so time is real. */
-export async function createDeployment(kind: StoreKind, old: Build) {
-  const site = await createSite(kind, newDirectory());
-  if (kind === 'restricted postgres') {
-    await postgresPool(site.databaseUrl).query(old.postgresSchema());
-    await createAppRole(site);
-  }
-  const urls = new Map<string, string | undefined>();
-  const logs: LogEntry[] = [];
-
-  async function start(node: string, build: Build, aheadMs = 0): Promise<Instance> {
-    // Instances without disks find each other through the store.
-    const peers = (peer: string) => (hasDisk(kind) ? urls.get(peer) : undefined);
-    const transport = build.runtime.createWebSocketTransport({ cluster: CLUSTER, peers, backoff: { maxMs: 200 } });
-    const instance = await startInstance(site, { node, build, transport, aheadMs, log: (entry) => logs.push(entry) });
-    urls.set(node, transport.url);
-    return instance;
-  }
-
-  return { start, logs, site, isSchemaMigrated: watchSchema(site) };
 }
 
 export async function listedIds(list: AsyncIterable<{ id: string }>): Promise<string[]> {

@@ -1,10 +1,13 @@
 /** @module-tag slow */
 /** @module-tag upgrade */
 
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import { postgresPool } from '@synod/test-support/postgres';
 import { describe, expect, it } from 'vitest';
 import type { AnyEventObject } from 'xstate';
+import { exportEntities, importEntities } from '../../src/index.ts';
 import {
   countStored,
   localAccess,
@@ -131,12 +134,12 @@ async function storeOrders(orders: Orders): Promise<void> {
   await orders.get('deleted').delete();
 }
 
-/** Polls for the details, because a store keeps details only once it knows that 0.3.0 is gone. */
+/** The rows of 0.3.0 have no details until `migrateAll`. */
 async function expectDetailsFilled(orders: Awaited<ReturnType<typeof openAll>>): Promise<void> {
   const { total, versions } = await orders.count();
   expect(versions.unknown).toBeGreaterThan(0);
-  const migrated = () => orders.migrateAll().then(() => orders.count({ updatedAfter: 0 }));
-  await expect.poll(migrated).toMatchObject({ total, versions: { 1: total } });
+  await orders.migrateAll();
+  expect(await orders.count({ updatedAfter: 0 })).toMatchObject({ total, versions: { 1: total } });
 }
 
 const ordersOf = (release: OldRelease, source: Source) =>
@@ -214,6 +217,19 @@ describe.each(RELEASES)('entities that $version stored', { tags: 'exhaustive' },
       });
     },
   );
+});
+
+it('entities that 0.3.0 stored go on after an export and an import by this release', {
+  tags: 'exhaustive',
+}, async () => {
+  const stored = await ordersOf(RELEASES[0] as OldRelease, 'local');
+  const file = join(stored.site.directory, 'export.jsonl');
+  const [first] = await stored.restart(NEW_BUILD);
+  await exportEntities({ system: first.system, to: file });
+  await first.kill();
+  await rm(join(stored.site.directory, 'a'), { recursive: true });
+  await importEntities({ system: (await stored.restart(NEW_BUILD))[0].system, from: file });
+  await expectToGoOn(stored);
 });
 
 it.for(releasesFrom('0.4.0'))(

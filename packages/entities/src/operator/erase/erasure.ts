@@ -10,13 +10,7 @@ import { droppedRowsOf } from '../../row/dropped.ts';
 import { keptRows, resentRecordOf } from '../../row/kept.ts';
 import { identityOf } from '../../row/late-event.ts';
 import { type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
-import {
-  entityBusyError,
-  entityInvalidError,
-  entityLabel,
-  entityNotFoundError,
-  storeUnavailableError,
-} from '../../shared/errors.ts';
+import { entityBusyError, entityInvalidError, entityLabel, entityNotFoundError } from '../../shared/errors.ts';
 import { checkEntityId, rowIdOf } from '../../values/ids.ts';
 import { packBytes, packCaller, unpackBytes } from '../../values/values.ts';
 import { type EditedKind, type RowEdit, rowEditor } from '../row-editor.ts';
@@ -166,8 +160,6 @@ class Erasure implements Source {
     this.#hooks.onProgress?.(this.#records.size);
     let hits: readonly string[] = [];
     const countedPlan = (row: EntityRow, now: number) => {
-      const limitation = this.#kind.opened.limitation?.();
-      if (limitation) throw storeUnavailableError(limitation);
       const [edit, changes] = this.eraser.counted(() => plan(row, now));
       hits = changes;
       return edit;

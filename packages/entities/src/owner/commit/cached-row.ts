@@ -45,8 +45,6 @@ export class CachedRow implements RowView {
   /** The columns of the last load or write. */
   wakeAt: number | null = null;
   details: EntityRow['details'];
-  /** Whether the store may have left the time of creation out of the last write. */
-  mayLackCreationTime = false;
   #hasChanged = false;
   #packed: Uint8Array | undefined;
   #history: PendingHistory | undefined;
@@ -71,7 +69,7 @@ export class CachedRow implements RowView {
 
   get isRecording(): boolean {
     const { historyMs, table } = this.host.context;
-    return historyMs > 0 && table.keepsHistory;
+    return historyMs > 0 && table.hasHistory;
   }
 
   get label(): string {
@@ -209,7 +207,6 @@ export class CachedRow implements RowView {
     else this.#commit = { writes: [values], unusedPages: undefined };
     this.wakeAt = values.wakeAt;
     this.details = values.details;
-    this.mayLackCreationTime = !this.host.context.table.keepsCreationTimes;
     this.#packed = this.#history = undefined;
     this.#hasChanged = false;
   }

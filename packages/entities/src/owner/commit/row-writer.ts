@@ -1,6 +1,6 @@
 import type { EntityRow, EntitySummary, EntityWrite } from '../../contract/store.ts';
 import type { RowContent } from '../../row/state.ts';
-import { outdatedError, storeUnavailableError } from '../../shared/errors.ts';
+import { outdatedError } from '../../shared/errors.ts';
 import type { LoadingOwner, PendingWrite, Standing } from '../../table/batched-table.ts';
 import { isFullError } from '../../table/full-disk.ts';
 import type { RowView } from '../context.ts';
@@ -145,8 +145,6 @@ export class RowWriter implements PendingWrite, LoadingOwner {
     const { id, shard, token } = this.#row.location;
     const { status, states, wakeAt, data, details } = values;
     const history = values.history?.write;
-    if (history?.put.length && !this.#row.host.context.table.keepsHistory)
-      return void this.#listener.send({ type: 'Refused' }, storeUnavailableError('it has stopped keeping history.'));
     const revision = this.revision + 1;
     const write = details
       ? { id, shard, token, revision, status, states, wakeAt, data, details }

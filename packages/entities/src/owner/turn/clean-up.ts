@@ -48,7 +48,7 @@ async function deleteRemains(entity: LoadedEntity): Promise<boolean> {
   const end = Math.min(mark.first, oldest + MAX_RECORDS);
   row.deleteRecords(end, MAX_RECORDS);
   row.note({ history: { ...mark, hasRemains: end < mark.first || undefined } });
-  return row.host.context.table.keepsHistory;
+  return row.host.context.table.hasHistory;
 }
 
 async function deleteFinished(entity: LoadedEntity): Promise<boolean> {
@@ -72,7 +72,7 @@ async function expireHistory({ row, driver }: LoadedEntity, now: number): Promis
   const historyMs = historyMsOf(context, row.state);
   await driver.commit();
   const expiry =
-    context.table.keepsHistory &&
+    context.table.hasHistory &&
     (await planExpiry(context.table, row.id, planned, now - Math.max(historyMs, WAKE_SCAN_MS)).catch((error: unknown) =>
       context.warn('ENTITY_STORE_UNAVAILABLE', describeError(error)),
     ));
