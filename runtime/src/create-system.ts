@@ -1,8 +1,6 @@
 import { isName } from '@synod/protocol/internal/define';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { systemClock } from './clock.ts';
 import { checkClusterOptions } from './cluster/options.ts';
-import { Reporter } from './log.ts';
 import { NodeSystem } from './node-system.ts';
 import { reuseSystem } from './reuse.ts';
 import { readRules } from './rules.ts';
@@ -19,15 +17,14 @@ const WITHIN = { splitBrain: 'strategy stableAfterMs quorumSize role downIfAlone
 /**
  * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster.
  * `shutdown` releases everything.
- * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_MISPLACED`, `CLUSTER_INVALID`, `METADATA_INVALID`,
+ * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_UNKNOWN`, `CLUSTER_INVALID`, `METADATA_INVALID`,
  * `RULES_INVALID`, `SNAPSHOT_INVALID`, `NODE_COPY_REFUSED`, or an error of storage or transport.
  */
 export function createSystem(options: ClusterSystemOptions): Promise<ClusterSystem>;
 export function createSystem(options: SystemOptions): Promise<System>;
 export async function createSystem(options: SystemOptions | ClusterSystemOptions): Promise<System> {
   if (!isName(options.node)) throw nameInvalidError('a node', options.node);
-  const log = new Reporter(options.node, systemClock, options.log);
-  checkNodeOptions('createSystem', options, OPTIONS, { within: WITHIN, log });
+  checkNodeOptions('createSystem', options, OPTIONS, { within: WITHIN });
   if ('membership' in options) checkClusterOptions(options);
   if (options.rules) readRules(options.rules);
   if (options.reuse === undefined) return startSystem(options);

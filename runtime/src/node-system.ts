@@ -131,7 +131,7 @@ export class NodeSystem implements System {
     logic: TMachine | Protocol<TMachine>,
     options?: object,
   ): Promise<Actor<TMachine>> {
-    checkSpawnOptions(options, this.#host);
+    checkSpawnOptions(options);
     return actorHandle<TMachine>(await this.#start(name, logic, options ?? {}), this.#fromHandle);
   }
 
@@ -183,7 +183,7 @@ export class NodeSystem implements System {
   }
 
   async ask<TReply extends Message>(to: Address, message: Message, options: AskOptions = {}): Promise<TReply> {
-    checkAskOptions(options, this.#host);
+    checkAskOptions(options);
     if (this.#stopping) throw systemStoppedError();
     return (await this.#asks.ask(to, options, (from) => this.post.submit(from, to, message))) as TReply;
   }
@@ -193,7 +193,7 @@ export class NodeSystem implements System {
   }
 
   watch(actor: Address, options: WatchOptions = {}): Observable<Terminated> {
-    checkOptions('watch', options, 'notify', { log: this.#host });
+    checkOptions('watch', options, 'notify');
     const { notify } = options;
     const watched$ = this.#watches.watch(actor);
     if (notify) watched$.subscribe((terminated) => this.post.send(this.#embedder, notify, terminated));
@@ -208,8 +208,8 @@ export class NodeSystem implements System {
     await Promise.all([this.storage.erase(name), this.stop(name)]);
   }
 
-  stored(options: { readonly prefix?: string } = {}): Promise<StoredMachine[]> {
-    checkOptions('stored', options, 'prefix', { log: this.#host });
+  async stored(options: { readonly prefix?: string } = {}): Promise<StoredMachine[]> {
+    checkOptions('stored', options, 'prefix');
     return this.storage.list(options.prefix ?? '');
   }
 

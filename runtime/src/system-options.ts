@@ -1,7 +1,7 @@
 // Checks the names of a system's options.
-// Only other packages of Synod pass `hasExpired` and `delivery`, so no warning offers them.
+// Only other packages of Synod pass `hasExpired` and `delivery`, so no error offers them.
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { checkOptions, type OptionLog } from '@synod/statechart/internal';
+import { checkOptions, SynodError } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
 import type { LeasedCellOptions } from './cells/types.ts';
 
@@ -11,18 +11,23 @@ const WITHIN_SPAWN = {
   supervision: 'onFailure maxRestarts withinMs minDelayMs maxDelayMs',
 } as const;
 
-export function checkSpawnOptions(given: LeasedCellOptions | undefined, log: OptionLog): void {
-  const { hasExpired: _, ...options } = given ?? {};
-  checkNodeOptions('spawn', options, SPAWN_OPTIONS, { within: WITHIN_SPAWN, log });
-  checkChoice('mailbox.overflow', options.mailbox?.overflow, ['drop-newest', 'drop-oldest'], log);
-  checkChoice('supervision.onFailure', options.supervision?.onFailure, ['restart', 'stop', 'park', 'escalate'], log);
+const withoutLease = ({ hasExpired: _, ...options }: LeasedCellOptions) => options;
+
+export function checkSpawnOptions(given: LeasedCellOptions | undefined): void {
+  const options: Omit<LeasedCellOptions, 'hasExpired'> = given?.hasExpired ? withoutLease(given) : (given ?? {});
+  checkNodeOptions('spawn', options, SPAWN_OPTIONS, { within: WITHIN_SPAWN });
+  checkChoice('mailbox.overflow', options.mailbox?.overflow, ['drop-newest', 'drop-oldest']);
+  checkChoice('supervision.onFailure', options.supervision?.onFailure, ['restart', 'stop', 'park', 'escalate']);
 }
 
-function checkChoice(name: string, value: unknown, choices: readonly string[], log: OptionLog): void {
+function checkChoice(name: string, value: unknown, choices: readonly string[]): void {
   if (typeof value === 'string' && !choices.includes(value))
-    log.warn('OPTION_INVALID', `The option ${name} of spawn has an unknown value; use ${choices.join(', ')}.`);
+    throw new SynodError(
+      'OPTION_INVALID',
+      `The option ${name} of spawn has an unknown value; use ${choices.join(', ')}.`,
+    );
 }
 
-export function checkAskOptions(options: AskOptions, log: OptionLog): void {
-  if (!('delivery' in options)) checkOptions('ask', options, 'timeoutMs', { log });
+export function checkAskOptions(options: AskOptions): void {
+  if (!('delivery' in Object(options))) checkOptions('ask', options, 'timeoutMs');
 }

@@ -1,10 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
-import { createSystem, createWebSocketTransport, type LogEntry } from '../src/index.ts';
+import { createSystem, createWebSocketTransport } from '../src/index.ts';
 
 const secret = randomUUID();
-const MISPLACED = { code: 'OPTION_MISPLACED', message: expect.not.stringContaining(secret) };
+const MISPLACED = {
+  code: expect.stringMatching(/^OPTION_(UNKNOWN|MISPLACED)$/),
+  message: expect.not.stringContaining(secret),
+};
 
 describe('a credential or access rule that would leave a node open is refused', () => {
   it.each<[string, object]>([
@@ -26,27 +29,16 @@ describe('a credential or access rule that would leave a node open is refused', 
   );
 });
 
-it('a system runs with unknown options, and writes each to its log once', async () => {
-  const entries: LogEntry[] = [];
-  const extra: object = { peers: {} };
-  const system = await createSystem({ node: 'a', log: (entry) => entries.push(entry), ...extra });
+it.each<[unknown, string, string]>([
+  [{ persits: true }, 'OPTION_UNKNOWN', 'the closest name is "persist"'],
+  [{ capacity: 1 }, 'OPTION_UNKNOWN', '"capacity" belongs to mailbox'],
+  ['persist', 'OPTION_UNKNOWN', 'a text in place of its options'],
+  [{ mailbox: { overflow: 'drop-old' } }, 'OPTION_INVALID', 'drop-oldest'],
+  [{ supervision: { onFailure: 'restrat' } }, 'OPTION_INVALID', 'use restart'],
+])('spawn refuses %j, and starts no actor', async (options, code, text) => {
+  const system = await createSystem({ node: 'a', log: false });
   onTestFinished(() => system.shutdown());
-  const options: object = { persits: true, capacity: 1 };
-  for (let index = 0; index < 10; index++) await system.spawn(`actor${index}`, createMachine({}), options);
-  expect(entries).toEqual(
-    [
-      'createSystem has no option "peers"; "peers" belongs to createWebSocketTransport on Node.',
-      'spawn has no option "persits"; the closest name is "persist".',
-      'spawn has no option "capacity"; "capacity" belongs to mailbox.',
-    ].map((text) => ({ level: 'warning', node: 'a', code: 'OPTION_UNKNOWN', text, count: 1 })),
-  );
-});
-
-it('spawn warns about a misspelt choice', async () => {
-  const texts: string[] = [];
-  const system = await createSystem({ node: 'a', log: ({ text }) => texts.push(text) });
-  onTestFinished(() => system.shutdown());
-  const options: object = { mailbox: { overflow: 'drop-old' }, supervision: { onFailure: 'restrat' } };
-  await system.spawn('actor', createMachine({}), options);
-  expect(texts).toEqual([expect.stringContaining('drop-oldest'), expect.stringContaining('use restart')]);
+  const spawned = system.spawn('actor', createMachine({}), options as object);
+  await expect(spawned).rejects.toMatchObject({ code, message: expect.stringContaining(text) });
+  await system.spawn('actor', createMachine({}));
 });

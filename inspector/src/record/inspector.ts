@@ -85,7 +85,6 @@ const OPTIONS = 'name url token acceptEvents filter guards limits redact seriali
  * If the inspector is too slow, it skips records and reports how many.
  */
 export function createSynodInspector(options: SynodInspectorOptions = {}): SynodInspector {
-  checkOptions('createSynodInspector', options, OPTIONS, { within: { limits: 'characters depth items values' } });
   const { next, stop } = openInspector(options);
   return {
     next: (event) => {
@@ -128,6 +127,7 @@ function targetOf(url: string, token: string | undefined): string {
 }
 
 function joinConnection(options: SynodInspectorOptions): SynodInspector & DefaultInspector {
+  checkOptions('createSynodInspector', options, OPTIONS, { within: { limits: 'characters depth items values' } });
   const { url, token, name = nameInScope(), acceptEvents = false } = options;
   assertAppOptions(options);
   for (const text of redactWarnings(Array.isArray(options.redact) ? options.redact : []))

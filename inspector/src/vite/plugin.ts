@@ -100,9 +100,7 @@ function frameworkPlugin(): Plugin {
 function checkInspectAll(inspectAll: SynodPluginOptions['inspectAll']): object {
   const options = typeof inspectAll === 'object' ? inspectAll : {};
   const { redact = [], url } = options;
-  checkOptions('inspectAll', options, 'name redact url', {
-    refuse: ({ key, advice }) => assert(false, `inspectAll takes only its own options, not "${key}"; ${advice}`),
-  });
+  checkOptions('inspectAll', options, 'name redact url');
   assert(
     Array.isArray(redact) && redact.every((field) => typeof field === 'string'),
     'inspectAll.redact must be a list of field names',

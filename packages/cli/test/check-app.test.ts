@@ -94,7 +94,7 @@ it('writes a regression test that reads the types of promises', async () => {
 it.each([
   ['cases = { input: [] }', 'cases has no option "input"; the closest name is "inputs".'],
   ['chek = {}', 'app.mjs exports has no option "chek"; the closest name is "check".'],
-])('warns about a misspelt export or key: %s', async (exported, warning) => {
+])('names a misspelt export or key: %s', async (exported, warning) => {
   const file = await moduleWith(`export { soundMachine } from '${MODULE}'; export const ${exported};`);
   expect((await synod('check', file, '--max-depth', '1')).err).toContain(warning);
 });

@@ -186,13 +186,10 @@ it.each([
   ['migrations', 'migrate'],
   ['migration', 'migrate'],
   ['versions', 'version'],
-])('the option %s gets a warning that suggests %s', async (key, name) => {
-  const logs: string[] = [];
-  const system = await createSystem({ node: 'n', log: ({ text }) => logs.push(text) });
+])('the option %s gets an error that suggests %s', async (key, name) => {
+  const system = await createSystem({ node: 'n' });
   onTestFinished(() => system.shutdown());
-  await entities({ system, name: 'account', machine, shards: 1, [key]: {} });
-  await system.spawn('account', machine, { [key]: {} });
-  expect(logs).toEqual(
-    ['entities', 'spawn'].map((owner) => `${owner} has no option "${key}"; the closest name is "${name}".`),
-  );
+  const text = `has no option "${key}"; the closest name is "${name}".`;
+  await expect(entities({ system, name: 'account', machine, [key]: {} })).rejects.toThrow(`entities ${text}`);
+  await expect(system.spawn('account', machine, { [key]: {} })).rejects.toThrow(`spawn ${text}`);
 });

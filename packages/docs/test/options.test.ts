@@ -11,7 +11,7 @@ import { chandyLamport } from '@synod/machines/chandy-lamport';
 import { swim } from '@synod/machines/swim';
 import { specification } from '@synod/machines/two-phase-commit';
 import { coordinate, replicate } from '@synod/replicated';
-import { createMemoryNetwork, createSystem, type Log, type System } from '@synod/runtime';
+import { createMemoryNetwork, createSystem, type System } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import { storedMachine } from '@synod/stored';
 import { transactions } from '@synod/transactions';
@@ -22,7 +22,7 @@ import { type OptionsParameter, optionsParameters } from './support/options-para
 const NO_OPTIONS = 'it takes data that Synod has made, or an implementation';
 const CALLED_BY_SYNOD = 'Synod calls it, and a user may implement it';
 const IN_STEPS = 'machines call it in their steps, which are pure';
-const OF_ERRORS = 'the construction of an error must not log';
+const OF_ERRORS = 'the construction of an error must not throw';
 
 /** The parameters that are not checked, by function, class or `Class.method`, each with the reason. */
 const UNCHECKED: Readonly<Record<string, string>> = {
@@ -76,8 +76,7 @@ const NODES = [
 ];
 
 const machine = createMachine({});
-const said: string[] = [];
-const log: Log = ({ code, text }) => void said.push(`${code}: ${text}`);
+const log = false;
 const systems: System[] = [];
 const cleanUps: (() => unknown)[] = [];
 
@@ -156,26 +155,21 @@ async function functionOf({ owner, method, path }: OptionsParameter): Promise<(.
   return method ? (...args) => new exported(...args) : exported;
 }
 
-/**
- * Calls a function with a mistake in its options. Returns what it logs and throws. A warning on the console ends the
- * call.
- */
-async function reactionTo(parameter: OptionsParameter, mistake: object): Promise<string[]> {
+/** Calls a function with a mistake in its options, and returns the error. `createSynodInspector` only prints it. */
+async function refusalOf(parameter: OptionsParameter, mistake: (valid: object) => unknown): Promise<string> {
   const { name, index } = parameter;
   const call = await functionOf(parameter);
-  const args = Array.from({ length: index + 1 }, (_, at) => required[name]?.[at] ?? {});
-  args[index] = { ...args[index], ...mistake };
-  vi.spyOn(console, 'warn').mockImplementation((text) => {
-    throw new Error(text);
-  });
-  said.length = 0;
-  const run = async () => {
+  const args = Array.from({ length: index + 1 }, (_, at): unknown => required[name]?.[at] ?? {});
+  args[index] = mistake(args[index] as object);
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  try {
     const result = Object(call(...args));
+    if (name === 'createSynodInspector') return String(warn.mock.lastCall).replace(/.* records nothing: /, '');
     await (result.next && !result.subscribe ? result.next() : result);
-  };
-  run().catch((error: unknown) => said.push(describeError(error)));
-  await vi.waitUntil(() => said.length > 0, { interval: 1 });
-  return said;
+    return 'no error';
+  } catch (error) {
+    return describeError(error);
+  }
 }
 
 const all = optionsParameters();
@@ -185,15 +179,21 @@ const checked = all.filter((each) => !isIn(Object.keys(UNCHECKED), each));
 
 describe(`${checked.length} of the ${all.length} parameters of options in the API report`, () => {
   it.each(checked.map((each, at) => ({ ...each, key: `unheardOf${at}` })))(
-    '$name names an unknown key in parameter $index',
+    '$name refuses an unknown key in parameter $index',
     async ({ key, ...parameter }) =>
-      expect(await reactionTo(parameter, { [key]: 1 })).toContainEqual(expect.stringContaining(`"${key}"`)),
+      expect(await refusalOf(parameter, (valid) => ({ ...valid, [key]: 1 }))).toMatch(
+        new RegExp(`^OPTION_UNKNOWN: .*"${key}"`),
+      ),
   );
 
-  it.each(checked.filter((each) => isIn(NODES, each)))('$name refuses a misplaced credential', async (parameter) => {
-    const reaction = (await reactionTo(parameter, { clusterKey: 'the value' })).join();
-    expect(reaction).toMatch(/^OPTION_MISPLACED: .*"clusterKey" belongs to trust/);
-    expect(reaction).not.toContain('the value');
+  it.each(checked)('$name refuses a text as parameter $index', async (parameter) =>
+    expect(await refusalOf(parameter, () => 'key')).toMatch(/^[A-Z]+_[A-Z_]+: /),
+  );
+
+  it.each(checked.filter((each) => isIn(NODES, each)))('$name says where a credential belongs', async (parameter) => {
+    const refusal = await refusalOf(parameter, (valid) => ({ ...valid, clusterKey: 'the value' }));
+    expect(refusal).toMatch(/^OPTION_UNKNOWN: .*"clusterKey" belongs to trust/);
+    expect(refusal).not.toContain('the value');
   });
 
   it('include each name that this test lists', () => {

@@ -68,16 +68,18 @@ test('fields have the types of their stored values', async () => {
   await expect(claims.count({ where: { contry: 'UK' } })).rejects.toThrow('"contry", because no entity has this field');
 });
 
-test('wrong conditions are refused, but a query of 0.3.0 may have further keys', async () => {
-  const { world, claims } = await threeClaims({ fields });
+test('wrong and unknown conditions are refused', async () => {
+  const { claims } = await threeClaims({ fields });
   const wheres = [null, 'UK', new Map(), ...[undefined, NaN, [NaN], new Date(NaN)].map((country) => ({ country }))];
-  const others = [{ version: '1' }, { updatedBefore: 'today' }, { enteredBefore: null }, { version: 1, stat: 'paid' }];
+  const others = [{ version: '1' }, { updatedBefore: 'today' }, { enteredBefore: null }];
   for (const query of [...wheres.map((where) => ({ where })), ...others] as never[]) {
     await expect(claims.list(query).next()).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
     await expect(claims.count(query)).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
   }
-  expect(await world.ids(claims.list({ page: 1 } as never))).toHaveLength(3);
-  expect(world.logs).toMatchObject([{ code: 'OPTION_UNKNOWN', text: expect.stringContaining('"page"') }]);
+  for (const query of [{ owner: 'ann' }, { owner: undefined }, { version: 1, stat: 'paid' }, 'paid'] as never[]) {
+    await expect(claims.list(query).next()).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
+    await expect(claims.count(query)).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
+  }
 });
 
 test('a query reports the entities that lack a new field, until migrateAll has filled it', async () => {

@@ -86,10 +86,12 @@ describe.each(['local', 'remote'])('a %s entity', (place) => {
     expect(await test.ids(orders.list())).toEqual([...ids, 'ann@example.com/17'].sort());
   });
 
-  it('warns of a key in place of the options', async () => {
+  it.each(['key', { idempotencyKey: 'key' }])('refuses the options %j, and takes no step', async (options) => {
     const { test, order } = await start();
-    await test.settle(order.send({ type: 'ADD', item: 'x' }, 'key' as never));
-    expect(test.logs).toMatchObject([{ code: 'OPTION_UNKNOWN' }]);
+    const before = await test.settle(order.getSnapshot());
+    const sent = order.send({ type: 'ADD', item: 'x' }, options as never);
+    await expect(sent).rejects.toMatchObject({ code: 'OPTION_UNKNOWN', definite: true });
+    expect((await test.settle(order.getSnapshot()))?.context).toEqual(before?.context);
   });
 
   it('refuses bad input and keeps its state', async () => {

@@ -281,8 +281,12 @@ it.each([
   [{ rate: 10 }, 'rate'],
   [{ rate: { calls: 10 } }, 'rate.perMs'],
   [{ rate: { calls: 0.5, perMs: 1 } }, 'rate.calls'],
-  [{ rate: { calls: 1, perMs: 1, burst: 2 } }, 'rate.burst'],
 ])('refuses the policy %j', async (policy, text) => {
   const refusal = { code: 'ENTITY_INVALID', message: expect.stringContaining(text) };
   await expect(open(never, policy as never)).rejects.toMatchObject(refusal);
 });
+
+it('refuses an unknown key in a policy', () =>
+  expect(open(never, { rate: { calls: 1, perMs: 1, burst: 2 } } as never)).rejects.toThrow(
+    'rate has no option "burst"',
+  ));

@@ -13,7 +13,6 @@ import {
   startRequestHandler,
 } from '@synod/replicated/internal/replica';
 import { type Clock, systemClock } from '@synod/runtime';
-import { logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';
@@ -116,7 +115,7 @@ export const WITHIN_KV_NODE = { raft: RAFT_OPTIONS } as const;
  * @throws SynodError what `system.spawn` throws; `PEERS_INVALID`, `KV_SHARDS_MISMATCH`.
  */
 export async function createKvNode(options: KvNodeOptions): Promise<KvNode> {
-  checkNodeOptions('createKvNode', options, KV_NODE_OPTIONS, { within: WITHIN_KV_NODE, log: logOf(options.system) });
+  checkNodeOptions('createKvNode', options, KV_NODE_OPTIONS, { within: WITHIN_KV_NODE });
   await checkUnsharded(options);
   const replica = await startReplica(kvStore, { detector: true, ...options, errors: requestErrors });
   const { system, clock = systemClock } = options;
@@ -195,7 +194,7 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
   readonly #handler: NodeParts['handler'];
 
   constructor(options: KvNodeOptions, parts: NodeParts) {
-    super(routerOf(options, parts), logOf(options.system));
+    super(routerOf(options, parts));
     const { system, clock = systemClock } = options;
     const { replica, copy, comparer } = parts;
     const { actor, leader$, members$, identityRefused$ } = replica;
@@ -212,8 +211,8 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
     this.quota$ = observeQuota(actor.snapshots$.pipe(map(({ context }) => context))).pipe(takeUntil(system.closed));
   }
 
-  readonly catchUp = (_: number, options?: Pick<KvOptions, 'timeoutMs'>) => {
-    checkOptions('catchUp', options, 'timeoutMs', { log: this.log });
+  readonly catchUp = async (_: number, options?: Pick<KvOptions, 'timeoutMs'>) => {
+    checkOptions('catchUp', options, 'timeoutMs');
     return this.#replica.catchUp(options);
   };
 
@@ -221,21 +220,21 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
     return this.#copy.feed.revision;
   }
 
-  openSession(options?: SessionOptions): Promise<number> {
-    checkOptions('openSession', options, 'timeoutMs owner', { log: this.log });
+  async openSession(options?: SessionOptions): Promise<number> {
+    checkOptions('openSession', options, 'timeoutMs owner');
     return this.#replica.openSession(options);
   }
 
   /** The present store, with every write that was acknowledged before the call. */
   async *backup(options: { readonly prefix?: string } = {}): AsyncGenerator<Uint8Array, void> {
-    checkOptions('backup', options, 'prefix', { log: this.log });
+    checkOptions('backup', options, 'prefix');
     const { prefix = '' } = options;
     await this.#replica.catchUp();
     yield* writeBackup([backupSourceOf(this.#copy.applied(), prefix)], this.#clock);
   }
 
-  changeMembers(change: MemberChange, options?: Pick<KvOptions, 'timeoutMs'>): Promise<void> {
-    checkOptions('changeMembers', options, 'timeoutMs', { log: this.log });
+  async changeMembers(change: MemberChange, options?: Pick<KvOptions, 'timeoutMs'>): Promise<void> {
+    checkOptions('changeMembers', options, 'timeoutMs');
     return this.#replica.changeMembers(change, options);
   }
 

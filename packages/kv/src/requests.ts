@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { checkOptions, type OptionLog } from '@synod/statechart/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import * as v from 'valibot';
 import type {
@@ -45,16 +45,14 @@ type Timeout = Pick<KvOptions, 'timeoutMs'>;
  * under the same id, and each shard deletes the expired keys that it holds.
  */
 export class KvRequests implements KvApi {
-  protected readonly log: OptionLog | undefined;
   readonly #router: KvRouter;
 
-  constructor(router: KvRouter, log: OptionLog | undefined) {
-    this.log = log;
+  constructor(router: KvRouter) {
     this.#router = router;
   }
 
   async get(key: string, options?: KvOptions & KvGetOptions): Promise<Positioned<KvEntry> | null> {
-    checkOptions('get', options, 'session timeoutMs maxStaleMs onPosition', { log: this.log });
+    checkOptions('get', options, 'session timeoutMs maxStaleMs onPosition');
     checkKey(key);
     checkStaleness(options);
     const router = this.#router;
@@ -71,7 +69,7 @@ export class KvRequests implements KvApi {
   }
 
   async put(key: string, value: string, options: KvPutOptions = {}): Promise<{ revision: number; created: boolean }> {
-    checkOptions('put', options, 'session timeoutMs expected lease ttlMs', { log: this.log });
+    checkOptions('put', options, 'session timeoutMs expected lease ttlMs');
     checkKey(key);
     checkValue(value);
     const command = { type: 'put', key, value, ...condition(options), ...checkedLifetime(options) } as const;
@@ -81,7 +79,7 @@ export class KvRequests implements KvApi {
   }
 
   async delete(key: string, options: KvWriteOptions = {}): Promise<{ revision: number | null }> {
-    checkOptions('delete', options, 'session timeoutMs expected', { log: this.log });
+    checkOptions('delete', options, 'session timeoutMs expected');
     checkKey(key);
     const command = { type: 'delete', key, ...condition(options) } as const;
     const response = await this.#execute(this.#router.shardOf(key), command, options);
@@ -94,8 +92,8 @@ export class KvRequests implements KvApi {
   }
 
   async list(query: KvListQuery = {}, options?: KvReadOptions): Promise<KvPage> {
-    checkOptions('list', query, 'prefix after limit keysOnly', { log: this.log });
-    checkOptions('list', options, 'session timeoutMs maxStaleMs', { log: this.log });
+    checkOptions('list', query, 'prefix after limit keysOnly');
+    checkOptions('list', options, 'session timeoutMs maxStaleMs');
     const { prefix = '', after = '', limit = DEFAULT_PAGE_KEYS, keysOnly = false } = query;
     checkPrefix(prefix);
     checkPrefix(after);
@@ -107,7 +105,7 @@ export class KvRequests implements KvApi {
   }
 
   async deletePrefix(prefix: string, options?: KvOptions): Promise<{ deleted: number; more: boolean }> {
-    checkOptions('deletePrefix', options, 'session timeoutMs', { log: this.log });
+    checkOptions('deletePrefix', options, 'session timeoutMs');
     checkPrefix(prefix);
     for (let deleted = 0; ; ) {
       const steps = await this.#onAll({ type: 'deletePrefix', prefix }, options).catch((error) => {
@@ -121,7 +119,7 @@ export class KvRequests implements KvApi {
   }
 
   async transact(transaction: KvTransaction, options?: KvOptions): Promise<Positioned<KvTransactionResult>> {
-    checkOptions('transact', options, 'session timeoutMs', { log: this.log });
+    checkOptions('transact', options, 'session timeoutMs');
     const router = this.#router;
     const whole = checkedTransaction(transaction);
     const [shard = 0, ...others] = new Set(transactionKeys(whole).map((key) => router.shardOf(key)));
@@ -143,7 +141,7 @@ export class KvRequests implements KvApi {
   }
 
   async grantLease(ttlMs: number, options: KvOptions & { readonly owner?: string } = {}): Promise<KvLease> {
-    checkOptions('grantLease', options, 'session timeoutMs owner', { log: this.log });
+    checkOptions('grantLease', options, 'session timeoutMs owner');
     const { owner, session: _, ...timeout } = options;
     const command = { type: 'lease.grant', ttlMs, ...(owner !== undefined && { owner }) } as const;
     validateInput(kvCommand, command);
@@ -159,7 +157,7 @@ export class KvRequests implements KvApi {
   }
 
   async renewLease(id: number, options?: Timeout): Promise<KvLease> {
-    checkOptions('renewLease', options, 'timeoutMs', { log: this.log });
+    checkOptions('renewLease', options, 'timeoutMs');
     const answers = await this.#onAll({ type: 'lease.renew', id }, options).catch((error) => {
       throw this.#router.shards > 1 ? partlyAppliedError('Some shards may have renewed the lease', error) : error;
     });
@@ -171,14 +169,14 @@ export class KvRequests implements KvApi {
   }
 
   async revokeLease(id: number, options?: Timeout): Promise<void> {
-    checkOptions('revokeLease', options, 'timeoutMs', { log: this.log });
+    checkOptions('revokeLease', options, 'timeoutMs');
     await this.#onAll({ type: 'lease.revoke', id }, options).catch((error) => {
       throw this.#router.shards > 1 ? partlyDeletedError(error) : error;
     });
   }
 
   async getLease(id: number, options?: Timeout): Promise<KvLeaseState | null> {
-    checkOptions('getLease', options, 'timeoutMs', { log: this.log });
+    checkOptions('getLease', options, 'timeoutMs');
     const answers = await this.#onAll({ type: 'lease.get', id }, options);
     const parts = answers.filter((answer) => answer.type === 'lease');
     if (!parts[0]) return null;
@@ -188,9 +186,9 @@ export class KvRequests implements KvApi {
   }
 
   async listLeases(query: KvLeaseQuery = {}, options?: Timeout): Promise<KvLease[]> {
-    checkOptions('listLeases', query, 'after limit owner', { log: this.log });
+    checkOptions('listLeases', query, 'after limit owner');
     const { after = 0, limit = DEFAULT_PAGE_KEYS, owner } = query;
-    checkOptions('listLeases', options, 'timeoutMs', { log: this.log });
+    checkOptions('listLeases', options, 'timeoutMs');
     const command = { type: 'lease.list', after, limit, ...(owner !== undefined && { owner }) } as const;
     validateInput(kvCommand, command);
     return (await this.#execute(0, command, options)).leases;

@@ -1,4 +1,4 @@
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, warnOfMisspeltKeys } from '@synod/statechart/internal';
 import { describe, expect, it, vi } from 'vitest';
 import { checkNodeOptions } from '../src/host/internal.ts';
 
@@ -11,22 +11,19 @@ interface Options {
 
 const SECRET = 'f3a1c0de-77aa-4b1e-9c55-0123456789ab';
 
-/** Returns the warnings about each of `all`, given in turn to a function with one log. */
-function warningsOf(check: typeof checkOptions, ...all: unknown[]): string[] {
-  const warnings: string[] = [];
-  const log = { warn: (code: string, text: string) => void warnings.push(`${code}: ${text}`) };
-  for (const options of all) {
-    const within = { queue: 'maxBytes', trust: 'clusterKey crl' } as const;
-    check('open', options as Options, 'url timeoutMs queue trust', { within, log });
-  }
-  return warnings;
-}
+const WITHIN = { queue: 'maxBytes', trust: 'clusterKey crl' } as const;
+
+const open = (options: unknown, check = checkOptions) =>
+  check('open', options as Options, 'url timeoutMs queue trust', { within: WITHIN });
+
+const refusal = (message: unknown) => expect.objectContaining({ code: 'OPTION_UNKNOWN', definite: true, message });
 
 describe('an unknown option', () => {
   it.each<[object, string]>([
     [{ timeoutMS: 1 }, '"timeoutMS"; the closest name is "timeoutMs".'],
     [{ timeout: 1 }, '"timeout"; the closest name is "timeoutMs".'],
     [{ timeoutSeconds: 1 }, '"timeoutSeconds"; the closest name is "timeoutMs".'],
+    [{ serverUrl: SECRET }, '"serverUrl"; the closest name is "url".'],
     [{ ulr: SECRET }, '"ulr"; the closest name is "url".'],
     [{ queue: { maxByte: 1 } }, '"queue.maxByte"; the closest name is "maxBytes".'],
     [{ maxBytes: 1 }, '"maxBytes"; "maxBytes" belongs to queue.'],
@@ -34,66 +31,46 @@ describe('an unknown option', () => {
     [{ colour: SECRET }, '"colour"; use url, timeoutMs, queue, trust.'],
     [{ constructor: 1 }, '"constructor"; use url, timeoutMs, queue, trust.'],
     [{ [SECRET]: 'ann' }, '"(secret)"; use url, timeoutMs, queue, trust.'],
-  ])('gets one warning, without its value: %j', (options, text) => {
-    expect(warningsOf(checkOptions, options, options)).toEqual([`OPTION_UNKNOWN: open has no option ${text}`]);
+  ])('is refused, without its value: %j', (options, text) => {
+    expect(() => open(options)).toThrow(refusal(`open has no option ${text}`));
   });
 
-  it('gets no warning without a value, and neither do valid options or other values', () => {
-    const valid = { url: 'a', queue: { maxBytes: 1 }, trust: { crl: '' } };
-    expect(warningsOf(checkOptions, { colour: undefined }, valid, { queue: null }, undefined, 'ab', [1])).toEqual([]);
+  it('passes without a value, unless that counts', () => {
+    open({ colour: undefined });
+    expect(() =>
+      checkOptions('list', { onwer: undefined } as Options, 'url timeoutMs queue trust', { countsUndefined: true }),
+    ).toThrow('"onwer"');
   });
 
-  it('cannot flood the log', () => {
-    const many = Array.from({ length: 1_100 }, (_, index) => ({ [`key${index}`]: 1 }));
-    expect(warningsOf(checkOptions, ...many)).toHaveLength(1_000);
-  });
-
-  it('is reported on the console if there is no log', () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    checkOptions('close', { forse: true } as { force?: boolean }, 'force');
-    expect(warn.mock.calls).toEqual([
-      ['synod: OPTION_UNKNOWN: close has no option "forse"; the closest name is "force".'],
-    ]);
+  it('of a node names the function to which it belongs', () => {
+    expect(() => open({ storage: {} }, checkNodeOptions)).toThrow('"storage" belongs to createSystem.');
   });
 });
 
-describe('a node', () => {
-  it.each<object>([
-    { clusterKey: SECRET },
-    { cluster_key: SECRET },
-    { psk: SECRET },
-    { encryptionKey: SECRET },
-    { verifyClient: () => false },
-    { options: { ws: { trust: { clusterKey: SECRET } } } },
-    { turst: { crl: SECRET } },
-    { trust: { clustrKey: SECRET } },
-    { queue: { tokens: {} } },
-    { tokns: () => 'ann' },
-    { rule: [] },
-    { accessRules: {} },
-    { access: {} },
-    { denyList: [] },
-    { whitelist: [] },
-    { authorise: () => true },
-    { tsl: {} },
-    { Users: [] },
-    { security: { clusterKey: SECRET } },
-    { [SECRET]: 'ann' },
-  ])('refuses a credential or access rule that would have no effect, each time: %j', (options) => {
-    const error = { code: 'OPTION_MISPLACED', message: expect.not.stringContaining(SECRET) };
-    const check = () => warningsOf(checkNodeOptions, options);
-    expect(check).toThrow(expect.objectContaining(error));
-    expect(check).toThrow(expect.objectContaining(error));
-  });
+it.each([[SECRET], [''], [200], [true], [[1]], [() => {}], [Promise.resolve({})], [new AbortController().signal]])(
+  'another value in place of the options is refused: %s',
+  (value) => {
+    const text =
+      /^open has a (text|value of the type \w+) in place of its options; pass an object with url, [\w, ]+\.$/;
+    expect(() => open(value)).toThrow(refusal(expect.stringMatching(text)));
+  },
+);
 
-  it.each<object>([{ author: 'ann' }, { cluster: 'a' }, { routes: [] }, { ttl: 1 }, { tls: false }, { port: 1 }])(
-    'only warns about %j',
-    (options) => expect(warningsOf(checkNodeOptions, options)).toHaveLength(1),
-  );
+it('valid options pass, also if they are absent or have another prototype', () => {
+  class Settings {
+    url = 'a';
+  }
+  const valid = { url: 'a', queue: { maxBytes: 1 }, trust: { crl: '' } };
+  for (const options of [valid, { queue: null }, undefined, null, false, new Settings(), Object.create(null)])
+    expect(() => open(options)).not.toThrow();
+});
 
-  it('names the function to which an option belongs', () => {
-    expect(warningsOf(checkNodeOptions, { storage: {} })[0]).toContain('"storage" belongs to createSystem.');
-  });
+it('among free keys, only a misspelling of a missing name gets a warning, once', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  for (const _ of [1, 2]) warnOfMisspeltKeys('close', ['forse', 'colour', 'mode', 'made'], ['force', 'mode']);
+  expect(warn.mock.calls).toEqual([
+    ['synod: OPTION_UNKNOWN: close has no option "forse"; the closest name is "force".'],
+  ]);
 });
 
 it('a list of names compiles only if it has exactly the keys of the type', () => {

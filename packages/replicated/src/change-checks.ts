@@ -41,8 +41,8 @@ interface UncheckedClient {
 /** Returns a `changeMembers` that checks each change first. */
 export function checkedMemberChanges(parts: CheckDeps & { readonly client: UncheckedClient }) {
   const unfinished = new Map<ChangeCheck, ServerChange>();
-  return (change: MemberChange, options?: RequestOptions): Promise<void> => {
-    checkOptions('A change of members', change, 'add remove', { log: logOf(parts.system) });
+  return async (change: MemberChange, options?: RequestOptions): Promise<void> => {
+    checkOptions('A change of members', change, 'add remove');
     const call: ChangeCheck = {
       async check(servers, limit) {
         warnOfStrangers(parts, servers);

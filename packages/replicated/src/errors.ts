@@ -118,8 +118,3 @@ export function createErrors({ prefix, command, nothing, check, remove }: ErrorW
 export type RequestErrors = ReturnType<typeof createErrors>;
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-
-/** For calls that replace data, and so must not ignore an unknown option. */
-export function refuseOption({ text }: { readonly text: string }): never {
-  throw new SynodError('OPTION_INVALID', text);
-}

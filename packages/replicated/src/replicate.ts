@@ -4,8 +4,8 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
-import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
-import { checkOptions, type OptionLog } from '@synod/statechart/internal';
+import { internalsOf } from '@synod/runtime/internal/hosting';
+import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
 import { type CommandOutcome, MAX_PAYLOAD_BYTES } from './commands/applier.ts';
@@ -13,7 +13,6 @@ import { copyOf } from './commands/copy.ts';
 import { SchemaChecker } from './commands/schema.ts';
 import type { RaftActor } from './detector.ts';
 import { DifferenceWatch } from './differences.ts';
-import { refuseOption } from './errors.ts';
 import type { MemberChange, Members } from './members.ts';
 import { REBUILD_TIMEOUT_MS, rebuildReplica } from './rebuild.ts';
 import {
@@ -106,15 +105,14 @@ export interface Replicated<State, Command, Answer> {
 export async function replicate<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer>,
 ): Promise<Replicated<State, Command, Answer>> {
-  const log = logOf(options.system);
   const names = 'system stateMachine peers join name raft spawn clock detector timeoutMs attemptTimeoutMs';
   const parts = 'initial apply version since command isRead isRemoval bytes size snapshots isImmutable';
   checkNodeOptions('replicate', options, names, {
     within: { raft: RAFT_OPTIONS },
     elsewhere: { stateMachine: parts },
-    log,
   });
-  checkOptions('stateMachine', options.stateMachine, parts, { log });
+  // An instance of a class may have fields of its own.
+  if (isPlainObject(options.stateMachine as unknown)) checkOptions('stateMachine', options.stateMachine, parts);
   checkStateMachine(options.stateMachine);
   return (await startReplicated(options, true)).replicated;
 }
@@ -165,7 +163,6 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
   readonly #versions: VersionGate<Command>;
   readonly #timeoutMs: number;
-  readonly #handling: { readonly log: OptionLog | undefined };
 
   constructor(
     {
@@ -187,7 +184,6 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     this.#replica = replica;
     this.#versions = new VersionGate(stateMachine, replica, clock);
     this.#timeoutMs = timeoutMs;
-    this.#handling = { log: logOf(system) };
     this.state$ = actor.snapshots$.pipe(
       map(({ context }) => context.replicated.state as State),
       distinctUntilChanged(),
@@ -204,8 +200,8 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     );
   }
 
-  execute(command: Command, options?: CommandOptions): Promise<Answer> {
-    checkOptions('execute', options, 'session timeoutMs', this.#handling);
+  async execute(command: Command, options?: CommandOptions): Promise<Answer> {
+    checkOptions('execute', options, 'session timeoutMs');
     return this.executeAbortable(command, options);
   }
 
@@ -269,13 +265,12 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
       if (this.#machine.isRead?.(command)) return true;
       const { peers, self, leader } = this.#replica.context;
       if (peers.length > 0 || (leader ?? self) !== self) throw error;
-      this.#handling.log?.warn('NOT_SERIALISABLE', `No second node can join: ${(error as Error).message}`);
     }
     return false;
   }
 
   async read<T>(select: (state: State) => T, options?: RequestOptions): Promise<T> {
-    checkOptions('read', options, 'timeoutMs', this.#handling);
+    checkOptions('read', options, 'timeoutMs');
     if (typeof select !== 'function') throw selectInvalid();
     await this.#replica.catchUp(options);
     const selected = select(this.#replica.state);
@@ -287,21 +282,18 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     return { ...this.#replica.status(), ...this.#differences?.status };
   }
 
-  openSession(options?: RequestOptions): Promise<number> {
-    checkOptions('openSession', options, 'timeoutMs', this.#handling);
+  async openSession(options?: RequestOptions): Promise<number> {
+    checkOptions('openSession', options, 'timeoutMs');
     return this.#replica.openSession(options);
   }
 
-  changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
-    checkOptions('changeMembers', options, 'timeoutMs', this.#handling);
+  async changeMembers(change: MemberChange, options?: RequestOptions): Promise<void> {
+    checkOptions('changeMembers', options, 'timeoutMs');
     return this.#replica.changeMembers(change, options);
   }
 
   async rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void> {
-    // A mistake must not select the default source.
-    if (typeof (options ?? {}) !== 'object')
-      refuseOption({ text: "Invalid argument of rebuild; pass options, such as { from: 'a' }." });
-    checkOptions('rebuild', options, 'from timeoutMs', { refuse: refuseOption });
+    checkOptions('rebuild', options, 'from timeoutMs');
     await this.#rebuild(millisecondsOf(options?.timeoutMs, REBUILD_TIMEOUT_MS), options?.from);
   }
 

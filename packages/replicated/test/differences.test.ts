@@ -148,7 +148,7 @@ describe('rebuild', () => {
   it.each(['b', { form: 'b' }])('refuses the argument %o', async (options) => {
     const { cluster } = await start();
     await expect(cluster.node(cluster.follower).rebuild(options as never)).rejects.toMatchObject({
-      code: 'OPTION_INVALID',
+      code: 'OPTION_UNKNOWN',
     });
   });
 

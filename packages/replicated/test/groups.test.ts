@@ -140,8 +140,9 @@ it('a node with join says that it waits to be added, also if join is a text', as
   await cluster.start('d', { join: 'true' as never });
   await cluster.clock.advance(11_000);
   expect(cluster.log.join()).toMatch(/d OPTION_INVALID: The option join.*d REPLICATED_NO_LEADER: d waits to join/);
-  await cluster.settle(cluster.node('a').changeMembers({ add: ['d'], remvoe: ['a'] } as never));
-  expect(cluster.log.at(-1)).toMatch(/OPTION_UNKNOWN.*"remvoe".*"remove"/);
+  await expect(cluster.node('a').changeMembers({ add: ['d'], remvoe: ['a'] } as never)).rejects.toThrow(
+    /"remvoe".*"remove"/,
+  );
 });
 
 it('all nodes serve again once their rival, which is no member, has an empty disk', async () => {

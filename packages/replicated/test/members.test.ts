@@ -143,18 +143,11 @@ describe('changeMembers', () => {
 
   it('refuses a malformed change', async () => {
     const { cluster, a } = await start();
-    for (const change of [
-      { add: 'e' },
-      { remove: 'c' },
-      { add: [undefined] },
-      { add: null },
-      { delete: ['a'] },
-      ['e'],
-      'e',
-      undefined,
-    ]) {
+    for (const change of [{ add: 'e' }, { remove: 'c' }, { add: [undefined] }, { add: null }, undefined]) {
       const error = await cluster.settle(a.changeMembers(change as never).catch((error: unknown) => error));
       expect(error).toMatchObject({ code: 'REPLICATED_MEMBERS_INVALID' });
     }
+    for (const change of [{ delete: ['a'] }, ['e'], 'e'])
+      await expect(a.changeMembers(change as never)).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
   });
 });

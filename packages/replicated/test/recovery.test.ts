@@ -347,13 +347,8 @@ describe('changes nothing', () => {
     const write = vi.spyOn(site.disk, 'write');
     const refusals = {
       REPLICATED_RECOVERY_REFUSED: [{ confirm: () => false }, { confirm: () => 'no' }, { cluster: 'staging' }],
-      OPTION_INVALID: [
-        { confirm: true },
-        { tokensAbove: undefined },
-        { tokensAbove: 2 ** 50 },
-        { peers: 'b' },
-        { clustr: 'staging' },
-      ],
+      OPTION_INVALID: [{ confirm: true }, { tokensAbove: undefined }, { tokensAbove: 2 ** 50 }, { peers: 'b' }],
+      OPTION_UNKNOWN: [{ clustr: 'staging' }],
       PEERS_INVALID: [{ peers: ['a'] }],
     };
     for (const [code, cases] of Object.entries(refusals))

@@ -1,7 +1,7 @@
 // The entry point of this package in browsers: no listener, and no threads.
 
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { logOf, PageSocket, systemClock } from '@synod/runtime/internal/wire';
+import { PageSocket, systemClock } from '@synod/runtime/internal/wire';
 import { checkOptions } from '@synod/statechart/internal';
 import {
   type Client,
@@ -28,7 +28,7 @@ export const serve = async <P extends Procedures>(
   implementation: NoInfer<Implementation<P>>,
   options: PortableServeOptions = {},
 ): Promise<Server> => {
-  checkNodeOptions('serve', options, SERVE_OPTIONS, { log: logOf(options.system) });
+  checkNodeOptions('serve', options, SERVE_OPTIONS);
   return openServer(new CalleeTable(declared, implementation, options), options.system);
 };
 

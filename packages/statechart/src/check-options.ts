@@ -1,5 +1,7 @@
 // The one check for unknown keys in the options of public functions, and in the exports that commands read.
 
+import { SynodError } from './errors.ts';
+
 type Word<S> = Exclude<S extends `${infer Name}\n` ? Name : S, ''>;
 type Words<S, Found = never> = S extends `${infer Name} ${infer Rest}`
   ? Words<Rest, Found | Word<Name>>
@@ -20,49 +22,30 @@ export interface OptionLog {
   warn(code: string, text: string): void;
 }
 
-export interface UnknownOption {
-  /** The key, or a placeholder if it does not look like a name. */
-  readonly key: string;
-  /** The valid name of which `key` is a misspelt or misplaced form, if any. */
-  readonly meant: string | undefined;
-  readonly value: unknown;
-  /** The remedy, as the end of a sentence. */
-  readonly advice: string;
-  /** The mistake and its remedy. It never contains the value. */
-  readonly text: string;
-}
-
 export interface OptionHandling<T = unknown, Nested = Places> {
   /** The names in nested objects, by their paths, such as `spawn.mailbox`. */
   readonly within?: Nested & { readonly [Path in keyof Nested]: Listing<At<T, Path>, Nested[Path]> };
   /** Options of other functions that are mistaken for these, by the name of the function. */
   readonly elsewhere?: Places;
-  /** Default: the console. */
-  readonly log?: OptionLog | undefined;
-  /** Throws for a key that must not be ignored. */
-  readonly refuse?: (unknown: UnknownOption) => void;
+  /** Refuses an unknown key even if its value is undefined. A query that dropped it would select too much. */
+  readonly countsUndefined?: boolean;
 }
 
 /** Stands for a key that may be a secret, as when the entries of `tokens` are spread into the options. */
-export const HIDDEN_KEY = '(secret)';
+const HIDDEN_KEY = '(secret)';
 const PRINTABLE_KEY = /^([\w$-]{1,15}|[a-z_]{1,30})$/i;
 
-/** Maximum number of warnings for one log, because keys may come from a request. */
 const MAX_WARNINGS = 1_000;
 
-const consoleLog: OptionLog = {
-  // biome-ignore lint/suspicious/noConsole: a function without a system has no other log
-  warn: (code, text) => console.warn(`synod: ${code}: ${text}`),
-};
-const warned = new WeakMap<OptionLog, Set<string>>();
+const warned = new Set<string>();
 const lists = new Map<string, readonly string[]>();
 
 /** Writes a warning to the console, unless it was written before. */
 export function warnOnce(code: string, text: string): void {
-  const texts = warned.get(consoleLog) ?? new Set();
-  if (texts.has(text) || texts.size >= MAX_WARNINGS) return;
-  warned.set(consoleLog, texts.add(text));
-  consoleLog.warn(code, text);
+  if (warned.has(text) || warned.size >= MAX_WARNINGS) return;
+  warned.add(text);
+  // biome-ignore lint/suspicious/noConsole: a function without a system has no other log
+  console.warn(`synod: ${code}: ${text}`);
 }
 
 function namesIn(list: string): readonly string[] {
@@ -70,8 +53,9 @@ function namesIn(list: string): readonly string[] {
 }
 
 /**
- * Warns once about each key of `options` that is not among `names`, which are separated by white space.
- * A key with the value `undefined` has no effect under any name, and gets no warning. `owner` is the function's name.
+ * Refuses each key of `options` that is not among `names`, which are separated by white space, and any other value in
+ * place of the object. A key with the value `undefined` has no effect under any name. `owner` is the function's name.
+ * @throws SynodError `OPTION_UNKNOWN`. Its message never contains a value.
  */
 export function checkOptions<T, const Names extends string, const Nested extends Places>(
   owner: string,
@@ -79,50 +63,60 @@ export function checkOptions<T, const Names extends string, const Nested extends
   names: Names & Listing<T, Names>,
   handling?: OptionHandling<T, Nested>,
 ): void {
+  // `false` comes from `condition && { key }`.
+  if ((options ?? false) === false) return;
+  const kind = Object.prototype.toString.call(options).slice('[object '.length, -1);
+  if (kind !== 'Object' && kind !== 'Module') {
+    const given = kind === 'String' ? 'a text' : `a value of the type ${kind}`;
+    const text = `${owner} has ${given} in place of its options; pass an object with ${namesIn(names).join(', ')}.`;
+    throw new SynodError('OPTION_UNKNOWN', text);
+  }
   checkLevel(owner, options, '', names, handling as OptionHandling);
 }
 
 function checkLevel(owner: string, options: unknown, path: string, top: string, handling: OptionHandling = {}): void {
   if (typeof options !== 'object' || !options || Array.isArray(options)) return;
-  const { within, elsewhere, log = consoleLog, refuse } = handling;
+  const { within, elsewhere, countsUndefined } = handling;
   const names = namesIn(within?.[path] ?? top);
   const prefix = path && `${path}.`;
   for (const given of Object.keys(options)) {
-    const isKnown = names.includes(given);
-    if (isKnown && !within?.[prefix + given]) continue;
-    const value: unknown = Reflect.get(options, given);
-    if (isKnown) {
-      checkLevel(owner, value, prefix + given, top, handling);
-      continue;
+    if (names.includes(given)) {
+      if (within?.[prefix + given]) checkLevel(owner, Reflect.get(options, given), prefix + given, top, handling);
+    } else if (countsUndefined || Reflect.get(options, given) !== undefined) {
+      const key = PRINTABLE_KEY.test(given) ? given : HIDDEN_KEY;
+      const advice = adviceFor(key, names, { 'the top level': top, ...within, ...elsewhere });
+      throw new SynodError('OPTION_UNKNOWN', `${owner} has no option "${prefix}${key}"; ${advice}.`);
     }
-    const key = PRINTABLE_KEY.test(given) ? given : HIDDEN_KEY;
-    const mistake = `${owner} has no option "${prefix}${key}"`;
-    const mistakes = warned.get(log) ?? new Set();
-    const isNew = value !== undefined && !mistakes.has(mistake) && mistakes.size < MAX_WARNINGS;
-    // A hot path may repeat its mistake, and the search for advice is slow.
-    if (!isNew && !refuse) continue;
-    const { meant, advice } = adviceFor(key, names, { 'the top level': top, ...within, ...elsewhere });
-    const text = `${mistake}; ${advice}.`;
-    refuse?.({ key, meant, value, advice, text });
-    if (!isNew) continue;
-    warned.set(log, mistakes.add(mistake));
-    log.warn('OPTION_UNKNOWN', text);
   }
 }
 
-/** Advises on a `key` that is not among `names`. `meant` is the name that it misspells, here or in one of `places`. */
-export function adviceFor(key: string, names: readonly string[], places: Places) {
+/**
+ * Warns about each of `keys` that looks like a misspelling of a name that `keys` lack.
+ * It serves where any key is allowed, as among a module's exports.
+ */
+export function warnOfMisspeltKeys(owner: string, keys: readonly string[], names: readonly string[]): void {
+  const missing = names.filter((name) => !keys.includes(name));
+  for (const key of keys) {
+    const meant = !names.includes(key) && misspeltName(key, missing);
+    if (meant) warnOnce('OPTION_UNKNOWN', `${owner} has no option "${key}"; the closest name is "${meant}".`);
+  }
+}
+
+/** Advises on a `key` that is not among `names`. It may be a name of one of `places`. */
+export function adviceFor(key: string, names: readonly string[], places: Places): string {
   const meant = misspeltName(key, [...names, ...Object.values(places).flatMap(namesIn)]);
   if (meant && !names.includes(meant)) {
     const place = Object.entries(places).find(([, list]) => namesIn(list).includes(meant))?.[0];
-    return { meant, advice: `"${meant}" belongs to ${place}` };
+    return `"${meant}" belongs to ${place}`;
   }
   const closest =
     meant ??
     names.find((name) => name.startsWith(key) || key.startsWith(name)) ??
     // Another form of the same word, as `migrations` for `migrate`.
-    names.find((name) => name.startsWith(key.slice(0, 6)));
-  return { meant, advice: closest ? `the closest name is "${closest}"` : `use ${names.join(', ')}` };
+    names.find((name) => name.startsWith(key.slice(0, 6))) ??
+    // The last word, as `key` of `idempotencyKey`.
+    names.find((name) => key.endsWith(name.replace(/^./, (first) => first.toUpperCase())));
+  return closest ? `the closest name is "${closest}"` : `use ${names.join(', ')}`;
 }
 
 /** The Levenshtein distance. Every page loads this module, and a library would add half a kilobyte to it. */

@@ -48,12 +48,10 @@ export {
 export {
   adviceFor,
   checkOptions,
-  HIDDEN_KEY,
   misspeltName,
-  type OptionHandling,
   type OptionLog,
   type Places,
-  type UnknownOption,
+  warnOfMisspeltKeys,
   warnOnce,
 } from './check-options.ts';
 export type { Compiled } from './compile/compile.ts';

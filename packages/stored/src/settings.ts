@@ -35,11 +35,9 @@ export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plai
 const invalidOption: InvalidOption = (path, advice) => invalidError(`option ${path}`, advice);
 
 function checkPolicyNames(path: string, policy: StoredPromisePolicy): void {
-  const refuse = ({ key, advice }: { key: string; advice: string }) => {
-    const isOfEntities = key === 'concurrency' || key === 'rate';
-    throw invalidOption(`${path}.${key}`, isOfEntities ? 'only entities from synod/entities have it' : advice);
-  };
-  checkOptions(path, policy, 'attempts backoffMs retryIf retryAfterMs timeoutMs', { refuse });
+  checkOptions(path, policy, 'attempts backoffMs retryIf retryAfterMs timeoutMs', {
+    elsewhere: { 'entities of synod/entities': 'concurrency rate' },
+  });
 }
 
 export function checkRows(what: string, rows: AnyRows): void {

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { callerOf } from '@synod/statechart/internal';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import type { AppProperty } from '../src/app/model/options.ts';
 import { searchMachine } from '../src/check/check.ts';
@@ -164,10 +164,8 @@ it.each([new (class User {})(), { can: () => true }])('refuses a caller that can
 
 it.each(['caller', 'users'])('does not ignore the cases "%s"', async (name) => {
   const cases = { [name]: callers };
-  await expect(searchMachine(claim, { cases })).rejects.toThrow(`unknown field "${name}"`);
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  createPayloads(createMachine({}), cases);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(`cases has no option "${name}"`)]]);
+  await expect(searchMachine(claim, { cases })).rejects.toThrow(`cases has no option "${name}"`);
+  expect(() => createPayloads(createMachine({}), cases)).toThrow(`cases has no option "${name}"`);
 });
 
 it('infers callers for an upgrade', () => {

@@ -3,7 +3,7 @@
 import { type Address, actorOf } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal/define';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { checkOptions, type UnknownOption } from '@synod/statechart/internal';
+import { checkOptions } from '@synod/statechart/internal';
 import { packOperation } from './codec.ts';
 import type { DecisionStore } from './decisions.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';
@@ -40,10 +40,6 @@ function checkDuration(name: string, value: number, least: number): void {
     throw optionInvalidError(name, `use a finite number of milliseconds from ${least}`);
 }
 
-function refuse({ key, advice }: UnknownOption): never {
-  throw optionInvalidError(JSON.stringify(key), advice);
-}
-
 function checkRecord(options: unknown): void {
   if (!isRecord(options)) throw optionInvalidError('list', 'pass an object');
 }
@@ -62,7 +58,6 @@ export function readSettings(options: TransactionsOptions): Settings {
     'transactions',
     options,
     'system resources decisions protocol preparation keyTtlMs prepareTimeoutMs',
-    { refuse },
   );
   const { system, resources = {}, protocol = 'two-phase', keyTtlMs = 86_400_000, prepareTimeoutMs = 5_000 } = options;
   if (typeof system?.spawn !== 'function') throw optionInvalidError('system', 'pass the result of await createSystem');
@@ -123,7 +118,7 @@ function readOperation([resource, operation]: [string, unknown], { decisions }: 
 
 export function readRunRequest(operations: unknown, options: RunOptions, settings: Settings): RunRequest {
   checkRecord(options);
-  checkOptions('run', options, 'key timeoutMs', { refuse });
+  checkOptions('run', options, 'key timeoutMs');
   const entries = isRecord(operations) ? Object.entries(operations).sort(inFixedOrder) : [];
   const { key, timeoutMs = Math.max(4, settings.isOrdered ? entries.length + 2 : 0) * settings.prepareTimeoutMs } =
     options;

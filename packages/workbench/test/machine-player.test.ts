@@ -34,7 +34,7 @@ function play(text: string) {
 }
 
 it.each([
-  ['export const check = { maxEvent: 1 };', 'there is no option "maxEvent"'],
+  ['export const check = { maxEvent: 1 };', 'check has no option "maxEvent"'],
   ["export const check = { properties: [{ name: 'Shut' }] };", 'PROPERTY_INVALID'],
   ["export const check = { properties: [{ name: 'Shut', kind: 'always', holds: (s) => s.no.such }] };", 'such'],
   ["export const check = { properties: [{ name: 'Shut', kind: 'step', holds: (s) => s.no.such }] };", 'such'],
@@ -47,10 +47,10 @@ it.each([
   expect(player.state.view?.steps).toMatchObject([{ outcome: 'handled', skippedActions: ['chime', '(inline)'] }]);
 });
 
-it('names a misspelt option', async () => {
-  const { player, save } = play(moduleOf('{}', 'export const cases = { input: [1] };'));
+it('names a misspelt export', async () => {
+  const { player, save } = play(moduleOf('{}', 'export const casse = { inputs: [1] };'));
   await save();
-  await expect.poll(() => player.state.check?.optionWarnings).toEqual([expect.stringContaining('"inputs"')]);
+  await expect.poll(() => player.state.check?.optionWarnings).toEqual([expect.stringContaining('"cases"')]);
 });
 
 it('undoes each change of the run in turn', async () => {

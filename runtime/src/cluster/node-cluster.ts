@@ -101,8 +101,8 @@ export class NodeCluster implements ClusterHandle {
     await spawn(membership.member, membership.member.input(about), (event) => this.#onMember(event as MembershipEvent));
   }
 
-  joined(options: JoinOptions = {}): Promise<void> {
-    checkOptions('joined', options, 'timeoutMs', { log: this.#host });
+  async joined(options: JoinOptions = {}): Promise<void> {
+    checkOptions('joined', options, 'timeoutMs');
     const { timeoutMs } = options;
     return this.#joined.wait(
       timeoutMs,
@@ -119,7 +119,7 @@ export class NodeCluster implements ClusterHandle {
   }
 
   async leave(options: LeaveOptions = {}): Promise<void> {
-    checkOptions('leave', options, 'timeoutMs', { log: this.#host });
+    checkOptions('leave', options, 'timeoutMs');
     const { timeoutMs = 5_000 } = options;
     const { node, note, isAlive } = this.#host;
     if (!this.#leaving) {

@@ -77,7 +77,7 @@ export class SnapshotService {
   }
 
   async take(options: SnapshotOptions = {}): Promise<SystemSnapshot> {
-    checkOptions('snapshot', options, 'timeoutMs', { log: this.#host });
+    checkOptions('snapshot', options, 'timeoutMs');
     const { timeoutMs = 10_000 } = options;
     assert(timeoutMs > 0 && timeoutMs <= LONGEST_MS, `timeoutMs is above 0 and at most ${LONGEST_MS}`);
     const { node, incarnationId, clock, recipe } = this.#host;

@@ -23,7 +23,7 @@ interface BackedUpStorage {
  * @throws SynodError `BACKUP_REFUSED`, `BACKUP_FAILED`, `STORAGE_FULL`, `STORAGE_FAILED`.
  */
 export async function backUpStorage(options: { readonly system: System; readonly to: string }): Promise<void> {
-  checkOptions('backUpStorage', options, 'system to', { log: logOf(options?.system) });
+  checkOptions('backUpStorage', options, 'system to');
   const log = logOf(options?.system);
   const { storage } = (log ?? {}) as { storage?: BackedUpStorage };
   if (!storage?.backUp) throw backupRefused('The option system must be a system with a storage of createLmdbStorage.');

@@ -34,7 +34,7 @@ export class PageTransport extends SocketTransport {
   readonly #online = () => this.retry();
 
   constructor(options: ConnectOptions, Constructor: typeof WebSocket) {
-    if ('listen' in options) {
+    if ('listen' in Object(options)) {
       const text = 'A browser cannot listen; leave out listen, and name the nodes to connect to in peers.';
       throw new SynodError('LISTEN_FAILED', text);
     }

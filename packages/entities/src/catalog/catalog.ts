@@ -5,17 +5,16 @@ import type { EntitiesApi } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import type { EntitiesParts } from '../client/parts.ts';
-import { needsDetails, predicateOf } from '../contract/filter.ts';
+import { predicateOf } from '../contract/filter.ts';
 import type { EntitySummary, EntityTable, RowFilter } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
-import { refusalInList } from '../releases/queries.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
 import { groupsOfAny, onePerState, pagesOfAny } from './any-of.ts';
-import { CONDITIONS, filtersOfQuery, hasStatePath, orderOfQuery, refuseCondition } from './conditions.ts';
+import { CONDITIONS, filtersOfQuery, hasStatePath, orderOfQuery } from './conditions.ts';
 import { QueryGaps } from './gaps.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
@@ -137,12 +136,12 @@ export function catalogOf(
   const served = servedFields(opened, rows, (filter) => gaps.countUnknown(filter, false));
   const planner = new ListPlanner(settings, rows, table, served.index);
 
-  async function* listRows({ after, trouble, ...query }: EntityListQuery = {}, markIncomplete: () => void) {
+  async function* listRows(given: EntityListQuery = {}, markIncomplete: () => void) {
+    checkOptions('list', given, `${KEYS} after` as const, { countsUndefined: true });
+    const { after, trouble, ...query } = given;
     const filters = filtersOfQuery(query);
     const order = orderOfQuery(query);
     if (order && trouble !== undefined) throw entityInvalidError('condition trouble', 'use it without orderBy');
-    const refusal = refusalInList(filters.length !== 1 || filters.some(needsDetails) || !!order, refuseCondition);
-    checkOptions('list', query as Omit<EntityListQuery, 'after'>, KEYS, { ...refusal, log: settings });
     if (!filters[0]) return;
     const tolerate = (error: unknown) => {
       if (!(FOR_PAGE in query && isMissingField(error))) throw error;
@@ -183,15 +182,14 @@ export function catalogOf(
       return list;
     },
     async count(query = {}) {
-      if (typeof query !== 'object' || !query)
-        throw entityInvalidError('query', "use an object such as { state: 'paid' }");
-      checkOptions('count', query as Omit<EntityListQuery, 'after'>, KEYS, { refuse: refuseCondition });
+      if (!query) throw entityInvalidError('query', "use an object such as { state: 'paid' }");
+      checkOptions('count', query as Omit<EntityListQuery, 'after'>, KEYS, { countsUndefined: true });
       return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
     },
     pagesInTrouble,
     summary: async () => summarize(await troubleSource()),
     async migrateAll(options) {
-      checkOptions('migrateAll', options, 'by onProgress signal', { log: settings });
+      checkOptions('migrateAll', options, 'by onProgress signal');
       return migrateEntities(settings, parts, stored, options).finally(() => gaps.forget());
     },
   };

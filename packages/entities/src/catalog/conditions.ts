@@ -1,4 +1,3 @@
-import type { UnknownOption } from '@synod/statechart/internal';
 import { isDate } from '@synod/statechart/internal';
 import type { EntityListQuery } from '../api/list-types.ts';
 import type { EntityFields, RowFilter, RowOrder } from '../contract/store.ts';
@@ -36,10 +35,6 @@ function conditionsIn(where: unknown): [string, unknown][] {
   if (Object.prototype.toString.call(where) !== '[object Object]')
     throw entityInvalidError('condition where', "use an object such as { country: 'UK' }");
   return Object.entries(where as object);
-}
-
-export function refuseCondition({ key, advice }: UnknownOption): never {
-  throw entityInvalidError(`condition ${JSON.stringify(key)}`, advice);
 }
 
 interface Chart {

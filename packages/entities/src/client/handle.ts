@@ -85,14 +85,14 @@ export class EntityHandle {
   }
 
   async getPersistedSnapshot(options?: EntityRequestOptions): Promise<PersistedSnapshot | undefined> {
-    checkOptions('getPersistedSnapshot', options, 'timeoutMs', { log: this.#settings });
+    checkOptions('getPersistedSnapshot', options, 'timeoutMs');
     // The read waits for this instance's earlier requests, and for a creation from SQL.
     const exists = await this.getSnapshot({ timeoutMs: options?.timeoutMs });
     return exists && readPersistedSnapshot(this.#settings, this.#table, this.id);
   }
 
   async *history(range?: HistoryRange): AsyncGenerator<HistoryRecord, void> {
-    checkOptions('history', range, 'after last', { log: this.#settings });
+    checkOptions('history', range, 'after last');
     const steps = readHistory(this.#table, this.#settings.name, this.id, range);
     for await (const { actor: _, target: __, ...record } of steps) yield record;
   }
@@ -142,7 +142,7 @@ export class EntityHandle {
     predicate: (snapshot: SnapshotCopy) => boolean,
     options: EntityRequestOptions & { readonly signal?: AbortSignal } = {},
   ): Promise<SnapshotCopy> {
-    checkOptions('waitFor', options, 'signal timeoutMs', { log: this.#settings });
+    checkOptions('waitFor', options, 'signal timeoutMs');
     const { signal, timeoutMs = Infinity } = options;
     signal?.throwIfAborted();
     checkNumericOption('timeoutMs', timeoutMs);
@@ -227,13 +227,10 @@ export class EntityHandle {
 
   #checkOptions(type: Method, options: WriteOptions): void {
     const method = type === 'read' ? 'getSnapshot' : type;
-    const log = { log: this.#settings };
-    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults event', log);
+    if (method === 'resume') checkOptions(method, options, 'key by timeoutMs discardResults event');
     else if (method === 'createFrom')
-      checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion', log);
-    else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs', log);
-    if (typeof options === 'string')
-      this.#settings.warn('OPTION_UNKNOWN', `${method} ignores a text in place of its options; pass { key }.`);
+      checkOptions(method, options as CreateFromOptions, 'key by timeoutMs enteredAt plainVersion');
+    else checkOptions(method, options as EntityWriteOptions, 'key by timeoutMs');
     if (options.timeoutMs !== undefined) checkNumericOption('timeoutMs', options.timeoutMs);
   }
 

@@ -71,13 +71,13 @@ function receiverOf(kind: object): Receiver {
       `The entities "${owner.name}" are not stored in PostgreSQL, so no SQL transaction can send to them; use postgresStore.`,
     );
   const options: SqlSenderOptions<AnyStateMachine> = Object(kind);
-  checkOptions('sqlSender', options, 'name machine version validate schema');
   const { name, machine, version, validate, schema = 'synod' } = options;
   if (!machine || version === undefined)
     throw entityInvalidError(
       'argument of sqlSender',
       'pass the awaited result of entities(), or { name, machine, version }',
     );
+  checkOptions('sqlSender', options, 'name machine version validate schema');
   checkEntitiesName(name);
   checkSchemaName(schema);
   checkVersions({ version });

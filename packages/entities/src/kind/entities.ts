@@ -1,6 +1,5 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { logOf } from '@synod/runtime/internal/hosting';
 import { copyData } from '@synod/statechart/internal/host';
 import { map, Subject } from 'rxjs';
 import type { AnyStateMachine, EventObject } from 'xstate';
@@ -60,7 +59,7 @@ const peersOf = attached('entityPeers', () => new Map<string, EntityPeer>());
 export async function entities<TMachine extends AnyStateMachine, TFields extends FieldValues<TFields> = EntityFields>(
   options: EntitiesOptions<TMachine, TFields>,
 ): Promise<EntitiesApi<TMachine, TFields>> {
-  checkNodeOptions('entities', options, ENTITIES_OPTIONS, { log: logOf(options.system) });
+  checkNodeOptions('entities', options, ENTITIES_OPTIONS);
   const settings = readEntitySettings(options as EntitiesOptions);
   warnOfConflicts(settings);
   redactEntitiesInTrace(settings);

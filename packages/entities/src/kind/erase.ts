@@ -19,7 +19,7 @@ export function eraseMethodOf(kind: EditedKind, server: EntityServer): EntitiesA
   const fieldsOf: ErasureHooks['fieldsOf'] = (rowId, state) =>
     context.fields && computedFieldsOf(context, rowId, state);
   return async (id, options) => {
-    checkOptions('erase', options, 'fields copies by', { log: context });
+    checkOptions('erase', options, 'fields copies by');
     checkOpen();
     const result = await eraseStored(kind, id, options, { onProgress: checkOpen, revalidate, fieldsOf });
     for (const field of result.missing)

@@ -5,22 +5,14 @@ import { entityInvalidError } from '../shared/errors.ts';
 
 const invalid: InvalidOption = (path, advice) => entityInvalidError(`option ${path}`, advice);
 
-const refusalIn =
-  (path: string) =>
-  ({ key, advice }: { key: string; advice: string }) => {
-    throw invalid(`${path}.${key}`, advice);
-  };
-
 function checkLimits(path: string, policy: PromisePolicy): void {
-  checkOptions(path, policy, 'attempts backoffMs retryIf retryAfterMs timeoutMs concurrency rate', {
-    refuse: refusalIn(path),
-  });
+  checkOptions(path, policy, 'attempts backoffMs retryIf retryAfterMs timeoutMs concurrency rate');
   checkWholeNumber(`${path}.concurrency`, policy.concurrency ?? 1, 1, invalid);
   const { rate } = policy;
   if (rate === undefined) return;
   if (typeof rate !== 'object' || !rate)
     throw invalid(`${path}.rate`, 'use an object such as { calls: 10, perMs: 1000 }');
-  checkOptions(`${path}.rate`, rate, 'calls perMs', { refuse: refusalIn(`${path}.rate`) });
+  checkOptions(`${path}.rate`, rate, 'calls perMs');
   for (const field of ['calls', 'perMs'] as const) checkWholeNumber(`${path}.rate.${field}`, rate[field], 1, invalid);
 }
 

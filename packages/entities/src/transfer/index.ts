@@ -1,4 +1,3 @@
-import { logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import type { ExportEntitiesOptions, ImportEntitiesOptions, TransferProgress } from './types.ts';
 
@@ -13,7 +12,7 @@ const holdErrors = (stream: unknown): unknown => (stream as NodeJS.EventEmitter 
  * errors of the store; the reason of `signal`.
  */
 export async function exportEntities(options: ExportEntitiesOptions): Promise<TransferProgress> {
-  checkOptions('exportEntities', options, 'system store to onProgress signal', { log: logOf(options.system) });
+  checkOptions('exportEntities', options, 'system store to onProgress signal');
   holdErrors(options.to);
   return (await import('./export.ts')).runExport(options);
 }
@@ -25,7 +24,7 @@ export async function exportEntities(options: ExportEntitiesOptions): Promise<Tr
  * `FILE_UNREADABLE`; errors of the store; the reason of `signal`.
  */
 export async function importEntities(options: ImportEntitiesOptions): Promise<TransferProgress> {
-  checkOptions('importEntities', options, 'system store from peers onProgress signal', { log: logOf(options.system) });
+  checkOptions('importEntities', options, 'system store from peers onProgress signal');
   holdErrors(options.from);
   return (await import('./import.ts')).runImport(options);
 }

@@ -3,10 +3,8 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { type Log, systemClock } from '@synod/runtime';
-import { logOf } from '@synod/runtime/internal/hosting';
-import { advertisedHost, bracketed, isWildcard, Reporter } from '@synod/runtime/internal/wire/node';
-import type { OptionLog } from '@synod/statechart/internal';
+import type { Log } from '@synod/runtime';
+import { advertisedHost, bracketed, isWildcard } from '@synod/runtime/internal/wire/node';
 import { MAX_TIMER_DELAY_MS } from '../client/failover.ts';
 import type { KvCluster } from '../members.ts';
 import type { KvNode } from '../node.ts';
@@ -99,7 +97,7 @@ const WITHIN = {
  * @throws SynodError `KV_USERS_INVALID` or `TLS_INVALID`.
  */
 export function createKvServer(options: KvServerOptions): KvServer {
-  checkNodeOptions('createKvServer', options, OPTIONS, { within: WITHIN, log: optionLogOf(options) });
+  checkNodeOptions('createKvServer', options, OPTIONS, { within: WITHIN });
   const { node, host = '127.0.0.1', port = 0, allowedHosts = [], requestTimeoutMs = 10_000 } = options;
   const { maxRequests = 256, maxWatches = 1_024, heartbeatMs = 2_000, onError = () => {} } = options;
   const { maxConnections = capConnectionsByFileLimit(maxWatches + 4 * maxRequests) } = options;
@@ -151,7 +149,7 @@ export function createKvServer(options: KvServerOptions): KvServer {
       url = `${access.tls ? 'https' : 'http'}://${name}:${bound.port}`;
     },
     rotate(changed) {
-      checkNodeOptions('rotate', changed, 'users tls', { within: { tls: WITHIN.tls }, log: optionLogOf(options) });
+      checkNodeOptions('rotate', changed, 'users tls', { within: { tls: WITHIN.tls } });
       access.rotate(changed);
     },
     stats: () => ({ refusals: { ...access.refusals } }),
@@ -163,9 +161,6 @@ export function createKvServer(options: KvServerOptions): KvServer {
     },
   };
 }
-
-const optionLogOf = ({ node, log, observe }: KvServerOptions): OptionLog | undefined =>
-  log === undefined ? logOf(observe?.system) : new Reporter(node.node, systemClock, log);
 
 const limitsOf = (requestTimeoutMs: number) => ({
   handshakeTimeout: requestTimeoutMs,

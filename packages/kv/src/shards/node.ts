@@ -6,7 +6,6 @@ import {
   type Members,
   startRequestHandler,
 } from '@synod/replicated/internal/replica';
-import { logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { map, merge, type Observable, of, takeUntil } from 'rxjs';
 import type { KvOptions } from '../api.ts';
@@ -55,7 +54,7 @@ const OPTIONS = `${KV_NODE_OPTIONS} shards replicas` as const;
  * @throws SynodError `KV_SHARDS_INVALID`, `KV_SHARDS_MISMATCH`, and what `createKvNode` throws.
  */
 export async function createShardedKvNode(options: ShardedKvNodeOptions): Promise<ShardedKvNode> {
-  checkNodeOptions('createShardedKvNode', options, OPTIONS, { within: WITHIN_KV_NODE, log: logOf(options.system) });
+  checkNodeOptions('createShardedKvNode', options, OPTIONS, { within: WITHIN_KV_NODE });
   const { system } = options;
   const groups = await startGroups(shardStore, { ...options, figuresOf });
   const driver = new TransactionDriver(groups, options);
@@ -138,7 +137,7 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
   readonly #quotaBytes: number | null;
 
   constructor({ system, raft }: ShardedKvNodeOptions, parts: Parts) {
-    super(routerOf(parts), logOf(system));
+    super(routerOf(parts));
     const { groups } = parts;
     const { directory, routing, count } = groups;
     this.node = system.node;
@@ -157,8 +156,8 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
     );
   }
 
-  readonly catchUp = (shard: number, options?: Timeout) => {
-    checkOptions('catchUp', options, 'timeoutMs', { log: this.log });
+  readonly catchUp = async (shard: number, options?: Timeout) => {
+    checkOptions('catchUp', options, 'timeoutMs');
     return this.#groups.voting(shard)?.catchUp(options);
   };
 
@@ -170,27 +169,27 @@ class ShardedNode extends KvRequests implements ShardedKvNode {
   }
 
   async openSession(options: Timeout & { readonly owner?: string } = {}) {
-    checkOptions('openSession', options, 'timeoutMs owner', { log: this.log });
+    checkOptions('openSession', options, 'timeoutMs owner');
     const { timeoutMs = this.#groups.timeoutMs, owner } = options;
     if (this.#groups.mismatch) throw this.#groups.mismatch;
     return this.#groups.sessions.open(owner, timeoutMs);
   }
 
   async *backup(options: { readonly prefix?: string } = {}): AsyncGenerator<Uint8Array, void> {
-    checkOptions('backup', options, 'prefix', { log: this.log });
+    checkOptions('backup', options, 'prefix');
     const { prefix = '' } = options;
     yield* writeBackup(await pinShards(this.#parts, prefix), this.#groups.clock);
   }
 
-  changeMembers(change: MemberChange, options: Timeout = {}): Promise<void> {
-    checkOptions('changeMembers', options, 'timeoutMs', { log: this.log });
-    checkOptions('A change of members', change, 'add remove', { log: this.log });
+  async changeMembers(change: MemberChange, options: Timeout = {}): Promise<void> {
+    checkOptions('changeMembers', options, 'timeoutMs');
+    checkOptions('A change of members', change, 'add remove');
     const { timeoutMs = this.#groups.timeoutMs } = options;
     return changeShardedMembers(this.#groups, change, timeoutMs);
   }
 
-  moveShard(shard: number, move: ShardMove, options: Timeout = {}): Promise<void> {
-    checkOptions('moveShard', options, 'timeoutMs', { log: this.log });
+  async moveShard(shard: number, move: ShardMove, options: Timeout = {}): Promise<void> {
+    checkOptions('moveShard', options, 'timeoutMs');
     const { timeoutMs = this.#groups.timeoutMs } = options;
     return moveShard(this.#groups, shard, move, timeoutMs);
   }

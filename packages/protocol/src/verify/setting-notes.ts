@@ -181,7 +181,7 @@ const matches = (descriptor: string, type: string): boolean =>
   (descriptor.endsWith('.*') && `${type}.`.startsWith(descriptor.slice(0, -1)));
 
 const advice = (name: string, names: readonly string[]): string =>
-  names.length > 0 ? `; ${adviceFor(name, names, {}).advice}` : '';
+  names.length > 0 ? `; ${adviceFor(name, names, {})}` : '';
 
 /** The items of a setting that should be a list. Its shape has a note of its own. */
 const itemsOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : []);

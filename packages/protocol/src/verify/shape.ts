@@ -84,7 +84,7 @@ export function mismatchesOf(whole: unknown, wholeShape: AnyShape, places: () =>
     if (isPlainObject(value))
       for (const key in value)
         if (!Object.hasOwn(fields, key) && value[key] !== undefined)
-          add(pathOf(path, key), () => `is unknown; ${adviceFor(key, Object.keys(fields), places()).advice}`, true);
+          add(pathOf(path, key), () => `is unknown; ${adviceFor(key, Object.keys(fields), places())}`, true);
     for (const key in fields) {
       const field = fields[key] as AnyShape;
       if (value[key] !== undefined && value[key] !== null) compare(value[key], field, pathOf(path, key));
@@ -97,7 +97,7 @@ export function mismatchesOf(whole: unknown, wholeShape: AnyShape, places: () =>
     } else if ('oneOf' in shape) {
       if (typeof value === 'string' && Object.hasOwn(shape.oneOf, value)) return;
       if (typeof value === 'string')
-        return add(path, () => `has an unknown value; ${adviceFor(value, Object.keys(shape.oneOf), {}).advice}`);
+        return add(path, () => `has an unknown value; ${adviceFor(value, Object.keys(shape.oneOf), {})}`);
     } else if ('each' in shape) {
       if (Array.isArray(value)) {
         for (const item of value) compare(item, shape.each, `${path}[]`);

@@ -72,10 +72,9 @@ export interface Coordination
  * @throws SynodError `OPTION_INVALID`, and what `replicate` throws.
  */
 export async function coordinate(options: CoordinateOptions): Promise<Coordination> {
-  const handling = { log: logOf(options?.system) };
   const names = 'system peers join name raft clock leaseMs clockDriftBound';
-  checkNodeOptions('coordinate', options, names, { ...handling, within: { raft: RAFT_OPTIONS } });
-  const warn = ({ code, message }: SynodError) => handling.log?.warn(code, message);
+  checkNodeOptions('coordinate', options, names, { within: { raft: RAFT_OPTIONS } });
+  const warn = ({ code, message }: SynodError) => logOf(options?.system)?.warn(code, message);
   const { leaseMs, clockDriftBound } = readCoordinateArguments(options, warn);
   const { name = 'coordination', leaseMs: _lease, clockDriftBound: _bound, ...rest } = options;
   const { system, clock = systemClock } = rest;
@@ -111,11 +110,11 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   return {
     node,
     elect(election, job, given) {
-      checkOptions('elect', given, 'once signal togetherMs', handling);
+      checkOptions('elect', given, 'once signal togetherMs');
       return coordinator.elect(election, job, given);
     },
-    lock(lock, ...given) {
-      checkOptions('lock', given[0], 'signal timeoutMs', handling);
+    async lock(lock, ...given) {
+      checkOptions('lock', given[0], 'signal timeoutMs');
       return coordinator.lock(lock, ...given);
     },
     singleton: (actor, logic, ...[spawn = {}]) =>

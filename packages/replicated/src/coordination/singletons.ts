@@ -80,7 +80,7 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   const { name, logic, options } = definition;
   if (typeof name !== 'string' || !isActorName(name)) throw nameInvalid(String(name));
   checkSingletonArguments(logic, options, ({ code, message }) => logOf(system)?.warn(code, message));
-  checkSpawnOptions(options, internalsOf(system).host);
+  checkSpawnOptions(options);
   // Another node may win the election, so `spawn` would check the machine too late.
   checkSupported(isProtocol(logic) ? logic.machine : logic);
   const isKept = options.persist || (isProtocol(logic) && logic.durable.length > 0);
@@ -137,8 +137,8 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   return {
     address$: address$.asObservable(),
     send: (message) => system.send(present(), message),
-    ask(message, limits) {
-      checkOptions('ask', limits, 'timeoutMs', { log: logOf(system) });
+    async ask(message, limits) {
+      checkOptions('ask', limits, 'timeoutMs');
       return ask(parts, { address$, present }, message, limits);
     },
     async stop() {

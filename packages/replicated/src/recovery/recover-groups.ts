@@ -3,7 +3,6 @@ import { isName } from '@synod/protocol/internal/define';
 import type { System } from '@synod/runtime';
 import { internalsOf, storeHalt } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
-import { refuseOption } from '../errors.ts';
 import { checkStopped } from './found-group.ts';
 import { createOrder, type RecoveryOrder, writeOrders } from './orders.ts';
 import { checkAllShards, recoveryRefused, type StoredGroup, storedGroups } from './stored-groups.ts';
@@ -71,7 +70,7 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
 function checkRecoveryOptions(options: RecoverGroupsOptions): void {
   const { system, peers, tokensAbove, confirm, cluster, empty = [] } = options;
   // With a misspelt `cluster`, a copy would keep the name of production.
-  checkOptions('recoverGroups', options, 'system peers tokensAbove confirm cluster empty', { refuse: refuseOption });
+  checkOptions('recoverGroups', options, 'system peers tokensAbove confirm cluster empty');
   const invalid = (option: string, wanted: string) =>
     new SynodError('OPTION_INVALID', `Invalid option ${option} of a recovery; pass ${wanted}.`);
   const areNames = (list: unknown) => Array.isArray(list) && list.every(isName);

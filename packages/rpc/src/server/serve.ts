@@ -1,6 +1,5 @@
 import { SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { logOf } from '@synod/runtime/internal/wire';
 import type { Implementation, Interface, Procedures } from '../interface.ts';
 import { SERVE_OPTIONS } from '../option-names.ts';
 import { CalleeTable } from './exporter.ts';
@@ -27,7 +26,7 @@ export function serve<P extends Procedures>(
   options?: ServeOptions,
 ): Promise<Server>;
 export async function serve(declared: Interface, implementation: object, options: ServeOptions = {}): Promise<Server> {
-  checkNodeOptions('serve', options, OPTIONS, { log: logOf(options.system) });
+  checkNodeOptions('serve', options, OPTIONS);
   const { system, port, token, tokens, tls } = options;
   if (system && port === undefined && (token || tokens || tls)) {
     const text =

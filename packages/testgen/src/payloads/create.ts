@@ -81,7 +81,7 @@ function buildPayloads(
   const schemas = schemasOf(machine, options.schemas);
   const callers = createCallers(machine, options.callers, properties);
   const infersCallers = callers?.isGiven === false;
-  checkPayloadFields(options, infersCallers);
+  checkPayloadFields(options);
   const predicates = predicatesOf(properties);
   const slots = new PayloadSlots(machine, options, { ...use, callers: callers?.known ?? [], predicates });
   // Report invalid cases and schemas before anything runs.

@@ -7,8 +7,7 @@ import {
   functionsOf,
   invocationsOf,
   machineAndDescendants,
-  misspeltName,
-  type UnknownOption,
+  warnOfMisspeltKeys,
 } from '@synod/statechart/internal';
 import type fc from 'fast-check';
 import type { AnyStateMachine } from 'xstate';
@@ -66,15 +65,9 @@ export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter assume 
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
   Object.fromEntries(Object.entries(options).filter(([name]) => PAYLOAD_OPTIONS.split(' ').includes(name)));
 
-/**
- * @throws SynodError `PAYLOAD_UNKNOWN` for an unknown field if callers are inferred,
- * because it may hold the intended ones.
- */
-export function checkPayloadFields(options: PayloadOptions, infersCallers: boolean): void {
-  const refuse = ({ key, advice }: UnknownOption) => {
-    if (infersCallers) throw new SynodError('PAYLOAD_UNKNOWN', `The cases have the unknown field "${key}"; ${advice}.`);
-  };
-  checkOptions('cases', options, PAYLOAD_OPTIONS, { refuse });
+/** @throws SynodError `OPTION_UNKNOWN`. */
+export function checkPayloadFields(options: PayloadOptions): void {
+  checkOptions('cases', options, PAYLOAD_OPTIONS);
   checkOptions('cases.schemas', options.schemas, 'input events actors');
   const owners = { 'cases.actors': options.actors, 'cases.schemas.actors': options.schemas?.actors };
   for (const [owner, actors] of Object.entries(owners))
@@ -170,18 +163,18 @@ export function rejectUnknownPayloads(
   const unhandled = types.find((type) => !descriptors.some((descriptor) => fitsDescriptor(type, descriptor)));
   if (unhandled !== undefined) {
     if (!maySpawn) throw unknown(`event "${unhandled}"`, handled);
-    warnOfMisspeltKeys('cases.events', Object.fromEntries(types.map((type) => [type, []])), handled);
+    warnOfMisspeltKeys('cases.events', types, handled);
   }
   const names = family.flatMap((member) => [
     ...invocationsOf(member).flatMap(({ id, src }) => [id, src]),
     ...Object.keys(member.implementations.actors),
   ]);
   checkOnlyAfter(onlyAfter, firstEvents, handled, names);
-  warnOfMisspeltKeys('cases.schemas.events', schemas?.events, descriptors);
-  warnOfMisspeltKeys('cases.schemas.actors', schemas?.actors, names);
+  warnOfMisspeltKeys('cases.schemas.events', Object.keys(schemas?.events ?? {}), descriptors);
+  warnOfMisspeltKeys('cases.schemas.actors', Object.keys(schemas?.actors ?? {}), names);
   if (maySpawn) {
-    const ids = Object.entries(actors).filter(([id]) => !/\d$/.test(id));
-    return warnOfMisspeltKeys('cases.actors', Object.fromEntries(ids), names);
+    const ids = Object.keys(actors).filter((id) => !/\d$/.test(id));
+    return warnOfMisspeltKeys('cases.actors', ids, names);
   }
   for (const name of Object.keys(actors))
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);
@@ -214,12 +207,6 @@ function checkOnlyAfter(
       throw unknown(`event "${type}"`, descriptors, '"onlyAfter" names');
     if (!names.includes(name)) throw unknown(`actor "${name}"`, names, '"onlyAfter" names');
   }
-}
-
-function warnOfMisspeltKeys(owner: string, given: object | undefined, known: readonly string[]): void {
-  const unused = known.filter((name) => !(name in (given ?? {})));
-  const misspelt = Object.entries(given ?? {}).filter(([key]) => !known.includes(key) && misspeltName(key, unused));
-  checkOptions(owner, Object.fromEntries(misspelt), unused.join(' '));
 }
 
 /** Whether a machine may spawn actors, by an action or within a function. */

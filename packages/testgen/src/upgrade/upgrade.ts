@@ -118,11 +118,11 @@ export function checkUpgrade(
 ): UpgradeReport | Promise<EntityUpgradeReport | RowUpgradeReport> {
   checkSupported(before, 'The old machine');
   checkSupported(after, 'The new machine');
-  if ('entities' in options) {
+  if (typeof options === 'object' && 'entities' in options) {
     checkOptions('checkUpgrade', options, 'entities from version migrate inputs onProgress signal');
     return checkEntityUpgrade(before, after, options);
   }
-  if ('rows' in options) {
+  if (typeof options === 'object' && 'rows' in options) {
     checkOptions('checkUpgrade', options, 'rows plainVersion from version migrate inputs signal');
     return checkRowUpgrade(before, after, options);
   }

@@ -405,7 +405,12 @@ describe('liveness', () => {
   });
 });
 
-it.each([{ maxEvent: 1 }, { outside: ['TYPO'] }, { crashes: 1 }, { deploy: [] }, { fakes: { p: async () => {} } }])(
+it('refuses an unknown option', () =>
+  expect(searchMachine(chart({ a: {} }), { maxEvent: 1 } as AppOptions)).rejects.toMatchObject({
+    code: 'OPTION_UNKNOWN',
+  }));
+
+it.each([{ outside: ['TYPO'] }, { crashes: 1 }, { deploy: [] }, { fakes: { p: async () => {} } }])(
   'refuses the options %j',
   async (options) => {
     const machine = chart({ a: { invoke: { id: 'p', src: work } } });

@@ -161,9 +161,15 @@ it.each<[object, string]>([
   [{ actors: { load: { fails: [] } } }, 'cases.actors.load has no option "fails"; the closest name is "fail"'],
   [{ actors: { load: [1] } }, 'use done, fail, relay, next'],
   [{ schemas: { actors: { load: { output: z.number() } } } }, 'cases.schemas.actors.load has no option "output"'],
+])('refuses an unknown key of cases (%#)', (cases, text) => {
+  const machine = createMachine({ invoke: { id: 'load', src: fromPromise(async () => 0) } });
+  expect(() => createPayloads(machine, cases)).toThrow(text);
+});
+
+it.each<[object, string]>([
   [{ schemas: { actors: { laod: {} } } }, 'the closest name is "load"'],
   [{ schemas: { events: { SVAE: z.object({}) } } }, 'the closest name is "SAVE"'],
-])('names an unknown key of cases (%#)', (cases, text) => {
+])('warns of a misspelt name in the schemas of cases (%#)', (cases, text) => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
   createPayloads(createMachine({ invoke: { id: 'load', src: fromPromise(async () => 0) }, on: { SAVE: {} } }), cases);

@@ -3,7 +3,7 @@ import { describeLoading } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { isPlain } from '@synod/protocol/internal/values';
-import { checkOptions, misspeltName } from '@synod/statechart/internal';
+import { warnOfMisspeltKeys } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
@@ -106,19 +106,15 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   };
 }
 
-const EXPORTS = 'properties cases check';
+const EXPORTS = ['properties', 'cases', 'check'];
 
 /**
  * Warns about a misspelt export.
  * A module may export anything else, so only names that are close to a missing export count.
  */
 function checkExports(file: string, exports: ModuleExports): void {
-  const missing = EXPORTS.split(' ').filter((name) => !(name in exports));
-  const misspelt = Object.entries(exports).filter(
-    ([name, value]) => isPlain(value) && misspeltName(name, missing) !== undefined,
-  );
-  const given: { properties?: unknown; cases?: unknown; check?: unknown } = Object.fromEntries(misspelt);
-  checkOptions(`The configuration that ${basename(file)} exports`, given, EXPORTS);
+  const names = Object.keys(exports).filter((name) => EXPORTS.includes(name) || isPlain(exports[name]));
+  warnOfMisspeltKeys(`The configuration that ${basename(file)} exports`, names, EXPORTS);
 }
 
 /** Says with which inferred arguments a factory was called. */

@@ -11,7 +11,7 @@ import {
   startRequestHandler,
 } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
-import { internalsOf, logOf } from '@synod/runtime/internal/hosting';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { EntityStore, EntityTable, EntityWrite } from '../../contract/store.ts';
@@ -100,7 +100,7 @@ export function replicatedStore(options: ReplicatedStoreOptions): ReplicatedEnti
     dump: dumpReplicas,
     restore: (system, parts) => restoreReplicas(system, parts, options.peers),
     async changeMembers(change, options) {
-      checkOptions('changeMembers', options, 'timeoutMs', { log: logOf([...groups][0]?.system) });
+      checkOptions('changeMembers', options, 'timeoutMs');
       assert(groups.size > 0, 'pass the store to entities() before changing its members');
       for (const system of new Set([...groups].map((group) => group.system)))
         await checkAllOpen(system, [...runningGroups(system).values()], nameMissingError);

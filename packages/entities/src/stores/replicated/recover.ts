@@ -1,7 +1,6 @@
 import { address, peerAddresses } from '@synod/protocol';
 import { createOrder, foundGroup, type RecoveryRules } from '@synod/replicated/internal/replica';
 import type { System } from '@synod/runtime';
-import { logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { entityInvalidError } from '../../shared/errors.ts';
 import { checkEntitiesName } from '../../values/ids.ts';
@@ -37,7 +36,7 @@ export interface RecoverStoreOptions {
  * `PEERS_INVALID`.
  */
 export async function recoverStore(options: RecoverStoreOptions): Promise<void> {
-  checkOptions('recoverStore', options, 'system name peers', { log: logOf(options.system) });
+  checkOptions('recoverStore', options, 'system name peers');
   await withNodeData(options.system, () => foundStore(options));
 }
 

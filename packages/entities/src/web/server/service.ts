@@ -73,7 +73,7 @@ function warnOfUnknownPromise(name: string, { machine, warn }: OwnerContext): vo
 }
 
 function checkServeOptions(options: ServeOptions, log: OwnerContext): void {
-  checkNodeOptions('serveEntities', options, OPTIONS, { within: { create: 'schema input' }, log });
+  checkNodeOptions('serveEntities', options, OPTIONS, { within: { create: 'schema input' } });
   const check = (isValid: unknown, option: string, advice: string) => {
     if (!isValid) throw entityInvalidError(`option ${option} of serveEntities`, advice);
   };

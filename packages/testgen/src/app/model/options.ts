@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { isAddress } from '@synod/protocol/internal/define';
 import { describeIssues } from '@synod/protocol/internal/host';
-import { checkOptions, checkSupported, isMachine, type UnknownOption } from '@synod/statechart/internal';
+import { checkOptions, checkSupported, isMachine } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../../payloads/options.ts';
@@ -162,16 +162,12 @@ export const appOptionsError = (problem: string): SynodError =>
 export const APP_OPTIONS = `properties cases outside shared fakes deploy crashes drops reorder ignore first lateMs waits draws seeds
   maxDepth maxEvents maxSeconds maxStates maxValues complete allowPassed strict onProgress signal`;
 
-const refuse = ({ key, advice }: UnknownOption) => {
-  throw appOptionsError(`there is no option "${key}"; ${advice}`);
-};
-
-/** @throws SynodError `CHECK_OPTIONS`. */
+/** @throws SynodError `CHECK_OPTIONS` or `OPTION_UNKNOWN`. */
 export function validateAppOptions(options: AppOptions): void {
-  checkOptions('check', options, APP_OPTIONS, { refuse });
+  checkOptions('check', options, APP_OPTIONS);
   checkOptions('seeds', options?.seeds, 'from to');
   for (const place of [options?.deploy].flat()) {
-    checkOptions('deploy', place, 'machine input cases address persist entity id', { refuse });
+    checkOptions('deploy', place, 'machine input cases address persist entity id');
     checkSupported(place?.machine);
   }
   const { issues } = v.safeParse(schema, options);
