@@ -73,19 +73,22 @@ it('erases an event that waits to correct a parked entity', async () => {
   await expect.poll(async () => (await booking.getSnapshot())?.context).toEqual({ email: '(erased)' });
 });
 
-it.skipIf(lacksPostgres)('erases a field beside a running host, and reports its inbox', async () => {
+it.skipIf(lacksPostgres)('erases a field beside a running host, and in its inbox', async () => {
   const { url } = await startPostgres();
   const pool = postgresPool(url);
   const { booking } = await startApp({}, { store: postgresStore(pool) });
   // No host has this version, so the message waits.
-  await pool.query(`SELECT synod.entity_send('booking', '17', '{"type":"PAY"}', version => 9)`);
+  await pool.query(
+    `SELECT synod.entity_send('booking', '17', '{"type":"PAY","email":"dee@example.com"}', version => 9)`,
+  );
   const seen = booking.waitFor(({ context }) => context.email === '(erased)');
   expect(await synodJson('entities', 'erase', 'booking', '17', 'email', '--postgres', url)).toEqual({
     kind: 'booking',
     id: '17',
-    erased: [{ field: 'email', places: 1, records: 1 }],
+    erased: [{ field: 'email', places: 2, records: 1 }],
     missing: [],
-    unreached: expect.arrayContaining(['backups and exports', expect.stringContaining('inbox')]),
+    unreached: expect.arrayContaining(['backups and exports']),
   });
+  expect(JSON.stringify((await pool.query('SELECT message FROM synod.entity_inbox')).rows)).toContain('(erased)');
   expect((await seen).context).toEqual({ email: '(erased)', cents: 5000 });
 });

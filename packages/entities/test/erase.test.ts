@@ -2,10 +2,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
-import { type EntitiesApi, type EntityApi, exportEntities, sendToEntity } from '../src/index.ts';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { lacksPostgres } from '@synod/test-support/postgres';
+import fc from 'fast-check';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise } from 'xstate';
+import { type EntitiesApi, type EntityApi, exportEntities, sendToEntity, sqlSender } from '../src/index.ts';
+import { SoughtTexts } from '../src/operator/erase/sought-texts.ts';
 import { storesOf } from '../src/stores/open-stores.ts';
 import { deployments, STORES } from './deployments.ts';
 import { claim, HOUR, historyOf, set, start, storedRecords, storedRow } from './history-support.ts';
@@ -36,7 +39,7 @@ const booking: AnyStateMachine = createMachine({
     calling: {
       invoke: [
         {
-          src: fromPromise(() => new Promise(() => {})),
+          src: fromCallback(() => {}),
           input: ({ context }: { context: Person }) => ({ to: context.email }),
         },
         {
@@ -123,8 +126,6 @@ describe.each(STORES)('on the %s store', (kind) => {
     const exported = readFileSync(file, 'utf8');
     expect(exported).not.toContain('example.com');
     for (const text of exported.split('"')) expect(has(Buffer.from(text, 'base64'))).toBe(false);
-    // A shutdown would wait for its promise.
-    await bookings.get('CALL').delete();
   });
 
   it('computes the fields of lists again, or names migrateAll, which does so for a finished entity', async () => {
@@ -330,4 +331,168 @@ it('finds copies in any letter case', async () => {
   await expect(t.settle(claims.erase('1', EMAIL))).rejects.toThrow('the fields "note" of');
   await t.settle(claims.erase('1', { ...EMAIL, copies: 'erase' }));
   expect(await t.settle(contextOf(claims.get('1')))).toMatchObject({ note: 'To (erased) or (erased)' });
+});
+
+describe('a promise', () => {
+  /** The mail returns its input after `ms`. A machine that `isBroken` cannot take the result. */
+  async function mailing(ms: number, output = (input: object): object => input) {
+    const t = new TestInstances();
+    const world = { isBroken: false, calls: [] as unknown[] };
+    const mail = fromPromise<object, Person>(async ({ input }) => {
+      world.calls.push(input.email);
+      await t.sleep(ms);
+      return output(input);
+    });
+    const keep = assign(({ event }) => (world.isBroken ? fail('broken') : { receipt: { email: event.output.email } }));
+    const machine: AnyStateMachine = createMachine({
+      id: 'claim',
+      context: { email: ADDRESS },
+      initial: 'mailing',
+      states: {
+        mailing: { invoke: { src: mail, input: ({ context }) => context, onDone: { target: 'sent', actions: keep } } },
+        sent: {},
+      },
+    });
+    const host = await t.open('a', machine, { historyMs: HOUR });
+    const client = await t.open('b', machine, { host: false });
+    await t.settle(host.get('1').create());
+    return { t, world, host, client, entity: host.get('1') };
+  }
+
+  it.each(['host', 'client'] as const)('that runs is awaited by a %s, and its result is erased', async (role) => {
+    const { t, world, entity, ...instances } = await mailing(3_000);
+    await t.settle(instances[role].erase('1', EMAIL));
+    await t.clock.advance(10_000);
+    expect(await t.settle(contextOf(entity))).toEqual({ email: '(erased)', receipt: { email: '(erased)' } });
+    expect([world.calls, has([await storedRow(t), await storedRecords(t)])]).toEqual([[ADDRESS], false]);
+  });
+
+  it('that keeps running fails the erasure, and goes on', async () => {
+    const { t, world, host, entity } = await mailing(25_000);
+    await expect(t.settle(host.erase('1', EMAIL))).rejects.toMatchObject({ code: 'ENTITY_BUSY' });
+    await t.clock.advance(25_000);
+    expect([world.calls, await t.settle(contextOf(entity))]).toMatchObject([
+      [ADDRESS],
+      { receipt: { email: ADDRESS } },
+    ]);
+  });
+
+  it('is not awaited if no host runs', async () => {
+    const { t, client } = await mailing(HOUR);
+    await t.shutdown('a');
+    await t.settle(client.erase('1', EMAIL));
+    expect(has(await storedRow(t))).toBe(false);
+  });
+
+  it.each([
+    ['is also stored', (input: object) => input, [ADDRESS]],
+    ['cannot be stored', (input: object) => ({ ...input, close() {} }), [ADDRESS, '(erased)']],
+  ])('brings nothing back with a remembered result that %s', async (_, output, calls) => {
+    const { t, world, host, entity } = await mailing(100, output);
+    world.isBroken = true;
+    await t.clock.advance(120_000);
+    expect((await t.settle(entity.getSnapshot()))?.status).toBe('parked');
+    await t.settle(host.erase('1', EMAIL));
+    world.isBroken = false;
+    await t.settle(entity.resume());
+    await t.clock.advance(1_000);
+    expect([world.calls, (await t.settle(contextOf(entity))).receipt]).toEqual([calls, { email: '(erased)' }]);
+  });
+});
+
+it('reaches the dead letters and unsent messages of a deleted entity', async () => {
+  const { deploy, system } = await deployments('local');
+  const bookings: EntitiesApi = await deploy(booking);
+  const events = async () => (await all(bookings.keptMessages.list())).map(({ event }) => event);
+  for (const id of ['TELL', 'QUEUE']) {
+    await bookings.get(id).create({ email: ADDRESS });
+    await bookings.get(id).send({ type: id });
+    await expect.poll(events).toHaveLength(1);
+    await bookings.get(id).delete();
+    await bookings.erase(id, { fields: ['email', 'to'] });
+    expect(await bookings.get(id).getSnapshot()).toBeUndefined();
+  }
+  expect(await events()).toEqual([{ type: 'HI', to: '(erased)' }]);
+  expect(has(await partsIn(storesOf(system()).get('booking')?.dump?.(system()) as never))).toBe(false);
+  expect((await bookings.get('QUEUE').create({})).context).toEqual({ count: 0 });
+});
+
+it.skipIf(lacksPostgres)('erases the messages that wait in the inbox, and those on their way', async () => {
+  const { deploy, pool } = await deployments('postgres');
+  const claims: EntitiesApi = await deploy(claim);
+  const sendSql = (id: string, event: object, version = 1) =>
+    pool?.query('SELECT synod.entity_send($1, $2, $3, version => $4)', ['claim', id, event, version]);
+  for (const id of ['now', 'later']) await claims.get(id).create({});
+  await Promise.all(range(20).map((at) => sendSql('now', set({ at, email: ADDRESS }))));
+  await claims.erase('now', EMAIL);
+  expect(await contextOf(claims.get('now'))).toMatchObject({ email: '(erased)' });
+
+  await sendSql('later', set({ email: ADDRESS }), 2);
+  const sender = sqlSender({ name: 'claim', machine: claim as AnyStateMachine, version: 2 });
+  await sender.send(pool as never, 'later', set({ note: `to ${ADDRESS}`, at: new Date(5) }));
+  await expect(claims.erase('later', EMAIL)).rejects.toMatchObject({ code: 'ENTITY_HAS_COPIES' });
+  expect((await claims.erase('later', WITH_COPIES)).erased).toEqual([{ field: 'email', places: 2, records: 0 }]);
+  const next: EntitiesApi = await deploy(claim, { version: 2, migrate: { 1: {} } });
+  await expect
+    .poll(() => contextOf(next.get('later')), { timeout: 20_000 })
+    .toEqual({ email: '(erased)', note: 'to (erased)', at: new Date(5) });
+});
+
+it.each([
+  ['order-0017', 'order-0017'],
+  ['17', 17],
+])("spares the entity's own id %s", async (id, own) => {
+  const t = new TestInstances();
+  const claims = await t.open('a', claim);
+  await t.settle(claims.get(id).create({ id: own, key: `${id}/refund`, customer: { id: 'customer-9' } }));
+  const { unreached } = await t.settle(claims.erase(id, { fields: ['id'] }));
+  expect(await t.settle(contextOf(claims.get(id)))).toEqual({
+    id: own,
+    key: `${id}/refund`,
+    customer: { id: '(erased)' },
+  });
+  expect(unreached).toContain(`the entity's own id in "id"`);
+});
+
+it('searches a history in proportion to its length, and lets other work run', async () => {
+  const chat: AnyStateMachine = createMachine({
+    id: 'chat',
+    context: { messages: [] as object[] },
+    on: { SAY: { actions: assign({ messages: ({ context, event }) => [...context.messages, event.message] }) } },
+  });
+  const chats: EntitiesApi = await (await deployments('local')).deploy(chat, { historyMs: HOUR });
+  await chats.get('1').create();
+  const say = (at: number) => ({ type: 'SAY', message: { text: `Message ${at} about my order`, from: 'a customer' } });
+  for (const at of range(300)) await chats.get('1').send(say(at));
+  const searches = vi.spyOn(SoughtTexts.prototype, 'find');
+  onTestFinished(() => searches.mockRestore());
+  let isDone = false;
+  const erasing = chats.erase('1', { fields: ['text'] }).finally(() => {
+    isDone = true;
+  });
+  let turns = 0;
+  for (; !isDone; turns++) await setImmediate();
+  expect((await erasing).erased).toEqual([{ field: 'text', places: 300, records: 300 }]);
+  // The records have 45,000 messages in all.
+  expect(searches.mock.calls.length).toBeLessThan(300 * 150);
+  expect(turns).toBeGreaterThan(100);
+});
+
+it('finds the same texts as a plain search', () => {
+  const textOf = (minLength: number, maxLength: number) =>
+    fc.string({ unit: fc.constantFrom(...'aAb'), minLength, maxLength });
+  let found = 0;
+  fc.assert(
+    fc.property(fc.array(textOf(8, 10), { minLength: 20, maxLength: 40 }), textOf(40, 80), (texts, within) => {
+      const sought = new SoughtTexts();
+      for (const text of texts) sought.add(text, text.toLowerCase());
+      const expected = [...new Set(texts.map((text) => text.toLowerCase()))].flatMap((text) =>
+        [...within.matchAll(new RegExp(text, 'gi'))].map(({ index }) => `${index} ${index + text.length} ${text}`),
+      );
+      const actual = sought.find(within).map(({ start, end, field }) => `${start} ${end} ${field}`);
+      expect(actual.sort()).toEqual(expected.sort());
+      found += actual.length;
+    }),
+  );
+  expect(found).toBeGreaterThan(100);
 });

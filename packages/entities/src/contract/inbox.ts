@@ -32,6 +32,10 @@ export interface EntityInbox {
   load(ids: readonly string[]): Promise<readonly InboxPage[]>;
   /** Deletes the rows of pages. It rejects for a page of another epoch, whose steps may be lost. */
   remove(pages: readonly InboxPage[]): Promise<void>;
+  /** Returns a receiver's first messages after a `sequence`. The result is empty only if there are none. */
+  waitingFor(id: string, after: number): Promise<readonly InboxRow[]>;
+  /** Replaces `message` and `data` of those rows that still wait. */
+  replace(rows: readonly InboxRow[]): Promise<void>;
   /** Reads all messages, in the order of their receivers. */
   all(): AsyncIterable<readonly InboxRow[]>;
   backlog(): Promise<Backlog>;

@@ -21,7 +21,8 @@ export function eraseMethodOf(kind: EditedKind, server: EntityServer): EntitiesA
   return async (id, options) => {
     checkOptions('erase', options, 'fields copies by');
     checkOpen();
-    const result = await eraseStored(kind, id, options, { onProgress: checkOpen, revalidate, fieldsOf });
+    const hostVersion = context.isHost ? context.version : undefined;
+    const result = await eraseStored(kind, id, options, { hostVersion, onProgress: checkOpen, revalidate, fieldsOf });
     for (const field of result.missing)
       context.warn(
         'ENTITY_INVALID',

@@ -129,5 +129,8 @@ export function rowEditor({ access, name, opened, table }: EditedKind, version =
   const enter = (member: OwnershipUpdate['member'], evict: OwnershipUpdate['evict'] = []) =>
     table.call((store) => store.updateOwnership({ member, evict, assign: [] }));
 
-  return { change, announce, announceMessages };
+  /** The highest version of the machine that a listed host runs, or 0. */
+  const newestHost = async () => Math.max(0, ...(await readOwners()).hosts.map((host) => host.version));
+
+  return { change, announce, announceMessages, newestHost };
 }

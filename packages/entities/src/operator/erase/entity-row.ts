@@ -1,3 +1,4 @@
+import { randomKey } from '@synod/runtime';
 import type { EntityRow } from '../../contract/store.ts';
 import { appendRecord } from '../../history/append.ts';
 import type { HistoryEntry } from '../../history/format.ts';
@@ -19,6 +20,17 @@ export const editWith = ({ status, states, wakeAt, details }: EntityRow, data: U
   data,
 });
 
+/** A host remembers the result of a promise under the id of its run. With a new id, no host uses such a result. */
+function withNewRuns({ runs, failures }: Pick<RowContent, 'runs' | 'failures'>) {
+  if (!runs) return undefined;
+  const ids = new Map(runs.map(({ id }) => [id, randomKey()]));
+  const renamed = failures?.map((each) => (each.run ? { ...each, run: ids.get(each.run) ?? each.run } : each));
+  return {
+    runs: runs.map((run) => ({ ...run, id: ids.get(run.id) as string })),
+    ...(renamed && { failures: renamed }),
+  };
+}
+
 /**
  * Erases an entity's own row. The change counts as a step, so that watchers get it, and no undo restores the values.
  * The next record of the history gets a whole actor, so that the earlier ones may change. `note` becomes a record.
@@ -26,7 +38,7 @@ export const editWith = ({ status, states, wakeAt, details }: EntityRow, data: U
 export function erasedRow(row: EntityRow, before: RowContent, eraser: Eraser, now: number, note?: HistoryEntry) {
   const revision = before.revision + 1;
   const { answers, ...erased } = erasedContent(before, eraser);
-  const draft = { ...erased, revision, erasedAt: revision };
+  const draft = { ...erased, ...withNewRuns(erased), revision, erasedAt: revision };
   stampTimes(draft, before, now, false);
   const { actor, history: mark } = draft;
   const status = entityStatusOf(draft);

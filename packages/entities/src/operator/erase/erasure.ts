@@ -3,27 +3,31 @@ import { SynodError } from '@synod/protocol';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { EraseOptions, EraseResult } from '../../api/erase-types.ts';
 import { LOAD_PAGE } from '../../catalog/rows.ts';
-import { inboxOf } from '../../contract/inbox.ts';
 import type { EntityFields, EntityRow } from '../../contract/store.ts';
 import type { HistoryEntry, HistoryMark } from '../../history/format.ts';
 import { droppedRowsOf } from '../../row/dropped.ts';
 import { keptRows, resentRecordOf } from '../../row/kept.ts';
 import { identityOf } from '../../row/late-event.ts';
-import { type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
+import { ABSENT_ENTITY, type RowContent, stateIfReadable, stateOfRow } from '../../row/state.ts';
 import { entityBusyError, entityInvalidError, entityLabel, entityNotFoundError } from '../../shared/errors.ts';
-import { checkEntityId, rowIdOf } from '../../values/ids.ts';
+import { checkEntityId, rowIdOf, shardOfRow } from '../../values/ids.ts';
 import { packBytes, packCaller, unpackBytes } from '../../values/values.ts';
 import { type EditedKind, type RowEdit, rowEditor } from '../row-editor.ts';
+import { Arrivals } from './arrivals.ts';
 import { editWith, erasedRow } from './entity-row.ts';
-import { Eraser } from './eraser.ts';
-import { erasedContent } from './parts.ts';
+import { Eraser, type ErasureRules, type Findings } from './eraser.ts';
+import { eraseInbox, inboxPages } from './inbox.ts';
+import { erasedContent, erasedInboxRow } from './parts.ts';
 import { erasedBatches, erasedChains, type Source } from './records.ts';
+import { SoughtTexts } from './sought-texts.ts';
 import { listOf, unreachedPlaces } from './unreached.ts';
 
 /** A busy owner often writes between the load and the write of an edit. */
 const MAX_TRIES = 200;
 
 export interface ErasureHooks {
+  /** The version of this instance, if it is a host. A store that only one process can open does not list that. */
+  readonly hostVersion?: number | undefined;
   /** Called before each read or write of many records, with the number of records that have changed. It may throw. */
   onProgress?(records: number): void;
   /** Makes the owner of a shard drop its copies, and returns true, if that is this instance. */
@@ -43,6 +47,10 @@ const namedSideRows = (state: RowContent): string[] => [
   ...droppedRowsOf(state),
 ];
 
+/** The row of a deleted entity may still have its last messages and answers. */
+const hasValues = ({ actor, outbox, pages, answers }: RowContent): boolean =>
+  !!(actor || outbox.length || pages?.length || answers);
+
 /**
  * One erasure. It first reads everything, to learn the values. It then erases their copies, and only then the fields
  * themselves. So after an interruption, a repeat still finds the values of all copies that remain.
@@ -51,17 +59,17 @@ class Erasure implements Source {
   readonly table: Source['table'];
   readonly rowId: string;
   readonly label: string;
-  readonly eraser: Eraser;
   readonly pause = () => new Promise<void>(internalsOf(this.#kind.access.system).host.later);
   /** The name of a field for each changed value outside the history, and the names for each changed record. */
   readonly #places: string[] = [];
   readonly #records = new Map<number, Set<string>>();
   readonly #kind: EditedKind;
   readonly #id: string;
-  readonly #fields: readonly string[];
+  readonly #rules: ErasureRules;
   readonly #copies: EraseOptions['copies'];
   readonly #hooks: ErasureHooks;
   readonly #editor: ReturnType<typeof rowEditor>;
+  readonly #arrivals: Arrivals;
   #identity: string | undefined;
   #erasedAt: number | undefined;
 
@@ -69,51 +77,52 @@ class Erasure implements Source {
     this.table = kind.table;
     this.rowId = rowIdOf(id);
     this.label = entityLabel(kind.name, id);
-    this.eraser = new Eraser(fields, copies === 'erase');
     this.#kind = kind;
     this.#id = id;
-    this.#fields = fields;
+    this.#rules = { names: new Set(fields), id, erasesCopies: copies === 'erase', texts: new SoughtTexts() };
     this.#copies = copies;
     this.#hooks = hooks;
     this.#editor = rowEditor(kind);
+    const newestHost = async () => Math.max(hooks.hostVersion ?? 0, await this.#editor.newestHost());
+    this.#arrivals = new Arrivals(kind, id, newestHost, () => hooks.onProgress?.(this.#records.size));
   }
 
   async run(note: HistoryEntry): Promise<EraseResult> {
-    const { eraser } = this;
-    const row = (await this.table.load(this.rowId)) as EntityRow;
-    const state = this.#stateOf(row);
+    await this.#arrivals.awaitMessages();
+    await this.#arrivals.awaitPromises();
+    const row = await this.table.load(this.rowId);
     const kept = await this.#keptRows();
-    await this.#survey(row, state, kept);
-    if (eraser.hasMetValues && !this.#copies) {
-      eraser.pass = 'copies';
-      await this.#survey(row, state, kept);
-      if (eraser.withCopies.size > 0) throw copiesError(this.label, eraser.withCopies);
+    if (!hasValues(this.#stateOf(row)) && kept.length === 0 && (await inboxPages(this.#kind, this.#id).next()).done)
+      throw entityNotFoundError(this.label);
+    const survey = await this.#read(new Eraser('survey', this.#rules), row, kept);
+    if (!survey.hasMetValues) return this.#resultOf(survey);
+    if (!this.#copies) {
+      const { withCopies } = await this.#read(new Eraser('copies', this.#rules), row, kept);
+      if (withCopies.size > 0) throw copiesError(this.label, withCopies);
     }
-    if (eraser.hasMetValues)
-      try {
-        for (const pass of ['copies', 'all'] as const) {
-          eraser.pass = pass;
-          const erased = await this.#eraseRow(pass === 'copies' ? note : undefined);
-          // The owner may have loaded the side rows in between. A further write makes it load them again.
-          if (await this.#eraseSideRows([...namedSideRows(erased), ...kept])) await this.#eraseRow();
-          if (erased.history) await this.#eraseHistory(erased.history);
-        }
-      } finally {
-        // Without the announcement, the owner notices the change at its next read or write of the entity.
-        if (!this.#hooks.revalidate?.(row.shard)) await this.#editor.announce().catch(() => {});
-      }
-    const inbox = inboxOf(this.#kind.opened);
-    const [page] = inbox ? await this.table.call(() => inbox.load([this.#id])) : [];
-    const hasInbox = !!page && (page.hasMore || page.rows.length > 0);
-    const found = this.#fields.filter((field) => eraser.found.has(field));
+    try {
+      await this.#write(new Eraser('copies', this.#rules), async () => kept, note);
+      // A message may have become a dead letter meanwhile.
+      return await this.#resultOf(await this.#write(new Eraser('all', this.#rules), () => this.#keptRows()));
+    } finally {
+      // Without the announcement, the owner notices the change at its next read or write of the entity.
+      const shard = shardOfRow(this.rowId, this.#kind.opened.shards);
+      if (!this.#hooks.revalidate?.(shard)) await this.#editor.announce().catch(() => {});
+    }
+  }
+
+  async #resultOf(findings: Findings): Promise<EraseResult> {
+    const fields = [...this.#rules.names];
     return {
-      erased: found.map((field) => ({
-        field,
-        places: this.#places.filter((name) => name === field).length,
-        records: [...this.#records.values()].filter((names) => names.has(field)).length,
-      })),
-      missing: this.#fields.filter((field) => !found.includes(field)),
-      unreached: unreachedPlaces(eraser, state, hasInbox, await this.#hasOldFields()),
+      erased: fields
+        .filter((field) => findings.found.has(field))
+        .map((field) => ({
+          field,
+          places: this.#places.filter((name) => name === field).length,
+          records: [...this.#records.values()].filter((names) => names.has(field)).length,
+        })),
+      missing: fields.filter((field) => !findings.found.has(field)),
+      unreached: unreachedPlaces(findings, await this.#hasOldFields()),
     };
   }
 
@@ -124,11 +133,11 @@ class Erasure implements Source {
     return !!fields && !isDeepStrictEqual(fields, this.#hooks.fieldsOf?.(this.rowId, this.#stateOf(row)));
   }
 
-  /** It throws if the entity is missing, or if another one has taken its id meanwhile. */
+  /** It throws if the entity has been deleted or created meanwhile. */
   #stateOf(row: EntityRow | undefined): RowContent {
     const state = stateOfRow(row, this.label);
     this.#identity ??= identityOf(state);
-    if (!state.actor || identityOf(state) !== this.#identity) throw entityNotFoundError(this.label);
+    if (identityOf(state) !== this.#identity) throw entityNotFoundError(this.label);
     return state;
   }
 
@@ -146,21 +155,37 @@ class Erasure implements Source {
     return ids;
   }
 
-  /** Shows the eraser all values. */
-  async #survey(row: EntityRow, state: RowContent, kept: readonly string[]): Promise<void> {
-    const { eraser } = this;
-    erasedRow(row, state, eraser, 0);
-    for (const id of [...namedSideRows(state), ...kept])
+  /** A pass that stores nothing. */
+  async #read(eraser: Eraser, row: EntityRow | undefined, kept: readonly string[]): Promise<Findings> {
+    const state = this.#stateOf(row);
+    for await (const rows of inboxPages(this.#kind, this.#id)) for (const each of rows) erasedInboxRow(each, eraser);
+    if (row) erasedRow(row, state, eraser, 0);
+    for (const id of [...namedSideRows(state), ...kept]) {
       erasedContent(stateOfRow(await this.table.load(id), this.label), eraser);
-    if (state.history) for await (const _ of erasedChains(this, state.history)) this.#hooks.onProgress?.(0);
+      await this.pause();
+    }
+    if (state.history) for await (const _ of erasedChains(this, eraser, state.history)) this.#hooks.onProgress?.(0);
+    return eraser.findings;
+  }
+
+  /** A pass that stores its results. It follows the way of a value, so that none can move to a place that is done. */
+  async #write(eraser: Eraser, keptRows: () => Promise<readonly string[]>, note?: HistoryEntry): Promise<Findings> {
+    for (const name of await eraseInbox(this.#kind, this.#id, eraser)) this.#places.push(name);
+    const erased = await this.#eraseRow(eraser, note);
+    const hasChangedPages = await this.#eraseSideRows(eraser, namedSideRows(erased));
+    // The owner may have loaded the side rows in between. A further write makes it load them again.
+    if (hasChangedPages) await this.#eraseRow(eraser);
+    await this.#eraseSideRows(eraser, await keptRows());
+    if (erased.actor && erased.history) await this.#eraseHistory(eraser, erased.history);
+    return eraser.findings;
   }
 
   /** Returns why `plan` has stored nothing, or `changed`. */
-  async #change(id: string, plan: (row: EntityRow, now: number) => RowEdit | 'unchanged' | 'outdated') {
+  async #change(eraser: Eraser, id: string, plan: (row: EntityRow, now: number) => RowEdit | 'unchanged' | 'outdated') {
     this.#hooks.onProgress?.(this.#records.size);
     let hits: readonly string[] = [];
     const countedPlan = (row: EntityRow, now: number) => {
-      const [edit, changes] = this.eraser.counted(() => plan(row, now));
+      const [edit, changes] = eraser.counted(() => plan(row, now));
       hits = changes;
       return edit;
     };
@@ -169,38 +194,48 @@ class Erasure implements Source {
     return outcome;
   }
 
-  async #eraseRow(note?: HistoryEntry): Promise<RowContent> {
+  async #eraseRow(eraser: Eraser, note?: HistoryEntry): Promise<RowContent> {
     let last: ReturnType<typeof erasedRow> | undefined;
-    const outcome = await this.#change(this.rowId, (row, now) => {
-      last = erasedRow(row, this.#stateOf(row), this.eraser, now, note);
-      const { details } = last.edit;
-      const fields = details && this.#hooks.fieldsOf?.(this.rowId, last.state);
-      return details && fields !== undefined ? { ...last.edit, details: { ...details, fields } } : last.edit;
+    await this.#arrivals.withoutPromises(async (isRunning) => {
+      const outcome = await this.#change(eraser, this.rowId, (row, now) => {
+        const state = this.#stateOf(row);
+        last = undefined;
+        if (!hasValues(state)) return 'unchanged';
+        if (isRunning(state)) return 'outdated';
+        last = erasedRow(row, state, eraser, now, note);
+        const { details } = last.edit;
+        const fields = details && state.actor ? this.#hooks.fieldsOf?.(this.rowId, last.state) : undefined;
+        return details && fields !== undefined ? { ...last.edit, details: { ...details, fields } } : last.edit;
+      });
+      return outcome !== 'outdated';
     });
-    if (outcome !== 'changed' || !last) throw entityNotFoundError(this.label);
+    if (!last) return ABSENT_ENTITY;
     this.#erasedAt = last.state.erasedAt;
-    for (const bytes of [Buffer.from(this.#id), last.edit.data as Uint8Array]) this.eraser.inspect(bytes);
+    for (const bytes of [Buffer.from(this.#id), last.edit.data as Uint8Array]) eraser.inspect(bytes);
     return last.state;
   }
 
   /** Returns whether any has changed. */
-  async #eraseSideRows(ids: readonly string[]): Promise<boolean> {
+  async #eraseSideRows(eraser: Eraser, ids: readonly string[]): Promise<boolean> {
     const plan = (row: EntityRow) => {
       const content = stateOfRow(row, this.label);
-      const erased = erasedContent(content, this.eraser);
-      this.eraser.inspect(packBytes(erased));
+      const erased = erasedContent(content, eraser);
+      eraser.inspect(packBytes(erased));
       return erased === content ? 'unchanged' : editWith(row, packBytes(erased));
     };
     let hasChanged = false;
-    for (const id of ids) if ((await this.#change(id, plan)) === 'changed') hasChanged = true;
+    for (const id of ids) {
+      if ((await this.#change(eraser, id, plan)) === 'changed') hasChanged = true;
+      await this.pause();
+    }
     return hasChanged;
   }
 
-  async #eraseHistory({ first, oldestAt, next }: HistoryMark): Promise<void> {
-    for await (const records of erasedBatches(this, { first, next })) {
+  async #eraseHistory(eraser: Eraser, { first, oldestAt, next }: HistoryMark): Promise<void> {
+    for await (const records of erasedBatches(this, eraser, { first, next })) {
       const put = records.map(({ row }) => row);
       let mark!: HistoryMark;
-      const outcome = await this.#change(this.rowId, (row) => {
+      const outcome = await this.#change(eraser, this.rowId, (row) => {
         const { history, erasedAt } = this.#stateOf(row);
         // These records may have values that the later erasure has removed.
         if (erasedAt !== this.#erasedAt) throw entityBusyError(`one erasure of ${this.label} at a time`);
@@ -211,10 +246,10 @@ class Erasure implements Source {
         return { ...editWith(row, new Uint8Array(row.data)), history: { put } };
       });
       if (outcome === 'unchanged') throw entityNotFoundError(this.label);
-      if (outcome === 'outdated') return this.#eraseHistory({ ...mark, next });
-      for (const { content, hits } of records)
-        if (hits.length > 0 && !content.entry.erased)
-          this.#records.set(content.sequence, new Set([...(this.#records.get(content.sequence) ?? []), ...hits]));
+      if (outcome === 'outdated') return this.#eraseHistory(eraser, { ...mark, next });
+      for (const { content, names } of records)
+        if (names.size > 0 && !content.entry.erased)
+          this.#records.set(content.sequence, new Set([...(this.#records.get(content.sequence) ?? []), ...names]));
     }
   }
 }

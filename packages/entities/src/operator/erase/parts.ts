@@ -1,5 +1,6 @@
-import { isMap, isSet } from '@synod/statechart/internal';
+import { isMap, isSet, unlessThrown } from '@synod/statechart/internal';
 import { type ActorRecord, traitsByKey, type ValueTraits } from '@synod/statechart/internal/host';
+import type { InboxRow } from '../../contract/store.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import { mapFields } from '../../history/redact.ts';
 import type { StoredSnapshot } from '../../requests/requests.ts';
@@ -75,15 +76,44 @@ export const erasedEntry = (entry: HistoryEntry, eraser: Eraser): HistoryEntry =
     return isData ? data(key)(part) : copies(part);
   });
 
-/** Erases an entity's row or one of its side rows, except for the kept answers. */
-export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
-  const { data, copies, cutError } = eraser;
-  const packed = (name: string) => (bytes: Uint8Array) => {
+const packedBy =
+  ({ data }: Eraser) =>
+  (name: string) =>
+  (bytes: Uint8Array) => {
     const stored = unpackBytes(bytes);
     const erased = data(name)(stored);
     return Object.is(erased, stored) ? bytes : packBytes(erased);
   };
-  const message: Changes<OutboxMessage> = { event: packed('event'), input: packed('input'), by: packed('by') };
+
+const messageValues = <T>(change: (name: string) => T) => ({
+  event: change('event'),
+  input: change('input'),
+  by: change('by'),
+});
+
+/** The values of a message are JSON, or those of `sqlSender` in `data`. A sender can make them unreadable. */
+export function erasedInboxRow(row: InboxRow, eraser: Eraser): InboxRow {
+  const erasedJson = (text: string) => {
+    const values = JSON.parse(text);
+    const erased = changed(values, messageValues(eraser.data));
+    return erased === values ? text : JSON.stringify(erased);
+  };
+  const erasedData = (bytes: Uint8Array) => {
+    const values = unpackBytes(bytes) as Pick<OutboxMessage, 'event' | 'input' | 'by'>;
+    const erased = changed(values, messageValues(packedBy(eraser)));
+    return erased === values ? bytes : packBytes(erased);
+  };
+  return changed(row, {
+    message: (text) => unlessThrown(() => erasedJson(text)) ?? text,
+    data: (bytes) => unlessThrown(() => erasedData(bytes)) ?? bytes,
+  });
+}
+
+/** Erases an entity's row or one of its side rows, except for the kept answers. */
+export function erasedContent(content: RowContent, eraser: Eraser): RowContent {
+  const { data, copies, cutError } = eraser;
+  const packed = packedBy(eraser);
+  const message: Changes<OutboxMessage> = messageValues(packed);
   return changed(content, {
     actor: (actor) => erasedActor(actor, eraser),
     error: copies,

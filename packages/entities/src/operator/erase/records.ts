@@ -22,18 +22,20 @@ import { erasedActor, erasedEntry } from './parts.ts';
 /** The number of records that are read together, besides those that lead to their first whole actor. */
 const WINDOW = 64;
 
+/** Other work runs after this many records. */
+const RECORDS_PER_TURN = 8;
+
 interface ErasedRecord {
   readonly content: RecordContent;
   readonly actor: ActorRecord;
-  /** The name of a field for each value that has changed. */
-  readonly hits: readonly string[];
+  /** The names of the fields whose values have changed. */
+  readonly names: ReadonlySet<string>;
 }
 
 export interface Source {
   readonly table: BatchedTable;
   readonly rowId: string;
   readonly label: string;
-  readonly eraser: Eraser;
   /** Lets other work run. A store in this process may answer without a turn of the event loop. */
   readonly pause: () => Promise<void>;
 }
@@ -41,7 +43,7 @@ export interface Source {
 type Extent = Pick<HistoryMark, 'first' | 'next'>;
 
 /** Yields the erased records from each whole actor up to the next one, newest first. */
-export async function* erasedChains({ table, rowId, label, eraser, pause }: Source, { first, next }: Extent) {
+export async function* erasedChains({ table, rowId, label, pause }: Source, eraser: Eraser, { first, next }: Extent) {
   const decode = (row: HistoryRow) => readable(label, () => decodeRecord(row));
   for (let end = next, from = next; end > first; end = from) {
     from = Math.max(first, end - WINDOW);
@@ -58,10 +60,10 @@ export async function* erasedChains({ table, rowId, label, eraser, pause }: Sour
         entry: erasedEntry(stored.entry, eraser),
       }));
       if (stored.base === stored.sequence) chains.push([]);
-      chains.at(-1)?.push({ content: { ...stored, entry }, actor, hits });
+      chains.at(-1)?.push({ content: { ...stored, entry }, actor, names: new Set(hits) });
+      if (row.sequence % RECORDS_PER_TURN === 0) await pause();
     }
     yield* chains.reverse();
-    await pause();
   }
 }
 
@@ -72,7 +74,7 @@ interface RecordBatch {
 }
 
 /** Encodes a chain. Each batch begins with a whole actor. */
-function batchesOf(chain: readonly ErasedRecord[]): RecordBatch[] {
+async function batchesOf(chain: readonly ErasedRecord[], { pause }: Source): Promise<RecordBatch[]> {
   const batches: RecordBatch[] = [];
   for (const [at, record] of chain.entries()) {
     const { content, actor } = record;
@@ -87,17 +89,21 @@ function batchesOf(chain: readonly ErasedRecord[]): RecordBatch[] {
     }
     batch.records.push({ ...record, row });
     batch.bytes += bytesOfRecord(row);
+    if (content.sequence % RECORDS_PER_TURN === 0) await pause();
   }
   return batches;
 }
 
 /** Yields the records that must be replaced, in few writes. They must be stored in this order. */
-export async function* erasedBatches(source: Source, extent: Extent): AsyncGenerator<RecordBatch['records']> {
-  const { eraser } = source;
+export async function* erasedBatches(
+  source: Source,
+  eraser: Eraser,
+  extent: Extent,
+): AsyncGenerator<RecordBatch['records']> {
   let pending: RecordBatch = { records: [], bytes: 0 };
-  for await (const chain of erasedChains(source, extent)) {
-    const hasChanged = chain.some(({ hits }) => hits.length > 0);
-    for (const batch of batchesOf(chain).reverse()) {
+  for await (const chain of erasedChains(source, eraser, extent)) {
+    const hasChanged = chain.some(({ names }) => names.size > 0);
+    for (const batch of (await batchesOf(chain, source)).reverse()) {
       for (const { row } of batch.records) eraser.inspect(row.data);
       if (!hasChanged) continue;
       if (pending.bytes > 0 && pending.bytes + batch.bytes > MAX_HISTORY_BYTES) {

@@ -1,5 +1,4 @@
-import type { RowContent } from '../../row/state.ts';
-import type { Eraser } from './eraser.ts';
+import type { Findings } from './eraser.ts';
 
 const ALWAYS = [
   'backups and exports',
@@ -15,8 +14,8 @@ export const listOf = (names: Iterable<string>): string =>
     .join(', ');
 
 /** Names the places that may still have an erased value, beginning with those that concern this entity. */
-export function unreachedPlaces(eraser: Eraser, state: RowContent, hasInbox: boolean, hasOldFields: boolean): string[] {
-  const { hasLeftTexts, withShortValues, withKeys, withCopies, redacted } = eraser;
+export function unreachedPlaces(findings: Findings, hasOldFields: boolean): string[] {
+  const { hasLeftTexts, withShortValues, withKeys, withCopies, withOwnId, redacted } = findings;
   return [
     withCopies.size > 0 && `the fields ${listOf(withCopies)}, which have an erased text and were kept`,
     // The search of the bytes cannot tell a kept field from another place.
@@ -24,8 +23,7 @@ export function unreachedPlaces(eraser: Eraser, state: RowContent, hasInbox: boo
       `an id, a key, a name or binary data of this entity, in which an erased text ${withCopies.size > 0 ? 'may also be' : 'was found'}`,
     redacted.length > 0 &&
       `copies of earlier values of ${listOf(redacted)} in errors and other fields, because the history has these values redacted`,
-    hasInbox && 'the messages that wait for this entity in the inbox',
-    state.runs?.length && 'the promises that were running, whose results are stored later',
+    withOwnId.size > 0 && `the entity's own id in ${listOf(withOwnId)}`,
     withShortValues.size > 0 &&
       `copies of ${listOf(withShortValues)} under other names, unless they are texts of at least 8 characters`,
     withKeys.size > 0 && `the keys of the objects in ${listOf(withKeys)}`,

@@ -13,19 +13,22 @@ function decodeInboxRow([id, sequence, key, at, message, data]: InboxRowJson): I
   return { id, sequence, key, at, message, data: new Uint8Array(Buffer.from(data, 'base64')) };
 }
 
-/** Reads all waiting messages of one kind, in pages of about a megabyte. */
+/** Selects about a megabyte of the rows that meet a condition, in their order. */
+const pageSql = (schema: string, condition: string) =>
+  `SELECT ${INBOX_ROW_JSON} FROM (
+    SELECT *, sum(size) OVER (ORDER BY id, sequence) - size AS start FROM (
+      SELECT *, octet_length(message) + length(data) AS size FROM ${schema}.entity_inbox
+      WHERE ${condition} ORDER BY id, sequence LIMIT ${PAGE}) page) r
+  WHERE start < ${MAX_ROW_BYTES} ORDER BY id, sequence`;
+
+const jsonOfRows = (rows: readonly InboxRow[]): string =>
+  JSON.stringify(rows.map((row) => ({ ...row, data: Buffer.from(row.data).toString('base64') })));
+
+/** Reads all waiting messages of one kind, in pages. */
 export async function* readInbox(query: PostgresQuery, schema: string, name: string): AsyncGenerator<InboxRow[]> {
+  const sql = pageSql(schema, 'name = $1 AND (id, sequence) > ($2, $3)');
   for (let last: InboxRow | undefined; ; ) {
-    const page = await query<InboxRowJson>(
-      `SELECT ${INBOX_ROW_JSON} FROM (
-        SELECT *, sum(size) OVER (ORDER BY id, sequence) - size AS start FROM (
-          SELECT *, octet_length(message) + length(data) AS size FROM ${schema}.entity_inbox
-          WHERE name = $1 AND (id, sequence) > ($2, $3) ORDER BY id, sequence LIMIT ${PAGE}) page) r
-      WHERE start < ${MAX_ROW_BYTES} ORDER BY id, sequence`,
-      name,
-      last?.id ?? '',
-      last?.sequence ?? 0,
-    );
+    const page = await query<InboxRowJson>(sql, name, last?.id ?? '', last?.sequence ?? 0);
     const rows = page.map(decodeInboxRow);
     last = rows.at(-1);
     if (!last) return;
@@ -41,7 +44,7 @@ export const restoreInbox = (query: PostgresQuery, schema: string, set: unknown,
       jsonb_to_recordset($2) AS r (id text, sequence bigint, key uuid, at bigint, message text, data text)
     WHERE s.id = $1 ORDER BY sequence`,
     set,
-    JSON.stringify(rows.map((row) => ({ ...row, data: Buffer.from(row.data).toString('base64') }))),
+    jsonOfRows(rows),
   );
 
 export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
@@ -78,6 +81,20 @@ export function postgresInbox(set: PostgresSet, feed: InboxFeed): EntityInbox {
       const rows = pages.flatMap((page) => page.rows.map(({ id, sequence, key }) => ({ id, sequence, key })));
       const isCurrent = ({ epoch }: StoredSet) => pages.every((page) => page.epoch === epoch);
       await call(`entity_delivered(${name}, ${sqlText(JSON.stringify(rows))})`, isCurrent);
+    },
+    async waitingFor(id, after) {
+      if (id.includes('\0')) return [];
+      const sql = pageSql(schema, 'name = $1 AND id = $2 AND sequence > $3');
+      return (await query<InboxRowJson>(sql, set.options.name, id, after)).map(decodeInboxRow);
+    },
+    async replace(rows) {
+      await query(
+        `UPDATE ${schema}.entity_inbox i SET message = r.message, data = decode(r.data, 'base64')
+        FROM jsonb_to_recordset($2) AS r (id text, sequence bigint, key uuid, message text, data text)
+        WHERE (i.name, i.id, i.sequence, i.key) = ($1, r.id, r.sequence, r.key)`,
+        set.options.name,
+        jsonOfRows(rows),
+      );
     },
     all: () => readInbox(query, schema, set.options.name),
     async backlog() {
