@@ -56,7 +56,7 @@ export interface OwnerContext extends OwnershipTable, OwnerHealth {
 
 export interface OwnerInput
   extends HostInput<OwnerContext>,
-    Partial<Pick<OwnershipMember, 'id' | 'url' | 'version' | 'leaseMs'>> {
+    Partial<Pick<OwnershipMember, 'id' | 'url' | 'version' | 'chart' | 'leaseMs'>> {
   /** Without a store, updates are emitted, and the first one waits for `owner.refresh`. */
   readonly store?: Address;
   /** The actor on this node that runs the entities. Without it, its commands are emitted. */
@@ -111,7 +111,16 @@ export function initialContext(input: OwnerInput): OwnerContext {
     if (!(Number.isFinite(given) && given > 0)) throw invalidSettingError(self, name, given, 'a number above 0');
   return {
     ...{ store, server, heartbeatMs, joinAfterMs, incarnation },
-    member: { id, node, url, version, leaseMs, heartbeat: 0, isLeaving: input.needsContact ?? false },
+    member: {
+      id,
+      node,
+      url,
+      version,
+      leaseMs,
+      heartbeat: 0,
+      isLeaving: input.needsContact ?? false,
+      ...(input.chart && { chart: input.chart }),
+    },
     ...{ members: [], shards: [], wanted: [], held: [], silentMs: {}, evict: [] },
     ...{ sentAt: 0, answeredAt: 0, leaseEndsAt: 0, wantsRefresh: false, wantsToLeave: false, isReturning: false },
     ...{ demands: [], spent: {}, isFit: true, contacts: {} },

@@ -13,6 +13,7 @@ const member = {
   node: v.string(),
   url: v.nullable(v.string()),
   version: count,
+  chart: v.exactOptional(v.string()),
   leaseMs: v.number(),
   isLeaving: v.boolean(),
 };

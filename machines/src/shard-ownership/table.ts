@@ -10,6 +10,8 @@ export interface OwnershipMember {
   readonly url: string | null;
   /** The version of its entities' machine. */
   readonly version: number;
+  /** A fingerprint of that machine's chart. The protocol only passes it on. */
+  readonly chart?: string;
   /** The others may evict it once its heartbeat has not changed for this many milliseconds. */
   readonly leaseMs: number;
   /** Increases with each of its updates. */

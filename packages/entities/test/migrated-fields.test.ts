@@ -42,7 +42,8 @@ const HISTORICAL = {
 
 /** These fields mean the same in all versions. */
 const BOOKKEEPING = {
-  ActorRecord: 'version unnamed fired plain',
+  ActorRecord: 'version unnamed fired plain gained',
+  GainedTimers: 'dueAt starts',
   SnapshotRecord: 'status',
   DroppedRecord: 'owner version until row',
   DroppedFields: 'owner version until',

@@ -20,7 +20,6 @@ const subscription = (active: object, name = 'active', actors = {}): AnyStateMac
 
 const idle = subscription({});
 const timed = subscription({ after: { [2 * HOUR]: 'charged' } });
-const withChild = (child: AnyStateMachine) => subscription({ invoke: { src: 'child' } }, 'active', { child });
 
 /** Stores three entities. `deploy` replaces their host. */
 async function site(first: AnyStateMachine, common: Partial<EntitiesOptions> = {}) {
@@ -38,30 +37,94 @@ async function site(first: AnyStateMachine, common: Partial<EntitiesOptions> = {
   return { t, deploy, logged };
 }
 
-describe('a new version', () => {
+const V2 = { version: 2, migrate: { 1: {} } };
+const to2 = (migration: object) => ({ version: 2, migrate: { 1: migration } });
+const ALL = ['0', '1', '2'];
+
+describe('a timer that sleeping entities gain', () => {
+  const withStates = (states: object) => subscription({ type: 'parallel', states });
+  const inChild = createMachine({ initial: 'a', states: { a: { after: { [HOUR]: 'b' } }, b: { type: 'final' } } });
+  const parentOf = (child: AnyStateMachine) =>
+    subscription({ invoke: { src: 'child', onDone: 'charged' } }, 'active', { child });
+  const hourly = subscription({ after: { [HOUR]: 'charged' } });
+
   test.each<[string, AnyStateMachine, AnyStateMachine, object, object?]>([
-    ['a state with a timer', subscription({}, 'paused'), timed, { states: { paused: 'active' } }],
-    ['an earlier deadline', timed, subscription({ after: { [2 * HOUR]: 'charged', early: {} } }), {}],
-    ['a further delay', timed, subscription({ after: { [2 * HOUR]: 'charged', [3 * HOUR]: {} } }), {}],
-    ['a shorter delay', timed, subscription({ after: { [HOUR]: 'charged' } }), { delays: { [2 * HOUR]: HOUR } }],
-    ['an invoke', idle, subscription({ invoke: { src: fromPromise(async () => {}) } }), {}],
-    ['a timer in a child', withChild(idle), withChild(timed), {}],
-    ['a timer, in a store without details', idle, timed, {}, { store: new CustomStore() }],
-  ])('that gives sleeping entities %s is reported until migrateAll', async (_, old, next, migration, common) => {
+    ['without a new version', idle, hourly, {}],
+    ['with a new version', idle, hourly, V2],
+    ['in a renamed state', subscription({}, 'paused'), hourly, to2({ states: { paused: 'active' } })],
+    ['as an earlier deadline', timed, subscription({ after: { [2 * HOUR]: {}, early: 'charged' } }), {}],
+    ['as a shorter delay', timed, hourly, to2({ delays: { [2 * HOUR]: HOUR } })],
+    ['in a new region', withStates({ a: {} }), withStates({ a: {}, b: { after: { [HOUR]: '#sub.charged' } } }), {}],
+    ['in a child', parentOf(createMachine({ initial: 'a', states: { a: {} } })), parentOf(inChild), {}],
+    ['in a store without details', idle, hourly, {}, { store: new CustomStore() }],
+  ])('%s fires on time, and no row is migrated before', async (_, old, next, versions, common) => {
     const { t, deploy, logged } = await site(old, common);
-    const subs = await deploy(next, { version: 2, migrate: { 1: migration } });
-    const { metrics } = observeEntities(subs);
-    const commits = t.commits;
-    await t.clock.advance(10 * MINUTE);
-    expect(logged('ENTITY_STRANDED')).toEqual([expect.stringMatching(/^3 of .*"sub".* 3 in "active".*migrateAll/)]);
-    expect(await metrics()).toContain('synod_entities_awaiting_migration{name="sub"} 3');
-    expect(t.commits).toBe(commits);
-    await t.settle(subs.migrateAll());
-    await t.clock.advance(10 * MINUTE);
-    expect(logged('ENTITY_STRANDED_ENDED')).toHaveLength(1);
-    expect(await metrics()).toContain('synod_entities_awaiting_migration{name="sub"} 0');
+    const subs = await deploy(next, versions);
+    await t.clock.advance(58 * MINUTE);
+    expect([await t.ids(subs.list({ state: 'charged' })), subs.status().active]).toEqual([[], 0]);
+    if (!common) expect(await t.ids(subs.list({ version: 1 }))).toEqual(ALL);
+    await t.clock.advance(4 * MINUTE);
+    expect(await t.ids(subs.list({ state: 'charged' }))).toEqual(ALL);
+    expect(logged('ENTITY_STRANDED')).toEqual([]);
   });
 
+  test('counts from its first scan, also across restarts, further changes and events', async () => {
+    const { t, deploy } = await site(idle);
+    await deploy(timed);
+    await t.clock.advance(HOUR);
+    const subs = await deploy(subscription({ after: { [2 * HOUR]: {}, [1.5 * HOUR]: {} }, on: { PAY: {} } }));
+    await t.clock.advance(10 * MINUTE);
+    const dueTimes = (snapshot?: { waiting: { timers: readonly { dueAt: number }[] } }) =>
+      snapshot?.waiting.timers.map(({ dueAt }) => Math.round(dueAt / (10 * MINUTE)) / 6);
+    expect(dueTimes(await t.settle(subs.get('0').getSnapshot()))).toEqual([2, 2.5]);
+    expect(dueTimes(await t.settle(subs.get('1').send({ type: 'PAY' })))).toEqual([2, 2.5]);
+  });
+
+  test('leaves a rollback possible', async () => {
+    const { t, deploy } = await site(idle);
+    await deploy(hourly, V2);
+    await t.clock.advance(10 * MINUTE);
+    const subs = await deploy(idle);
+    await t.clock.advance(2 * HOUR);
+    expect(await t.ids(subs.list({ state: 'active', status: 'active', version: 1 }))).toEqual(ALL);
+    expect([(await t.settle(subs.summary())).overdue.count, subs.status().active, t.logs]).toEqual([0, 0, []]);
+  });
+
+  test('waits until no host runs another chart', async () => {
+    const { t, deploy } = await site(idle);
+    await t.open('b', idle, { leaseMs: 120_000, shards: 2 });
+    const subs = await deploy(hourly);
+    const commits = t.commits;
+    await t.clock.advance(2 * HOUR);
+    expect(t.commits).toBe(commits);
+    await t.shutdown('b');
+    await t.clock.advance(HOUR + 5 * MINUTE);
+    expect(await t.ids(subs.list({ state: 'charged' }))).toEqual(ALL);
+  });
+});
+
+test.each([
+  ['with a new version', V2],
+  ['without one', {}],
+])('an invoke that sleeping entities gain %s is trouble until migrateAll starts it', async (_, versions) => {
+  const { t, deploy, logged } = await site(idle);
+  const charge = vi.fn(async () => {});
+  const next = subscription({ invoke: { src: fromPromise(charge), onDone: 'charged' }, after: { [MINUTE]: {} } });
+  const subs = await deploy(next, versions);
+  const { metrics } = observeEntities(subs);
+  await t.clock.advance(10 * MINUTE);
+  expect(charge).not.toHaveBeenCalled();
+  expect(logged('ENTITY_STRANDED')).toEqual([expect.stringMatching(/^3 of .*"sub".* 3 in "active".*migrateAll/)]);
+  expect(await t.settle(metrics())).toContain('synod_entities_awaiting_migration{name="sub"} 3');
+  expect((await t.settle(subs.summary())).stranded.count).toBe(3);
+  expect(await t.ids(subs.list({ trouble: 'stranded' }))).toEqual(ALL);
+  expect(await t.settle(subs.migrateAll())).toEqual({ checked: 3, migrated: 3, failed: 0 });
+  await t.clock.advance(10 * MINUTE);
+  expect([charge.mock.calls.length, logged('ENTITY_STRANDED_ENDED').length]).toEqual([3, 1]);
+  expect((await t.settle(subs.summary())).stranded.count).toBe(0);
+});
+
+describe('a new version', () => {
   test.each<[string, AnyStateMachine, object]>([
     ['renames a state', subscription({ after: { [2 * HOUR]: 'charged' } }, 'live'), { states: { active: 'live' } }],
     ['adds a field', timed, { context: () => ({ seats: 1 }) }],
@@ -95,7 +158,7 @@ describe('a new version', () => {
 test('a timer that is gained without a new version is logged with the remedy', async () => {
   const { t, deploy, logged } = await site(idle);
   await t.settle((await deploy(timed)).get('0').send({ type: 'PAY' }));
-  expect(logged('MACHINE_CHANGED')).toEqual([expect.stringMatching(/raise its version.*migrateAll/)]);
+  expect(logged('MACHINE_CHANGED')).toEqual([expect.stringMatching(/raise its version/)]);
 });
 
 describe('an entity that a change without a version has parked', () => {

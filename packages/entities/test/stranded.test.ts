@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, test, vi } from 'vitest';
-import { createMachine } from 'xstate';
+import { createMachine, fromPromise } from 'xstate';
 import { type Entities, type EntityTable, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { deployments, STORES } from './deployments.ts';
@@ -66,11 +66,11 @@ describe.each(STORES)('on the %s store, a host reports without a request', (kind
     await expectView();
   });
 
-  test('the sleeping entities that have gained a timer', async () => {
+  test('the sleeping entities that have gained a promise', async () => {
     const { deploy, expectLog, expectView } = await site();
     await (await deploy(cart)).get('1').create();
-    const timed = createMachine({ id: 'order', initial: 'bag', states: { bag: { after: { [HOUR]: {} } } } });
-    const orders = await deploy(timed, V2);
+    const invoke = { src: fromPromise(async () => {}) };
+    const orders = await deploy(createMachine({ id: 'order', initial: 'bag', states: { bag: { invoke } } }), V2);
     await orders.get('2').create();
     await expectLog('1 in "bag"');
     await expectView({ name: 'order', id: '1', status: 'active', stranded: 'asleep' });

@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, vi } from 'vitest';
-import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { type AnyStateMachine, assign, createMachine, fromPromise } from 'xstate';
 import type { EntitiesOptions, EntityTable } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { isSideRowId } from '../src/values/ids.ts';
@@ -21,9 +21,9 @@ const plan = (paused: object = {}): AnyStateMachine =>
     states: { active: { after: { [30 * DAY]: {} } }, paused },
   });
 
-/** In version 2, a paused plan gains a timer, and the migration of a broken one fails. */
+/** In version 2, a paused plan gains a promise, and the migration of a broken one fails. */
 const first = plan();
-const second = plan({ after: { [DAY]: 'active' } });
+const second = plan({ invoke: { src: fromPromise(async () => {}) } });
 const context = (old: { isBroken: boolean }) => (old.isBroken ? JSON.parse('planted') : old);
 const V2 = { version: 2, migrate: { 1: { context } } };
 
@@ -43,7 +43,7 @@ async function site(count: number) {
     load.mockClear();
     return open('a', machine, options);
   }
-  /** The count before a scan gives the real event loop a turn after 1,000 rows. */
+  /** The count after a scan gives the real event loop a turn after 1,000 rows. */
   const countRows = () => t.clock.advance(31_000).then(() => setImmediate());
   /** Returns the number of loads, of stranded entities, and of those that await their migration. */
   async function look(machine = second, options: object = V2) {
@@ -57,7 +57,7 @@ async function site(count: number) {
     const gauges = (await metrics()).matchAll(/^synod_entities_(?:stranded|awaiting_migration)\{.*\} (\d+)$/gm);
     return [loaded().length, ...Array.from(gauges, ([, n]) => Number(n))];
   }
-  return { t, plans, open, age, loaded, deploy, countRows, look };
+  return { t, plans, open, age, loaded, deploy, look };
 }
 
 describe('the scan for sleeping entities of an earlier version', () => {
@@ -100,7 +100,7 @@ describe('the scan for sleeping entities of an earlier version', () => {
       [3, 1, 2],
     ]);
     await t.settle((await deploy(second, V2)).get('0').send({ type: 'PAUSE' }));
-    expect(await look()).toEqual([2, 1, 1]);
+    expect(await look()).toEqual([3, 1, 1]);
   });
 
   it('finds what the earlier version has changed during a rollback', async () => {
@@ -109,7 +109,7 @@ describe('the scan for sleeping entities of an earlier version', () => {
     await look();
     await t.settle((await deploy(first)).get('7').send({ type: 'PAUSE' }));
     await age();
-    expect(await look()).toEqual([1, 0, 1]);
+    expect(await look()).toEqual([20, 0, 1]);
   });
 
   it.each([
@@ -124,11 +124,11 @@ describe('the scan for sleeping entities of an earlier version', () => {
   });
 
   it('is not recorded if it was cut short, or has found more than it can name', async () => {
-    const { t, plans, age, look, deploy, countRows, loaded } = await site(1_002);
+    const { t, plans, age, look, deploy, loaded } = await site(1_002);
     await t.settle(Promise.all(range(1_001).map((id) => plans.get(`${id}`).send({ type: 'PAUSE' }))));
     await age();
     await deploy(second, V2);
-    await countRows();
+    await t.clock.advance(30_000);
     await t.until(() => loaded().length > 0);
     expect(loaded().length).toBeLessThan(1_001);
     expect([await look(), await look()]).toEqual(Array(2).fill([1_002, 0, 1_001]));

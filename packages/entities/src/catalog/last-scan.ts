@@ -1,7 +1,6 @@
-import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySummary } from '../contract/store.ts';
 import { type RowPlace, writeSideRow } from '../owner/commit/side-rows.ts';
-import type { EntityHost, OwnerContext } from '../owner/context.ts';
+import type { EntityHost } from '../owner/context.ts';
 import { ABSENT_ENTITY, MAX_REQUEST_AGE_MS, type RowContent, stateIfReadable } from '../row/state.ts';
 import { fingerprint, SCAN_ROW_ID } from '../values/ids.ts';
 
@@ -19,13 +18,6 @@ export interface LastScan {
   replace(reportedIds: readonly string[]): Promise<unknown>;
 }
 
-/** An app may correct its machine or a migration without a new version. Undefined if they have no form as text. */
-function fingerprintOfCode({ version, machine, migrate }: OwnerContext): string | undefined {
-  const code = [version, migrate, { ...machine.config, context: undefined }, machine.implementations];
-  const withSource = (_: string, value: unknown) => (typeof value === 'function' ? String(value) : value);
-  return unlessThrown(() => fingerprint(JSON.stringify(code, withSource)));
-}
-
 /** Loads a row that belongs to the whole kind. Only the owner of shard 0 can replace it. */
 export async function loadKindRow(host: EntityHost, id: string) {
   const location = { id, shard: 0, token: host.tokenOf(0) ?? 0 };
@@ -37,21 +29,20 @@ export async function loadKindRow(host: EntityHost, id: string) {
   };
 }
 
-export async function loadLastScan(host: EntityHost): Promise<LastScan> {
+/** `code` is the result of `chartOf`. */
+export async function loadLastScan(host: EntityHost, code: string): Promise<LastScan> {
   const { context } = host;
-  const code = fingerprintOfCode(context);
   const at = Math.floor(context.wallTime());
   const row = await loadKindRow(host, SCAN_ROW_ID);
   const stored = row.content?.scan;
   const last = stored?.code === code ? stored : undefined;
   const reported = new Set(last?.reported);
-  // A host of an earlier version may have written since, as during a rollback, and its clock may be behind.
+  // A host of another chart may have written since, as during a rollback, and its clock may be behind.
   const since = (last?.at ?? -Infinity) - MAX_REQUEST_AGE_MS;
   return {
     changedAfter: last && reported.size === 0 ? since : undefined,
     hasCleared: ({ id, details }) => !!details && details.updatedAt <= since && !reported.has(fingerprint(id)),
     async replace(reportedIds) {
-      if (!code) return;
       const scan = { code, at, reported: reportedIds.map(fingerprint) };
       const content = { ...ABSENT_ENTITY, expiresAt: at + KEEP_MS, scan };
       // Without the record, as on a full disk, the next scan only takes longer.

@@ -1,14 +1,16 @@
 import { isSynodError } from '@synod/protocol';
 import type { MigrateAllOptions, MigrationProgress } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
-import type { EntitySummary } from '../contract/store.ts';
+import type { EntityRow, EntitySummary } from '../contract/store.ts';
 import { needsRefresh } from '../row/details.ts';
-import { isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
+import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
+import { silentView } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
-import { LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
+import { pagesOfRows, type QueriedTable, requestPageOf } from './rows.ts';
+import { StateMap } from './state-map.ts';
 
 type Result = 'migrated' | 'failed' | undefined;
 
@@ -18,7 +20,7 @@ function failureOf(error: unknown): Result {
   return 'failed';
 }
 
-/** Asks the owners to store each entity that has an earlier version, or outdated details. */
+/** Asks the owners to store each entity that has an earlier version, new work or outdated details. */
 export async function migrateEntities(
   settings: EntitySettings,
   { table, calls }: { table: BatchedTable; calls: EntityCalls },
@@ -27,14 +29,19 @@ export async function migrateEntities(
 ): Promise<MigrationProgress> {
   const progress = { checked: 0, migrated: 0, failed: 0 };
   const caller = by !== undefined && { by: packCaller(settings.name, by) };
-  // The page size leaves room for the app's own requests.
-  const limit = Math.ceil(Math.min(LOAD_PAGE, settings.maxActive / 2, settings.maxPending / 2));
+  const limit = requestPageOf(settings);
+  const map = new StateMap(settings);
   let awaitingResume = 0;
 
   async function askOwner(rowId: string): Promise<Result> {
     const [snapshot] = await calls.request(idOfRow(rowId), { type: 'read', isMigration: true, ...caller });
     if (!snapshot) return undefined;
     return snapshot.error === undefined ? 'migrated' : 'failed';
+  }
+
+  function gainsWork(row: EntityRow, { actor, dropped, isBusy }: EntityState): boolean {
+    if (!actor || isBusy || row.status !== 'active' || !map.mayHaveWork(row)) return false;
+    return silentView(settings, idOfRow(row.id), actor, dropped).hasChanged === true;
   }
 
   async function migrateRow({ id, status, details }: EntitySummary): Promise<Result> {
@@ -48,7 +55,7 @@ export async function migrateEntities(
       if (result === 'failed' && state && state.error !== null && !isParkedAsUnfit(state)) awaitingResume++;
       return result;
     }
-    const isStale = isParkedAsUnfit(state) || needsRefresh(settings, table, row);
+    const isStale = isParkedAsUnfit(state) || gainsWork(row, state) || needsRefresh(settings, table, row);
     if (isStale && !(await askOwner(id))) return undefined;
     const stored = isStale ? await table.load(id) : row;
     if (settings.fields && stored?.details?.fields === null) return 'failed';

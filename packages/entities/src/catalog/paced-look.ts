@@ -25,9 +25,13 @@ export class PacedLook {
   }
 
   /** The pages end early if the look is outdated. */
-  async *pages(table: QueriedTable, filter: RowFilter): AsyncGenerator<readonly EntitySummary[], void> {
+  async *pages(
+    table: QueriedTable,
+    filter: RowFilter,
+    size = LOAD_PAGE,
+  ): AsyncGenerator<readonly EntitySummary[], void> {
     let began = this.#clock.now();
-    for await (const page of pagesOfRows(table, filter, undefined, LOAD_PAGE)) {
+    for await (const page of pagesOfRows(table, filter, undefined, size)) {
       yield page;
       const pauseMs = pauseAfter(this.#clock.now() - began, PACE);
       await new Promise<void>((resolve) => this.#clock.setTimer(resolve, pauseMs, true));

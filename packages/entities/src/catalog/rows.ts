@@ -110,3 +110,7 @@ export async function checkFieldsExist(table: QueriedTable, names: readonly stri
         { details: { missingField: name } },
       );
 }
+
+/** The size of a page whose rows each get a request. It leaves room for the app's own requests. */
+export const requestPageOf = ({ maxActive, maxPending }: { maxActive: number; maxPending: number }): number =>
+  Math.ceil(Math.min(LOAD_PAGE, maxActive / 2, maxPending / 2));

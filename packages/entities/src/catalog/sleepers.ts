@@ -1,15 +1,19 @@
-import { type ActorRecord, leafPathsOf } from '@synod/statechart/internal/host';
-import type { EntitySummary, RowGroup } from '../contract/store.ts';
+import { leafPathsOf } from '@synod/statechart/internal/host';
+import type { EntitySummary } from '../contract/store.ts';
+import { withoutClients } from '../hosts/members.ts';
 import type { EntityHost } from '../owner/context.ts';
+import { withGainedTimers } from '../row/gained.ts';
 import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '../row/state.ts';
-import { firstTimerOf } from '../row/unfinished.ts';
 import { silentView } from '../row/view.ts';
+import { chartOf } from '../settings/chart.ts';
 import { idOfRow } from '../values/ids.ts';
 import type { KindRows } from './kind-rows.ts';
 import { loadLastScan } from './last-scan.ts';
 import type { PacedLook } from './paced-look.ts';
+import { requestPageOf } from './rows.ts';
 
-// Finds the sleeping entities of earlier versions whose new timers or invokes wait. It wakes and stores none of them.
+// Brings a changed machine to the entities that sleep. Their owners store when a gained timer is due, and other new
+// work is only counted. It migrates no entity.
 
 /** A report names this many rows. A scan that finds more is not recorded. */
 const MAX_IDS = 1_000;
@@ -28,61 +32,68 @@ export const noSleepers = (): Sleepers => ({ byState: new Map(), ids: [], failin
 
 export const waitingIn = ({ byState }: Sleepers): number => [...byState.values()].reduce((sum, n) => sum + n, 0);
 
-const startOf = ({ dueAt, delayMs }: ActorRecord['timers'][number]): number => Math.round(dueAt - delayMs);
-
-/** Whether a timer is late if the entity sleeps until its first stored one. A new delay counts from its waking. */
-function hasLateTimer(stored: EntityState, actor: ActorRecord): boolean {
-  const starts = stored.actor?.timers.map(startOf);
-  const isNewDelay = (timer: ActorRecord['timers'][number]) =>
-    !timer.isDeadline && Number.isFinite(timer.dueAt) && !starts?.includes(startOf(timer));
-  return firstTimerOf({ ...stored, actor }) < firstTimerOf(stored) || actor.timers.some(isNewDelay);
+/** Adds an entity to `found` if it needs an operator. Returns whether its owner must store a new time to wake. */
+function judge({ context }: EntityHost, found: Sleepers, rowId: string, state: EntityState | undefined): boolean {
+  if (state?.actor?.snapshot.status !== 'active' || versionOf(state.actor) > context.version) return false;
+  const isParked = state.error !== null;
+  // Other parked entities wait for `resume`.
+  if (isParked && !isParkedAsUnfit(state)) return false;
+  const view = silentView(context, idOfRow(rowId), state.actor, state.dropped);
+  const isOlder = versionOf(state.actor) < context.version;
+  if (view.mismatch !== undefined) {
+    // An entity of this version is parked when it is loaded, and counts as such.
+    if (!isOlder) return false;
+    if (found.failing++ < MAX_IDS) found.failingRows.push(rowId);
+    found.failingId ??= idOfRow(rowId);
+    return false;
+  }
+  // An entity with work in progress does not sleep.
+  if (state.isBusy || !view.hasChanged) return false;
+  const gainsTimers = withGainedTimers(state.actor, view) !== undefined;
+  if (!view.startsWork && !(gainsTimers && isParked)) return gainsTimers;
+  const label = leafPathsOf(view.actor.snapshot.value).join(', ');
+  found.byState.set(label, (found.byState.get(label) ?? 0) + 1);
+  if (found.ids.length < MAX_IDS) found.ids.push(rowId);
+  return false;
 }
 
 /**
- * Loads each unfinished row of an earlier version that may gain work, unless the last scan has cleared it.
- * `groups` are those of the census.
+ * Loads each unfinished row that may gain work, unless the last scan has cleared it. While another chart runs, either
+ * may be the one that stays, so the scan then only counts the rows of earlier versions.
  */
-export async function findSleepers(
-  host: EntityHost,
-  { map, stored }: KindRows,
-  groups: readonly RowGroup[],
-  look: PacedLook,
-): Promise<Sleepers> {
+export async function findSleepers(host: EntityHost, { map, stored }: KindRows, look: PacedLook): Promise<Sleepers> {
   const { context } = host;
-  const { version, table } = context;
+  const { name, version, table, peers } = context;
   const found = noSleepers();
-  const mayWait = (row: EntitySummary | RowGroup) =>
-    row.status !== 'done' && (row.details?.version ?? 0) < version && map.mayHaveWork(row);
+  const chart = chartOf(context);
+  // An app's own store may keep only the versions.
+  const isAlone = withoutClients(context.ownership()).members.every(
+    (member) => member.version === version && (member.chart ?? chart) === chart,
+  );
+  if (!map.hasWorkAnywhere || (!isAlone && version === 1)) return found;
+  const newest = isAlone ? version : version - 1;
+  const mayWait = (row: EntitySummary) =>
+    row.status !== 'done' && (row.details?.version ?? 0) <= newest && map.mayHaveWork(row);
+  const last = await loadLastScan(host, chart);
 
-  function judge(rowId: string, state: EntityState | undefined): void {
-    if (state?.actor?.snapshot.status !== 'active' || versionOf(state.actor) >= version) return;
-    // Other parked entities wait for `resume`.
-    if (state.error !== null && !isParkedAsUnfit(state)) return;
-    const { actor, hasEffects, mismatch } = silentView(context, idOfRow(rowId), state.actor, state.dropped);
-    if (mismatch !== undefined) {
-      if (found.failing++ < MAX_IDS) found.failingRows.push(rowId);
-      found.failingId ??= idOfRow(rowId);
-      return;
-    }
-    // An entity with work in progress does not sleep.
-    if (state.isBusy || !(hasEffects || hasLateTimer(state, actor))) return;
-    const label = leafPathsOf(actor.snapshot.value).join(', ');
-    found.byState.set(label, (found.byState.get(label) ?? 0) + 1);
-    if (found.ids.length < MAX_IDS) found.ids.push(rowId);
+  async function visit({ id }: EntitySummary): Promise<void> {
+    const gainsTimers = judge(host, found, id, stateIfReadable(await table.load(id)));
+    if (gainsTimers && isAlone && !look.isOutdated())
+      await peers.get(name)?.request(idOfRow(id), { type: 'read', storesWakeTime: true });
   }
 
-  if (!groups.some(mayWait)) return found;
-  const last = await loadLastScan(host);
-  const updatedAfter = groups.filter(mayWait).every(({ details }) => details) ? last.changedAfter : undefined;
+  let listed = 0;
   let loads = 0;
-  for await (const page of look.pages(stored, { updatedAfter })) {
+  const updatedAfter = table.keepsDetails ? last.changedAfter : undefined;
+  for await (const page of look.pages(stored, { updatedAfter }, requestPageOf(context))) {
     const rows = page.filter((row) => mayWait(row) && !last.hasCleared(row));
+    listed += page.length;
     loads += rows.length;
-    await Promise.all(rows.map(async ({ id }) => judge(id, stateIfReadable(await table.load(id)))));
+    await Promise.all(rows.map(visit));
   }
   const reported = found.failing + waitingIn(found);
-  // The record would save nothing if the next scan must load the same rows.
-  const isUseful = reported === 0 || (reported < loads && reported <= MAX_IDS);
-  if (isUseful && !look.isOutdated()) await last.replace([...found.ids, ...found.failingRows]);
+  // The record would save nothing if the next scan must load the same rows. An empty store may yet get an import.
+  const isUseful = listed > 0 && (reported === 0 || (reported < loads && reported <= MAX_IDS));
+  if (isUseful && isAlone && !look.isOutdated()) await last.replace([...found.ids, ...found.failingRows]);
   return found;
 }

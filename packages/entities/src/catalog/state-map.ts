@@ -7,6 +7,7 @@ import {
   migrationsFrom,
   stateIndexOf,
 } from '@synod/statechart/internal/host';
+import type { AnyStateNode } from 'xstate';
 import type { RowGroup } from '../contract/store.ts';
 import { pathsOfValue } from '../row/state.ts';
 import type { EntitySettings } from '../settings/settings.ts';
@@ -33,6 +34,9 @@ const isWithin = (path: string, ancestor: string): boolean => `${path}.`.startsW
 
 const areSame = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((path) => b.includes(path));
+
+const hasWork = ({ after, invoke, always = [] }: AnyStateNode): boolean =>
+  after.length + invoke.length + always.length > 0;
 
 /** The states that a migration may have turned into `path`, or into one of its substates. */
 const formerPaths = (path: string, { states = {} }: Migration): string[] =>
@@ -63,8 +67,12 @@ export class StateMap {
     return state !== undefined && !hasStatePath(this.#settings.machine.config as object, state);
   }
 
-  fateOf({ states, status, details }: Columns): StateFate {
-    if (details?.version === this.#settings.version) return { states };
+  fateOf(row: Columns): StateFate {
+    return row.details?.version === this.#settings.version ? { states: row.states } : this.#restoredFateOf(row);
+  }
+
+  /** A restore may also enter new regions without a new version. */
+  #restoredFateOf({ states, status, details }: Columns): StateFate {
     const key = JSON.stringify([details?.version, status === 'done', states]);
     const fate = this.#fates.get(key) ?? this.#find(states, status === 'done', details?.version);
     if (this.#fates.size >= MAX_CACHED) this.#fates.clear();
@@ -105,13 +113,20 @@ export class StateMap {
   /** Whether a restore of a row can start a timer or an invoke, or take a transition. A child machine always can. */
   mayHaveWork(row: Columns): boolean {
     const { machine } = this.#settings;
-    const { states, doubt } = this.fateOf(row);
+    const { states, doubt } = this.#restoredFateOf(row);
     if (doubt) return doubt === 'open';
     if (!row.details || Object.values(machine.implementations.actors).some(isMachine)) return true;
     return ['', ...states].some((path) => {
       const state = stateIndexOf(machine).byPath.get(path);
-      return !state || state.after.length > 0 || state.invoke.length > 0 || !!state.always?.length;
+      return !state || hasWork(state);
     });
+  }
+
+  /** Whether `mayHaveWork` can hold for a row that fits. */
+  get hasWorkAnywhere(): boolean {
+    const { machine } = this.#settings;
+    const states = [...stateIndexOf(machine).byPath.values()];
+    return states.some(hasWork) || Object.values(machine.implementations.actors).some(isMachine);
   }
 
   /** Whether a finished entity can be in `state`. */

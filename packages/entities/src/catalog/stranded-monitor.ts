@@ -12,7 +12,7 @@ import { type Sleepers, waitingIn } from './sleepers.ts';
 import { findStranded, isAheadOfReceivers, nothingStranded, type Stranded } from './stranded.ts';
 import { isRolledBack, recordStranded, tokenSumOf } from './stranded-record.ts';
 
-/** The hosts' versions must stay the same for this many milliseconds, so that a restart raises no alarm. */
+/** The hosts' versions and charts must stay the same for this many milliseconds, so that a restart raises no alarm. */
 const SETTLE_MS = 30_000;
 
 /** The pause between two looks while anything is stranded. */
@@ -39,7 +39,7 @@ function complaintsOf(name: string, found: Stranded): string[] {
     sleepers.failing > 0 &&
       `No host can run ${sleepers.failing} of the entities "${name}", because their migration fails, as for the id ${JSON.stringify(sleepers.failingId)}. Its snapshot has the reason; correct the option migrate.`,
     waitingIn(sleepers) > 0 &&
-      `${waitingIn(sleepers)} of the entities "${name}" sleep with an earlier version, so their new or earlier timers and their new invokes do not run: ${commonestStatesOf(sleepers)}. Call migrateAll() to start them; the earlier version cannot run them afterwards.`,
+      `${waitingIn(sleepers)} of the entities "${name}" have gained work that does not start by itself, such as an invoke: ${commonestStatesOf(sleepers)}. Call migrateAll() to start it for all of them; the earlier machine cannot run them afterwards.`,
     messages > 0 &&
       `No host can deliver ${messages} of the messages that the entities "${name}" have sent, because they need a later version of their receiver, or their migration fails; deploy that version, or correct its option migrate.`,
   ].filter((text) => typeof text === 'string');
@@ -47,7 +47,7 @@ function complaintsOf(name: string, found: Stranded): string[] {
 
 /**
  * Reports what no host can run, or what waits for `migrateAll`. The owner of shard 0 does so for the whole kind. It
- * looks after each change of the hosts' versions, and repeats that only while anything is or may become stranded.
+ * looks after each change of the hosts' charts, and repeats that only while anything is or may become stranded.
  */
 export class StrandedMonitor {
   readonly #host: EntityHost;
@@ -86,7 +86,9 @@ export class StrandedMonitor {
   /** Call it with each ownership table. */
   follow(table: OwnershipTable): void {
     const isReporter = table.shards[0]?.owner === this.#context.instance;
-    const versions = [...new Set(withoutClients(table).members.map(({ version }) => version))].sort().join();
+    const versions = [...new Set(withoutClients(table).members.map(({ version, chart }) => `${version} ${chart}`))]
+      .sort()
+      .join();
     // The recorded count of a rollback holds only until a shard moves.
     const hasMoved = this.#restingTokens !== undefined && this.#restingTokens !== tokenSumOf(table);
     if (hasMoved && isRolledBack(table, this.#context.version)) this.lookSoon();

@@ -6,6 +6,7 @@ import { ABSENT_ENTITY } from '../row/state.ts';
 import { fingerprint, STRANDED_ROW_ID } from '../values/ids.ts';
 import { KEEP_MS, loadKindRow } from './last-scan.ts';
 import { totalOf } from './rows.ts';
+import { waitingIn } from './sleepers.ts';
 import { runningVersionOf, type Stranded } from './stranded.ts';
 
 // A row of the kind records the last look for stranded entities, because no index has versions, and only a host has
@@ -29,10 +30,10 @@ export async function recordStranded(host: EntityHost, found: Stranded, table: O
   const running = runningVersionOf(table, version);
   const isRollback = isRolledBack(table, version);
   // Only a host of the running version can judge the migrations.
-  if (version !== running || (version === 1 && !isRollback)) return;
+  if (version !== running) return;
   const { content, replace } = await loadKindRow(host, STRANDED_ROW_ID);
   const last = content?.stranded;
-  const unfit = totalOf(found.unfit) + found.sleepers.failing;
+  const unfit = totalOf(found.unfit) + found.sleepers.failing + waitingIn(found.sleepers);
   if (!isRollback && unfit === 0 && !last?.unfit && !last?.newer) return;
   const stranded: StrandedRecord = {
     running,
@@ -41,7 +42,7 @@ export async function recordStranded(host: EntityHost, found: Stranded, table: O
     newer: found.newer,
     unfit,
     groups: found.unfit.map(groupKeyOf),
-    failing: found.sleepers.failingRows.map(fingerprint),
+    failing: [...found.sleepers.failingRows, ...found.sleepers.ids].map(fingerprint),
   };
   await replace({ ...ABSENT_ENTITY, expiresAt: wallTime() + KEEP_MS, stranded });
 }

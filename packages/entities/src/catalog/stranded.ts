@@ -11,7 +11,7 @@ import type { PacedLook } from './paced-look.ts';
 import { LOAD_PAGE } from './rows.ts';
 import { findSleepers, noSleepers, type Sleepers } from './sleepers.ts';
 
-// Finds the entities and messages of a kind that no running host can handle. It wakes no entity.
+// Finds the entities and messages of a kind that no running host can handle. It starts no entity.
 
 /** A report names this many senders. */
 const MAX_SENDERS = 1_000;
@@ -53,6 +53,7 @@ async function findEntities(found: Stranded, host: EntityHost, rows: KindRows, l
   const running = runningVersionOf(ownership, version);
   const isRolledBack = ownership.shards.some((shard) => shard.version > running);
   // A newer host has other migrations.
+  if (version === running) found.sleepers = await findSleepers(host, rows, look);
   const judgesFit = version > 1 && version === running;
   if (!isRolledBack && !judgesFit) return;
   const add = (storedBy: number, count: number, isDone = false) => {
@@ -66,7 +67,6 @@ async function findEntities(found: Stranded, host: EntityHost, rows: KindRows, l
     add(group.details?.version ?? 0, group.count, group.status === 'done');
     if (judgesFit && group.status !== 'done' && map.fateOf(group).doubt === 'unfit') found.unfit.push(group);
   }
-  if (judgesFit) found.sleepers = await findSleepers(host, rows, groups, look);
   if (!isRolledBack || groups.every(({ details }) => details)) return;
   // Only the data of a row without details tells its version.
   for await (const page of look.pages(stored, { lacks: [] }))

@@ -25,7 +25,7 @@ export interface Stranding {
   readonly rollback: Rollback | undefined;
   /** The number of entities that a later version has stored. Undefined if no host has counted them yet. */
   readonly newer: number | undefined;
-  /** The number of entities whose migration is missing or fails. */
+  /** The number of entities whose migration is missing or fails, or that wait for `migrateAll`. */
   readonly unfit: number;
   readonly since: number | undefined;
   /** Whether no entity can be stranded. */
@@ -60,7 +60,7 @@ export async function loadStranding({ name, table, stored, hostVersions, shards 
         const version = details?.version ?? versionOf(stateIfReadable(await table.load(id))?.actor ?? null);
         if (version > running) return true;
       }
-      if (unfit === 0 || status === 'done' || details?.version === running) return false;
+      if (unfit === 0 || status === 'done') return false;
       return groups.has(groupKeyOf(row)) || failing.has(fingerprint(id));
     },
   };

@@ -51,6 +51,7 @@ export interface ShardServer {
 export interface OwnershipOptions
   extends Pick<EntitySettings, 'system' | 'name' | 'shards' | 'url' | 'version' | 'leaseMs'> {
   readonly id: string;
+  readonly chart?: string;
   readonly server: ShardServer;
   /** Without it, the instance always takes its share. */
   readonly health?: HostHealth;
@@ -267,9 +268,9 @@ class OwnerDriver implements Ownership {
 
 /** Starts the actor `NAME.owner`. Resolves once it has claimed the free shards, or an update has failed. */
 export async function startOwnership(options: OwnershipOptions): Promise<Ownership> {
-  const { system, name, id, url, version, leaseMs, health } = options;
+  const { system, name, id, url, version, chart, leaseMs, health } = options;
   const actor = await system.spawn(`${name}.owner`, diskless, {
-    input: { id, url, version, leaseMs, needsContact: health !== undefined },
+    input: { id, url, version, ...(chart && { chart }), leaseMs, needsContact: health !== undefined },
     // After a restart under the same id, the actor would use its tokens a second time.
     supervision: { onFailure: 'escalate' },
   });

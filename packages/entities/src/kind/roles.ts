@@ -9,6 +9,7 @@ import { EDITOR_NODE } from '../hosts/members.ts';
 import { type Ownership, startOwnership } from '../hosts/ownership.ts';
 import type { EntityServer } from '../owner/shards/server.ts';
 import { EntityListener } from '../routing/listener.ts';
+import { chartOf } from '../settings/chart.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 
@@ -36,6 +37,7 @@ export const startHostRole: StartRole = async (settings, table, server) => {
   const ownership = await startOwnership({
     ...settings,
     id: settings.instance,
+    chart: chartOf(settings),
     server,
     update: updaterOf(table),
     ...(isShared(settings) && { health }),

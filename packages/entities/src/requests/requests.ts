@@ -91,8 +91,12 @@ const operationSchema = v.variant('type', [
   }),
   operationOf('resume', { ...write, event: v.exactOptional(bytes), discardResults: v.exactOptional(v.boolean()) }),
   operationOf('delete', write),
-  /** With `isMigration`, the owner stores the migrated entity. */
-  operationOf('read', { by, isMigration: v.exactOptional(v.boolean()) }),
+  operationOf('read', {
+    by,
+    /** Whether the owner stores the migrated entity, or only the time at which its gained timers wake it. */
+    isMigration: v.exactOptional(v.boolean()),
+    storesWakeTime: v.exactOptional(v.boolean()),
+  }),
   /** A `read` after which the owner keeps the snapshots for `poll`. */
   operationOf('watch', {}),
   operationOf('poll', {

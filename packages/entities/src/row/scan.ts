@@ -1,6 +1,6 @@
-/** A complete scan for sleeping entities of earlier versions. */
+/** A complete scan for sleeping entities. */
 export interface ScanRecord {
-  /** The fingerprint of the version, machine and migrations that it has used. */
+  /** The `chartOf` its host. */
   readonly code: string;
   /** When it began. */
   readonly at: number;
@@ -15,11 +15,11 @@ export interface StrandedRecord {
   readonly tokens: number;
   /** When the hosts' versions changed to those that strand the entities. */
   readonly since: number;
-  /** The numbers of entities that a later version has stored, and of those whose migration is missing or fails. */
+  /** The numbers of entities that a later version has stored, and of those that wait for a migration. */
   readonly newer: number;
   readonly unfit: number;
   /** The versions and states that lack a migration, each pair as JSON. */
   readonly groups: readonly string[];
-  /** The fingerprints of at most 1,000 rows whose migration fails. */
+  /** The fingerprints of at most 1,000 rows whose migration fails, and of as many that wait for `migrateAll`. */
   readonly failing: readonly string[];
 }

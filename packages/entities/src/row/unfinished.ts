@@ -40,7 +40,7 @@ export function timersOf({ snapshot, timers }: ActorRecord): EntityWaiting['time
 }
 
 export function firstTimerOf({ actor }: { readonly actor: ActorRecord | null }): number {
-  let first = Infinity;
+  let first = actor?.gained?.dueAt ?? Infinity;
   if (actor) for (const { dueAt } of actor.timers) first = Math.min(first, dueAt || 0);
   return first;
 }

@@ -3,6 +3,7 @@ import {
   type ActorHost,
   type ActorRecord,
   type DroppedFields,
+  hasFormerField,
   inRealTime,
   type RestoreResult,
   restoreActor,
@@ -28,6 +29,9 @@ export interface EntityView {
   readonly hasEffects?: boolean;
   /** Whether the restore adds a timer, an invoke or a field, or takes a transition. */
   readonly hasChanged?: boolean;
+  /** Whether it has effects, or sets a timer in a new child or a new state. Only a stored step can start these. */
+  readonly startsWork?: boolean;
+  readonly gainedStarts?: NonNullable<ActorRecord['gained']>['starts'];
   /** Why the record does not fit the machine. */
   readonly mismatch?: unknown;
 }
@@ -39,6 +43,7 @@ const ignore = (): void => {};
 
 function isOutdated({ machine, version }: EntitySettings, actor: ActorRecord): boolean {
   if (versionOf(actor) !== version) return versionOf(actor) < version;
+  if (actor.gained || hasFormerField(actor, machine)) return true;
   const initial: unknown = machine.config.context;
   return typeof initial === 'object' && Object.keys(initial ?? {}).some((field) => !(field in actor.snapshot.context));
 }
@@ -68,7 +73,11 @@ export function silentView(
     if (failure) throw failure.error;
     const actor = saveActor(name, restored.actor, settings.version, stopped);
     onRestored?.(name, restored);
-    return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects: effects.length + emitted.length > 0 };
+    const hasEffects = effects.length + emitted.length > 0;
+    const known = new Set<object>(restored.timers);
+    const startsWork = hasEffects || restored.actor.timers.some((timer) => !known.has(timer));
+    const gainedStarts = [...restored.gainedStarts];
+    return { actor, dropped: restored.contexts?.kept, hasChanged, hasEffects, startsWork, gainedStarts };
   } catch (error) {
     return { actor: record, mismatch: error ?? new Error('its machine has thrown') };
   }

@@ -8,7 +8,6 @@ import { releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { AnyStateMachine } from 'xstate';
-import { observeEntities } from '../../src/observe/index.ts';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 import { CLUSTER, listedIds } from './deployment.ts';
 
@@ -64,18 +63,17 @@ async function writeScan(old: Build, directory: string): Promise<void> {
 }
 
 describe.each(releasesFrom('0.7.0'))('the record of a scan that $version stored', (release) => {
-  it('is no entity, and hides none that awaits its migration', async () => {
+  it('is no entity, and hides none that has gained a timer', async () => {
     const archive = new URL(`released/${release.version}/scan-local.tar.br`, import.meta.url);
     const { directory } = await releasedData(archive, async (empty) => writeScan(await loadOldBuild(release), empty));
     const files = await Promise.all((await readdir(directory)).map((file) => readFile(join(directory, file))));
     expect(Buffer.concat(files).includes('reported'), 'the fixture has the record').toBe(true);
 
     const { plans, pass, settle } = await startHost(NEW_BUILD, directory, { version: 2, hour: 2 });
-    const { metrics } = observeEntities(plans);
-    await pass(30_000);
-    await expect
-      .poll(() => pass(1_000).then(metrics), { timeout: 30_000 })
-      .toMatch(/^synod_entities_awaiting_migration\{.*\} 1$/m);
+    const dueAt = async () => (await settle(plans.get('paused').getSnapshot()))?.waiting.timers[0]?.dueAt;
+    await pass(60_000);
+    // The timer counts from the scan, and not from this first read.
+    expect(await dueAt()).toBeLessThan(START + 26 * HOUR_MS + 55_000);
     expect(await settle(listedIds(plans.list()))).toEqual(['active', 'paused']);
     expect(await settle(plans.migrateAll())).toMatchObject({ migrated: 2 });
     expect((await settle(plans.get('paused').getSnapshot()))?.waiting.timers).toHaveLength(1);

@@ -65,6 +65,12 @@ export function storedFieldNamesAt(record: ActorRecord, path: ActorIdPath): read
   return record.initialFields?.[key] ?? NONE;
 }
 
+/** Whether the root of a record has a field that its machine no longer begins with. */
+export function hasFormerField({ initialFields }: ActorRecord, machine: AnyStateMachine): boolean {
+  const names = initialFieldNamesOf(machine);
+  return initialFields?.['']?.some((field) => !names.includes(field)) ?? false;
+}
+
 /** The initial fields of the machine that has stored a context, and of the one that restores it. */
 interface FieldChange {
   readonly before: readonly string[];

@@ -25,6 +25,8 @@ export interface ActorRecord {
   readonly schedules?: readonly ScheduleRecord[];
   /** The fields of each machine's initial context: the root's under '', and a child's under its `logicKeyOf`. */
   readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** Added by the owner of a sleeping entity. The next record has those timers itself. */
+  readonly gained?: GainedTimers | undefined;
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
   /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
@@ -34,6 +36,14 @@ export interface ActorRecord {
    * only restored, and never stored.
    */
   readonly plain?: { readonly enteredAt: number | undefined };
+}
+
+/** The timers that a later machine has gained or brought forward. They are not among a record's own. */
+export interface GainedTimers {
+  /** When that machine's first timer is due. */
+  readonly dueAt: number;
+  /** The time from which each gained `after` counts, by its id. */
+  readonly starts: readonly (readonly [id: string, at: number])[];
 }
 
 /** The times at which the deadlines and schedules of an actor and its children have fired. */

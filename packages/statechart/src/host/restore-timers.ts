@@ -55,6 +55,9 @@ export class RestoredTimers {
   readonly #bySource = new Map<string, DecodedTimer[]>();
   /** The `order` of a stored timer is its position in the record. */
   readonly all: (HostedTimer & { order: number })[] = [];
+  /** The starts of the gained timers, by their ids. A fixed deadline needs none. */
+  readonly gainedStarts = new Map<string, number>();
+  readonly #noted: ActorRecord['gained'];
   readonly #fired: ActorRecord['fired'];
   readonly #schedules: readonly ScheduleRecord[];
   readonly #now: number;
@@ -64,6 +67,7 @@ export class RestoredTimers {
     const traits = traitsByKey(traitsByKey(record.traits)?.get('timers'));
     this.#now = now;
     this.#isMigrated = isMigrated;
+    this.#noted = record.gained;
     this.#fired = record.fired;
     this.#schedules = (record.schedules ?? []).map((each) => decoder.value(each, [], undefined) as ScheduleRecord);
     record.timers.forEach((stored, order) => {
@@ -120,11 +124,13 @@ export class RestoredTimers {
   add(source: InternalActor, delay: DelayedTransition): boolean {
     const id = delay.eventType;
     const order = Number.MAX_SAFE_INTEGER;
-    const timing = timingAfter(source, delay, this.#now, this.#fired?.schedule) ?? { delayMs: 0, dueAt: this.#now };
+    const start = Math.min(this.#now, this.#noted?.starts.find(([noted]) => noted === id)?.[1] ?? Infinity);
+    const timing = timingAfter(source, delay, start, this.#fired?.schedule) ?? { delayMs: 0, dueAt: start };
     const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
     const hasFired = this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix));
     // A state that its deadline leaves would wait for ever without it.
     if (hasFired && mayHaveFired(delay)) return false;
+    if (timing.time === undefined) this.gainedStarts.set(id, start);
     if (timing.delayMs === 0 && typeof delay.delay === 'string')
       this.doubts.push(
         `its new timer "${delay.delay}" is overdue and fires at once; check that its work was not done before`,

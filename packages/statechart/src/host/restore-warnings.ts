@@ -55,6 +55,6 @@ export function warnOfAdditions(machine: string, { added }: RestoreResult, log: 
   if (added.length > 0)
     log.warn(
       'MACHINE_CHANGED',
-      `${text}. If that is intended, raise its version; for entities, then call migrateAll().`,
+      `${text}. If that is intended, raise its version, so that earlier code does not run it.`,
     );
 }

@@ -74,6 +74,7 @@ export interface RestoreResult {
   /** Describes the contexts that a schema has not accepted, or has not completed. */
   readonly schemaDoubts: readonly string[];
   readonly timers: RestoredTimers['all'];
+  readonly gainedStarts: ReadonlyMap<string, number>;
   /** Set after a migration. Its `kept` fields replace the stored ones, in the write of the migrated record. */
   readonly contexts: ContextConverter | undefined;
   /** Finds an actor by its path in the record, even if a migration has renamed it. */
@@ -135,6 +136,7 @@ class Restoration implements RestoreResult {
   readonly schemaDoubts: string[] = [];
   readonly contexts: ContextConverter | undefined;
   readonly timers: RestoredTimers['all'];
+  readonly gainedStarts: ReadonlyMap<string, number>;
   readonly migrationsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.migrations ?? [];
   readonly addedFieldsAt = (path: ActorIdPath) => this.#actors.get(keyOf(path))?.plan.addedFields ?? [];
   readonly #record: ActorRecord;
@@ -171,6 +173,7 @@ class Restoration implements RestoreResult {
     this.#timers = new RestoredTimers(record, this.#decoder, host.wallTime(), from < to);
     this.timerDoubts = this.#timers.doubts;
     this.timers = this.#timers.all;
+    this.gainedStarts = this.#timers.gainedStarts;
     const traits = traitsByKey(record.traits);
     const snapshot = this.#decode(record.snapshot, [], traits?.get('snapshot'));
     const isPlain = record.plain !== undefined;

@@ -163,6 +163,9 @@ export class LoadedEntity implements MachineListener {
     if (isDue() || hasHiddenTimer || row.state.isBusy) await this.start();
     // A migration may have moved the timer, and the row must not stay due.
     if (isDue()) this.machine.storeRestored();
+    // After a rollback, the machine no longer has the gained timer.
+    const { actor } = row.state;
+    if (actor?.gained && isDue() && this.machine.isRunning) row.note({ actor: { ...actor, gained: undefined } });
   }
 
   /** Restores the stored machine, and fires its overdue timers. If the restore fails, an active entity is parked. */

@@ -2,6 +2,7 @@ import { MISSING_MIGRATION } from '@synod/statechart/internal/host';
 import type { EntityOperation } from '../../requests/requests.ts';
 import { isStale } from '../../row/details.ts';
 import { withDropped } from '../../row/dropped.ts';
+import { withGainedTimers } from '../../row/gained.ts';
 import { newSecretNames } from '../../row/recording.ts';
 import { withoutResults } from '../../row/results.ts';
 import { isParkedAsUnfit } from '../../row/state.ts';
@@ -56,6 +57,25 @@ export async function prepareRead(entity: LoadedEntity, isWatch: boolean): Promi
   if (view.actor !== state.actor || restoreView(host.context, idOfRow(id), view.actor).hasChanged) await entity.start();
 }
 
+/** Notes the timers that a sleeping entity has gained, so that its row wakes for them. */
+export function storeWakeTime({ row, canRun }: LoadedEntity): void {
+  const { actor: stored, dropped, isBusy } = row.state;
+  if (!stored || !canRun || isBusy) return;
+  const view = silentView(row.host.context, idOfRow(row.id), stored, dropped);
+  const actor = view.mismatch === undefined && !view.startsWork && withGainedTimers(stored, view);
+  if (actor) row.note({ actor });
+}
+
+/** The view of an entity for `migrateAll`. One of the current version may have gained work too. */
+function viewToStore(entity: LoadedEntity): EntityView | undefined {
+  const { host, id, state } = entity.row;
+  const view = currentView(entity);
+  if (view?.actor !== state.actor) return view ?? undefined;
+  if (!view || !entity.canRun || state.isBusy) return undefined;
+  const restored = silentView(host.context, idOfRow(id), view.actor, state.dropped);
+  return restored.hasChanged ? restored : undefined;
+}
+
 /** Stores the migrated record, and renews the columns and deadlines that depend on the options. */
 export async function migrateEntity(entity: LoadedEntity, operation: EntityOperation): Promise<undefined> {
   const { row, driver } = entity;
@@ -69,8 +89,8 @@ export async function migrateEntity(entity: LoadedEntity, operation: EntityOpera
 /** The timers of a migrated entity start later, as for any sleeping one. */
 export async function storeMigrated(entity: LoadedEntity, operation?: EntityOperation): Promise<void> {
   const { row, machine } = entity;
-  const view = currentView(entity);
-  if (!view || view.actor === row.state.actor) return;
+  const view = viewToStore(entity);
+  if (!view) return;
   // The migration that parked it has been repaired.
   if (isParkedAsUnfit(row.state)) await unpark(entity, operation);
   if (row.state.error !== null) return;

@@ -159,7 +159,8 @@ export class EntityQueue {
 
   becameIdle(afterLoad: QueuedWork | undefined): void {
     if (!this.#driver.takesWork) return this.#driver.send({ type: 'QueueEmpty' });
-    const isUnwanted = this.row.state.actor ? afterLoad?.request?.operation.isMigration : this.row.unsent === 0;
+    const { isMigration, storesWakeTime } = afterLoad?.request?.operation ?? {};
+    const isUnwanted = this.row.state.actor ? isMigration || storesWakeTime : this.row.unsent === 0;
     if (isUnwanted && this.isIdleUntil(0)) this.close();
     else this.#closeIfUnused();
   }

@@ -13,7 +13,7 @@ import type { CachedRow } from '../commit/cached-row.ts';
 import { isFinalRejection } from '../outputs/delivery.ts';
 import { UNKNOWN_VERSION } from '../receiver-versions.ts';
 import type { LoadedEntity } from '../start/loaded-entity.ts';
-import { migrateEntity, resumeEntity } from '../start/versions.ts';
+import { migrateEntity, resumeEntity, storeWakeTime } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
 import { isReserved, reservationForRefusal } from '../step/used-keys.ts';
@@ -37,9 +37,10 @@ type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 export function performRequest(entity: LoadedEntity, work: QueuedWork, request: NumberedRequest): Performed {
   const { row } = entity;
   const { receipt, isAlone } = work;
-  const { type, event, sender, isMigration } = request.operation;
+  const { type, event, sender, isMigration, storesWakeTime } = request.operation;
   if (type === 'read' || type === 'watch') {
     entity.checkUsable();
+    if (storesWakeTime) storeWakeTime(entity);
     return isMigration ? migrateEntity(entity, request.operation) : undefined;
   }
   if (work.isOutdated) throw new SynodError('ENTITY_STORE_REWOUND', "The store may have lost the sender's step.");

@@ -1,0 +1,28 @@
+import { isMachine } from '@synod/statechart/internal';
+import { stateIndexOf, type Versions } from '@synod/statechart/internal/host';
+import type { AnyStateMachine } from 'xstate';
+import { fingerprint } from '../values/ids.ts';
+
+/** The parts of a machine and of its child machines that decide which work a restore starts. */
+function outlineOf(machine: AnyStateMachine, ancestors: readonly unknown[]): unknown {
+  const ofLogic = (logic: unknown) =>
+    isMachine(logic) && !ancestors.includes(logic) ? outlineOf(logic, [...ancestors, logic]) : null;
+  const states = [...stateIndexOf(machine).byPath].map(([path, { type, after, invoke, always = [], config }]) => [
+    path,
+    type,
+    after.map(({ eventType }) => eventType),
+    invoke.map(({ id }, at) => [id, ofLogic([config.invoke].flat()[at]?.src)]),
+    always.map(({ target = [] }) => target.map(({ id }) => id)),
+  ]);
+  const children = Object.entries(machine.implementations.actors).filter(([, logic]) => isMachine(logic));
+  return [states, children.map(([name, logic]) => [name, ofLogic(logic)])];
+}
+
+/**
+ * A short text that changes with the version, the migrations, and the timers, invokes and eventless transitions of
+ * the states. It ignores what functions contain, so all builds of an app have the same one.
+ */
+export function chartOf({ machine, version, migrate }: Versions & { readonly machine: AnyStateMachine }): string {
+  const parts = [version, migrate, outlineOf(machine, [machine])];
+  return fingerprint(JSON.stringify(parts, (_, value) => (typeof value === 'function' ? true : value))).slice(0, 16);
+}
