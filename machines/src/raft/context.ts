@@ -6,7 +6,7 @@ import { latestConfiguration, otherServersIn } from './configuration.ts';
 import { type RaftEvent, timeOf } from './events.ts';
 import type { Safeguards } from './extensions/safeguard-state.ts';
 import { type DurableExtensionState, type ExtensionState, initialExtensionState } from './extensions/state.ts';
-import { announcedMsOf, type Flow } from './flow.ts';
+import { type Flow, noticeMsOf } from './flow.ts';
 import type { Log } from './log.ts';
 import type { FollowerProgress } from './progress.ts';
 import { type RaftSettings, resolveRaftSettings } from './settings.ts';
@@ -121,7 +121,7 @@ export function initialContext(machine: StateMachine, input: RaftInput): RaftCon
 export function drawElectionTimeout(server: RaftContext, event: RaftEvent): Partial<RaftContext> {
   const { random, settings, leader, campaigns } = server;
   const [shortest, longest] = leader ? settings.electionTimeoutMs : timeoutsAfter(campaigns, settings, timeOf(event));
-  const announcedMs = announcedMsOf(event);
+  const announcedMs = noticeMsOf(event);
   const [value, next] = nextRandom(random);
   const drawn = shortest + Math.round(value * (longest - shortest));
   return { random: next, electionTimeoutMs: drawn + announcedMs, hasty: false, announcedMs };

@@ -3,11 +3,13 @@ import type { ClientRequest, ClientRequests, RegisterClient } from '../_shared/r
 import type {
   AppendEntries,
   AppendEntriesReply,
+  AskProfile,
   ChangeMembers,
   IdentityRefused,
   InstallSnapshot,
   InstallSnapshotReply,
   LeaseGranted,
+  Notice,
   PreVote,
   PreVoteReply,
   Profile,
@@ -50,6 +52,8 @@ export type RaftEvent =
   | Received<PreVote | PreVoteReply | RequestVote | RequestVoteReply | AppendEntries | AppendEntriesReply>
   | Received<
       | IdentityRefused
+      | Notice
+      | AskProfile
       | Profile
       | LeaseGranted
       | ReadRequest

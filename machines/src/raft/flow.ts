@@ -1,4 +1,4 @@
-import type { AppendEntries } from './messages.ts';
+import type { AppendEntries, Notice } from './messages.ts';
 import { minBytesPerSecondOf, type RaftSettings } from './settings.ts';
 
 // Flow control (no paper). A leader measures the link to each follower, and keeps about a second of data in flight on
@@ -114,15 +114,8 @@ export const bareHeartbeat = (term: number): AppendEntries => ({
   leaderCommit: 0,
 });
 
-/**
- * The notice that the next message may take `ms`. Servers of earlier releases refuse unknown fields, so the time is in
- * `prevLogTerm`, which has no meaning at index 0. They take the notice for a heartbeat.
- */
-export const notice = (term: number, ms: number): AppendEntries => ({ ...bareHeartbeat(term), prevLogTerm: ms });
+export const notice = (term: number, ms: number): Notice => ({ type: 'Notice', term, ms });
 
 /** The time that a notice announces; 0 for any other event. */
-export function announcedMsOf(event: { readonly type: string }): number {
-  if (event.type !== 'AppendEntries') return 0;
-  const { prevLogIndex, prevLogTerm, entries } = event as AppendEntries;
-  return prevLogIndex === 0 && entries.length === 0 ? Math.min(prevLogTerm, MAX_NOTICE_MS) : 0;
-}
+export const noticeMsOf = (event: { readonly type: string }): number =>
+  event.type === 'Notice' ? Math.min((event as Notice).ms, MAX_NOTICE_MS) : 0;

@@ -2,24 +2,12 @@ import type { Address } from '@synod/protocol';
 import { addressesIn, type Configuration, knownIdentityIn, latestConfiguration } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import { lastIndex } from './log.ts';
-import type { PreVote } from './messages.ts';
+import type { AskProfile } from './messages.ts';
 import { areForeign, type ServerProfile } from './profile.ts';
 import { identityFieldOf, isVoter } from './recognition.ts';
 import { isRecovering, isSuspended, lacksRecoveredDisk } from './recovery.ts';
 
 // The rules by which a server with the input `safeguards` judges the profiles of other servers.
-
-/**
- * The `nextTerm` that makes a PreVote a question for a profile.
- * Servers of earlier releases answer it as a PreVote, which shows their disk.
- */
-export const PROFILE_TERM = Number.MAX_SAFE_INTEGER - 1;
-
-/** The `lastLogIndex` with which a question says that its sender knows the field `schemas` of a profile. */
-export const SCHEMAS_INDEX = Number.MAX_SAFE_INTEGER - 1;
-
-/** The `lastLogTerm` with which a question says that its sender is recovering, and knows the field `hasLeader`. */
-export const RECOVERY_TERM = Number.MAX_SAFE_INTEGER - 1;
 
 export const isEmptyServer = ({ log }: RaftContext): boolean => lastIndex(log) === 0;
 
@@ -49,20 +37,10 @@ export function profileOf(server: RaftContext): ServerProfile {
   return { disk, holds: group?.hasOtherData ? 'other data' : inLog, members, version };
 }
 
-/**
- * The question for a profile. A server of an earlier release grants it to an empty log only if its own log is empty.
- * Any other asker claims the newest possible log, because a candidate that is behind would make a removed server stand
- * for election.
- */
-export function profileQuestion(server: RaftContext): PreVote {
-  const last = isEmptyServer(server) ? 0 : Number.MAX_SAFE_INTEGER;
-  return {
-    type: 'PreVote',
-    nextTerm: PROFILE_TERM,
-    lastLogIndex: server.schemas ? SCHEMAS_INDEX : last,
-    lastLogTerm: isRecovering(server) ? RECOVERY_TERM : last,
-  };
-}
+export const profileQuestion = (server: RaftContext): AskProfile => ({
+  type: 'AskProfile',
+  ...(isRecovering(server) && { isRecovering: true }),
+});
 
 /** Whether the configuration records the disk that a profile shows, and the logs have not forked. */
 export const isRecorded = (server: RaftContext, peer: Address, profile: ServerProfile | undefined): boolean =>

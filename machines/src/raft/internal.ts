@@ -11,7 +11,7 @@ export {
   sizeOf,
 } from '../_shared/replicated/index.ts';
 export type { RaftDurableState } from './context.ts';
-export { hasMixedSchemas, predatesChecks } from './extensions/checks.ts';
+export { hasMixedSchemas } from './extensions/checks.ts';
 export {
   type FoundingState,
   foundingState,
@@ -25,14 +25,13 @@ export {
   isEmptyServer,
   isForeign,
   profileOf,
-  profileQuestion,
   profilesIn,
   requiredVersion,
   rivalOf,
   votersBelow,
 } from './group.ts';
 export { raftMachine } from './machine.ts';
-export type { Entry, RaftMessage, ReadRequest } from './messages.ts';
+export type { Entry, Profile, RaftMessage, ReadRequest } from './messages.ts';
 export { haveOtherFounders, type ServerProfile } from './profile.ts';
 export { isSuspended } from './recovery.ts';
 export type { AppliedEntry, RaftEmitted } from './rules.ts';

@@ -135,6 +135,9 @@ export const appendEntriesReply = v.variant('success', [
   }),
 ]);
 
+/** Notice: leader → follower (no paper). The leader's next message is large, and may take `ms` to arrive. */
+export const notice = v.object({ type: v.literal('Notice'), term: countSchema, ms: countSchema });
+
 /**
  * LeaseGranted: follower → leader (dissertation §6.4.1).
  * The follower has heard `round`, and votes for no other leader for `forMs` from then on.
@@ -218,6 +221,12 @@ export const requestSnapshot = v.object({
 export const identityRefused = v.object({ type: v.literal('IdentityRefused'), known: identity });
 
 /**
+ * AskProfile: any → any server (no paper). It asks what the receiver's disk holds.
+ * With `isRecovering`, the sender's group was recovered, and still waits for its peers.
+ */
+export const askProfile = v.object({ type: v.literal('AskProfile'), isRecovering: v.exactOptional(v.literal(true)) });
+
+/**
  * Profile: any → a server that has asked what its disk holds (no paper).
  * With `asksBack`, the receiver answers with its own profile.
  */
@@ -225,8 +234,8 @@ export const profile = v.object({
   type: v.literal('Profile'),
   ...profileFields,
   marks: v.exactOptional(v.array(v.object({ index: countSchema, term: countSchema, summary: v.string() }))),
-  /** Whether the sender's group has a leader. Only between a recovering server and one that knows this field. */
-  hasLeader: v.exactOptional(v.boolean()),
+  /** Whether the sender's group has a leader. */
+  hasLeader: v.boolean(),
   asksBack: v.exactOptional(v.literal(true)),
 });
 
@@ -262,6 +271,8 @@ export type ReadReply = v.InferOutput<typeof readReply>;
 export type ReadIndex = v.InferOutput<typeof readIndex>;
 export type ReadIndexReply = v.InferOutput<typeof readIndexReply>;
 export type IdentityRefused = v.InferOutput<typeof identityRefused>;
+export type Notice = v.InferOutput<typeof notice>;
+export type AskProfile = v.InferOutput<typeof askProfile>;
 export type Profile = v.InferOutput<typeof profile>;
 export type ChangeMembers = v.InferOutput<typeof changeMembers>;
 /** The answer to a request that changes the cluster's members. */
@@ -293,6 +304,8 @@ export type RaftMessage =
   | ReadIndex
   | ReadIndexReply
   | IdentityRefused
+  | Notice
+  | AskProfile
   | Profile
   | ChangeMembersReply
   | RegisterClientReply

@@ -20,16 +20,12 @@ export const profileFields = {
   members: v.record(address, v.nullable(countSchema)),
   /** Its state machine's version; 0 if its code cannot apply an entry, which keeps the version from being raised. */
   version: countSchema,
-  /** The fingerprints of its schemas, from the oldest to the present one. Only for a server that knows this field. */
+  /** The fingerprints of its schemas, from the oldest to the present one. */
   schemas: v.exactOptional(v.pipe(v.array(v.string()), v.readonly())),
 };
 
-/**
- * A summary of a server's disk. The profile of a server of an early release has `isPartial`, because its `members` and
- * `version` are not known.
- */
+/** A summary of a server's disk. */
 export type ServerProfile = v.InferOutput<v.ObjectSchema<typeof profileFields, undefined>> & {
-  readonly isPartial?: true;
   /** Set if its log contradicts that of the server which keeps this profile. */
   readonly isForked?: true;
 };

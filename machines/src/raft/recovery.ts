@@ -1,7 +1,6 @@
-import type { Address, Received } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
 import { addressesIn, latestConfiguration } from './configuration.ts';
 import type { RaftContext } from './context.ts';
-import type { Profile } from './messages.ts';
 import type { ServerProfile } from './profile.ts';
 
 // A recovery makes one server the only voter of a new group. If an operator recovers several servers, or the former
@@ -27,16 +26,6 @@ export function showsLeader(server: RaftContext, asker: Address): boolean {
   const { self, leader } = server;
   const isSoleVoter = addressesIn(latestConfiguration(server).voters).join() === self;
   return (leader !== null && leader !== asker) || isSoleVoter || isSuspended(server);
-}
-
-/**
- * Whether the sender of a profile belongs to a group with a leader.
- * Synod 0.6.0 and earlier do not say so. Their group counts once a majority of its disks has answered.
- */
-export function hasLeader({ group }: RaftContext, answer: Received<Profile>): boolean {
-  if (answer.hasLeader !== undefined || !answer.asksBack) return answer.hasLeader === true;
-  const disks = Object.entries(answer.members).filter(([, disk]) => disk !== null);
-  return 2 * disks.filter(([member, disk]) => group?.profiles[member as Address]?.disk === disk).length > disks.length;
 }
 
 /**

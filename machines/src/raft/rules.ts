@@ -3,7 +3,7 @@ import type * as replicated from '../_shared/replicated/index.ts';
 import { latestConfiguration, majorityValue, otherServersIn, otherVotersIn } from './configuration.ts';
 import { drawElectionTimeout, type RaftContext, type RaftInput } from './context.ts';
 import { type RaftEvent, timeOf } from './events.ts';
-import { announcedMsOf } from './flow.ts';
+import { noticeMsOf } from './flow.ts';
 import { cannotApply } from './group.ts';
 import { configurationsAfter, firstIndexOfTerm, isUpToDate, lastIndex, lastTerm, logMatchesAt, termAt } from './log.ts';
 import type {
@@ -92,7 +92,7 @@ export const leaderUnknownEvents = ({ leader }: RaftContext, term: number): Raft
 function fitsSnapshot({ log }: RaftContext, { prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
   if (log.start === 0 || prevLogIndex > log.start) return true;
   const last = entries[Math.min(entries.length, log.start - prevLogIndex) - 1];
-  return (last?.term ?? (prevLogIndex === 0 ? 0 : prevLogTerm)) <= (termAt(log, log.start + 1) as number);
+  return (last?.term ?? prevLogTerm) <= (termAt(log, log.start + 1) as number);
 }
 
 /**
@@ -132,7 +132,7 @@ const SILENCE = 'silence';
  * Dissertation §4.2.3: after a message from the leader, candidates are disregarded for the shortest election timeout.
  */
 const hearLeader = ({ settings }: RaftContext, event: RaftEvent) => {
-  const delayMs = settings.electionTimeoutMs[0] + announcedMsOf(event);
+  const delayMs = settings.electionTimeoutMs[0] + noticeMsOf(event);
   const set = { id: SILENCE, delayMs, event: { type: 'leader.silent' } } as const;
   return settings.preVote ? { cancel: SILENCE, set } : {};
 };
@@ -235,7 +235,7 @@ export const actions = {
     reply: { type: 'RequestVoteReply', term: server.currentTerm, voteGranted: false, ...identityFieldOf(server) },
     ...notifyOutdatedDisk(server, vote),
   })),
-  followSender: act(['AppendEntries', 'InstallSnapshot'], (server, event) => {
+  followSender: act(['AppendEntries', 'InstallSnapshot', 'Notice'], (server, event) => {
     const { from } = event;
     const { leader, currentTerm: term, settings } = server;
     const heard = hearLeader(server, event);

@@ -3,7 +3,6 @@ import type { StateMachine } from '../_shared/replicated/index.ts';
 import type { RaftContext } from './context.ts';
 import { logEntryBytes } from './extensions/compaction.ts';
 import { entrySendOptions } from './extensions/parallel-writes.ts';
-import { entriesFor } from './extensions/rehearsals.ts';
 import { lacksCompactedEntries, sendSnapshotPart } from './extensions/snapshots.ts';
 import { afterHeartbeat, afterSending, bareHeartbeat, blockingMs, NEW_FLOW, notice, roomIn } from './flow.ts';
 import { maySendTo, profileQuestion } from './group.ts';
@@ -57,12 +56,7 @@ export function sendAppendEntries(stateMachine: StateMachine, server: RaftContex
     let entries: Entry[] = [];
     if (isReady) {
       const maxBytes = Math.min(settings.maxBytes, roomIn(flow, settings));
-      entries = entriesFor(
-        stateMachine,
-        server,
-        peer,
-        entriesFrom(log, prevLogIndex + 1, settings.maxEntries, maxBytes, commandBytes),
-      );
+      entries = entriesFrom(log, prevLogIndex + 1, settings.maxEntries, maxBytes, commandBytes);
       const bytes = entries.reduce((sum, entry) => sum + logEntryBytes(stateMachine, entry), 0);
       const ms = blockingMs(flow, settings, bytes);
       if (ms > 0) send.push({ to: peer, message: notice(term, ms), ...leave });

@@ -84,7 +84,14 @@ export interface RaftSettings {
 }
 
 /** The settings that figure 2 requires, because it has no transitions for the alternatives. */
-export const FIGURE_2_SETTINGS = { preVote: false, identities: false, leases: null, writesInParallel: false } as const;
+export const FIGURE_2_SETTINGS = {
+  preVote: false,
+  identities: false,
+  leases: null,
+  writesInParallel: false,
+  // Figure 2 assumes that messages take much less than an election timeout (§5.6), so it sends no notices.
+  minBytesPerSecond: Number.MAX_SAFE_INTEGER,
+} as const;
 
 /** The settings with their defaults. */
 export function resolveRaftSettings(input: Partial<RaftSettings>): RaftSettings {

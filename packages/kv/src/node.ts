@@ -30,7 +30,6 @@ import { checkUnsharded, qualifiedName } from './shards/layout.ts';
 import { keyCount, leasesOf } from './state.ts';
 import type { KvStatus } from './status.ts';
 import { type KvCommand, type KvResponse, type KvState, kvStore, storedBytes } from './store.ts';
-import { needsUpgrade, UpgradeGate } from './upgrades.ts';
 import { answerPoll } from './watch/poll.ts';
 
 export type { KvOptions, KvWriteOptions } from './api.ts';
@@ -150,18 +149,11 @@ interface NodeParts {
 
 function routerOf(options: KvNodeOptions, { replica, copy }: NodeParts): KvRouter {
   const { system, clock = systemClock } = options;
-  const upgrades = new UpgradeGate({
-    system,
-    clock,
-    self: replica.actor.address,
-    members: () => replica.members$.value,
-  });
   const leader = () => replica.context.leader && nodeOf(replica.context.leader);
   return {
     shards: 1,
     shardOf: () => 0,
     execute(_, command, options) {
-      if (needsUpgrade(command)) return upgrades.check().then(() => replica.execute(command, options));
       if (!options?.maxStaleMs || !kvStore.isRead?.(command) || !copy.freshness.isFresh(options.maxStaleMs))
         return replica.execute(command, options);
       return Promise.resolve(kvStore.apply(replica.state, command, replica.context.lastApplied)[1]);

@@ -83,15 +83,13 @@ const entryBytes = (key: string, entry: KvEntry | undefined): number =>
 interface Derived {
   readonly bytes: number;
   readonly keys: SortedKeys;
-  /** The number of keys with a time to live. */
-  readonly expiring: number;
 }
 
 /** A hidden property of each state. In a WeakMap, the garbage collector would make each put slower. */
 const DERIVED = Symbol('derived');
 
 /** Immutable has one empty map for the whole process. It is not ours to change, and others may have frozen it. */
-const OF_EMPTY: Derived = { bytes: 0, keys: sortedKeys([]), expiring: 0 };
+const OF_EMPTY: Derived = { bytes: 0, keys: sortedKeys([]) };
 
 const withDerived = (state: KvState, value: Derived): KvState =>
   state.size === 0 ? state : Object.defineProperty(state, DERIVED, { value, writable: true });
@@ -102,20 +100,16 @@ function derivedOf(state: KvState): Derived {
   if (known) return known;
   const keys: string[] = [];
   let bytes = 0;
-  let expiring = 0;
   keyEntriesOf(state).forEach((entry, key) => {
     keys.push(key);
     bytes += entryBytes(key, entry);
-    if (entry.ttlMs) expiring++;
   });
-  const measured = { bytes, keys: sortedKeys(keys), expiring };
+  const measured = { bytes, keys: sortedKeys(keys) };
   withDerived(state, measured);
   return measured;
 }
 
 export const storedBytes = (state: KvState): number => derivedOf(state).bytes + LEASE_BYTES * leasesOf(state).size;
-
-export const hasExpiringKeys = (state: KvState): boolean => derivedOf(state).expiring > 0;
 
 export const keysInOrder = (state: KvState): SortedKeys => derivedOf(state).keys;
 
@@ -130,11 +124,10 @@ export function withEntry(state: KvState, key: string, entry: KvEntry | undefine
     if (entry?.lease !== undefined) leases = withKeys(leases, entry.lease, (keys) => keys.add(key));
     next = withLeases(next, leases);
   }
-  const { bytes, keys, expiring } = derivedOf(state);
+  const { bytes, keys } = derivedOf(state);
   return withDerived(next, {
     bytes: bytes + entryBytes(key, entry) - entryBytes(key, before),
     keys: before && entry ? keys : (entry ? withKey : withoutKey)(keys, key),
-    expiring: expiring + (entry?.ttlMs ? 1 : 0) - (before?.ttlMs ? 1 : 0),
   });
 }
 

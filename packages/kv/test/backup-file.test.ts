@@ -34,7 +34,7 @@ const sealed = (lines: readonly unknown[]) => {
   return `${text}${JSON.stringify({ end: true, sha256: createHash('sha256').update(text).digest('hex') })}\n`;
 };
 
-const header = { format: 'synod-kv-backup', version: 1, revision: 99, keys: 1 };
+const header = { format: 'synod-kv-backup', version: 2, revision: 99, keys: 1 };
 const entry = { key: 'a', value: 'x', revision: 2 };
 
 describe('the file of a backup', () => {

@@ -25,7 +25,7 @@ describe('GET /v1/backup', () => {
     const answer = await request(url, { path: '/v1/backup' });
     expect(answer).toMatchObject({ status: 200, headers: { 'content-type': 'application/x-ndjson' } });
     const [header, entry] = answer.text.split('\n').map((line) => line && JSON.parse(line));
-    expect(header).toEqual({ format: 'synod-kv-backup', version: 1, revision: expect.any(Number), keys: 1 });
+    expect(header).toEqual({ format: 'synod-kv-backup', version: 2, revision: expect.any(Number), keys: 1 });
     expect(entry).toEqual({ key: 'a/ä', ...(await http.cluster.node('n1').get('a/ä')) });
     expect(await request(url, { method: 'HEAD', path: '/v1/backup' })).toMatchObject({ status: 200, text: '' });
   });

@@ -58,7 +58,7 @@ export class RequestAttempts<R extends LeaderReply> {
    * Sends a copy, and waits `patienceMs` for a reply.
    * Waits longer while the copy is on its way, because the next would only queue behind it.
    */
-  send(to: Address, leader: Address, patienceMs: number, message = this.#message): Promise<AttemptOutcome<R>> {
+  send(to: Address, leader: Address, patienceMs: number): Promise<AttemptOutcome<R>> {
     const { system, clock, elected$ } = this.#parts;
     const delivery = new RequestDelivery();
     const withdraw = () => delivery.withdraw();
@@ -83,7 +83,7 @@ export class RequestAttempts<R extends LeaderReply> {
       this.#wake = end;
       for (const signal of this.#signals) signal.addEventListener('abort', withdraw);
       const options: TrackedAskOptions = { timeoutMs: Math.min(this.#remainingMs, LONGEST_MS), delivery };
-      system.ask<R>(to, message, options).then(
+      system.ask<R>(to, this.#message, options).then(
         (reply) => {
           if (reply.status === 'NOT_LEADER') return end(reply);
           this.reply ??= reply;

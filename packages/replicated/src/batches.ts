@@ -15,16 +15,10 @@ export interface BatchedResult {
   readonly response: unknown;
 }
 
-/** The record of the schema that has returned a command, and the schema's input. */
-export interface Checked {
-  readonly check: CommandCheck;
-  readonly input: unknown;
-}
-
 interface Member {
   readonly number: RequestNumber;
   readonly command: unknown;
-  readonly checked: Checked | undefined;
+  readonly check: CommandCheck | undefined;
   readonly resolve: (tried: BatchedResult) => void;
 }
 
@@ -59,7 +53,7 @@ export class CommandBatcher {
     command: unknown,
     deadline: number,
     signal?: AbortSignal,
-    checked?: Checked,
+    check?: CommandCheck,
   ): Promise<BatchedResult> {
     const bytes = this.#parts.bytes(command);
     let batch = this.#open;
@@ -74,7 +68,7 @@ export class CommandBatcher {
     if (signal) batch.signals.push(signal);
     batch.bytes += bytes;
     batch.deadline = Math.min(batch.deadline, deadline);
-    return new Promise((resolve) => members.push({ number: session.begin(), command, checked, resolve }));
+    return new Promise((resolve) => members.push({ number: session.begin(), command, check, resolve }));
   }
 
   async #exchange(batch: Batch): Promise<void> {
@@ -89,10 +83,8 @@ export class CommandBatcher {
       commands: members.map(({ command }) => command),
     };
     // A node checks all of its commands or none.
-    const checked = members[0]?.checked && members.map((member) => member.checked as Checked);
-    const message = checked ? { ...request, checks: checked.map(({ check }) => check) } : request;
-    const unchecked = checked && { ...request, commands: checked.map(({ input }) => input) };
-    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(message, batch, unchecked);
+    const message = members[0]?.check ? { ...request, checks: members.map(({ check }) => check) } : request;
+    const { reply, ...tried } = await this.#parts.leader.tryOnce<ClientReplies>(message, batch);
     const sent = reply?.status === 'NOT_TAKEN' ? 0 : tried.sent;
     for (const [at, { number, resolve }] of members.entries())
       resolve({ number, sent, response: responseIn(reply, at) });

@@ -1,4 +1,4 @@
-import { isForeign, profileQuestion, type RaftMessage, requiredVersion } from '@synod/machines/internal/raft';
+import { isForeign, type Profile, requiredVersion } from '@synod/machines/internal/raft';
 import type { ChangeMembersReply, RaftContext, ReadReply } from '@synod/machines/raft';
 import { type Address, actorOf, isSynodError, type Message, nodeOf } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
@@ -9,14 +9,9 @@ import type { RequestErrors } from './errors.ts';
 import { type ChangeCheck, type MemberChange, POLL_MS, type ServerChange } from './members.ts';
 import type { RequestDeadline } from './requests.ts';
 
-// The checks before a change of members.
-// Their questions are Raft messages without an effect, which nodes of earlier releases answer too.
+// The checks before a change of members. Their questions are Raft messages without an effect.
 
-type PreVoteReply = Extract<RaftMessage, { type: 'PreVoteReply' }>;
-
-const LAST = Number.MAX_SAFE_INTEGER;
-/** Claims the newest possible log, because a candidate that is behind would make a removed node stand for election. */
-const ASK_IDENTITY = { type: 'PreVote', nextTerm: 0, lastLogIndex: LAST, lastLogTerm: LAST };
+const ASK_PROFILE = { type: 'AskProfile' };
 const ASK_READ = { type: 'ReadRequest' };
 const ASK_LEADER = { type: 'ChangeMembers', add: [], remove: [] };
 
@@ -107,10 +102,10 @@ async function isFit(
   limit: RequestDeadline,
   isNeedless: () => boolean,
 ): Promise<boolean> {
-  const { identity } = await ask<PreVoteReply>(parts, server, ASK_IDENTITY, limit, isNeedless);
+  const { disk } = await ask<Profile>(parts, server, ASK_PROFILE, limit, isNeedless);
   const known = votersOf(parts)[server];
   if (known === undefined) return true;
-  if (known && identity && identity.id !== known.id) return false;
+  if (known && disk !== null && disk !== known.id) return false;
   return (await ask<ReadReply>(parts, server, ASK_READ, limit, isNeedless)).status === 'OK';
 }
 
@@ -152,37 +147,25 @@ export async function checkRemainingVoters(
  */
 async function checkNewcomer(parts: CheckDeps, server: Address, limit: RequestDeadline): Promise<void> {
   const { clock, errors, replica } = parts;
-  const isOurs = (other: Address) => {
-    const { self, leader, peers } = replica.context;
-    return [self, leader, ...peers].includes(other);
-  };
-  if (isOurs(server)) return;
-  const { term, identity } = await ask<PreVoteReply>(parts, server, ASK_IDENTITY, limit);
-  await checkVersion(parts, server, limit);
-  if (term === 0 && identity?.joined) return;
+  const { self, leader: ownLeader, peers } = replica.context;
+  if ([self, ownLeader, ...peers].includes(server)) return;
+  const { holds, members, version } = await ask<Profile>(parts, server, ASK_PROFILE, limit);
+  const required = requiredVersion(replica.context);
+  // A voter with outdated code could not lead.
+  if (required > 1 && version < required)
+    throw errors.versionOutdated(actorOf(server), nodeOf(server), version, required);
+  if (holds === 'nothing' && Object.keys(members).length === 0) return;
   // In this time, a founder that has just started elects itself, and a former member forgets its last leader.
   const [, electionMs] = replica.context.settings.electionTimeoutMs;
   await sleep(clock, Math.min(3 * electionMs, limit.timeoutMs / 2, leftMs(parts, limit)));
   const reply = await ask<ChangeMembersReply>(parts, server, ASK_LEADER, limit);
   const leader = reply.status === 'NOT_LEADER' ? reply.leaderHint : server;
-  const shown = await ask<RaftMessage>(parts, server, profileQuestion(replica.context), limit);
-  // A node of 0.4.0 or earlier shows no profile, so only its leader tells its group.
-  const isOfOtherGroup = () =>
-    shown.type === 'Profile' ? isForeign(replica.context, server, shown) : leader !== null && !isOurs(leader);
+  const shown = await ask<Profile>(parts, server, ASK_PROFILE, limit);
+  const isOfOtherGroup = () => isForeign(replica.context, server, shown);
   if (!isOfOtherGroup()) return;
   // This node may have missed a change of members.
   await replica.catchUp({ timeoutMs: leftMs(parts, limit) });
   if (isOfOtherGroup()) throw errors.memberForeign(nodeOf(server), leader && nodeOf(leader));
-}
-
-/** A voter with outdated code could not lead. */
-async function checkVersion(parts: CheckDeps, server: Address, limit: RequestDeadline): Promise<void> {
-  const { context } = parts.replica;
-  const required = requiredVersion(context);
-  if (required === 1) return;
-  const shown = await ask<RaftMessage>(parts, server, profileQuestion(context), limit);
-  const version = shown.type === 'Profile' ? shown.version : 1;
-  if (version < required) throw parts.errors.versionOutdated(actorOf(server), nodeOf(server), version, required);
 }
 
 async function ask<R extends Message>(

@@ -44,7 +44,7 @@ export interface CommandOptions extends RequestOptions {
 }
 
 /** A node's view of a Raft group. */
-interface Group extends Pick<LeaderClientDeps, 'self' | 'known' | 'elected$' | 'predatesChecks'> {
+interface Group extends Pick<LeaderClientDeps, 'self' | 'known' | 'elected$'> {
   /** Returns the context of the local Raft server, or undefined if there is none that can serve reads. */
   readonly copy: () => RaftContext | undefined;
   /** Returns the error of all requests while this node must not serve. */
@@ -99,13 +99,13 @@ export class RaftGroupClient<State, Command, Response> {
    */
   async execute(
     command: Command,
-    options: CommandOptions & Pick<RequestDeadline, 'signal' | 'checked'> = {},
+    options: CommandOptions & Pick<RequestDeadline, 'signal' | 'check'> = {},
   ): Promise<Response> {
-    const { session, signal, checked } = options;
+    const { session, signal, check } = options;
     const timeoutMs = millisecondsOf(options.timeoutMs, this.#timeoutMs);
     this.#check();
     if (session) checkSession(this.errors, session);
-    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs, signal, checked };
+    const limit: RequestDeadline = { timeoutMs, deadline: this.#clock.now() + timeoutMs, signal, check };
     if (!this.#stateMachine.isRead?.(command)) {
       if (session?.owner !== undefined) await this.#checkOwner(session, timeoutMs);
       return (await this.#requests.execute(command, limit, session)) as Response;

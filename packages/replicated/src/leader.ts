@@ -35,8 +35,6 @@ export interface LeaderRequestOptions {
   readonly bytes?: number;
   /** Ends the request if no copy has left this node. */
   readonly signal?: AbortSignal | undefined;
-  /** The request with the input of its schema, for a leader that runs the schema in any case. */
-  readonly unchecked?: Message | undefined;
 }
 
 export interface LeaderClientDeps {
@@ -50,8 +48,6 @@ export interface LeaderClientDeps {
   readonly elected$: Observable<Address>;
   /** Returns the local disk while it is in a failed state. */
   readonly failedDisk: () => FailedDisk | undefined;
-  /** Whether a leader runs Synod 0.5.0 or earlier, and so needs unchecked commands. */
-  readonly predatesChecks?: (leader: Address) => boolean;
   /** Milliseconds until a request that is not answered is sent again. */
   readonly attemptTimeoutMs: number;
 }
@@ -85,7 +81,7 @@ export class LeaderClient {
   async request<R extends LeaderReply>(
     message: Message,
     deadline: number,
-    { before = 0, own = false, bytes = 0, signal, unchecked }: LeaderRequestOptions = {},
+    { before = 0, own = false, bytes = 0, signal }: LeaderRequestOptions = {},
   ): Promise<LeaderResult<R>> {
     const { known, self, failedDisk } = this.#parts;
     const attempts = new RequestAttempts<R>(this.#parts, message, deadline, signal ? [signal] : []);
@@ -99,7 +95,7 @@ export class LeaderClient {
       if (broken) break;
       const hinted: boolean = hint !== null;
       const outcome: AttemptOutcome<R> = leader
-        ? await attempts.send(own ? self : leader, leader, this.#patienceMs, this.#ifNeeded(unchecked, leader))
+        ? await attempts.send(own ? self : leader, leader, this.#patienceMs)
         : undefined;
       hint = null;
       if (outcome === 'superseded') continue;
@@ -120,20 +116,15 @@ export class LeaderClient {
   async tryOnce<R extends LeaderReply>(
     message: Message,
     { deadline, bytes, signals }: { deadline: number; bytes: number; signals: readonly AbortSignal[] },
-    unchecked?: Message,
   ): Promise<Pick<LeaderResult<R>, 'reply' | 'sent'>> {
     const leader = this.#parts.known();
     const attempts = new RequestAttempts<R>(this.#parts, message, deadline, signals);
     if (leader !== null && !attempts.isOver && !signals.some(({ aborted }) => aborted)) {
       this.#bytes += bytes;
-      await attempts.send(leader, leader, this.#patienceMs, this.#ifNeeded(unchecked, leader));
+      await attempts.send(leader, leader, this.#patienceMs);
       this.#bytes -= bytes;
     }
     return { reply: attempts.reply, sent: attempts.sent };
-  }
-
-  #ifNeeded(unchecked: Message | undefined, leader: Address): Message | undefined {
-    return unchecked && this.#parts.predatesChecks?.(leader) ? unchecked : undefined;
   }
 
   /**

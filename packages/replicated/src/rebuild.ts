@@ -68,4 +68,4 @@ export function rebuildReplica(
 }
 
 const noSnapshot = (source: string, timeoutMs: number) =>
-  `no snapshot of ${source} came within ${timeoutMs} ms. Raise timeoutMs for a large state. The source must be able to lead and have disk space, and the leader must be newer than Synod 0.5.0`;
+  `no snapshot of ${source} came within ${timeoutMs} ms. Raise timeoutMs for a large state. The source must be able to lead and have disk space`;

@@ -1,4 +1,3 @@
-import { predatesChecks } from '@synod/machines/internal/raft';
 import { type RaftContext, type RaftInput, type RaftSettings, raft, type StateMachine } from '@synod/machines/raft';
 import { actorOf, address, nodeOf, type SynodError } from '@synod/protocol';
 import { type Clock, type SpawnOptions, systemClock } from '@synod/runtime';
@@ -146,7 +145,6 @@ export class Replica<State, Command, Response> {
       self: actor.address,
       known,
       elected$,
-      predatesChecks: (leader) => predatesChecks(this.context, leader),
       copy: () => this.context,
       problem: () => this.problem,
     });

@@ -207,8 +207,8 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
 
   /** `execute` with a signal, which ends the request if it has not left this node. */
   async executeAbortable(input: Command, given?: CommandOptions & Pick<RequestDeadline, 'signal'>): Promise<Answer> {
-    const { command, checked, isLocal } = this.#check(input);
-    const options = { ...given, checked };
+    const { command, check, isLocal } = this.#check(input);
+    const options = { ...given, check };
     const outcome = await this.#send(command, options, isLocal).catch(explainRefusal);
     if (this.#machine.isRead?.(command)) await this.#differences?.confirmRead();
     if ('error' in outcome) throw commandFailed(outcome.error);
@@ -242,7 +242,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
    * Validates and copies the command. The leader keeps it in its log, where the caller must not be able to change it.
    * `isLocal`: it is a read that no message can carry, so only this replica can answer it.
    */
-  #check(given: Command): { command: Command; isLocal: boolean } & Pick<RequestDeadline, 'checked'> {
+  #check(given: Command): { command: Command; isLocal: boolean } & Pick<RequestDeadline, 'check'> {
     checkSerialisable(given, 'the command');
     const input = copyOf(given);
     const result = this.#checker.run(input, hasMixedSchemas(this.#replica.context));
@@ -251,7 +251,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     const command = result.command as Command;
     const isLocal = !!check?.changed && this.#checkOutput(command);
     if (this.#machine.bytes(command) > MAX_PAYLOAD_BYTES) throw commandTooLarge();
-    return { command, isLocal, checked: check && this.#machine.checker && { check, input } };
+    return { command, isLocal, check: this.#machine.checker && check };
   }
 
   /**

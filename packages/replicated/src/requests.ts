@@ -1,8 +1,8 @@
-import type { RegisterClient } from '@synod/machines/internal/raft';
+import type { CommandCheck, RegisterClient } from '@synod/machines/internal/raft';
 import type { ClientReply, ClientRequest, RegisterClientReply } from '@synod/machines/raft';
 import { isSynodError } from '@synod/protocol';
 import type { Clock } from '@synod/runtime';
-import { type Checked, CommandBatcher } from './batches.ts';
+import { CommandBatcher } from './batches.ts';
 import type { RequestErrors } from './errors.ts';
 import type { LeaderClient, RequestFailure } from './leader.ts';
 import type { BatchScheduler } from './rounds.ts';
@@ -38,7 +38,7 @@ export interface RequestDeadline {
   /** Ends the request if it has not left this node. */
   readonly signal?: AbortSignal | undefined;
   /** Set if the request's command is the output of a schema. */
-  readonly checked?: Checked | undefined;
+  readonly check?: CommandCheck | undefined;
 }
 
 /** Sends commands through the log. Each belongs to a session, so it takes effect once however often it is retried. */
@@ -90,7 +90,7 @@ export class CommandSender {
     for (;;) {
       const own = this.#own ?? (await this.#openOwn(limit));
       const { clientId } = own;
-      const { number, ...first } = await this.#batches.send(own, command, limit.deadline, limit.signal, limit.checked);
+      const { number, ...first } = await this.#batches.send(own, command, limit.deadline, limit.signal, limit.check);
       try {
         const { response, sent } =
           first.response === undefined
@@ -143,10 +143,9 @@ export class CommandSender {
     const { errors, leader } = this.#parts;
     const { clientId, sequenceNum, answeredBelow } = session;
     const request: ClientRequest = { type: 'ClientRequest', clientId, sequenceNum, answeredBelow, command };
-    const { signal, checked } = limit;
-    const message = checked ? { ...request, checks: [checked.check] } : request;
-    const unchecked = checked && { ...request, command: checked.input };
-    const options = { before, bytes: this.#parts.bytes(command), signal, unchecked };
+    const { signal, check } = limit;
+    const message = check ? { ...request, checks: [check] } : request;
+    const options = { before, bytes: this.#parts.bytes(command), signal };
     const { reply, ...rest } = await leader.request<ClientReply>(message, limit.deadline, options);
     if (!reply) throw unansweredError(errors, rest, limit.timeoutMs, harmless);
     if (reply.type !== 'ClientReply' || reply.status === 'NOT_LEADER') throw errors.replyInvalid('The leader');

@@ -4,15 +4,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
-import { emptyDirectory } from '@synod/test-support/command/synod';
-import {
-  describeBuilds,
-  importOld,
-  needsBuildOf,
-  OLD_RELEASES,
-  type OldRelease,
-  releasesFrom,
-} from '@synod/test-support/old-build';
+import { importOld, needsBuildOf, OLD_RELEASES, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -21,11 +13,9 @@ import { namesIn, waitingList } from './waiting-list.ts';
 
 const NEW_BUILD = { ...runtime, coordinate, recoverGroups, replicate };
 type Build = typeof NEW_BUILD;
-type Log = false | ((entry: runtime.LogEntry) => void);
 
 const NODES = ['a', 'b', 'c'];
 const PATIENT = { timeoutMs: 60_000 };
-const WAIT = { timeout: 60_000 };
 /** Numbers of the list. There are enough that the first are in a snapshot, and the last in the log. */
 const NUMBERS = [...Array(60).keys()];
 
@@ -47,9 +37,9 @@ const load = async (release: OldRelease): Promise<Build> => ({
 });
 
 /** Starts a node with a group of `replicate` and one of `coordinate`. */
-async function startNode(build: Build, home: string, node: string, transport: runtime.Transport, log: Log = false) {
+async function startNode(build: Build, home: string, node: string, transport: runtime.Transport) {
   const storage = build.createLmdbStorage({ cluster: 'groups', directory: join(home, node) });
-  const system = await build.createSystem({ node, transport, storage, log });
+  const system = await build.createSystem({ node, transport, storage, log: false });
   const kill = () => system.kill().then(() => storage.close());
   onTestFinished(kill);
   const group = { system, peers: NODES.filter((each) => each !== node), raft: { snapshotBytes: 1_024 } };
@@ -140,172 +130,48 @@ it.for(releasesFrom('0.6.0'))(
   },
 );
 
-describeBuilds('a schema that changes commands, beside $version', releasesFrom('0.5.0'), (release) => {
-  it.each(['old', 'new'])('runs once if the %s release leads', async (leading) => {
-    const old = await load(release);
-    const urls = new Map<string, string | undefined>();
-    async function start(node: string, build: Build, join: boolean) {
-      const transport = build.createWebSocketTransport({ cluster: 'till', peers: (peer) => urls.get(peer) });
-      const system = await build.createSystem({ node, transport, log: false });
-      onTestFinished(() => system.kill());
-      urls.set(node, transport.url);
-      // The follower must not take over, even on a busy computer.
-      const raft = { electionTimeoutMs: [join ? 60_000 : 500, join ? 90_000 : 1_000] } as const;
-      return build.replicate({ system, peers: [], join, raft, stateMachine: { ...list, command }, ...PATIENT });
-    }
-    const leader = await start('a', leading === 'old' ? old : NEW_BUILD, false);
-    await leader.execute(1);
-    const follower = await start('b', leading === 'old' ? NEW_BUILD : old, true);
-    await leader.changeMembers({ add: ['b'] });
-    await follower.execute(2);
-    await leader.execute(3);
-    for (const node of [leader, follower]) expect(await node.read((all) => all)).toEqual([100, 200, 300]);
-  });
-});
-
-describeBuilds('a snapshot with shared objects, beside $version', OLD_RELEASES, (release) => {
-  it('is read from a new leader and from disk, and the replicas count as equal', async () => {
-    const old = await load(release);
-    const home = await emptyDirectory();
-    const urls = new Map<string, string | undefined>();
-    const codes = new Set<string>();
-    async function start(node: string, build: Build) {
-      const peers = (peer: string) => urls.get(peer);
-      const transport = build.createWebSocketTransport({ cluster: 'queue', peers, backoff: { maxMs: 100 } });
-      const storage = build.createLmdbStorage({ cluster: 'queue', directory: join(home, node) });
-      const system = await build.createSystem({ node, transport, storage, log: ({ code }) => void codes.add(code) });
-      const kill = () => system.kill().then(() => storage.close());
-      onTestFinished(kill);
-      urls.set(node, transport.url);
-      // The follower must not take over, even on a busy computer.
-      const isFollower = node === 'b';
-      const electionTimeoutMs = isFollower ? ([60_000, 90_000] as const) : ([1_000, 2_000] as const);
-      const group = { system, peers: [], join: isFollower, raft: { snapshotBytes: 1_024, electionTimeoutMs } };
-      return { kill, queue: await build.replicate({ ...group, stateMachine: waitingList(), ...PATIENT }) };
-    }
-    let leader = await start('a', NEW_BUILD);
-    for (const name of ['ann', 'bob', 'cy']) await leader.queue.execute({ wait: name });
-    for (const _ of NUMBERS) await leader.queue.execute({});
-    let follower = await start('b', old);
-    await leader.queue.changeMembers({ add: ['b'] });
-    await leader.queue.execute({ cancel: 'ann' });
-    expect(await follower.queue.read(namesIn)).toEqual(['bob', 'cy']);
-    if (releasesFrom('0.6.0').includes(release))
-      await expect.poll(() => leader.queue.status().comparison?.groups, { timeout: 30_000 }).toEqual([['a', 'b']]);
-    // The old release takes over the disk of the new one.
-    for (const { kill } of [leader, follower]) await kill();
-    [leader, follower] = [await start('a', old), await start('b', old)];
-    await leader.queue.execute({ cancel: 'bob' });
-    for (const { queue } of [leader, follower]) expect(await queue.read(namesIn)).toEqual(['cy']);
-    expect([...codes].filter((code) => code.endsWith('DIFFER') || code.endsWith('DIFFERS'))).toEqual([]);
-  });
-});
-
-describeBuilds('groups of $version', OLD_RELEASES, (release) => {
-  it('upgrade node by node, and keep each command and the order of tokens', async () => {
-    const old = await load(release);
-    const home = await emptyDirectory();
-    const urls = new Map<string, string | undefined>();
-    const running = new Map<string, Node>();
-    async function start(node: string, build: Build) {
-      const transport = build.createWebSocketTransport({
-        cluster: 'groups',
-        peers: (peer) => urls.get(peer),
-        backoff: { maxMs: 100 },
-      });
-      running.set(node, await startNode(build, home, node, transport));
-      urls.set(node, transport.url);
-    }
-    const written: number[] = [];
-    const tokens: number[] = [];
-    /** Writes, reads and takes the lock through each node that runs. */
-    async function work() {
-      for (const { numbers, locks, read } of running.values()) {
-        for (let count = 0; count < 10; count++)
-          expect(await numbers.execute(written.length, PATIENT)).toBe(written.push(written.length));
-        expect(await read()).toEqual(written);
-        const lock = await locks.lock('account', PATIENT);
-        expect(lock.token).toBeGreaterThan(tokens.at(-1) ?? 0);
-        tokens.push(lock.token);
-        await lock.release();
-      }
-    }
-
-    await Promise.all(NODES.map((node) => start(node, old)));
-    await work();
-    // While a node is down, each write needs both others: two of the old build, one of each, and two of the new build.
-    for (const node of NODES) {
-      const { system, kill } = running.get(node) as Node;
-      running.delete(node);
-      await system.shutdown().then(kill);
-      await work();
-      await start(node, NEW_BUILD);
-      await work();
-    }
-    for (const { read } of running.values()) expect(await read()).toEqual(written);
-  });
-});
-
-describe('a recovered node beside 0.6.0', needsBuildOf('0.6.0'), () => {
-  /** Three nodes of 0.6.0 that have one number. */
-  async function createSite() {
-    const old = await load(releasesFrom('0.6.0')[0] as OldRelease);
-    const home = await emptyDirectory();
-    const urls = new Map<string, string | undefined>();
-    const running = new Map<string, Node>();
-    const node = (name: string) => running.get(name) as Node;
-    const logs: string[] = [];
-    async function start(names: string, build: Build) {
-      for (const name of names) {
-        const peers = (peer: string) => urls.get(peer);
-        const transport = build.createWebSocketTransport({ cluster: 'groups', peers, backoff: { maxMs: 100 } });
-        running.set(name, await startNode(build, home, name, transport, ({ text }) => void logs.push(text)));
-        urls.set(name, transport.url);
-      }
-    }
-    async function recover(name: string, build: Build) {
-      await node(name).kill();
-      const storage = build.createLmdbStorage({ cluster: 'groups', directory: join(home, name) });
-      const system = await build.createSystem({ node: name, storage, log: false });
-      const peers = NODES.filter((each) => each !== name);
-      await build.recoverGroups({ system, peers, tokensAbove: 0, confirm: () => true });
-      await system.shutdown();
-    }
-    async function wipe(names: string) {
-      for (const name of names) await node(name).kill();
-      for (const name of names) await rm(join(home, name), { recursive: true });
-    }
-    await start('abc', old);
-    await node('a').numbers.execute(1, PATIENT);
-    await Promise.all(NODES.map((name) => node(name).read()));
-    await expect.poll(() => node('a').locks.status().commitIndex, WAIT).toBeGreaterThan(1);
-    return { old, logs, node, start, recover, wipe, problem: () => node('a').numbers.status().problem?.message };
+describe.each(releasesFrom('0.8.0').slice(0, 1))('a node that $version stored', (release) => {
+  async function open(build: Build, directory: string) {
+    const storage = build.createLmdbStorage({ cluster: 'queue', directory });
+    const system = await build.createSystem({ node: 'a', storage, log: false });
+    const kill = () => system.kill().then(() => storage.close());
+    onTestFinished(kill);
+    const raft = { snapshotBytes: 1_024 };
+    return {
+      system,
+      kill,
+      start: () => build.replicate({ system, peers: [], raft, stateMachine: waitingList(), ...PATIENT }),
+    };
   }
 
-  it.each(['the former majority', 'recovered too'])('stops if the others are %s, until they join', async (rival) => {
-    const { old, node, start, recover, wipe, problem, logs } = await createSite();
-    if (rival === 'recovered too') for (const name of 'bc') await recover(name, old).then(() => start(name, old));
-    await recover('a', NEW_BUILD);
-    await start('a', NEW_BUILD);
-    await expect.poll(problem, WAIT).toContain('on b, c.');
-    await node('b').numbers.execute(2, PATIENT);
-    await wipe('bc');
-    await start('bc', old);
-    await expect.poll(() => node('a').numbers.status().members.voters, WAIT).toEqual(NODES);
-    expect(await node('c').read()).toEqual([1]);
-    expect(logs.filter((text) => /hasLeader|invalid/i.test(text))).toEqual([]);
+  /** A queue whose snapshot has shared objects. If `isRecovered`, a recovery was ordered, but not carried out. */
+  const stored = (isRecovered: boolean) =>
+    releasedData(
+      new URL(`released/${release.version}/${isRecovered ? 'recovered' : 'queue'}.tar.br`, import.meta.url),
+      async (directory) => {
+        const old = await load(release);
+        const { start, kill } = await open(old, directory);
+        const queue = await start();
+        for (const name of ['ann', 'bob', 'cy']) await queue.execute({ wait: name });
+        for (const _ of NUMBERS) await queue.execute({});
+        await kill();
+        if (!isRecovered) return;
+        const stopped = await open(old, directory);
+        await old.recoverGroups({ system: stopped.system, peers: [], tokensAbove: 0, confirm: () => true });
+        await stopped.kill();
+      },
+    );
+
+  it.each([false, true])('keeps the shared objects of its snapshot; recovered: %s', async (isRecovered) => {
+    const { directory } = await stored(isRecovered);
+    const queue = await (await open(NEW_BUILD, directory)).start();
+    await queue.execute({ cancel: 'ann' });
+    expect(await queue.read(namesIn)).toEqual(['bob', 'cy']);
   });
 
-  it('serves beside a lone former node, and its disk opens under 0.6.0', async () => {
-    const { old, node, start, recover, problem, logs } = await createSite();
-    await node('c').kill();
-    await recover('a', NEW_BUILD);
-    await start('a', NEW_BUILD);
-    await expect.poll(() => logs.join(), WAIT).toContain('a and b hold different Raft groups named "replicated"');
-    await node('a').numbers.execute(2, PATIENT);
-    expect(problem()).toBeUndefined();
-    await node('a').kill();
-    await start('a', old);
-    expect(await node('a').read()).toEqual([1, 2]);
+  it('is refused by that release once this one has opened it', needsBuildOf(release.version), async () => {
+    const { directory } = await stored(false);
+    await (await open(NEW_BUILD, directory)).kill();
+    await expect(open(await load(release), directory)).rejects.toMatchObject({ code: 'STORAGE_VERSION' });
   });
 });

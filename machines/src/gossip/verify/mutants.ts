@@ -200,7 +200,7 @@ export const gossipMutants: readonly Mutant[] = [
   {
     name: 'refetches-removed-facts',
     mistake: 'When a full fetch starts over, a replica forgets how far it had come, and accepts facts that it removed.',
-    source: 'A bug in Synod 0.6.0',
+    source: 'A former bug in Synod',
     role: 'replica',
     mutate: replacing({
       learn: act('Delta', (context, { deltas, from }) => {

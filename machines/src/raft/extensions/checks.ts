@@ -1,4 +1,3 @@
-import { type Address, nodeOf } from '@synod/protocol';
 import * as v from 'valibot';
 import {
   type ClientRequest,
@@ -11,16 +10,12 @@ import {
   type StateMachine,
 } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
-import { profilesIn } from '../group.ts';
 import type { ServerProfile } from '../profile.ts';
 
 // A schema may change a command, so it must run only once (no paper). A client that has run it sends a record of that
 // check with the command. For other clients, the server runs it on receipt. The record becomes part of the entry.
 
-type Request = (ClientRequest | ClientRequests) & {
-  /** The commands as they arrived, if this server has run the schema. */
-  readonly inputs?: readonly unknown[];
-};
+type Request = ClientRequest | ClientRequests;
 
 const commandsOf = (request: Request) => (request.type === 'ClientRequest' ? [request.command] : request.commands);
 
@@ -41,7 +36,7 @@ function checkRequest(checker: CommandChecker, request: Request): Request | stri
   }
   if (checks.length === 0) return request;
   const output = request.type === 'ClientRequest' ? { command: commands[0] } : { commands };
-  return { ...request, ...output, checks, inputs };
+  return { ...request, ...output, checks };
 }
 
 /** The schemas of the messages that carry commands. */
@@ -65,24 +60,9 @@ export function requestSchemas<Command>({
   return checking as unknown as typeof schemas;
 }
 
-/** Whether a server is known to run Synod 0.5.0 or earlier, which refuses messages with records of checks. */
-export function predatesChecks({ group, schemas }: RaftContext, peer: Address): boolean {
-  const profile = group?.profiles[peer];
-  return schemas !== undefined && profile !== undefined && profile.schemas === undefined;
-}
-
 /** Whether a member was last seen with another schema than this server has. */
 export const hasMixedSchemas = ({ group, peers }: RaftContext): boolean =>
   peers.some((peer) => (group?.profiles[peer]?.schemas?.at(-1) ?? group?.schema) !== group?.schema);
-
-/** The commands of a request, after one run of the schema. A node of an earlier release has run it without a record. */
-export function checkedCommands(server: RaftContext, request: Request & { readonly from: Address }) {
-  const { inputs, checks, from } = request;
-  const isEarlierSender = ([peer]: [Address, ServerProfile]) =>
-    nodeOf(peer) === nodeOf(from) && predatesChecks(server, peer);
-  if (inputs && profilesIn(server).some(isEarlierSender)) return { commands: inputs, checks: undefined };
-  return { commands: commandsOf(request), checks };
-}
 
 /** A server with a new disk learns from its peers which schemas came before its own, and retries a refused entry. */
 export function learnedSchemas({ schemas, group }: RaftContext, profile: ServerProfile): Partial<RaftContext> {

@@ -8,18 +8,15 @@ import {
   isRecorded,
   mayFound,
   mustYield,
-  PROFILE_TERM,
   profileOf,
   profileQuestion,
   profilesIn,
-  RECOVERY_TERM,
   rivalOf,
-  SCHEMAS_INDEX,
 } from '../group.ts';
 import { contradicts, marksOf } from '../marks.ts';
-import type { AppendEntries, InstallSnapshot, PreVote, PreVoteReply, Profile, RequestVote } from '../messages.ts';
+import type { AppendEntries, AskProfile, InstallSnapshot, Notice, PreVote, Profile, RequestVote } from '../messages.ts';
 import { haveOtherFounders, type ServerProfile } from '../profile.ts';
-import { hasLeader, isRecovering, isSuspended, showsLeader, withRival } from '../recovery.ts';
+import { isRecovering, isSuspended, showsLeader, withRival } from '../recovery.ts';
 import { act, guard } from '../rules.ts';
 import { learnedSchemas } from './checks.ts';
 import type { GroupState } from './safeguard-state.ts';
@@ -33,7 +30,9 @@ const refusal = {
   description: 'The sender may belong to another group: ask what its disk holds',
 } as const;
 
-const refusals = { on: { RequestVote: refusal, AppendEntries: refusal, InstallSnapshot: refusal } } as const;
+const refusals = {
+  on: { RequestVote: refusal, AppendEntries: refusal, InstallSnapshot: refusal, Notice: refusal },
+} as const;
 
 export const groupExtension = () =>
   ({
@@ -42,8 +41,8 @@ export const groupExtension = () =>
     prepend: {
       entry: ['askUnknownPeers', 'awaitFounders', 'watchRival'],
       on: {
-        PreVote: [{ guard: 'asksForProfile', actions: 'showProfile' }, refusal],
-        PreVoteReply: { guard: 'asksForProfile', actions: 'noteProfile' },
+        PreVote: refusal,
+        AskProfile: { actions: 'showProfile' },
         Profile: [
           {
             guard: 'showsRival',
@@ -65,7 +64,10 @@ export const groupExtension = () =>
       states: { follower: refusals, preCandidate: refusals, candidate: refusals, leader: refusals },
     },
     append: { states: { preCandidate: { entry: 'askUnknownPeers' }, candidate: { entry: 'askUnknownPeers' } } },
-    insert: [{ action: 'askUnknownPeers', on: ['electionTimeout'], after: ['abdicate'] }],
+    insert: [
+      { action: 'askUnknownPeers', on: ['electionTimeout'], after: ['abdicate'] },
+      { action: 'shareSchemas', on: ['AppendEntriesReply'], after: ['goBack'] },
+    ],
   }) as const satisfies RaftExtension;
 
 /** How long a majority waits for the other founders before it founds a group. */
@@ -77,7 +79,8 @@ const RIVAL_MS = 1_000;
 /** Beyond this number of profiles, those of former members are dropped. */
 const MAX_PROFILES = 64;
 
-type Request = Received<PreVote | RequestVote | AppendEntries | InstallSnapshot>;
+const requests = ['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot', 'Notice'] as const;
+type Request = Received<PreVote | RequestVote | AppendEntries | InstallSnapshot | Notice>;
 
 export function isStranger(server: RaftContext, request: Request): boolean {
   const { group, leader } = server;
@@ -85,8 +88,7 @@ export function isStranger(server: RaftContext, request: Request): boolean {
   const isVote = request.type === 'PreVote' || request.type === 'RequestVote';
   const profile = group?.profiles[from];
   const isLeader = leader === from && !profile?.isForked;
-  // A host's question has no term, and changes nothing.
-  if (!group || (isVote ? 'nextTerm' in request && request.nextTerm === 0 : isLeader)) return false;
+  if (!group || (isLeader && !isVote)) return false;
   if (group.hasOtherData || isSuspended(server)) return true;
   const isFounding = isVote && request.lastLogIndex === 0;
   // If an empty server answered two groups, both would record its disk.
@@ -96,16 +98,12 @@ export function isStranger(server: RaftContext, request: Request): boolean {
   return !isRecorded(server, from, profile) && (profile.holds === 'nothing' || isForeign(server, from, profile));
 }
 
-function profileIn(server: RaftContext, answer: Received<Profile | PreVoteReply>): ServerProfile {
-  if (answer.type === 'Profile') {
-    const { disk, holds, members, version, schemas } = answer;
-    const profile = { disk, holds, members, version, ...(schemas && { schemas }) };
-    const known = server.group?.profiles[answer.from];
-    const isForked = contradicts(server, answer.marks) ?? (known?.isForked && known.disk === disk);
-    return isForked && !isForeign(server, answer.from, profile) ? { ...profile, isForked } : profile;
-  }
-  const holds = isEmptyServer(server) && answer.voteGranted ? 'nothing' : 'entries';
-  return { disk: answer.identity?.id ?? null, holds, members: {}, version: 1, isPartial: true };
+function profileIn(server: RaftContext, answer: Received<Profile>): ServerProfile {
+  const { disk, holds, members, version, schemas } = answer;
+  const profile = { disk, holds, members, version, ...(schemas && { schemas }) };
+  const known = server.group?.profiles[answer.from];
+  const isForked = contradicts(server, answer.marks) ?? (known?.isForked && known.disk === disk);
+  return isForked && !isForeign(server, answer.from, profile) ? { ...profile, isForked } : profile;
 }
 
 function withProfile(server: RaftContext, peer: Address, profile: ServerProfile): GroupState {
@@ -123,13 +121,12 @@ function rivalChange(server: RaftContext): Pick<RaftContext, 'rival'> {
 }
 
 /** The fields that change when a server gets a profile. */
-function profileChange(server: RaftContext, answer: Received<Profile | PreVoteReply>) {
+function profileChange(server: RaftContext, answer: Received<Profile>) {
   const { from } = answer;
   const profile = profileIn(server, answer);
   const group = withProfile(server, from, profile);
   if (!isForeign(server, from, profile)) return { group, ...withRival(server, from, false) };
-  const isRival = answer.type === 'Profile' && hasLeader({ ...server, group }, answer);
-  return { group, ...(isRival && withRival(server, from, true)) };
+  return { group, ...(answer.hasLeader && withRival(server, from, true)) };
 }
 
 /** The servers that a recovering server asks regularly. Its peers learn of the recovery from that question. */
@@ -141,30 +138,29 @@ function watchedServers(server: RaftContext): readonly Address[] {
 }
 
 /** A server takes part in the recovery of a member of its group. */
-function joinedRecovery(server: RaftContext, { from, lastLogTerm }: Received<PreVote>) {
+function joinedRecovery(server: RaftContext, question: Received<AskProfile>) {
+  const { from } = question;
   const recovery = { former: [], rivals: [] };
-  const isNews = lastLogTerm === RECOVERY_TERM && !server.recovery && isRecovering({ ...server, recovery });
+  const isNews = question.isRecovering && !server.recovery && isRecovering({ ...server, recovery });
   if (!isNews || !isRecorded(server, from, server.group?.profiles[from])) return {};
   return { change: { recovery }, ...rivalTimer };
 }
 
 const rivalTimer = { cancel: 'rival', set: { id: 'rival', delayMs: RIVAL_MS, event: { type: 'rival.due' } } } as const;
 
-/** `leaderFor`: the receiver, if it knows the field `hasLeader`. */
-function profileMessage(server: RaftContext, withSchemas: boolean, leaderFor: Address | false): Profile {
+function profileMessage(server: RaftContext, receiver: Address): Profile {
   const schemas = server.schemas?.slice(0, server.schemas.indexOf(server.group?.schema ?? '') + 1);
   return {
     type: 'Profile',
     ...profileOf(server),
     ...marksOf(server),
-    ...(withSchemas && schemas && { schemas }),
-    ...(leaderFor && { hasLeader: showsLeader(server, leaderFor) }),
+    ...(schemas && { schemas }),
+    hasLeader: showsLeader(server, receiver),
   };
 }
 
 const groupGuards = {
-  isStranger: guard(['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot'], isStranger),
-  asksForProfile: guard(['PreVote', 'PreVoteReply'], ({ group }, { nextTerm }) => !!group && nextTerm === PROFILE_TERM),
+  isStranger: guard(requests, isStranger),
   /** A suspended server is a follower already. Frequent profiles would keep restarting its timers. */
   showsRival: guard(
     'Profile',
@@ -186,24 +182,23 @@ const groupActions = {
     const to = [...new Set([...unknown, ...watchedServers(server)])];
     return to.length > 0 ? { send: { to, message: profileQuestion(server) } } : {};
   }),
-  askSender: act(['PreVote', 'RequestVote', 'AppendEntries', 'InstallSnapshot'], (server) => ({
+  askSender: act(requests, (server) => ({
     reply: profileQuestion(server),
   })),
-  showProfile: act('PreVote', (server, question) => {
-    const { from, lastLogIndex, lastLogTerm } = question;
-    const profile = profileMessage(server, lastLogIndex === SCHEMAS_INDEX, lastLogTerm === RECOVERY_TERM && from);
-    return { ...joinedRecovery(server, question), reply: { ...profile, asksBack: true } };
-  }),
-  noteProfile: act(['Profile', 'PreVoteReply'], (server, answer) => {
+  /** A follower that lacks entries may have a new disk. It learns the earlier schemas when it asks back. */
+  shareSchemas: act('AppendEntriesReply', (server) => (server.schemas ? { reply: profileQuestion(server) } : {})),
+  showProfile: act('AskProfile', (server, question) => ({
+    ...joinedRecovery(server, question),
+    reply: { ...profileMessage(server, question.from), ...(server.group && { asksBack: true }) },
+  })),
+  noteProfile: act('Profile', (server, answer) => {
     if (!server.group) return {};
     const { from } = answer;
     const profile = profileIn(server, answer);
     const change = profileChange(server, answer);
     return {
       change: { ...change, ...rivalChange({ ...server, ...change }), ...learnedSchemas(server, profile) },
-      ...('asksBack' in answer && {
-        reply: profileMessage(server, 'schemas' in answer, 'hasLeader' in answer && from),
-      }),
+      ...(answer.asksBack && { reply: profileMessage(server, from) }),
       emit: isForeign(server, from, profile) ? { type: 'groupRefused', server: from } : [],
     };
   }),

@@ -129,10 +129,7 @@ const identityActions = {
     if (known && known.id !== identity.id && (round ?? 0) < server.diskRound) return {};
     return { change: { shown: { ...server.shown, [from]: identity } } };
   }),
-  /**
-   * Asks the voter to confirm its vote for the current disk and log. Uses a PreVote, because its reply echoes
-   * `nextTerm` and servers of earlier releases answer it too.
-   */
+  /** Asks the voter to confirm its vote for the current disk and log. The reply to a PreVote echoes `nextTerm`. */
   challengeVoter: act('RequestVoteReply', (server) => ({
     reply: { ...preVoteRequest(server).message, nextTerm: challengedTerm(server) },
   })),

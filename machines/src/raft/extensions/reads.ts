@@ -9,7 +9,6 @@ import type { RaftMessage } from '../messages.ts';
 import { identityFieldOf, isVoter } from '../recognition.ts';
 import { act, guard, isCurrentTerm, isMajority } from '../rules.ts';
 import { sendAppendEntries } from '../sending.ts';
-import { checkedCommands } from './checks.ts';
 import { answerSendOptions } from './parallel-writes.ts';
 import type { PendingRead, ReadQuery } from './state.ts';
 
@@ -127,12 +126,12 @@ const read = ['ClientRequest', 'ReadRequest', 'ReadIndex'] as const;
 type Question = Extract<RaftEvent, { readonly type: (typeof read)[number] }>;
 
 /** The fields of a read request that its answer needs. */
-function askedIn(server: RaftContext, question: Question): ReadQuery {
+function askedIn(question: Question): ReadQuery {
   const { type } = question;
   if (type === 'ReadRequest') return { type };
   return type === 'ReadIndex'
     ? { type, client: question.client }
-    : { type, sequenceNum: question.sequenceNum, command: checkedCommands(server, question).commands[0] };
+    : { type, sequenceNum: question.sequenceNum, command: question.command };
 }
 
 const readActions = (stateMachine: StateMachine) => {
@@ -148,7 +147,7 @@ const readActions = (stateMachine: StateMachine) => {
       const change = {
         reads: [
           ...reads,
-          { from: question.from, asked: askedIn(server, question), index: readIndex(server), round: round + 1 },
+          { from: question.from, asked: askedIn(question), index: readIndex(server), round: round + 1 },
         ],
       };
       if (reads.some((each) => each.round > 0)) return { change };
@@ -156,12 +155,9 @@ const readActions = (stateMachine: StateMachine) => {
       return { change: { ...begun.change, ...change }, send: begun.send };
     }),
     answerRead: act(read, (server, question) => ({
-      send: answerRead(stateMachine, server, { from: question.from, asked: askedIn(server, question) }),
+      send: answerRead(stateMachine, server, { from: question.from, asked: askedIn(question) }),
     })),
-    /**
-     * Only a successful reply confirms a round. Servers of earlier releases also echo the round number when they
-     * reject a message from an earlier term.
-     */
+    /** Only a successful reply confirms a round. */
     confirmRound: act('AppendEntriesReply', ({ confirmed }, { from, success, round = 0 }) =>
       success && round > (confirmed[from] ?? 0) ? { change: { confirmed: { ...confirmed, [from]: round } } } : {},
     ),

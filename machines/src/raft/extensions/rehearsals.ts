@@ -1,20 +1,20 @@
-import type { Address, Received } from '@synod/protocol';
+import type { Received } from '@synod/protocol';
 import * as v from 'valibot';
 import {
   type ApplyResult,
   type ClientRequest,
   type ClientRequests,
+  type CommandCheck,
   EntryApplier,
   type StateMachine,
 } from '../../_shared/replicated/index.ts';
 import type { RaftContext } from '../context.ts';
 import type { RaftExtension } from '../extend.ts';
-import { cannotApply, profileQuestion, requiredVersion } from '../group.ts';
+import { cannotApply, requiredVersion } from '../group.ts';
 import { lastIndex, termAt } from '../log.ts';
 import type { Entry } from '../messages.ts';
 import { act, guard } from '../rules.ts';
 import { maxAppliedOf } from '../settings.ts';
-import { checkedCommands, predatesChecks } from './checks.ts';
 import type { Rehearsal } from './safeguard-state.ts';
 
 // Raft assumes that all servers run the same state machine, which is not so during a deployment (no paper). The leader
@@ -43,7 +43,6 @@ export const rehearsalExtension = (stateMachine: StateMachine) =>
     append: { states: { leader: { exit: 'endRehearsal' } } },
     insert: [
       { action: 'rehearse', on: ['ClientRequest', 'ClientRequests'], after: ['appendRequest', 'appendRequests'] },
-      { action: 'askForRelease', on: ['AppendEntriesReply'], after: ['goBack'] },
     ],
   }) as const satisfies RaftExtension;
 
@@ -54,48 +53,19 @@ const MAX_ERROR_CHARACTERS = 4_096;
 export const lacksRehearsal = (server: RaftContext): boolean =>
   server.rehearsal === null || server.rehearsal === 'failed' || cannotApply(server);
 
-type CommandEntry = Extract<Entry, { readonly kind: 'command' }>;
-
-/**
- * An entry without the record of its check. A server compares such a command with its schema, if `error` is null.
- * That is no test if the schema refuses its own output.
- */
-function withoutCheck(stateMachine: StateMachine, { check, ...entry }: CommandEntry): CommandEntry {
-  const { error, ...untested } = entry;
-  const isUnchanged = check !== undefined && !check.changed;
-  return error !== null || isUnchanged || v.is(stateMachine.command, entry.command) ? entry : untested;
-}
-
-/** The entries as `peer` accepts them. Servers of earlier releases refuse unknown fields. */
-export function entriesFor(stateMachine: StateMachine, server: RaftContext, peer: Address, entries: Entry[]): Entry[] {
-  if (server.rehearsal === undefined) return entries;
-  const isPartial = server.group?.profiles[peer]?.isPartial;
-  if (!isPartial && !predatesChecks(server, peer)) return entries;
-  return entries.map((entry) => {
-    if (entry.kind !== 'command') return entry;
-    if (!isPartial) return entry.check ? withoutCheck(stateMachine, entry) : entry;
-    const { error: _, version: __, check: ___, ...plain } = entry;
-    return plain;
-  });
-}
-
 /** Adds the checks of a request to its entries, which are the last of `entries`. */
-function withChecks(server: RaftContext, request: Received<ClientRequest | ClientRequests>, entries: Entry[]): Entry[] {
-  if (!request.checks) return entries;
-  const { commands, checks } = checkedCommands(server, request);
-  const first = entries.length - commands.length;
-  return entries.map((entry, at) => {
-    const check = checks?.[at - first];
-    return at < first ? entry : { ...entry, command: commands[at - first], ...(check && { check }) };
-  });
+function withChecks({ checks }: Received<ClientRequest | ClientRequests>, entries: Entry[]): Entry[] {
+  if (!checks) return entries;
+  const first = entries.length - checks.length;
+  return entries.map((entry, at) => (at < first ? entry : { ...entry, check: checks[at - first] as CommandCheck }));
 }
 
 const errorIn = (outcome: ApplyResult | undefined): string | undefined =>
   outcome && 'error' in outcome ? outcome.error?.slice(0, MAX_ERROR_CHARACTERS).toWellFormed() : undefined;
 
 /**
- * Records in the log which of the entries after `lastApplied` have thrown, if a leader of an earlier release has
- * appended them. Newer code would otherwise apply them after a restart.
+ * Records in the log which of the entries after `lastApplied` have thrown, if they have no outcome, as those that
+ * 0.4.0 and earlier have stored. Newer code would otherwise apply them after a restart.
  */
 export function recordedFailures({ rehearsal, log, lastApplied }: RaftContext, outcomes: readonly ApplyResult[]) {
   if (rehearsal === undefined) return undefined;
@@ -143,12 +113,14 @@ function rehearsalActions(stateMachine: StateMachine) {
     return { ...entry, error: `it needs version ${since}, which the node that has sent it does not have` };
   }
 
-  /** The log gets no checks while a member runs an earlier release, so that the others can still be rolled back. */
-  function withOutcome(server: RaftContext, entry: Entry, outcome: ApplyResult | undefined): Entry {
+  /**
+   * Adds the outcome. A server compares a command that has succeeded without a check with its schema. So such a command
+   * gets no outcome if the schema refuses its own output.
+   */
+  function withOutcome(entry: Entry, outcome: ApplyResult | undefined): Entry {
     if (entry.kind !== 'command') return entry;
-    const rehearsed = { ...entry, error: errorIn(outcome) ?? entry.error ?? null };
-    const keepsCheck = entry.check && !server.peers.some((peer) => predatesChecks(server, peer));
-    return keepsCheck ? rehearsed : withoutCheck(stateMachine, rehearsed);
+    const error = errorIn(outcome) ?? entry.error ?? null;
+    return error !== null || entry.check || v.is(stateMachine.command, entry.command) ? { ...entry, error } : entry;
   }
 
   return {
@@ -162,9 +134,9 @@ function rehearsalActions(stateMachine: StateMachine) {
       const { rehearsal: before, lastApplied, replicated, log } = server;
       if (typeof before !== 'object' || before === null) return {};
       const start = before.index > lastApplied ? before : { index: lastApplied, replicated };
-      const entries = withChecks(server, request, log.slice(start.index)).map((entry) => checkVersion(server, entry));
+      const entries = withChecks(request, log.slice(start.index)).map((entry) => checkVersion(server, entry));
       const { outcomes, rehearsal } = run(server, start, entries);
-      const marked = entries.map((entry, at) => withOutcome(server, entry, outcomes[at]));
+      const marked = entries.map((entry, at) => withOutcome(entry, outcomes[at]));
       return { change: { rehearsal, log: log.take(start.index).append(marked) } };
     }),
     endRehearsal: act(({ rehearsal }) => {
@@ -172,12 +144,5 @@ function rehearsalActions(stateMachine: StateMachine) {
       stateMachine.endRehearsal?.();
       return { change: { rehearsal: null } };
     }),
-    /**
-     * A follower that was rolled back to an earlier release drops the entries with outcomes,
-     * and then refuses the next heartbeat.
-     */
-    askForRelease: act('AppendEntriesReply', (server) =>
-      server.rehearsal === undefined ? {} : { reply: profileQuestion(server) },
-    ),
   };
 }

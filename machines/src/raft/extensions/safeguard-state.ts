@@ -2,8 +2,7 @@ import type { Address } from '@synod/protocol';
 import type { ReplicatedState, StateMachine } from '../../_shared/replicated/index.ts';
 import type { ServerProfile } from '../profile.ts';
 
-// The fields that the input `safeguards` adds to the context.
-// Without it they are absent, as in the traces of earlier releases.
+// The fields that the input `safeguards` adds to the context. Without it they are absent.
 
 export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;

@@ -2,9 +2,8 @@ import type { Received } from '@synod/protocol';
 import type { RaftContext } from '../context.ts';
 import { timeOf } from '../events.ts';
 import type { RaftExtension } from '../extend.ts';
-import { announcedMsOf } from '../flow.ts';
 import type { RequestVoteReply } from '../messages.ts';
-import { act, guard, isCurrentTerm } from '../rules.ts';
+import { act, guard } from '../rules.ts';
 
 // Timeouts on slow links (no paper). §5.6 requires that messages take much less than an election timeout.
 // Where they do not, servers wait longer.
@@ -15,6 +14,8 @@ const uncountedVote = {
   description: 'A late or refused vote still shows how long the next election needs',
 } as const;
 
+const newLeader = { on: { Notice: { guard: 'isCurrent', target: 'follower', actions: 'handleAgain' } } } as const;
+
 export const slowLinkExtension = () =>
   ({
     guards: slowLinkGuards,
@@ -23,8 +24,8 @@ export const slowLinkExtension = () =>
       states: {
         follower: {
           on: {
-            AppendEntries: {
-              guard: 'isNotice',
+            Notice: {
+              guard: 'isCurrent',
               target: 'follower',
               reenter: true,
               actions: 'followSender',
@@ -32,6 +33,8 @@ export const slowLinkExtension = () =>
             },
           },
         },
+        preCandidate: newLeader,
+        candidate: newLeader,
       },
     },
     append: {
@@ -52,7 +55,6 @@ const isSlowestVote = ({ leader, campaigns }: RaftContext, reply: Received<Reque
   campaigns.some(({ term, begunAt, roundTripMs }) => term === reply.term && reply.at - begunAt > roundTripMs);
 
 const slowLinkGuards = {
-  isNotice: guard('AppendEntries', (server, event) => announcedMsOf(event) > 0 && isCurrentTerm(server, event)),
   isSlowestVote: guard('RequestVoteReply', isSlowestVote),
 };
 

@@ -188,7 +188,7 @@ interface LeaseState {
 }
 
 function leases({ recovered, settings }: Start): LeaseState {
-  // Earlier releases did not store their promise.
+  // The disks of earlier releases have no promise.
   const assumedMs = settings.leases !== null && recovered ? settings.electionTimeoutMs[0] : 0;
   return { promisedMs: recovered?.promisedMs ?? assumedMs, lease: null };
 }

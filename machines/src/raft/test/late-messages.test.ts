@@ -14,7 +14,7 @@ describe('a message of an earlier term', () => {
     expect([outcome.sends, outcome.after]).toEqual([[], outcome.before]);
   });
 
-  it('does not confirm a read when a server of an earlier release echoes its round number in a rejection', () => {
+  it('does not confirm a read when a rejection echoes its round number', () => {
     const server = leader({ currentTerm: 1, log: [1] });
     server.deliver(n3, success(2, 2));
     server.deliver(n2, { ...refusal(2, 1, 1), round: 100 });

@@ -99,9 +99,9 @@ it('a leader keeps the entries after a snapshot in transit, through several comp
 describe('a large message', () => {
   it('follows a notice, unless the link is known to be fast', () => {
     const server = serving();
-    expect(sent(toN3(...write(server, 1, 100_000)), 'AppendEntries')).toMatchObject([
-      { prevLogIndex: 0 },
-      { prevLogIndex: 2 },
+    expect(toN3(...write(server, 1, 100_000)).sends).toMatchObject([
+      { message: { type: 'Notice' } },
+      { message: { type: 'AppendEntries', prevLogIndex: 2 } },
     ]);
     server.now += 5;
     server.deliver(n3, success(1, 3));
@@ -115,6 +115,14 @@ describe('a large message', () => {
     expect(server.timers).toEqual({ silence: 5_150, electionTimeout: expect.toSatisfy((ms) => ms >= 5_150) });
     server.deliver(n2, append(1));
     expect(server.timers).toEqual({ silence: 150, electionTimeout: expect.toSatisfy((ms) => ms <= 300) });
+  });
+
+  it('is awaited by a candidate too, but not if its term is over', () => {
+    const server = candidate();
+    server.deliver(n2, notice(0, 5_000));
+    expect(server.role).toBe('candidate');
+    server.deliver(n2, notice(2, 5_000));
+    expect([server.role, server.timers.electionTimeout]).toEqual(['follower', expect.toSatisfy((ms) => ms >= 5_150)]);
   });
 
   it('keeps a leader without replies in office only for that time', () => {

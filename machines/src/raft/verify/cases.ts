@@ -1,7 +1,6 @@
 import { Sequence } from '@synod/protocol';
 import type { Cases } from '@synod/protocol/internal/verify';
-import { bareHeartbeat } from '../flow.ts';
-import { PROFILE_TERM } from '../group.ts';
+import { bareHeartbeat, notice } from '../flow.ts';
 
 /**
  * A cluster of one. It is its own majority (§5.2), so it leads after one timeout and short tests reach the rules of
@@ -34,8 +33,7 @@ const withPeer = {
 };
 
 const fromStranger = { from: 'raft@n9', term: 0 };
-const question = { from: 'raft@n2', nextTerm: PROFILE_TERM };
-const profile = { type: 'Profile', from: 'raft@n2', disk: 2, members: {}, version: 1 };
+const profile = { type: 'Profile', from: 'raft@n2', disk: 2, members: {}, version: 1, hasLeader: false };
 
 const fromOtherDisk = { from: 'raft@n2', term: 1, identity: otherDisk };
 
@@ -56,13 +54,14 @@ export const serverCases: Cases = {
     { ...alone, recovered: { ...withLog, recovery: { former: ['raft@n2'], rivals: [] } }, safeguards: {} },
   ],
   events: [
-    { type: 'PreVote', ...question, lastLogIndex: 0, lastLogTerm: 0 },
-    { type: 'PreVoteReply', ...question, term: 0, voteGranted: false },
+    { type: 'AskProfile', from: 'raft@n2' },
+    { type: 'PreVote', from: 'raft@n9', nextTerm: 1, lastLogIndex: 0, lastLogTerm: 0 },
     { ...profile, holds: 'nothing' },
     { ...profile, holds: 'other data' },
     { type: 'rival.met', server: 'raft@n2' },
     { type: 'RequestVote', ...fromStranger, lastLogIndex: 0, lastLogTerm: 0 },
     { ...bareHeartbeat(0), ...fromStranger },
+    { ...notice(0, 1_000), ...fromStranger },
     { type: 'ChangeMembers', from: client, add: [], remove: [], version: 2 },
     { type: 'ReadIndex', from: 'raft@n2', term: 1, client },
     { type: 'ReadIndexReply', from: 'raft@n2', client, index: 0, indexTerm: 0 },

@@ -110,7 +110,7 @@ export const deploymentModels: readonly Model[] = [
         sometimes('A Second Group', 'In some run, the peers found one.', isLeader),
       ],
     }),
-    expected: [{ nodes: 3, distinct: 166_862, depth: 44 }],
+    expected: [{ nodes: 3, distinct: 167_010, depth: 44 }],
   },
   {
     name: 'swapped-disk',
@@ -126,7 +126,7 @@ export const deploymentModels: readonly Model[] = [
       faults: { lostDisks: 1 },
       properties: [groupsDoNotMix, sometimes('A Leader', 'In some run, a server leads.', isLeader)],
     }),
-    expected: [{ nodes: 2, distinct: 39_907, depth: 32 }],
+    expected: [{ nodes: 2, distinct: 39_831, depth: 32 }],
   },
   {
     name: 'two-recoveries',
@@ -181,7 +181,7 @@ export const deploymentModels: readonly Model[] = [
         ),
       ],
     }),
-    expected: [{ nodes: 2, distinct: 1_429, depth: 31 }],
+    expected: [{ nodes: 2, distinct: 1_425, depth: 29 }],
   },
   {
     name: 'old-code',
@@ -237,7 +237,7 @@ export const deploymentModels: readonly Model[] = [
         ),
       ],
     }),
-    expected: [{ nodes: 2, distinct: 516, depth: 28 }],
+    expected: [{ nodes: 2, distinct: 404, depth: 25 }],
   },
   {
     name: 'late-snapshot-reply',

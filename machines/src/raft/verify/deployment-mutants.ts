@@ -61,7 +61,11 @@ export const deploymentMutants: readonly Mutant[] = [
     'A profile shows no entries, so logs that have forked are taken for the same.',
     'older-copy',
     forksStayApart,
-    { showProfile: act('PreVote', (server) => ({ reply: { type: 'Profile', ...profileOf(server) } })) },
+    {
+      showProfile: act('AskProfile', (server) => ({
+        reply: { type: 'Profile', ...profileOf(server), hasLeader: false },
+      })),
+    },
   ),
   featureMutant(
     'outdated-server-keeps-its-log',

@@ -9,7 +9,7 @@ import { isQuorum } from '../quorum-votes.ts';
 
 const forgetsRefusal = {
   mistake: "A participant loses the app's refusal in a crash, and then votes yes.",
-  source: 'Synod 0.3.0',
+  source: 'A former bug in Synod',
   mutate: forgetting('willing'),
   violates: ['Refusal Stands'],
 };
@@ -120,7 +120,7 @@ export const commitMutants: readonly Mutant[] = [
   {
     name: 'never-asks-the-coordinator',
     mistake: 'A participant without a quorum waits, although the coordinator runs and knows the decision.',
-    source: 'Synod 0.3.0',
+    source: 'A former bug in Synod',
     role: 'quorumParticipant',
     mutate: replacing({ askCoordinator: participant.act(() => ({})) }),
     violates: ['Decided or No Quorum'],

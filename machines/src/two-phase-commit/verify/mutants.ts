@@ -137,7 +137,7 @@ export const commitMutants: readonly Mutant[] = [
   {
     name: 'starts-again-after-abort',
     mistake: 'A coordinator loses its abort in a crash. The app asks again to commit, and a late vote counts.',
-    source: 'Synod 0.3.0',
+    source: 'A former bug in Synod',
     role: 'coordinator',
     mutate: forgetting('aborted'),
     violates: ['Agreement', 'Unanimity'],

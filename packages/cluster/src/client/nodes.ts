@@ -42,8 +42,7 @@ export async function discoverNodes(options: ClusterLocation): Promise<KvNodeSta
     );
   const { createKvAdmin } = await import('@synod/kv/internal');
   const admin = createKvAdmin({ ...(await clientOptionsOf(access)), endpoints: [first], timeoutMs: MEMBERS_MS });
-  // Fall back to the given endpoints: older versions cannot list members, and nodes of `synod run kv` report no
-  // addresses.
+  // Fall back to the given endpoints: the request may be refused, and nodes of `synod run kv` report no addresses.
   const members = await admin.members().catch(() => []);
   if (members.every(({ address }) => address === null)) return given;
   const withStatus = async (member: KvMember): Promise<KvNodeStatus> => {

@@ -5,7 +5,7 @@ import type { KvState } from '../store.ts';
 // The file of a backup: JSON Lines with a header, the leases, the keys in any order, and an end.
 
 export const BACKUP_FORMAT = 'synod-kv-backup';
-/** Version 2 has leases and expiring keys. A store without them is written as version 1, which older releases read. */
+/** Version 1 has no leases and no expiring keys. */
 export const BACKUP_VERSION = 2;
 
 /** The whole store at one moment. */

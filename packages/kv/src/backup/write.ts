@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '@synod/runtime';
 import { keysWithPrefix } from '../prefixes.ts';
 import { type SnapshotItem, snapshotItemOf, snapshotItemSize } from '../snapshots.ts';
-import { hasExpiringKeys, type KvEntry, type KvState, keyEntriesOf, leasesOf, type SavedLease } from '../state.ts';
+import { type KvEntry, type KvState, keyEntriesOf, leasesOf, type SavedLease } from '../state.ts';
 import { BACKUP_FORMAT, BACKUP_VERSION, type BackupLine, type KvBackup } from './format.ts';
 
 /** The size of a file chunk, and of a part sent between nodes, in UTF-16 units. Lines are never split. */
@@ -15,8 +15,6 @@ type BackupPart = readonly SnapshotItem[];
 export interface BackupSource {
   readonly revision: number;
   readonly keys: number;
-  /** Whether a key may have a time to live. */
-  readonly expires: boolean;
   /** All leases come before the first key. */
   readonly parts: Iterator<BackupPart, void> | AsyncIterator<BackupPart, void>;
 }
@@ -52,7 +50,6 @@ function* partsOf(items: Iterable<SnapshotItem>): Generator<BackupPart, void> {
 export const backupSourceOf = ({ revision, state }: KvBackup, prefix = '') => ({
   revision,
   keys: keysWithPrefix(state, prefix, '', 0).count,
-  expires: hasExpiringKeys(state),
   parts: partsOf(itemsOf(state, prefix)),
 });
 
@@ -71,9 +68,15 @@ async function readLeases({ parts }: BackupSource, leases: Map<number, SavedLeas
 async function* linesOf(sources: readonly BackupSource[]): AsyncGenerator<readonly BackupLine[]> {
   const leases = new Map<number, SavedLease>();
   let round = await Promise.all(sources.map((source) => readLeases(source, leases)));
-  const version = leases.size > 0 || sources.some(({ expires }) => expires) ? BACKUP_VERSION : 1;
   const revision = Math.max(...sources.map((source) => source.revision));
-  yield [{ format: BACKUP_FORMAT, version, revision, keys: sources.reduce((sum, { keys }) => sum + keys, 0) }];
+  yield [
+    {
+      format: BACKUP_FORMAT,
+      version: BACKUP_VERSION,
+      revision,
+      keys: sources.reduce((sum, { keys }) => sum + keys, 0),
+    },
+  ];
   yield [...leases.values()];
   while (round.length > 0) {
     const next = Promise.all(sources.map(({ parts }) => parts.next()));

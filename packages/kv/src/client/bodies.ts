@@ -48,21 +48,17 @@ export const responseSchemas = {
     lastApplied: countSchema,
     lastLogIndex: countSchema,
     peers: v.array(v.string()),
-    // Nodes of earlier versions do not send the following fields.
-    members: v.optional(v.object({ voters: v.array(v.string()), learners: v.array(v.string()) })),
-    disk: v.optional(
-      v.variant('state', [
-        v.object({ state: v.literal('ready') }),
-        v.object({ state: v.literal('full'), where: v.string(), room: countSchema }),
-        v.object({ state: v.literal('failed'), where: v.string(), reason: v.string() }),
-      ]),
-      { state: 'ready' },
-    ),
+    members: v.object({ voters: v.array(v.string()), learners: v.array(v.string()) }),
+    disk: v.variant('state', [
+      v.object({ state: v.literal('ready') }),
+      v.object({ state: v.literal('full'), where: v.string(), room: countSchema }),
+      v.object({ state: v.literal('failed'), where: v.string(), reason: v.string() }),
+    ]),
     matchIndex: v.exactOptional(v.record(v.string(), countSchema)),
-    keys: v.optional(countSchema, 0),
-    leases: v.optional(countSchema, 0),
-    storedBytes: v.optional(countSchema, 0),
-    quotaBytes: v.optional(v.nullable(countSchema), null),
+    keys: countSchema,
+    leases: countSchema,
+    storedBytes: countSchema,
+    quotaBytes: v.nullable(countSchema),
     comparisons: v.exactOptional(v.pipe(v.array(comparisonSchema), v.readonly())),
   }),
   /** RFC 9457. */

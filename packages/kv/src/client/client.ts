@@ -167,7 +167,7 @@ const leasePath = (id: number) => `/v1/leases/${encodeURIComponent(id)}`;
 
 const renewalOf = (id: number): HttpCall => ({ method: 'POST', path: `${leasePath(id)}/renew` });
 
-/** Wraps a call to record the position header of its last response. Nodes of 0.2.0 send no position. */
+/** Wraps a call to record the position header of its last response. */
 function notingPosition(call: HttpCall): [HttpCall, () => string | undefined] {
   let last: Headers | undefined;
   const onHeaders = (headers: Headers) => {

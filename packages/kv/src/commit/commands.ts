@@ -62,8 +62,6 @@ const commitCommand = v.variant('type', [
   v.strictObject({ type: v.literal('timeout'), timers: v.array(v.strictTuple([v.string(), countSchema])) }),
   /** Reads the progress of a transaction or a queued command. */
   v.strictObject({ type: v.literal('progress'), id: transactionIdSchema }),
-  /** Reads whether transactions may have changed keys with the prefix. Only nodes of 0.2.0 send it. */
-  v.strictObject({ type: v.literal('mark'), prefix }),
 ]);
 export type CommitCommand = v.InferOutput<typeof commitCommand>;
 
@@ -111,17 +109,5 @@ export interface CommitStepResult {
   readonly progress?: TransactionProgress;
 }
 
-/** `index` identifies the last entry in which a transaction over several shards changed a key here. */
-export interface LastCommitMark {
-  readonly type: 'mark';
-  readonly index: number;
-  readonly isLocked: boolean;
-}
-
 /** `locked`: a read is blocked by a lock. `busy`: the lock queue is full. Nothing was done in either case. */
-export type ShardResponse =
-  | KvResponse
-  | CommitStepResult
-  | TransactionProgress
-  | LastCommitMark
-  | { readonly type: 'locked' | 'busy' };
+export type ShardResponse = KvResponse | CommitStepResult | TransactionProgress | { readonly type: 'locked' | 'busy' };

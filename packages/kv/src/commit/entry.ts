@@ -172,7 +172,7 @@ export class ShardEntryApplier {
     const { part, branch } = context as ParticipantContext;
     const operations = (part as ShardTransactionPart)[branch as Branch];
     const [kv, result] = applyOperations(this.#state.kv, operations, this.#index);
-    if (kv !== this.#state.kv) this.#state = { ...this.#state, kv, lastCommit: this.#index };
+    if (kv !== this.#state.kv) this.#state = { ...this.#state, kv };
     this.#changes.push(...changesOfOperations(operations, result));
     this.#step('participant', id, { type: 'redo.done', result });
   }

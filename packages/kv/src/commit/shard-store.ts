@@ -2,7 +2,6 @@ import type { StateMachine } from '@synod/machines/raft';
 import * as v from 'valibot';
 import { changesOfCommand, type KvChange } from '../changes.ts';
 import type { KvResponse } from '../commands.ts';
-import { countSchema } from '../schemas.ts';
 import { snapshots as keySnapshots } from '../snapshots.ts';
 import { storedBytes } from '../state.ts';
 import { kvStore } from '../store.ts';
@@ -15,7 +14,7 @@ import {
   shardCommand,
 } from './commands.ts';
 import { ShardEntryApplier, transactionProgressOf } from './entry.ts';
-import { isBlockedByLock, isPrefixLocked } from './locks.ts';
+import { isBlockedByLock } from './locks.ts';
 import { batchShardRecords, type ShardState, shardRecord, shardStateOf } from './state.ts';
 
 type Applied = readonly [ShardState, ShardResponse];
@@ -35,8 +34,6 @@ function apply(shard: number, state: ShardState, command: ShardCommand, index: n
       return entry().timeout(command.timers);
     case 'progress':
       return [state, transactionProgressOf(state, command.id)];
-    case 'mark':
-      return [state, { type: 'mark', index: state.lastCommit, isLocked: isPrefixLocked(state, command.prefix) }];
     default: {
       if (isBlockedByLock(state, command))
         return isReadCommand(command) ? [state, { type: 'locked' }] : entry().queue(command);
@@ -47,9 +44,7 @@ function apply(shard: number, state: ShardState, command: ShardCommand, index: n
 }
 
 export const isReadCommand = (command: ShardCommand): boolean =>
-  isCommitCommand(command)
-    ? command.type === 'progress' || command.type === 'mark'
-    : kvStore.isRead?.(command) === true;
+  isCommitCommand(command) ? command.type === 'progress' : kvStore.isRead?.(command) === true;
 
 /** Returns the transaction parts that a command contains. */
 function partsIn(command: ShardCommand): readonly ShardTransactionPart[] {
@@ -77,18 +72,19 @@ function bytes(command: ShardCommand): number {
     : JSON.stringify(command).length;
 }
 
-const recordsPart = v.strictObject({ lastCommit: countSchema, records: v.array(shardRecord) });
+/** The parts of 0.8.0 and earlier have a further field, which nothing needs. */
+const recordsPart = v.object({ records: v.array(shardRecord) });
 type RecordsPart = v.InferOutput<typeof recordsPart>;
 
 const snapshots: NonNullable<StateMachine<ShardState>['snapshots']> = {
-  save({ kv, records, lastCommit }) {
+  save({ kv, records }) {
     const parts = records.size > 0 ? batchShardRecords(records.values()) : [[]];
-    return [...parts.map((each) => ({ lastCommit, records: each })), ...keySnapshots.save(kv)];
+    return [...parts.map((each) => ({ records: each })), ...keySnapshots.save(kv)];
   },
   restore(parts) {
     const own = parts.filter((part) => !Array.isArray(part)) as RecordsPart[];
     const records = own.flatMap((part) => part.records);
-    return shardStateOf(keySnapshots.restore(parts.filter(Array.isArray)), records, own[0]?.lastCommit);
+    return shardStateOf(keySnapshots.restore(parts.filter(Array.isArray)), records);
   },
   part: v.union([keySnapshots.part, recordsPart]),
 };

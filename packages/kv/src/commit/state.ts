@@ -26,8 +26,6 @@ export interface ShardState {
   readonly queue: readonly ShardRecord[];
   /** The size of the records in the queue, whose writes are still to come. Other records do not count in the quota. */
   readonly bytes: number;
-  /** The index of the last entry in which a transaction over several shards changed a key. */
-  readonly lastCommit: number;
 }
 
 export const recordNameOf = ({ role, id }: Pick<ShardRecord, 'role' | 'id'>): string => `${role} ${id}`;
@@ -43,12 +41,11 @@ const isQueued = ({ value }: ShardRecord): boolean => value === 'waiting' || val
 const queuedBytes = (record: ShardRecord | undefined): number => (record && isQueued(record) ? record.bytes : 0);
 
 /** Builds a shard's state from its store and its transaction records. */
-export const shardStateOf = (kv: KvState, records: readonly ShardRecord[] = [], lastCommit = 0): ShardState => ({
+export const shardStateOf = (kv: KvState, records: readonly ShardRecord[] = []): ShardState => ({
   kv,
   records: immutableMap(records.map((record) => [recordNameOf(record), record])),
   queue: records.filter(isQueued).sort((a, b) => a.since - b.since),
   bytes: records.reduce((sum, record) => sum + queuedBytes(record), 0),
-  lastCommit,
 });
 
 /** Writes a record, or deletes it. */

@@ -13,9 +13,8 @@ export function* itemsOfStore(state: KvState): Generator<string> {
 }
 
 /** Lists the content of a shard: its store and the records of its transactions. */
-export function* itemsOfShard({ kv, records, lastCommit }: ShardState): Generator<string> {
+export function* itemsOfShard({ kv, records }: ShardState): Generator<string> {
   yield* itemsOfStore(kv);
-  yield `lastCommit ${lastCommit}`;
   for (const { bytes: _, ...record } of records.values()) yield `record ${JSON.stringify(record, canonical)}`;
 }
 

@@ -18,10 +18,8 @@ const PIN_MS = 1_000;
 const PART_TRIES = 3;
 const PART_MS = 2_500;
 
-/** Null: the node does not hold the shard. Nodes of 0.2.0 send only the revision. */
-const pinned = v.nullable(
-  v.object({ revision: countSchema, keys: v.optional(countSchema), expires: v.optional(v.boolean()) }),
-);
+/** Null: the node does not hold the shard. */
+const pinned = v.nullable(v.object({ revision: countSchema, keys: countSchema }));
 /** Null: the state is no longer pinned. */
 const part = v.nullable(v.object({ parts: v.array(snapshots.part), isLast: v.boolean() }));
 
@@ -98,13 +96,6 @@ async function* fetchParts({ ask }: BackupParts, shard: number, node: string, id
   }
 }
 
-/** A node of 0.2.0 does not say how many keys it has pinned, so they are all fetched first. */
-async function buffered(revision: number, parts: AsyncIterable<unknown>): Promise<BackupSource> {
-  const all: unknown[] = [];
-  for await (const each of parts) all.push(each);
-  return backupSourceOf({ revision, state: snapshots.restore(all) });
-}
-
 /** Pins all shards at one moment, with every write that was acknowledged before the call. */
 export async function pinShards(parts: BackupParts, prefix: string): Promise<BackupSource[]> {
   const { groups, ask, pins } = parts;
@@ -120,10 +111,5 @@ export async function pinShards(parts: BackupParts, prefix: string): Promise<Bac
     return { ...answer, own: node === groups.node && pins.take(id), fetched: fetchParts(parts, shard, node, id) };
   };
   const held = await readPrefixConsistently(parts, prefix, () => Promise.all(preferred.map(pin)));
-  return Promise.all(
-    held.map(
-      ({ own, fetched, revision, keys, expires = true }) =>
-        own || (keys === undefined ? buffered(revision, fetched) : { revision, keys, expires, parts: fetched }),
-    ),
-  );
+  return held.map(({ own, fetched, revision, keys }) => own || { revision, keys, parts: fetched });
 }

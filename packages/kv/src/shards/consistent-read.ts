@@ -1,4 +1,3 @@
-import { isSynodError } from '@synod/protocol';
 import * as v from 'valibot';
 import type { KvOptions } from '../api.ts';
 import type { ShardCommand, TransactionDriver } from '../commit/index.ts';
@@ -41,12 +40,7 @@ export async function readPrefixConsistently<T extends { readonly revision: numb
   };
   const validate = async ({ revision }: T, shard: number) => {
     const question = { type: 'unchanged', shard, prefix, revision } as const;
-    const askNode = (node: string) =>
-      ask(node, question, v.nullable(v.boolean()), Math.min(left(), VALIDATION_MS)).catch((error: unknown) => {
-        // Nodes of 0.2.0 do not support this request.
-        if (isSynodError(error, 'MESSAGE_INVALID')) return false;
-        throw error;
-      });
+    const askNode = (node: string) => ask(node, question, v.nullable(v.boolean()), Math.min(left(), VALIDATION_MS));
     return (await askShardHolders(shard, holdersOf(shard), askNode)).answer;
   };
   for (let tries = 0; tries < OPTIMISTIC_TRIES; tries++) {

@@ -16,7 +16,7 @@ const leading = v.object({
   learners: names,
   /** Sizes and counts of the state. */
   figures: v.record(v.string(), v.number()),
-  /** The id of the disk of the leader's directory, which shows its store. Nodes of 0.4.0 and earlier give none. */
+  /** The id of the disk of the leader's directory, which shows its store. */
   disk: v.optional(countSchema),
 });
 

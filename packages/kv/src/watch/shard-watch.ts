@@ -157,8 +157,8 @@ export class ShardWatch {
       if (node === self || this.#isOver) continue;
       const answer = await ask(node, question, pollAnswer, 2 * POLL_MS).catch((error: unknown) => {
         if (!isSynodError(error)) throw error;
-        // In 0.2.0, only nodes with shards answer polls.
-        if (error.code === 'ACTOR_UNKNOWN' || error.code === 'ACTOR_FORBIDDEN') this.#lacking.set(node, null);
+        // The rules of that node refuse polls, so it will never supply the changes.
+        if (error.code === 'ACTOR_FORBIDDEN') this.#lacking.set(node, null);
       });
       if (!answer) continue;
       if ('compacted' in answer) {

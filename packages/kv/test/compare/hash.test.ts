@@ -19,8 +19,7 @@ const storeOf = (entries: Record<string, KvEntry>, lease: typeof LEASE & { owner
 const a = { value: 'bc', revision: 1 };
 const b = { value: 'ü', revision: 2, lease: 7 };
 const RECORD = { role: 'command', id: '0.1', since: 1, value: 'waiting', timer: null, bytes: 9 } as const;
-const shardWith = (context: unknown, lastCommit = 3) =>
-  hashOf(itemsOfShard(shardStateOf(storeOf({ a, b }), [{ ...RECORD, context }], lastCommit)));
+const shardWith = (context: unknown) => hashOf(itemsOfShard(shardStateOf(storeOf({ a, b }), [{ ...RECORD, context }])));
 
 describe('the hash of a state', () => {
   it('does not depend on the order of keys or fields, or on a snapshot', () => {
@@ -40,11 +39,11 @@ describe('the hash of a state', () => {
       ...[{ value: 'bd' }, { revision: 3 }, { lease: 7 }, { ttlMs: 7 }].map((it) => storeOf({ a: { ...a, ...it }, b })),
       ...[{ ttlMs: 1 }, { revision: 8 }, { owner: 'shop' }].map((it) => storeOf({ a, b }, { ...LEASE, ...it })),
     ];
-    const hashes = [...stores.map((state) => hashOf(itemsOfStore(state))), shardWith(1), shardWith(2), shardWith(1, 4)];
+    const hashes = [...stores.map((state) => hashOf(itemsOfStore(state))), shardWith(1), shardWith(2)];
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  it('is the same in every release, because nodes of different releases compare it', () => {
-    expect(shardWith({ type: 'get', key: 'a' })).toMatchInlineSnapshot(`"83186dbc9565854140f1f4561e2b3339"`);
+  it('is the same in all releases of one wire format, because their nodes compare it', () => {
+    expect(shardWith({ type: 'get', key: 'a' })).toMatchInlineSnapshot(`"138b71a5bed46a824ffc732a84df8be2"`);
   });
 });

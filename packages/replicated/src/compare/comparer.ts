@@ -65,7 +65,7 @@ export async function startComparer<State>(
 
 /**
  * Takes part in comparisons of replicas, and coordinates one when no other node has done so for an interval.
- * The coordinator need not be a leader, so the newer nodes are compared while a node of an earlier version leads.
+ * The coordinator need not be a leader.
  */
 export class ReplicaComparer<State> {
   readonly #options: ComparerOptions;

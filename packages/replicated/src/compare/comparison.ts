@@ -3,7 +3,7 @@ import * as v from 'valibot';
 export const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const list = <T extends v.GenericSchema>(item: T) => v.pipe(v.array(item), v.readonly());
 
-/** Why a replica was not compared. `unsupported`: its node runs an earlier version, or has comparisons turned off. */
+/** Why a replica was not compared. `unsupported`: its node has comparisons turned off. */
 export const notComparedReason = v.picklist(['unsupported', 'no-answer', 'behind']);
 export type NotComparedReason = v.InferOutput<typeof notComparedReason>;
 

@@ -8,8 +8,7 @@ import {
   type ReplicaComparison,
 } from './comparison.ts';
 
-// The coordinator's side of a replica comparison. Nothing enters the log, so nodes of earlier versions are not
-// affected.
+// The coordinator's side of a replica comparison. Nothing enters the log.
 
 const about = { coordinator: v.string(), shard: countSchema };
 

@@ -5,7 +5,6 @@ import { HolderTracker } from './holder-tracker.ts';
 import { Lease } from './lease.ts';
 import type { JobRun, LeaseCommand } from './names.ts';
 import { type AppliedCommand, type CoordinationDeps, ignoreRetryable, RETRY_MS } from './parts.ts';
-import { newHolderId } from './times.ts';
 import { interruptibleSleep, raceWithAbort } from './waiting.ts';
 
 export interface AcquireRequest {
@@ -153,7 +152,7 @@ export class LeaseAcquirer {
     const { log, clock, node, leaseMs, warn } = this.#parts;
     const queue = this.#queues.get(name) as WaitQueue;
     const { tracker } = queue;
-    const holder = newHolderId(leaseMs);
+    const holder = crypto.randomUUID();
     let warnsAt = clock.now() + UNANSWERED_MS;
     let mayRefresh = true;
     const unanswered = (failure?: SynodError) => {
@@ -168,7 +167,7 @@ export class LeaseAcquirer {
     for (;;) {
       signal.throwIfAborted();
       const requestedAt = clock.now();
-      const command: LeaseCommand = { type: 'acquire', name, holder, node, over: tracker.over, since };
+      const command: LeaseCommand = { type: 'acquire', name, holder, node, leaseMs, over: tracker.over, since };
       const answer = await log.execute(command, { timeoutMs: leaseMs, signal }).catch(failed);
       if (answer?.type !== 'granted') mayRefresh = true;
       if (!answer) await interruptibleSleep(clock, RETRY_MS, { signal });

@@ -33,8 +33,7 @@ function numberOf(what: string, given: unknown, ifBlank: number, warn: Warn): nu
 
 /** A negative duration is valid, because it may be the time until a deadline that has passed. */
 function durationOf(what: string, value: unknown, warn: Warn): number {
-  // Releases up to 0.5.0 took null for 0.
-  const ms = numberOf(what, value === null ? 0 : value, 0, warn);
+  const ms = numberOf(what, value, 0, warn);
   if (Number.isNaN(ms)) throw invalid(what, 'pass a number of milliseconds');
   return ms;
 }

@@ -4,7 +4,7 @@ import type { Subscription } from 'rxjs';
 import type { Replicated } from '../replicate.ts';
 import { type LeaseAnswer, type LeaseCommand, type LeaseRecord, type LeaseTable, leaseTableMachine } from './names.ts';
 import type { CoordinationDeps } from './parts.ts';
-import { leaseMsOf, newHolderId } from './times.ts';
+import { leaseMsOf } from './times.ts';
 
 /**
  * The time between two scans of the table, in milliseconds.
@@ -71,7 +71,7 @@ export class LeaseExpiry {
     if (log.status().role !== 'leader') return;
     const expiredBefore = clock.now() - SCAN_MS;
     for (const [name, lease] of this.#held)
-      if (this.#see(lease).at + leaseMsOf(lease.holder, leaseMs) <= expiredBefore) void this.#remove(name, lease);
+      if (this.#see(lease).at + leaseMsOf(lease, leaseMs) <= expiredBefore) void this.#remove(name, lease);
   }
 
   /**
@@ -84,7 +84,15 @@ export class LeaseExpiry {
     this.#removing.add(name);
     try {
       const over = { token, renewal };
-      const answer = await log.execute({ type: 'acquire', name, holder: newHolderId(1), node, over, since: null });
+      const answer = await log.execute({
+        type: 'acquire',
+        name,
+        holder: crypto.randomUUID(),
+        node,
+        leaseMs: 1,
+        over,
+        since: null,
+      });
       if (answer.type === 'granted') await log.execute({ type: 'release', name, token: answer.token, done: null });
     } catch (error) {
       // The next scan tries again.

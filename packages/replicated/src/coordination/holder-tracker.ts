@@ -37,13 +37,13 @@ export class HolderTracker {
   }
 
   see(lease: LeaseRecord): void {
-    const { holder, token, renewal, node } = lease;
+    const { token, renewal, node } = lease;
     const { clock, leaseMs, seenAt } = this.#parts;
     const seen = this.#seen;
     // The local replica may also lag behind an answer.
     const isNews = !seen || token > seen.token || (token === seen.token && renewal > seen.renewal);
     if (isNews && token > this.#released)
-      this.#seen = { token, renewal, node, overAt: (seenAt?.(lease) ?? clock.now()) + leaseMsOf(holder, leaseMs) };
+      this.#seen = { token, renewal, node, overAt: (seenAt?.(lease) ?? clock.now()) + leaseMsOf(lease, leaseMs) };
   }
 
   follow({ command, answer }: AppliedCommand): void {

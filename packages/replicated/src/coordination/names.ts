@@ -2,6 +2,7 @@ import { type Map as ImmutableMap, Map as immutableMap, OrderedMap } from 'immut
 import * as v from 'valibot';
 import type { RecoveryRules } from '../recovery/found-group.ts';
 import { MAX_NAME_LENGTH } from './limits.ts';
+import { storedLeaseMs } from './old-data.ts';
 
 // The replicated state behind elections and locks. It uses no clock: changes of `token` and `renewal` show contenders
 // that the holder is alive, like the record version number in DynamoDB's lock client.
@@ -11,6 +12,8 @@ export interface LeaseRecord {
   /** Unique for each attempt to acquire a name. */
   readonly holder: string;
   readonly node: string;
+  /** The length of the lease, if it is known. */
+  readonly leaseMs: number | null;
   /** Fencing token (Chubby's sequencer). Increases with each new holder of any name. */
   readonly token: number;
   /** The number of renewals so far. */
@@ -36,6 +39,7 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** The limit is twice that of a user's name, to allow for a prefix such as `lock/`. */
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(2 * MAX_NAME_LENGTH));
 const time = v.pipe(v.number(), v.finite());
+const leaseMs = v.exactOptional(v.nullable(v.pipe(v.number(), v.gtValue(0))));
 const run = v.strictObject({ number: count, at: time });
 const seen = v.strictObject({ token: count, renewal: count });
 
@@ -45,7 +49,7 @@ export const leaseCommand = v.variant('type', [
    * `since`: skip the acquisition if a run with a higher number ended at this time or later.
    */
   v.strictObject({
-    ...{ type: v.literal('acquire'), name, holder: v.string(), node: v.string() },
+    ...{ type: v.literal('acquire'), name, holder: v.string(), node: v.string(), leaseMs },
     ...{ over: v.nullable(seen), since: v.nullable(run) },
   }),
   v.strictObject({ type: v.literal('renew'), name, token: count }),
@@ -68,10 +72,8 @@ type Command<T extends LeaseCommand['type']> = Extract<LeaseCommand, { type: T }
 /** Maximum number of jobs whose last run is remembered. */
 export const MAX_RUNS = 10_000;
 
-function acquire(
-  state: LeaseTable,
-  { name, holder, node, over, since }: Command<'acquire'>,
-): [LeaseTable, LeaseAnswer] {
+function acquire(state: LeaseTable, command: Command<'acquire'>): [LeaseTable, LeaseAnswer] {
+  const { name, holder, node, over, since } = command;
   const run = state.runs.get(name);
   if (since && run && run.number > since.number && run.at >= since.at)
     return [state, { type: 'done', run: run.number }];
@@ -80,7 +82,7 @@ function acquire(
   if (current?.holder === holder) return renewed(state, name, current, 'granted');
   const isOver = over !== null && current?.token === over.token && current.renewal === over.renewal;
   if (current && !isOver) return [state, { type: 'held', ...current }];
-  const holding = { holder, node, token: state.count + 1, renewal: 0 };
+  const holding = { holder, node, leaseMs: storedLeaseMs(command), token: state.count + 1, renewal: 0 };
   return [
     { ...state, count: holding.token, held: state.held.set(name, holding) },
     { type: 'granted', ...holding },
@@ -127,7 +129,10 @@ function apply(state: LeaseTable, command: LeaseCommand): [LeaseTable, LeaseAnsw
 const savedPart = v.strictObject({
   count,
   held: v.array(
-    v.strictTuple([name, v.strictObject({ holder: v.string(), node: v.string(), token: count, renewal: count })]),
+    v.strictTuple([
+      name,
+      v.strictObject({ holder: v.string(), node: v.string(), leaseMs, token: count, renewal: count }),
+    ]),
   ),
   runs: v.array(v.strictTuple([name, run])),
 });
@@ -147,7 +152,7 @@ function restore(parts: readonly unknown[]): LeaseTable {
   const saved = parts as readonly SavedPart[];
   return {
     count: saved[0]?.count ?? 0,
-    held: immutableMap(saved.flatMap(({ held }) => held)),
+    held: immutableMap(saved.flatMap(({ held }) => held)).map((lease) => ({ ...lease, leaseMs: storedLeaseMs(lease) })),
     runs: OrderedMap(saved.flatMap(({ runs }) => runs)),
   };
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@synod/runtime';
-import type { JobRun } from './names.ts';
+import type { JobRun, LeaseRecord } from './names.ts';
 import type { CoordinationDeps } from './parts.ts';
 
 // Time calculations for leases and runs. They are separate functions so that the simulation can inject a bug into each.
@@ -11,20 +11,8 @@ import type { CoordinationDeps } from './parts.ts';
 export const leaseEndOf = ({ leaseMs, clockDriftBound }: CoordinationDeps, requestedAt: number): number =>
   requestedAt + leaseMs / clockDriftBound;
 
-/**
- * A new id for an attempt to acquire a name.
- * It includes the length of the lease, because commands of older nodes have no field for that.
- */
-export const newHolderId = (leaseMs: number): string => `${crypto.randomUUID()} ${leaseMs}`;
-
-/**
- * For how long a contender must see no renewal before it replaces `holder`.
- * Falls back to `ownMs` for older nodes, which do not send their lease duration.
- */
-export function leaseMsOf(holder: string, ownMs: number): number {
-  const announcedMs = Number(holder.split(' ')[1]);
-  return announcedMs > 0 ? announcedMs : ownMs;
-}
+/** For how long a contender must see no renewal before it replaces the holder of `lease`. */
+export const leaseMsOf = (lease: LeaseRecord, ownMs: number): number => lease.leaseMs ?? ownMs;
 
 /** Milliseconds since 1970. */
 export const wallTimeOf = (clock: Clock): number => clock.wall?.() ?? Date.now();

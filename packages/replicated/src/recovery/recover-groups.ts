@@ -37,7 +37,7 @@ export interface RecoveryPlan {
 /** Tokens also bound the log index, of which a storage keeps 48 bits. */
 const MAX_TOKEN = 2 ** 47;
 
-const HALT_REASON = 'this replica was recovered, and only Synod 0.6.0 or later can found its new group';
+const HALT_REASON = 'this replica was recovered, and has yet to found its new group';
 
 /**
  * Founds a new group from each Raft group on one node's disk: those of `replicate`, `coordinate`, the key-value store
@@ -59,7 +59,7 @@ export async function recoverGroups(options: RecoverGroupsOptions): Promise<Reco
   const names = groups.map(({ name }) => name);
   for (const name of names) checkStopped(system, name);
   await writeOrders(storage, names, order);
-  // Synod 0.5.0 knows no orders, and would start these replicas as members of their former groups.
+  // A Raft actor that the app spawns itself reads no orders, and would start as a member of its former group.
   await Promise.all(names.map((name) => storeHalt(storage, name, HALT_REASON)));
   if (cluster !== undefined) await storage.rename?.(cluster);
   // The runtime notes there that it was refused as a second copy of its node.

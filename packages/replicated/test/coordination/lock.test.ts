@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { leaseTableMachine } from '../../src/coordination/names.ts';
 import { LEASE_MS, LeaseTestCluster } from './world.ts';
 
 describe('a lock', () => {
@@ -87,15 +88,26 @@ describe('a lock', () => {
 
   it("is taken from a dead holder after the holder's lease duration, or the contender's if that is unknown", async () => {
     const world = new LeaseTestCluster();
-    const holders = { untold: crypto.randomUUID(), told: `${crypto.randomUUID()} ${3 * LEASE_MS}` };
+    const holders = {
+      untold: { holder: 'u' },
+      told: { holder: 't', leaseMs: 2 * LEASE_MS },
+      inOldLog: { holder: `o ${3 * LEASE_MS}` },
+    };
     const { coordinator } = world.node('b');
     const calls = Object.entries(holders).map(async ([name, holder]) => {
-      world.apply({ type: 'acquire', name: `lock/${name}`, holder, node: 'a', over: null, since: null });
+      world.apply({ type: 'acquire', name: `lock/${name}`, ...holder, node: 'a', over: null, since: null });
       await coordinator.lock(name);
       return Math.floor(world.clock.now() / LEASE_MS);
     });
     await world.clock.advance(4 * LEASE_MS);
-    expect(await Promise.all(calls)).toEqual([1, 3]);
+    expect(await Promise.all(calls)).toEqual([1, 2, 3]);
+  });
+
+  it("keeps its lease's length in a snapshot, also in one that has it in the holder's id", () => {
+    const { save, restore } = leaseTableMachine.snapshots;
+    const held = [['x', { holder: 'o 750', node: 'a', token: 1, renewal: 0 }]];
+    const table = restore([{ count: 1, held, runs: [] }]);
+    for (const each of [table, restore([...save(table)])]) expect(each.held.get('x')?.leaseMs).toBe(750);
   });
 
   it('reports a missing answer in its timeout error', async () => {

@@ -8,7 +8,7 @@ import type { TableReplica } from './state.ts';
 const READ_MS = 2_500;
 
 /** A question without an effect. Unlike the answer to a read, Raft's answer to it waits for the disk. */
-const AFTER_WRITES = { type: 'PreVote', nextTerm: 0, lastLogIndex: 0, lastLogTerm: Number.MAX_SAFE_INTEGER };
+const AFTER_WRITES = { type: 'AskProfile' };
 
 /**
  * Takes the shards from a node that cannot read its replica.
