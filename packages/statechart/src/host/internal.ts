@@ -53,7 +53,7 @@ export {
   migrationsFrom,
   type Versions,
 } from './migration.ts';
-export { type EventOutcome, outcomeOfEvent } from './outcome.ts';
+export { type EventOutcome, outcomeOfEvent, refusalByChildren } from './outcome.ts';
 export { pureEngineFor } from './pure-engine.ts';
 export { type ActorRecord, type DroppedFields, UnconvertedError } from './record.ts';
 export { type RestoreResult, restoreActor } from './restore.ts';

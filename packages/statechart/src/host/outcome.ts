@@ -1,5 +1,6 @@
 import type { AnyMachineSnapshot, AnyStateNode, AnyTransitionDefinition, EventObject } from 'xstate';
 import { guardName } from '../chart.ts';
+import type { StepTransaction, StepTrigger } from './transaction.ts';
 
 /**
  * Whether an event took a transition.
@@ -43,3 +44,23 @@ export function outcomeOfEvent(
   search(before.machine.root);
   return { taken: false, guards: [...guards] };
 }
+
+/**
+ * The outcome at the children, if the step has done nothing but pass its event on, and no child has taken it.
+ * Undefined for all other steps. Call it before the host marks the step as dirty.
+ */
+export function refusalByChildren(step: StepTransaction): (EventOutcome & { readonly taken: false }) | undefined {
+  const [first] = step.triggers;
+  if (!first?.sent || step.hasChanged || step.effects.length + step.emitted.length > 0) return undefined;
+  const guards = new Set<string>();
+  for (const { before, event, selected } of lastReceiversOf(first)) {
+    // A child that has ended selects nothing.
+    const outcome = selected && outcomeOfEvent(before as AnyMachineSnapshot, event, selected);
+    if (outcome?.taken) return undefined;
+    for (const guard of outcome?.guards ?? []) guards.add(guard);
+  }
+  return { taken: false, guards: [...guards] };
+}
+
+const lastReceiversOf = (trigger: StepTrigger): readonly StepTrigger[] =>
+  trigger.sent?.flatMap(lastReceiversOf) ?? [trigger];

@@ -15,13 +15,15 @@ export interface DeferredEffect {
   readonly run: () => void;
 }
 
-/** An event that has reached an actor without effects, and that does not follow from another such event of the step. */
+/** An event that has reached an actor without effects. */
 export interface StepTrigger {
   readonly target: InternalActor;
   readonly event: EventObject;
   readonly before: Snapshot<unknown>;
   /** The transitions of the event's own microstep. */
   selected: readonly AnyTransitionDefinition[] | undefined;
+  /** The events that the receiver has sent to other actors without effects. */
+  sent: StepTrigger[] | undefined;
 }
 
 /**
@@ -32,8 +34,9 @@ export class StepTransaction {
   /** The new snapshots of the root actor. */
   readonly snapshots: AnyMachineSnapshot[] = [];
   readonly emitted: { readonly event: EventObject; readonly isRoot: boolean }[] = [];
+  /** The events that do not follow from another event of the step. */
   readonly triggers: StepTrigger[] = [];
-  /** The trigger that is being handled. */
+  /** The event that is being handled. */
   trigger: StepTrigger | undefined;
   readonly effects: DeferredEffect[] = [];
   /** The actors that this step stops. With deferred effects, some of them still run. */
@@ -75,9 +78,10 @@ export class StepTransaction {
   deliver(target: InternalActor, event: EventObject): void {
     const outer = this.trigger;
     this.touch(target);
-    if (!outer && !hasEffects(target)) {
-      this.trigger = { target, event, before: target._snapshot, selected: undefined };
-      this.triggers.push(this.trigger);
+    if (!hasEffects(target)) {
+      this.trigger = { target, event, before: target._snapshot, selected: undefined, sent: undefined };
+      if (outer) outer.sent ??= [];
+      (outer?.sent ?? this.triggers).push(this.trigger);
     }
     originalMethodsOf(target)._send.call(target, event);
     this.trigger = outer;
