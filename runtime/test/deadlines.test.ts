@@ -50,12 +50,10 @@ it('a persisted actor does not start with a delay that is no number', async () =
   await expect(system.spawn('booking', machine, { persist: true })).rejects.toThrow('"due"');
 });
 
-it('a persisted actor takes a delay that is undefined at once, with a warning', async () => {
-  const { clock, codes, system } = await start();
+it('a persisted actor does not start with a delay that is undefined', async () => {
+  const { system } = await start();
   const machine = reminder(() => undefined);
-  const actor = await system.spawn('booking', machine, { persist: true });
-  await clock.advance(0);
-  expect([actor.getSnapshot().value, codes]).toEqual(['reminded', ['DELAY_INVALID']]);
+  await expect(system.spawn('booking', machine, { persist: true })).rejects.toThrow(/"due" .* is undefined/);
 });
 
 it('an actor without persist logs a returned action', async () => {

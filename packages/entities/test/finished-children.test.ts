@@ -24,15 +24,12 @@ it.each<[string, unknown, unknown, number]>([
   ['cannot reach them', spawns, [sendToEntity('a', '1', ({ event }) => event), (_: unknown, n: 1) => n], 1],
   ['names one', spawns, sendTo('0', { type: 'X' }), 1],
   ['refers to them', keeps, [], 9],
-  ['computes a target', spawns, sendTo(({ event }) => Object(event).id, { type: 'X' }), 9],
-  ['reads its children', spawns, assign({ n: count }), 9],
-  ['passes its arguments on', spawns, assign((args) => ({ n: count(args) })), 9],
-])('the finished children of a machine that %s', async (name, pay, other, expected) => {
+])("with 'drop', the finished children of a machine that %s", async (name, pay, other, expected) => {
   const on = { PAY: { actions: pay }, OTHER: { actions: other } };
   const actors = { pay: fromPromise(async () => 1) };
   const machine: AnyStateMachine = createMachine({ id: 'account', on } as never, { actors });
   const test = new TestInstances();
-  const account = (await test.open('a', machine)).get('1');
+  const account = (await test.open('a', machine, { finishedChildren: 'drop' })).get('1');
   await test.settle(account.create());
   for (const id of range(9)) await test.settle(account.send({ type: 'PAY', id: String(id) }));
   await test.shutdown('a');
@@ -68,6 +65,7 @@ const countsInline = assign({ n: count });
 const countsByName = enqueueActions(({ enqueue }) => enqueue.assign({ n: count }));
 
 it.each([
+  [undefined, 20],
   ['keep', 20],
   ['drop', 4],
 ] as const)('finishedChildren: %s holds whatever the text of the functions is', async (option, children) => {
@@ -75,12 +73,18 @@ it.each([
   expect(await countAfterTwenty(countsByName, option)).toEqual({ children, logs: [] });
 });
 
-it.each([
-  ['keep', countsInline, 20],
-  ['drop', countsByName, 4],
-])('without the option, the guess to %s them is logged once', async (guess, action, children) => {
-  const log = { code: 'FINISHED_CHILDREN_GUESSED', count: 1, text: expect.stringContaining(`"account" ${guess} the`) };
-  expect(await countAfterTwenty(action)).toMatchObject({ children, logs: [log] });
+it('the error for an entity that its finished children make too large names the option', async () => {
+  const job = createMachine({ context: { text: 'x'.repeat(400_000) }, type: 'final' });
+  const machine: AnyStateMachine = createMachine({ id: 'account', on: { PAY: { actions: spawns } } } as never, {
+    actors: { pay: job },
+  });
+  const test = new TestInstances();
+  const account = (await test.open('a', machine)).get('1');
+  await test.settle(account.create());
+  const sendAll = async () => {
+    for (const id of range(50)) await account.send({ type: 'PAY', id: String(id) });
+  };
+  await expect(test.settle(sendAll())).rejects.toThrow("finishedChildren: 'drop'");
 });
 
 it('refuses another value of finishedChildren', async () => {

@@ -105,7 +105,7 @@ describe('a named delay', () => {
 
 describe('a deadline', () => {
   it.each([
-    ['in seconds', END / 1_000, ['DELAY_INVALID']],
+    ['of new Date(null)', 0, ['DELAY_INVALID']],
     ['of last year', START - 365 * DAY, []],
   ])('%s fires at once, and is logged if it lies decades back', async (_, periodEnd, codes) => {
     const host = await startHost();
@@ -113,6 +113,12 @@ describe('a deadline', () => {
     await (await host.deploy(machine)).create();
     await host.advance(1);
     expect([await host.runs(), host.codes()]).toEqual([[START], codes]);
+  });
+
+  it('in seconds is refused', async () => {
+    const host = await startHost();
+    const machine = chart({ ...renewing('periodEnd').config, context: { periodEnd: END / 1_000 } }, { delays });
+    await expect((await host.deploy(machine)).create()).rejects.toThrow(/"periodEnd" .* is a deadline in seconds/);
   });
 
   it('is stored as its time, and fires at once if that has passed', async () => {
@@ -341,14 +347,21 @@ describe('a schedule', () => {
   });
 
   it.each([
-    [false, ['SCHEDULE_ENDED']],
-    [true, []],
-  ])('whose transition has reenter: %s logs %j', async (reenter, codes) => {
+    ['has no target', {}],
+    ['targets its own state', { target: 'waiting' }],
+    ['enters its state again', { target: 'waiting', reenter: true }],
+    ['is refused at first', { guard: () => Date.now() > START + DAY }],
+  ])('whose transition %s runs each time, also after a restart', async (name, transition) => {
     const host = await startHost();
-    const states = { waiting: { after: { nightly: { target: 'waiting', reenter } } } };
-    await (await host.deploy(chart({ initial: 'waiting', states }, { delays }))).create();
+    const actions = assign({ runs: ({ context }) => [...context.runs, Date.now()] });
+    const states = { waiting: { after: { nightly: { ...transition, actions } } } };
+    const machine = chart({ context: { runs: [] }, initial: 'waiting', states }, { delays });
+    await (await host.deploy(machine)).create();
     await host.advance(2 * DAY);
-    expect(host.codes()).toEqual(codes);
+    await host.deploy(machine);
+    await host.advance(DAY);
+    const runs = ['03-01T02:00', '03-02T02:00', '03-03T02:00'].slice(name === 'is refused at first' ? 1 : 0);
+    expect([await times(host), host.codes()]).toEqual([runs, []]);
   });
 
   it.each([1, 2])('that changes without an entry is logged (version %i)', async (version) => {
@@ -374,7 +387,7 @@ describe('a schedule', () => {
 describe('an invalid delay', () => {
   const values = [Number.NaN, undefined, null, '1000', new Date(END)];
   const invalid = values.flatMap((value) => [
-    ...(value == null ? [] : [() => value]),
+    () => value,
     deadline(() => (value instanceof Date ? 'soon' : value) as never),
   ]);
   const places = (delay: unknown) => [
@@ -396,28 +409,20 @@ describe('an invalid delay', () => {
     }
   });
 
-  it.each([undefined, null, () => undefined, () => null])('%s fires in its step, with one warning', async (bad) => {
-    for (const waiting of places(bad)) {
-      const host = await startHost();
-      const states = { done: { on: { GO: 'waiting' } }, waiting: { ...waiting, on: { DUE: 'done' } } };
-      const plan = await host.deploy(chart({ initial: 'done', states }, { delays: { bad } }), { idleMs: 1 });
-      await plan.create();
-      for (const _ of ['first', 'second']) {
-        await plan.send({ type: 'GO' });
-        expect((await plan.getSnapshot())?.value).toBe('done');
-        await host.advance(HOUR);
-      }
-      expect(host.logs).toMatchObject([{ code: 'DELAY_INVALID' }]);
-    }
+  it.each([undefined, null])('that is declared as %s refuses the event', async (bad) => {
+    const host = await startHost();
+    const states = { idle: { on: { GO: 'waiting' } }, waiting: { after: { bad: 'idle' } } };
+    const plan = await host.deploy(chart({ initial: 'idle', states }, { delays: { bad } }));
+    await plan.create();
+    await expect(plan.send({ type: 'GO' })).rejects.toThrow(`is ${bad}; return milliseconds, or 0 to fire at once`);
   });
 
-  it.each(['absent', null])('that is undefined in a restore fires with one warning, by the entry %s', async (to) => {
+  it.each(['absent', null])('that is undefined in a restore stops the entity, by the entry %s', async (to) => {
     const host = await startHost();
     await (await host.deploy(renewing(DAY))).create();
     const machine = renewing('absent').provide({ delays: { absent: () => undefined as never } });
-    await host.deploy(machine, { version: 2, migrate: { 1: { delays: { [DAY]: to } } } });
-    await host.advance(1);
-    expect([await host.runs(), host.logs]).toMatchObject([[START], [{ code: 'MACHINE_CHANGED' }]]);
+    const plan = await host.deploy(machine, { version: 2, migrate: { 1: { delays: { [DAY]: to } } } });
+    await expect(plan.send({ type: 'PING' })).rejects.toThrow(/"absent" .* is undefined/);
   });
 
   it('after a promise parks the entity, and the promise runs once', async () => {
@@ -487,18 +492,31 @@ it('Date follows the clock in steps and migrations, but not in promises and call
   expect([Date, Date.now, new Date().constructor]).toEqual([RealDate, realNow, RealDate]);
 });
 
-it.each([
-  ['sendToEntity', () => sendToEntity('invoice', '1', { type: 'CREDIT' }), ['ACTION_RETURNED']],
-  [
-    'sendToEntity from an async function',
-    async () => sendToEntity('invoice', '1', { type: 'CREDIT' }),
-    ['ACTION_RETURNED'],
-  ],
-  ['a list', () => [assign({})], ['ACTION_RETURNED']],
-  ['another function', () => () => {}, []],
-])('a custom action that returns %s logs that if it is an action', async (_, credit, codes) => {
-  const host = await startHost();
-  await (await host.deploy(chart({ entry: 'credit' }, { actions: { credit } }))).create();
-  expect(host.codes()).toEqual(codes);
-  for (const { text } of host.logs) expect(text).toContain('The action "credit" of the machine "plan"');
+describe('a custom action that returns', () => {
+  const credit = () => sendToEntity('invoice', '1', { type: 'CREDIT' });
+  const debit = assign({ cents: 0 });
+
+  async function transfer(credit: unknown) {
+    const host = await startHost();
+    const config = { context: { cents: 30 }, on: { TRANSFER: { actions: [debit, 'credit'] } } };
+    const plan = await host.deploy(chart(config, { actions: { credit } }));
+    await plan.create();
+    const refusal: unknown = await plan.send({ type: 'TRANSFER' }).then(() => undefined, String);
+    return { refusal, cents: (await plan.getSnapshot())?.context.cents, codes: host.codes() };
+  }
+
+  it.each([
+    ['an action', credit],
+    ['a list with one', () => [assign({})]],
+  ])('%s fails the call, and its step is undone', async (_, action) => {
+    const refusal = expect.stringContaining('The action "credit" of the machine "plan" returns an action');
+    expect(await transfer(action)).toMatchObject({ refusal, cents: 30 });
+  });
+
+  it.each([
+    ['a promise of an action', async () => credit(), ['ACTION_RETURNED']],
+    ['another function', () => () => {}, []],
+  ])('%s keeps its step', async (_, action, codes) => {
+    expect(await transfer(action)).toEqual({ refusal: undefined, cents: 0, codes });
+  });
 });

@@ -9,6 +9,10 @@ const SYMBOLS = { from: Symbol.for('synod.from'), at: Symbol.for('synod.at') } a
 
 type Name = keyof typeof SYMBOLS;
 
+/** Whether a hidden property of this name holds a sender or a receipt time. */
+export const isSenderKey = (key: PropertyKey): boolean =>
+  key === 'from' || key === 'at' || key === SYMBOLS.from || key === SYMBOLS.at;
+
 const isHidden = (event: object, name: string): boolean =>
   Object.hasOwn(event, name) && !Object.prototype.propertyIsEnumerable.call(event, name);
 

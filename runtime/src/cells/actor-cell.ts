@@ -201,7 +201,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** Saves the actor after a step, in a form that `store` accepts. If there is none, the step fails. */
   protected saveStep<T>(step: StepTransaction, store: (record: ActorRecord) => T): T | undefined {
     try {
-      const stored = this.#policy.fit(this.host, () => store(this.save(step)));
+      const stored = this.#policy.fit(this.host, () => store(this.save(step)), this.live?.keeper?.mayLoseData);
       this.#isAudited = this.#policy.hasAudited;
       if (step.deliveries > 1) this.#checkChildren();
       return stored;
@@ -242,7 +242,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
-    this.run(() => (this.live as HostedActor).send(event, receipt?.path), { type: String(event.type), entry });
+    this.run(() => (this.live as HostedActor).send(event, receipt?.path, true), { type: String(event.type), entry });
   }
 
   protected postTimer(timer: HostedTimer): void {
@@ -275,7 +275,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
   #checkChildren(): void {
     const { snapshot, living } = this.live as HostedActor;
     if (Object.keys(snapshot.children).length < living.size + MANY_FINISHED) return;
-    const text = `An actor of the machine "${snapshot.machine.id}" stores over ${MANY_FINISHED} finished children with each step; remove them with stopChild.`;
+    const text = `An actor of the machine "${snapshot.machine.id}" stores over ${MANY_FINISHED} finished children with each step; remove them with stopChild, or give entities() the option finishedChildren: 'drop'.`;
     this.host.warn('CHILDREN_ACCUMULATE', text);
   }
 

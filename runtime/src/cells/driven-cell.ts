@@ -4,7 +4,6 @@ import { durableRecord } from '@synod/protocol/internal/trace';
 import { describeError, unlessThrown } from '@synod/statechart/internal';
 import {
   dropFinishedChildren,
-  type FinishedChildrenPolicy,
   type HostedActor,
   type HostedTimer,
   hasEffects,
@@ -34,8 +33,7 @@ export class DrivenCell extends ActorCell {
   readonly defersEffects = true;
   /** Unloading and restoring the actor must be invisible to its machine. */
   readonly restoresSilently = true;
-  /** Without it, the source text of the machine decides. */
-  protected readonly finishedChildren?: FinishedChildrenPolicy;
+  protected readonly dropsFinishedChildren: boolean = false;
   /** The starts of the promises that are left to the actor's next host, unless `startPromises` is called. */
   unstarted: StepTransaction['effects'] | undefined;
   readonly #driver: CellDriver;
@@ -68,7 +66,7 @@ export class DrivenCell extends ActorCell {
   }
 
   endStep(tree: HostedActor, step: StepTransaction): void {
-    dropFinishedChildren(tree, step, this.finishedChildren);
+    if (this.dropsFinishedChildren) dropFinishedChildren(tree, step);
   }
 
   startPromises(): void {

@@ -111,6 +111,7 @@ export class HostingCell extends ActorCell {
           : this.#interrupted(step, cause, { step, isWritten: !!changes, release });
       return this.conclude({ outputs, changes, isActive: true, stored, lost });
     }
+    live.keeper?.takeStoredForm();
     const { snapshot } = live;
     this.#settle(step, cause);
     this.waiting = undefined;

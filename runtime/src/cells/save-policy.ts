@@ -48,13 +48,13 @@ export class SavePolicy {
   }
 
   /** Calls `store` until the record fits, and warns of what that form of it loses. */
-  fit<T>(host: CellHost, store: () => T): T {
+  fit<T>(host: CellHost, store: () => T, mustAudit = false): T {
     this.#saves++;
     for (let tries = 0; ; tries++) {
       const losses: [place: string, what: string, advice?: string | undefined][] = [];
       const notNumbers: string[] = [];
       this.options = {
-        audits: this.hasAudited,
+        audits: mustAudit || this.hasAudited,
         onLoss: (...loss) => losses.push(loss),
         onNaN: (place) => notNumbers.push(place),
       };

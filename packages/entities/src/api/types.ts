@@ -69,8 +69,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
   readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /**
    * Whether spawned children stay in the snapshot after they have finished, as in XState. `'drop'` removes them, so
-   * that the entity does not grow, unless the context refers to them or a `sendTo` of the chart names them. Default: a
-   * guess from the text of the machine's functions, which is logged when it decides something.
+   * that the entity does not grow, unless the context refers to them or a `sendTo` of the chart names them.
+   * Default `'keep'`.
    */
   readonly finishedChildren?: 'keep' | 'drop' | undefined;
   /** The version of the machine, as for `spawn`. Default 1. */

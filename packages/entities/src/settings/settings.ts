@@ -3,17 +3,11 @@ import { type Clock, randomKey } from '@synod/runtime';
 import { inContextOfImport } from '@synod/runtime/internal';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
-import {
-  checkVersions,
-  compileHostedSteps,
-  type FinishedChildrenPolicy,
-  warnOfUnknownNames,
-} from '@synod/statechart/internal/host';
+import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
 import { AsyncContext } from '../shared/async-context.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
-import { readFinishedChildren } from './finished-children.ts';
 import { warnOfUnfitStates } from './machine-warnings.ts';
 import { readPromisePolicies } from './promise-policies.ts';
 import { ArgumentSchemas } from './schemas.ts';
@@ -52,7 +46,7 @@ export interface EntitySettings
   /** Undefined without the option `validate`. */
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
-  readonly finishedChildren: FinishedChildrenPolicy;
+  readonly finishedChildren: 'keep' | 'drop';
   readonly startUp: StartUp;
   /** What the store adds to an error about instances that cannot reach each other. Empty, or begins with a space. */
   readonly transportAdvice: string;
@@ -93,6 +87,9 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     throw entityInvalidError('option inheritAsyncContext', 'use true or false');
   if (typeof validate !== 'boolean') throw entityInvalidError('option validate', 'use true or false');
   const schemas = validate ? new ArgumentSchemas(machine) : undefined;
+  const { finishedChildren = 'keep' } = options;
+  if (finishedChildren !== 'keep' && finishedChildren !== 'drop')
+    throw entityInvalidError('option finishedChildren', "use 'keep' or 'drop'");
   if (fields !== undefined && typeof fields !== 'function')
     throw entityInvalidError('option fields', 'use a function such as ({ context }) => ({ total: context.total })');
   if (
@@ -136,7 +133,7 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   const services = {
     system,
     actors,
-    finishedChildren: readFinishedChildren(options, host),
+    finishedChildren,
     startUp,
     transportAdvice: (store as { transportAdvice?: string } | undefined)?.transportAdvice ?? '',
     inheritAsyncContext,

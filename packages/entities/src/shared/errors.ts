@@ -37,11 +37,12 @@ export const entityTooNewError = (reader: { name: string; version: number; knows
       : `This client has no option "version", so it cannot tell whether its machine fits the entities "${reader.name}" that a migration has changed; pass the "version" of its machine, and its "migrate", to entities.`,
   );
 
-export const entityTooLargeError = (what: string, bytes: number, maxBytes: number) =>
-  new SynodError(
-    'ENTITY_TOO_LARGE',
-    `${what} has ${bytes} bytes, and ${maxBytes} are allowed; keep large data elsewhere.`,
-  );
+export const entityTooLargeError = (
+  what: string,
+  bytes: number,
+  maxBytes: number,
+  advice = 'keep large data elsewhere',
+) => new SynodError('ENTITY_TOO_LARGE', `${what} has ${bytes} bytes, and ${maxBytes} are allowed; ${advice}.`);
 
 export const entityBusyError = (limit: string) =>
   new SynodError('ENTITY_BUSY', `Reached the limit of ${limit}; try again later.`);

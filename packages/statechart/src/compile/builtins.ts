@@ -49,7 +49,7 @@ export function runAssign(frame: MacrostepFrame, assignment: unknown, params: un
 
 /** Merges computed fields into the context. */
 export function mergeIntoContext(frame: MacrostepFrame, fields: object): void {
-  frame.context = frame.contexts.merge(frame.context, fields);
+  frame.context = frame.contexts.merge(frame.context, fields, frame.live);
   frame.changes++;
 }
 

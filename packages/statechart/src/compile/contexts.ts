@@ -1,7 +1,10 @@
+import type { AnyActorScope } from 'xstate';
+
 type Merge = (context: object, change: object | null | undefined) => object;
 
 export interface MergesContexts {
-  readonly merge: Merge;
+  /** `live` is the scope of the actor, if the step has one. */
+  merge(context: object, change: object | null | undefined, live?: AnyActorScope): object;
 }
 
 /** After this many changes of the context's shape, no further merge functions are generated. */

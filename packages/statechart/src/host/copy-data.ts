@@ -33,12 +33,14 @@ export function copyData<T>(value: T, isKept?: (part: object) => boolean): T {
 }
 
 /** Dates and bytes come with their content. */
-function emptyLike(part: object): object | undefined {
-  if (isPlainDate(part)) return new Date(part);
+export function emptyLike(part: object): object | undefined {
   const prototype = localPrototypeOf(part);
+  if (prototype === Object.prototype) return {};
+  if (prototype === Array.prototype) return [];
+  if (isPlainDate(part)) return new Date(part);
   if (prototype === null) return Object.create(null);
   const isOf = (each: { prototype: object }) => each.prototype === prototype;
-  const type = [Object, Array, Map, Set].find(isOf) as (new () => object) | undefined;
+  const type = [Map, Set].find(isOf) as (new () => object) | undefined;
   if (type) return new type();
   if (isOf(Uint8Array)) return new Uint8Array(part as Uint8Array);
   // The `slice` of a Buffer would share its memory.
@@ -48,7 +50,7 @@ function emptyLike(part: object): object | undefined {
 }
 
 /** The keys and values in an object, as a flat list. It calls no getter, and is empty for an actor. */
-export function contentsOf(value: object): unknown[] {
+function contentsOf(value: object): unknown[] {
   if (isDate(value)) return [value.getTime()];
   if (isMap(value) || isSet(value)) return itemsOf(value);
   if (Array.isArray(value) || isBytes(value)) return Array.from(value);

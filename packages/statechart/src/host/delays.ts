@@ -32,11 +32,14 @@ export const implementationOf = ({ implementations }: AnyStateMachine, delay: un
 export const delayLabelOf = ({ id }: AnyStateMachine, delay: unknown): string =>
   `${typeof delay === 'string' ? `The delay "${delay}"` : 'A delay'} of the machine "${id}"`;
 
-export const ABSENT_DELAY = 'is undefined or null, and fires at once; if that is intended, return 0';
+/** A time in 1970 is overdue by more than these 30 years, unless the clock is a test's. */
+export const LONG_AGO_MS = 30 * 365 * 86_400_000;
+
+/** In seconds, these times are the years 2001 to 2286. In milliseconds, they are early in 1970. */
+const isInSeconds = (time: number, now: number): boolean => time >= 1e9 && time < 1e10 && time < now - LONG_AGO_MS;
 
 /**
  * Computes the timer of a delay that starts at `now`. A schedule skips the times up to `firedAt`.
- * Returns undefined if the delay is `undefined` or `null`.
  * @throws SynodError `DELAY_INVALID`.
  */
 export function timingOf(
@@ -45,29 +48,26 @@ export function timingOf(
   args: readonly unknown[],
   now: number,
   firedAt = now,
-): Timing | undefined {
+): Timing {
+  const refusal = (fault: string) => new SynodError('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${fault}.`);
   const given = implementationOf(machine, delay);
   const until = dueAtOf(given);
   if (until) {
     const time = until(args[0], Math.max(now, firedAt));
     const dueAt = Math.max(now, time);
+    if (isInSeconds(time, now)) throw refusal('is a deadline in seconds since 1970; multiply it by 1000');
     if (!until.isSchedule) return { delayMs: dueAt - now, dueAt, isDeadline: true, time };
     if (until.catchUp && typeof delay !== 'string')
-      throw new SynodError(
-        'DELAY_INVALID',
-        `${delayLabelOf(machine, delay)} has catchUp, which needs a name; add it to setup({ delays }).`,
-      );
+      throw refusal('has catchUp, which needs a name; add it to setup({ delays })');
     return { delayMs: dueAt - now, dueAt, isDeadline: true, schedule: typeof delay === 'string' ? delay : undefined };
   }
   const length: unknown = typeof given === 'function' ? given(...args) : given;
   if (typeof length === 'number' && !Number.isNaN(length))
     return { delayMs: Math.max(0, length), dueAt: now + Math.max(0, length) };
-  const isUnknown = typeof delay === 'string' && !(delay in machine.implementations.delays);
-  if (length == null && !isUnknown) return undefined;
-  const fault = isUnknown
-    ? 'is unknown; add it to setup({ delays })'
-    : `is ${kindOfNonNumber(length)}; return milliseconds, or use deadline() for a date`;
-  throw new SynodError('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${fault}.`);
+  if (typeof delay === 'string' && !(delay in machine.implementations.delays))
+    throw refusal('is unknown; add it to setup({ delays })');
+  const advice = length == null ? '0 to fire at once' : 'use deadline() for a date';
+  throw refusal(`is ${kindOfNonNumber(length)}; return milliseconds, or ${advice}`);
 }
 
 /** The types of the events that a machine delays by a deadline or a schedule. */

@@ -4,6 +4,7 @@ import { resolveLinks, StorageDecoder } from './decoder.ts';
 import { StorageEncoder } from './encoder.ts';
 import { EndedActor } from './ended-actor.ts';
 import { type Migration, migratedValue } from './migration.ts';
+import { OwnObjects } from './own-objects.ts';
 import type { DroppedFields } from './record.ts';
 import { type ActorLink, isLink } from './storable.ts';
 
@@ -84,7 +85,7 @@ export class ContextConverter {
       for (const each of recover ? kept : [])
         for (const [field] of partsNotIn(repaired, decode(each)))
           this.unrecovered.push({ actor, version: each.version, path: [String(field)] });
-      const result = migratedValue(repaired, 'context', [migration]);
+      const result = withoutConstants(repaired, () => migratedValue(repaired, 'context', [migration]));
       // The next migration may change its argument in place, so a frozen result is copied.
       const after = resolveLinks(result, (link) => link);
       if (adds) checkRestIsUnchanged(encoded, encode(without(after, adds)), version);
@@ -122,6 +123,15 @@ export class ContextConverter {
   }
 }
 
+/** Calls a conversion of `old`, and copies the objects that it brings in, because it may give them to each actor. */
+function withoutConstants(old: unknown, convert: () => unknown): unknown {
+  const own = new OwnObjects();
+  own.claim(old);
+  const result = own.adopt(convert());
+  own.findChanges([[result]], () => {});
+  return result;
+}
+
 function recovered(context: unknown, recover: NonNullable<Migration['recover']>, kept: readonly DroppedFields[]) {
   // The latest drop is undone first.
   if (typeof recover !== 'function')
@@ -130,7 +140,8 @@ function recovered(context: unknown, recover: NonNullable<Migration['recover']>,
       context,
     );
   const dropped = Object.fromEntries(kept.map((each) => [each.version, decode(each)]));
-  const result = migratedValue(context, 'context', [{ context: (old) => recover(old, dropped) }]);
+  const migration: Migration = { context: (old) => recover(old, dropped) };
+  const result = withoutConstants(context, () => migratedValue(context, 'context', [migration]));
   return resolveLinks(result, (link) => link);
 }
 

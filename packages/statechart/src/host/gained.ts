@@ -41,7 +41,7 @@ export function timingAfter(
   { delay, source }: DelayedTransition,
   startedAt: number,
   firedAt: number | undefined,
-): Timing | undefined {
+): Timing {
   const { machine } = actor._snapshot as AnyMachineSnapshot;
   const compute = () => timingOf(machine, delay, [argumentsOf(actor)], startedAt, firedAt);
   return explained(`the delay ${delay} of ${stateLabelOf(source)} cannot start`, () =>

@@ -2,14 +2,17 @@ import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine, EventObject, Ins
 import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { setDueTime } from '../due-time.ts';
+import { SynodError } from '../errors.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
 import { isHostedPromise, type PromiseStart } from './contained-logic.ts';
+import { ContextKeeper } from './context-keeper.ts';
 import { type Interceptor, interceptActor, interceptSystem, isInterceptedBy, restartLogic } from './interception.ts';
 import {
   hasEffects,
   type InternalActor,
+  isMachineSnapshot,
   originalMethodsOf,
   RUNNING,
   STOPPED,
@@ -21,6 +24,7 @@ import { type ActorDelivery, type HostedTimer, UndoableScheduler } from './sched
 import { connectSuccessor, type Forward, type Successor } from './successor.ts';
 import { type DeferredEffect, StepTransaction } from './transaction.ts';
 import { inRealTime, withWallClock } from './wall-clock.ts';
+import { shallowCopyOf } from './watched-object.ts';
 
 /** The input or snapshot to start from. `unnamed` counts the children spawned without an id so far. */
 export type HostedStart = { readonly input: unknown } | { readonly snapshot: object; readonly unnamed: number };
@@ -32,6 +36,7 @@ export type HostedStart = { readonly input: unknown } | { readonly snapshot: obj
 export class HostedActor implements Interceptor, ActorTree {
   readonly root: InternalActor;
   readonly scheduler: UndoableScheduler;
+  readonly keeper: ContextKeeper | undefined;
   /** The actors that have not ended. */
   readonly living = new Set<InternalActor>();
   unnamed: number;
@@ -49,6 +54,7 @@ export class HostedActor implements Interceptor, ActorTree {
   constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
     this.#host = host;
     this.scheduler = new UndoableScheduler(host);
+    this.keeper = host.defersEffects ? new ContextKeeper(this, 'snapshot' in start) : undefined;
     this.unnamed = 'unnamed' in start ? start.unnamed : 0;
     const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
     const logger = (...args: unknown[]) => host.log(args);
@@ -69,10 +75,6 @@ export class HostedActor implements Interceptor, ActorTree {
   /** Whether the app's code has called `subscribe` or `on` of the root actor. */
   get isObserved(): boolean {
     return this.root.observers.size > 0 || this.root.eventListeners.size > 0;
-  }
-
-  get isStored(): boolean {
-    return this.#host.defersEffects;
   }
 
   get timers(): readonly HostedTimer[] {
@@ -120,10 +122,17 @@ export class HostedActor implements Interceptor, ActorTree {
     return actor && this.living.has(actor) ? actor : undefined;
   }
 
-  /** Sends an event to the root, or to the actor at `path`. The step is empty if there is no such actor. */
-  send(event: EventObject, path?: readonly string[]): StepTransaction {
+  /**
+   * Sends an event to the root, or to the actor at `path`. The step is empty if there is no such actor.
+   * A stored machine may change the fields of the event, so it takes a copy, unless the event `isCopy` already.
+   */
+  send(given: EventObject, path?: readonly string[], isCopy = false): StepTransaction {
     const target = path ? this.actorAt(path) : this.root;
-    return this.transact(() => target && this.onRelay({ source: undefined, target, event }));
+    const event = this.keeper && !isCopy ? shallowCopyOf(given) : given;
+    return this.transact(() => {
+      this.keeper?.handles(event);
+      if (target) this.onRelay({ source: undefined, target, event });
+    });
   }
 
   /**
@@ -134,8 +143,10 @@ export class HostedActor implements Interceptor, ActorTree {
     const { source, target } = timer;
     return this.transact((step) => {
       if (!this.scheduler.take(timer)) return;
-      this.onRelay({ source, target, event: setDueTime(eventOf(), timer.time ?? timer.dueAt) });
-      if (!step.failure) this.scheduler.checkSchedule(timer);
+      const event = setDueTime(eventOf(), timer.time ?? timer.dueAt);
+      this.keeper?.takeStoredFormOf(event);
+      this.onRelay({ source, target, event });
+      if (!step.failure) this.scheduler.repeatSchedule(timer, event);
     });
   }
 
@@ -145,7 +156,10 @@ export class HostedActor implements Interceptor, ActorTree {
       const sent: ActorDelivery[] = [];
       this.#sent = sent;
       step.deliveries = deliveries;
-      for (const effect of effects) if (!step.failure && !this.isMuted) step.runEffect(effect);
+      for (const effect of effects) {
+        if (effect.kind !== 'action') this.keeper?.noteCode();
+        if (!step.failure && !this.isMuted) step.runEffect(effect);
+      }
       this.#sent = undefined;
       for (const delivery of sent) this.onRelay(delivery);
     });
@@ -191,12 +205,14 @@ export class HostedActor implements Interceptor, ActorTree {
   transact(work: (step: StepTransaction) => unknown): StepTransaction {
     const step = new StepTransaction();
     this.#step = this.scheduler.transaction = step;
+    this.keeper?.beginStep(step);
     try {
       withWallClock(this.#host.wallClock, () => work(step));
       if (!step.failure) this.#host.endStep?.(this, step);
     } catch (error) {
       step.failure ??= { error };
     }
+    this.keeper?.endStep(step);
     this.#step = this.scheduler.transaction = this.#sent = undefined;
     return step;
   }
@@ -250,7 +266,8 @@ export class HostedActor implements Interceptor, ActorTree {
       this.#step?.snapshots.push(snapshot as AnyMachineSnapshot);
     }
     if (snapshot.status !== 'active') this.living.delete(actor);
-    originalMethodsOf(actor).update.call(actor, snapshot, event);
+    const own = this.keeper && !isMachineSnapshot(snapshot) ? this.keeper.reduced(actor, snapshot) : snapshot;
+    originalMethodsOf(actor).update.call(actor, own, event);
   }
 
   /** The error of a child goes to its parent. The root actor does not end, so that the step can be undone. */
@@ -279,11 +296,12 @@ export class HostedActor implements Interceptor, ActorTree {
     this.#effect({ actor, kind: 'action', run });
   }
 
-  onActionReturned(text: string): void {
-    this.#host.warn?.('ACTION_RETURNED', text);
+  onActionReturned(text: string, isLate: boolean): void {
+    if (isLate || !this.keeper || !this.#step) this.#host.warn?.('ACTION_RETURNED', text);
+    else this.#step.failure ??= { error: new SynodError('ACTION_RETURNED', text) };
   }
 
-  onChangeInPlace(text: string): void {
+  onLateChange(text: string): void {
     this.#host.warn?.('CONTEXT_MUTATED', text, { once: true });
   }
 
@@ -311,6 +329,10 @@ export class HostedActor implements Interceptor, ActorTree {
 
   #deliver({ source, target, event }: ActorDelivery): void {
     const step = this.#step as StepTransaction;
+    // The actions of the step before have run. They have seen its values as XState would show them.
+    if (step.deliveries === 0 && !step.hasActed) this.keeper?.takeStoredForm();
+    if (source && event.type.startsWith('xstate.done.actor.')) this.keeper?.handles(event);
+    this.keeper?.noteCode();
     step.microsteps = 0;
     if (++step.deliveries > MAX_HOSTED_STEPS)
       return this.onError(this.root, new Error(`${this.root.id}: its actors answer each other without end`));
@@ -332,6 +354,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const actor = event.actorRef as unknown as InternalActor;
     if (event.type === '@xstate.microstep' && step?.trigger?.target === actor)
       step.trigger.selected ??= event._transitions;
+    if (event.type === '@xstate.microstep') this.keeper?.noteMicrostep(actor);
     if (event.type === '@xstate.actor') this.#adopt(actor);
     else if (step && event.type === '@xstate.microstep' && ++step.microsteps > MAX_HOSTED_STEPS)
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);
@@ -343,7 +366,8 @@ export class HostedActor implements Interceptor, ActorTree {
   #adopt(actor: InternalActor): void {
     const { unnamed } = this;
     if (!actor._parent) interceptSystem(actor.system, this);
-    interceptActor(actor, this.#host.defersEffects);
+    if (actor._parent && actor.options.input !== undefined) this.keeper?.noteRead(actor._parent);
+    interceptActor(actor, this.keeper);
     nameUnnamed(actor as unknown as AnyActorRef, () => ++this.unnamed);
     this.living.add(actor);
     this.#step?.onUndo(() => {

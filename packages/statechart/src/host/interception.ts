@@ -1,10 +1,12 @@
-import type { AnyActorScope, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import type { AnyActorScope, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
+import { nameOfAction } from '../changed-in-place.ts';
 import { isMachine } from '../open/functions.ts';
 import { isPromise } from '../realms.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { refuseXState6 } from '../supported.ts';
+import { hookAssigns, KEEPER } from './assign-hook.ts';
 import { type Container, catchRejection, containedLogic } from './contained-logic.ts';
-import { type ContextWatcher, runWatched, watchEnqueuing } from './context-watch.ts';
+import type { ContextKeeper } from './context-keeper.ts';
 import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
 import { type InternalActor, originalMethodsOf, type SystemInternals } from './internals.ts';
@@ -13,9 +15,9 @@ import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 // Redirects methods of XState's actors and of their system to an interceptor.
 // All actors share these functions, because closures cost memory.
 
-export interface Interceptor extends Container, ContextWatcher {
-  /** Whether the host stores the machine's steps, and so defers their effects. */
-  readonly isStored: boolean;
+export interface Interceptor extends Container {
+  /** Set if the host stores the machine's steps, and so defers their effects. */
+  readonly keeper: ContextKeeper | undefined;
   readonly scheduler: UndoableScheduler;
   onInspection(event: InspectionEvent): void;
   onRelay(delivery: ActorDelivery): void;
@@ -26,7 +28,10 @@ export interface Interceptor extends Container, ContextWatcher {
   onEmit(actor: InternalActor, event: EventObject, emit: AnyActorScope['emit']): void;
   /** Receives a custom action to run later. */
   onAction(actor: InternalActor, run: () => void): void;
-  onActionReturned(text: string): void;
+  /** `isLate` is true for an async action. */
+  onActionReturned(text: string, isLate: boolean): void;
+  /** Receives the text that reports a change in place which no step has stored. */
+  onLateChange(text: string): void;
   onActionPending(action: Promise<unknown>): void;
 }
 
@@ -55,6 +60,7 @@ function sendInspectionEvent(this: Intercepted, event: InspectionEvent): void {
 
 export function interceptSystem(system: SystemInternals, interceptor: Interceptor): void {
   (system as Intercepted)[INTERCEPTOR] = interceptor;
+  if (interceptor.keeper) Object.assign(system, { [KEEPER]: interceptor.keeper });
   system.scheduler = interceptor.scheduler;
   system.getSnapshot = getSnapshot;
   system._relay = relay;
@@ -90,46 +96,68 @@ const ACTOR_METHODS = {
 
 function initState(this: InternalActor, persisted?: unknown): void {
   if (persisted) originalMethodsOf(this)._initState.call(this, persisted);
-  else initWithOwnContext(this);
-}
-
-/** Undefined for an actor that is not stored, or that runs outside a host. */
-function watcherOf({ system }: AnyActorScope): Interceptor | undefined {
-  const interceptor: Interceptor | undefined = Object(system)[INTERCEPTOR];
-  return interceptor?.isStored ? interceptor : undefined;
+  else initWithOwnContext(this, of(this).keeper as ContextKeeper);
 }
 
 /** Call this while XState constructs the actor. */
-export function interceptActor(actor: InternalActor, defersActions: boolean): void {
+export function interceptActor(actor: InternalActor, keeper: ContextKeeper | undefined): void {
   refuseXState6(actor.logic, 'The logic of a child');
   Object.assign(actor, ACTOR_METHODS);
   const scope = actor._actorScope;
   const { emit, actionExecutor } = scope;
   scope.emit = (event) => of(actor).onEmit(actor, event, emit);
   if (isMachine(actor.logic)) hookDelays(actor.logic);
-  if (defersActions) {
-    if (isMachine(actor.logic)) watchEnqueuing(actor.logic, watcherOf);
+  if (keeper) {
+    if (isMachine(actor.logic)) hookAssigns(actor.logic);
     actor.logic = containedLogic(actor.logic, of);
     actor._initState = initState;
   }
   scope.actionExecutor = (action) => {
-    const { exec, type, info, params } = action;
-    if (!exec || type.startsWith('xstate.')) return actionExecutor(action);
-    const check = (result: unknown) => {
-      if (isReturnedAction(result)) of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id));
-    };
-    const run = () => {
-      const { logic } = actor;
-      const call = (): unknown => exec(info, params);
-      const result =
-        defersActions && isMachine(logic) ? runWatched(logic, exec, type, info.context, call, of(actor)) : call();
-      // A rejection passes on to the new promise. Without deferred actions it stays unhandled, as under `createActor`.
-      const checked = isPromise(result) ? result.then(check) : check(result);
-      if (defersActions) catchRejection(checked, (error) => of(actor).onStrayError(actor, error, false));
-      if (isPromise(checked)) of(actor).onActionPending(checked);
-    };
-    actionExecutor({ ...action, exec: defersActions ? () => of(actor).onAction(actor, asOfNow(actor, run)) : run });
+    const isCustom = !!action.exec && !action.type.startsWith('xstate.');
+    if (keeper && (isCustom ? action.params !== undefined : carriesData(action))) keeper.noteRead(actor);
+    if (!isCustom) return actionExecutor(action);
+    actionExecutor({ ...action, exec: keeper ? deferred(actor, action, keeper) : () => runAtOnce(actor, action) });
   };
+}
+
+type Action = Parameters<AnyActorScope['actionExecutor']>[0];
+
+/** Whether a built-in action has an event with further fields. These may come from the context. */
+const carriesData = ({ params }: Action): boolean => Object.keys(Object(params).event ?? {}).length > 1;
+
+const call = ({ exec, info, params }: Action): unknown => exec?.(info, params);
+
+/** Reports a returned action. For an async action, it returns a promise to which a rejection passes on. */
+function checkResult(actor: InternalActor, { type }: Action, result: unknown): Promise<void> | undefined {
+  const check = (value: unknown, isLate: boolean) => {
+    if (isReturnedAction(value))
+      of(actor).onActionReturned(describeReturnedAction(type, Object(actor.logic).id), isLate);
+  };
+  return isPromise(result) ? result.then((value) => check(value, true)) : void check(result, false);
+}
+
+/** The rejection of an async action stays unhandled, as under `createActor`. */
+function runAtOnce(actor: InternalActor, action: Action): void {
+  const pending = checkResult(actor, action, call(action));
+  if (pending) of(actor).onActionPending(pending);
+}
+
+/** Returns the function that XState calls in place of a custom action of a stored machine. */
+function deferred(actor: InternalActor, action: Action, keeper: ContextKeeper): () => void {
+  const place = keeper.placeOf(actor, action.info.context, action.info.event);
+  const nameOf = () => nameOfAction(actor.logic as AnyStateMachine, action.exec, action.type);
+  const run = () => {
+    const checked = checkResult(
+      actor,
+      action,
+      keeper.run(place, nameOf, () => call(action)),
+    );
+    if (!checked) return;
+    const pending = keeper.watchAsync(place, nameOf, checked, (text) => of(actor).onLateChange(text));
+    catchRejection(pending, (error) => of(actor).onStrayError(actor, error, false));
+    of(actor).onActionPending(pending);
+  };
+  return () => of(actor).onAction(actor, asOfNow(actor, run));
 }
 
 /** Wraps a deferred action, so that `self.getSnapshot()` inside it returns the snapshot from when it was deferred. */

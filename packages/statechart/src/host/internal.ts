@@ -13,7 +13,7 @@ export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
 export { type EventReads, eventReadsOf } from './event-reads.ts';
-export { dropFinishedChildren, type FinishedChildren, type FinishedChildrenPolicy } from './finished-children.ts';
+export { dropFinishedChildren } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';

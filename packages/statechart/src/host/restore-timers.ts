@@ -2,7 +2,7 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
 import { describeError, unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
-import { ABSENT_DELAY, implementationOf, type Timing } from './delays.ts';
+import { implementationOf, type Timing } from './delays.ts';
 import { stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, mayHaveFired } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
@@ -125,7 +125,7 @@ export class RestoredTimers {
     const id = delay.eventType;
     const order = Number.MAX_SAFE_INTEGER;
     const start = Math.min(this.#now, this.#noted?.starts.find(([noted]) => noted === id)?.[1] ?? Infinity);
-    const timing = timingAfter(source, delay, start, this.#fired?.schedule) ?? { delayMs: 0, dueAt: start };
+    const timing = timingAfter(source, delay, start, this.#fired?.schedule);
     const prefix = `${AFTER_TIMER_PREFIX}${delay.delay}.`;
     const hasFired = this.#fired?.deadlines?.some(([type, time]) => time === timing.time && type.startsWith(prefix));
     // A state that its deadline leaves would wait for ever without it.
@@ -144,7 +144,7 @@ export class RestoredTimers {
     const startedAt = Math.min(enteredAt ?? this.#now, this.#now);
     let timing: Timing;
     try {
-      timing = timingAfter(source, delay, startedAt, undefined) ?? { delayMs: 0, dueAt: startedAt };
+      timing = timingAfter(source, delay, startedAt, undefined);
     } catch (error) {
       return describeError(error);
     }
@@ -202,13 +202,9 @@ export class RestoredTimers {
     const firstAfter = (at: number) => timingAfter(source, delay, startedAt, Math.max(firedAt, at));
     // A delay that becomes a schedule does not make up for its past times.
     const next = firstAfter(Math.min(this.#now, dueAt - 1));
-    if (!next) {
-      this.doubts.push(`its delay "${delay.delay}" ${ABSENT_DELAY}`);
-      return { delayMs: 0, dueAt: startedAt };
-    }
     if (!wasSchedule || !next.isDeadline || next.time !== undefined) return next;
     // The waiting run of a schedule moves to a time near its old one, so that its period has one run.
-    const later = firstAfter(dueAt - 1) as Timing;
-    return later.dueAt === dueAt ? later : (firstAfter(2 * dueAt - later.dueAt - 1) as Timing);
+    const later = firstAfter(dueAt - 1);
+    return later.dueAt === dueAt ? later : firstAfter(2 * dueAt - later.dueAt - 1);
   }
 }

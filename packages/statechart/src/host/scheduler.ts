@@ -1,6 +1,6 @@
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { type DueAt, dueAtOf } from '../deadline.ts';
-import { ABSENT_DELAY, delayLabelOf, implementationOf, type Timing, timingOf } from './delays.ts';
+import { delayLabelOf, implementationOf, LONG_AGO_MS, type Timing, timingOf } from './delays.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import type { FiredTimes, TimerRecord } from './record.ts';
 import { SchedulePositions } from './schedule-positions.ts';
@@ -46,9 +46,6 @@ interface Armed {
 
 const KEPT_DEADLINES = 16;
 
-/** A date in seconds, or `new Date(null)`, lies in 1970. That is overdue by more than these 30 years. */
-const LONG_AGO_MS = 30 * 365 * 86_400_000;
-
 const keyOf = (source: InternalActor, id: string): string => `${source.sessionId}.${id}`;
 
 const placeOf = (timer: HostedTimer): string | HostedTimer =>
@@ -90,7 +87,8 @@ export class UndoableScheduler {
 
   /**
    * Computes a delay that starts now. A host that stores its actor refuses invalid delays.
-   * Returns undefined to leave the delay to XState: an absent one, and in other hosts all but deadlines.
+   * In other hosts, it returns undefined for all but deadlines, to leave them to XState.
+   * @throws SynodError `DELAY_INVALID`.
    */
   timingOf(machine: AnyStateMachine, delay: unknown, args: readonly unknown[]): Timing | undefined {
     const until = dueAtOf(implementationOf(machine, delay));
@@ -101,11 +99,9 @@ export class UndoableScheduler {
     if (until?.isSchedule)
       return withWallClock(
         () => now,
-        () => this.#nextRun(machine, until, args[0], compute() as Timing),
+        () => this.#nextRun(machine, until, args[0], compute()),
       );
-    const timing = compute();
-    if (!timing) this.#host.warn?.('DELAY_INVALID', `${delayLabelOf(machine, delay)} ${ABSENT_DELAY}.`, { once: true });
-    return timing;
+    return compute();
   }
 
   /** With `catchUp`, returns the first run after the schedule's position. Otherwise logs if `next` skips that run. */
@@ -211,17 +207,15 @@ export class UndoableScheduler {
     this.#sorted = undefined;
   }
 
-  /** Reports a schedule that has fired, and whose state stays active without starting it again. */
-  checkSchedule({ source, id = '', isDeadline, time }: HostedTimer): void {
+  /** Starts the schedule of an `after` again, if its state has stayed active in the step of its `event`. */
+  repeatSchedule(timer: HostedTimer, event: EventObject): void {
+    const { source, id = '', isDeadline, time } = timer;
     const snapshot = source._snapshot;
     if (!isDeadline || time !== undefined || !isMachineSnapshot(snapshot) || this.#armed.has(keyOf(source, id))) return;
-    if (
-      snapshot.status !== 'active' ||
-      !snapshot._nodes.some(({ after }) => after.some(({ eventType }) => eventType === id))
-    )
-      return;
-    const text = `The schedule "${id}" has fired, and does not start again until its state is entered again; leave that state, or add reenter: true.`;
-    this.#host.warn?.('SCHEDULE_ENDED', text);
+    const own = snapshot._nodes.flatMap(({ after }) => after).find(({ eventType }) => eventType === id);
+    if (!own || snapshot.status !== 'active') return;
+    const args = { context: snapshot.context, event, self: source, system: source.system };
+    this.set(source, source, timer.event, this.timingOf(snapshot.machine, own.delay, [args]) as Timing, id);
   }
 
   /** Reports a schedule with `catchUp` that has two timers at once, because they share one position. */
@@ -232,12 +226,12 @@ export class UndoableScheduler {
     this.#host.warn?.('DELAY_INVALID', text);
   }
 
-  /** Reports an overdue deadline that lies decades back, or that keeps starting with the same time. */
+  /** Reports a deadline that lies decades back, as `new Date(null)` does, or that keeps starting with a past time. */
   #checkDeadline({ type }: EventObject, time: number): void {
     if (time < this.#host.wallTime() - LONG_AGO_MS)
       this.#host.warn?.(
         'DELAY_INVALID',
-        `The deadline of "${type}" lies over 30 years back, and fires at once; return milliseconds, not seconds.`,
+        `The deadline of "${type}" lies over 30 years back, and fires at once; return a Date, or milliseconds since 1970.`,
       );
     if ((this.fired?.deadlines ?? []).filter((each) => each[0] === type && each[1] === time).length < 2) return;
     const text = `The deadline of "${type}" keeps starting with the same past time, and fires at once each time; advance that time before its state is entered again.`;

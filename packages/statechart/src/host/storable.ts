@@ -20,7 +20,13 @@ export const BUFFER = 'synod$$buffer';
 export const RESERVED = new Set([CHILD, ACTOR, ERROR, SENDER, BUFFER, '__proto__', 'toJSON']);
 
 export const NodeBuffer = (
-  globalThis as { Buffer?: { isBuffer(value: unknown): boolean; from(bytes: unknown): unknown } }
+  globalThis as {
+    Buffer?: {
+      isBuffer(value: unknown): boolean;
+      from(bytes: unknown): unknown;
+      compare(a: unknown, b: unknown): number;
+    };
+  }
 ).Buffer;
 
 const ERROR_CLASSES = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError, AggregateError];

@@ -118,12 +118,12 @@ export function isMadeOfRules(machine: AnyStateMachine): boolean {
   return known;
 }
 
-/** Whether an action of `machine` may stop its child `id`. */
+/** Whether an action of `machine` may stop its child `id`. Any `enqueueActions` may. */
 export function mayStopChild(machine: AnyStateMachine, id: string): boolean {
   for (const node of nodesOf(machine.root as unknown as Node)) {
     for (const [, resolved] of actionsOf(machine, node)) {
       const { actorRef, collect } = (resolved ?? {}) as Readonly<Record<string, unknown>>;
-      if (actorRef === id || typeof actorRef === 'function' || String(collect).includes('stopChild')) return true;
+      if (actorRef === id || typeof actorRef === 'function' || collect) return true;
     }
   }
   return false;

@@ -1,12 +1,6 @@
 import { address } from '@synod/protocol';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
-import {
-  type FinishedChildrenPolicy,
-  type HostedTimer,
-  hasEffects,
-  type StepTransaction,
-  type Successor,
-} from '@synod/statechart/internal/host';
+import { type HostedTimer, hasEffects, type StepTransaction, type Successor } from '@synod/statechart/internal/host';
 import type { Snapshot } from 'xstate';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
 import type { OwnerContext, RowView } from '../context.ts';
@@ -16,7 +10,7 @@ type Posted = Parameters<DrivenCell['post']>[0];
 
 /** The cell of an entity. Its steps never inherit the async context of a promise that sends it an event. */
 export class EntityCell extends DrivenCell {
-  protected override readonly finishedChildren: FinishedChildrenPolicy;
+  protected override readonly dropsFinishedChildren: boolean;
   /** Why it ends, unless its entity lives on and all its steps are stored. */
   ending: 'interrupted' | 'deleted' | undefined;
   readonly #row: RowView;
@@ -31,7 +25,7 @@ export class EntityCell extends DrivenCell {
     const { system, internals, name, machine, version, migrate } = host.context;
     const at = address(entityActorName(name, idOfRow(id)), system.node);
     super(internals, at, machine, { input, version, migrate, driver });
-    this.finishedChildren = host.context.finishedChildren;
+    this.dropsFinishedChildren = host.context.finishedChildren === 'drop';
     this.#row = row;
     this.#context = host.context;
     this.#held = held;

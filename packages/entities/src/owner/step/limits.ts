@@ -1,3 +1,4 @@
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import { MAX_ROW_BYTES } from '../../contract/store.ts';
 import type { EntityOperation } from '../../requests/requests.ts';
 import { weightOfMessage } from '../../row/outbox.ts';
@@ -27,11 +28,20 @@ export function checkRoom(row: RowView, { sender, backlog = Infinity }: EntityOp
     throw entityBusyError(`${MAX_UNSENT} or 4 MiB of unsent messages of ${row.label}`);
 }
 
+const hasFinishedChildren = ({ children = {} }: ActorRecord['snapshot']): boolean =>
+  Object.values(children).some(({ snapshot }) => snapshot.status !== 'active' || hasFinishedChildren(snapshot));
+
+const adviceFor = ({ actor }: EntityState): string | undefined =>
+  actor && hasFinishedChildren(actor.snapshot)
+    ? "keep large data elsewhere, and remove its finished children with stopChild or the option finishedChildren: 'drop'"
+    : undefined;
+
 /** A step that would fit if the earlier messages were gone gets `ENTITY_BUSY`, so that it is tried again. */
 export function checkSize(row: RowView, state: EntityState, bytes: number, messages: readonly OutboxMessage[]): void {
   if (bytes <= MAX_VALUE_BYTES && messages.length === 0 && !row.outbox?.size) return;
   const own = bytes > MAX_VALUE_BYTES ? packTransient(state.actor).length : 0;
-  if (own > MAX_VALUE_BYTES) throw entityTooLargeError(`The entity ${row.label}`, own, MAX_VALUE_BYTES);
+  if (own > MAX_VALUE_BYTES)
+    throw entityTooLargeError(`The entity ${row.label}`, own, MAX_VALUE_BYTES, adviceFor(state));
   const added = messages.reduce((sum, each) => sum + weightOfMessage(each), 0);
   if (added > MAX_OUTBOX_WEIGHT)
     throw entityTooLargeError(`The output of one step of ${row.label}`, added, MAX_OUTBOX_WEIGHT);

@@ -1,0 +1,279 @@
+import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import { describeLateChange, describeRefusedChange } from '../changed-in-place.ts';
+import { SynodError } from '../errors.ts';
+import { isPlainObject } from '../realms.ts';
+import { objectsIn } from './copy-data.ts';
+import { type InternalActor, isMachineSnapshot } from './internals.ts';
+import { type ChangeListener, isObject, OwnObjects } from './own-objects.ts';
+import type { ActorTree } from './save.ts';
+import type { Fields } from './storable.ts';
+import { addItems } from './traits.ts';
+import type { StepTransaction } from './transaction.ts';
+import type { Contents, WatchedObject } from './watched-object.ts';
+
+/** The place of a custom action in its step. The action runs later, once the whole step is stored. */
+export interface ActionPlace {
+  readonly actor: InternalActor;
+  readonly context: object;
+  /** What the objects held at this place that the rest of the step has changed in place. */
+  earlier: Map<WatchedObject, Contents> | undefined;
+  /** Whether the rest of the step may have read the context, and so would have missed a change by the action. */
+  isFollowed: boolean;
+  /** Whether the action's own microstep is still being taken. */
+  isInMicrostep: boolean;
+}
+
+type Report = (text: string) => void;
+
+type Tree = Pick<ActorTree, 'timers'> & { readonly root?: InternalActor; readonly living: ReadonlySet<InternalActor> };
+
+/** Whether an actor has a context of its own: a machine, or logic of `fromTransition`. */
+const keepsContext = ({ logic, _snapshot }: InternalActor): boolean =>
+  isMachineSnapshot(_snapshot) || (typeof logic.config === 'function' && !logic.start);
+
+const contextOf = (actor: InternalActor): unknown =>
+  actor._snapshot && keepsContext(actor) ? Object(actor._snapshot).context : undefined;
+
+/**
+ * Keeps the contexts of a stored machine and its children equal to what is stored.
+ * They share no object with anything outside, and a change in place is part of its step, like an `assign`.
+ */
+export class ContextKeeper {
+  readonly #tree: Tree;
+  #objects: OwnObjects | undefined;
+  readonly #isRestored: boolean;
+  /** Whether a change between two steps waits to be stored. */
+  #isUnsaved = false;
+  #hasRunAsyncAction = false;
+  /** Whether the app's code has not run since the last search for changes. */
+  #isChecked = false;
+  #step: StepTransaction | undefined;
+  /** The contexts that the step may have replaced. It may have changed them in place before. */
+  #replaced: object[] = [];
+  /** The actions that the step has deferred. */
+  #places: ActionPlace[] = [];
+  /** The event that is being handled, if the step may change it. */
+  #event: EventObject | undefined;
+
+  constructor(tree: Tree, isRestored: boolean) {
+    this.#tree = tree;
+    this.#isRestored = isRestored;
+  }
+
+  /** A machine that is only restored to be read never needs them. */
+  get #own(): OwnObjects {
+    if (this.#objects) return this.#objects;
+    this.#objects = new OwnObjects();
+    if (this.#isRestored) for (const context of this.#contexts()) this.#objects.claim(context);
+    return this.#objects;
+  }
+
+  /** Whether a context holds something that may not come back unchanged from storage. */
+  get mayLoseData(): boolean {
+    return this.#objects?.hasUnfinished ?? false;
+  }
+
+  beginStep(step: StepTransaction): void {
+    // Nothing may change a restored context before its objects are known.
+    const wasKnown = this.#objects === this.#own;
+    // What a promise or an async action has changed meanwhile must outlast an undo of this step.
+    if (wasKnown && (this.#tree.living.size > 1 || this.#hasRunAsyncAction)) this.#findChanges([]);
+    this.#isChecked = this.#isRestored && !wasKnown;
+    this.#step = step;
+  }
+
+  /** Call it before an event is handled, or an effect runs. */
+  noteCode(): void {
+    this.#isChecked = false;
+  }
+
+  /** Marks the step as dirty if anything has changed a context in place, also since the step before. */
+  endStep(step: StepTransaction): void {
+    const own = this.#own;
+    for (const { actor } of this.#places) {
+      const { _nodes, output } = actor._snapshot as AnyMachineSnapshot;
+      if (output !== undefined || _nodes?.some(({ always }) => always?.length)) this.noteRead(actor);
+    }
+    if (!this.#isChecked || step.failure) {
+      for (const actor of step.touched) if (!this.#tree.living.has(actor)) this.#noteReplaced(contextOf(actor));
+      this.#findChanges(this.#replaced);
+    }
+    if (this.#isUnsaved) {
+      step.isDirty = true;
+      this.#isUnsaved = false;
+      step.onUndo(() => {
+        this.#isUnsaved = true;
+      });
+    }
+    if (own.copyCount > 0) {
+      for (const timer of this.#tree.timers) own.referToCopies(timer as never, ['event']);
+      for (const { kind, actor } of step.effects) if (kind === 'start') own.referToCopies(actor._snapshot, ['input']);
+    }
+    own.forgetCopies();
+    if (this.#replaced.length > 0) this.#replaced = [];
+    if (this.#places.length > 0) this.#places = [];
+    this.#step = this.#event = undefined;
+  }
+
+  /** Names an event that nothing else has. Once an object of it is copied, the event refers to that copy too. */
+  handles(event: EventObject): void {
+    this.#event = isPlainObject(event) ? event : undefined;
+  }
+
+  /** Returns a copy of an initial context, or of the result of a reducer. The machine's own objects stay. */
+  adopt<T>(value: T): T {
+    return this.#copying(() => this.#own.adopt(value));
+  }
+
+  /** Receives the new context of an `assign`, and replaces the foreign objects within it. */
+  assigned(actor: InternalActor, before: object, context: object): void {
+    this.#copying(() => this.#own.watch(context));
+    this.#replaced.push(before);
+    this.noteRead(actor);
+  }
+
+  /** Returns the snapshot of an actor that is no machine, with a context of its own. */
+  reduced<T extends object>(actor: InternalActor, snapshot: T): T {
+    this.#isChecked = false;
+    if (!keepsContext(actor)) return snapshot;
+    if (snapshot !== actor._snapshot) this.#noteReplaced(contextOf(actor));
+    const { context } = snapshot as Fields;
+    const own = this.adopt(context);
+    return Object.is(own, context) ? snapshot : { ...snapshot, context: own };
+  }
+
+  /** Notes that the step has computed something that may depend on the context of an actor. */
+  noteRead(actor: InternalActor): void {
+    this.#isChecked = false;
+    for (const place of this.#places) place.isFollowed ||= place.actor === actor;
+  }
+
+  /** Each further microstep of an actor was chosen by guards. */
+  noteMicrostep(actor: InternalActor): void {
+    for (const place of this.#places) {
+      if (place.actor !== actor) continue;
+      if (!place.isInMicrostep) this.noteRead(actor);
+      place.isInMicrostep = false;
+    }
+  }
+
+  /** Call it when XState would run a custom action. */
+  placeOf(actor: InternalActor, context: object, event: EventObject): ActionPlace {
+    this.#noteReplaced(context);
+    this.#findChanges(this.#replaced);
+    // XState does not report the first microstep of an actor.
+    const place = {
+      actor,
+      context,
+      earlier: undefined,
+      isFollowed: false,
+      isInMicrostep: event.type !== 'xstate.init',
+    };
+    this.#places.push(place);
+    return place;
+  }
+
+  /**
+   * Runs an action with the context as it was at its place. A change in place becomes part of the current step.
+   * If the step of the action may depend on that change, the current step fails with `CONTEXT_MUTATED`.
+   */
+  run<T>(place: ActionPlace, nameOf: () => string, action: () => T): T {
+    const { actor, context, earlier = [], isFollowed } = place;
+    this.#noteReplaced(context);
+    // An earlier effect may have changed the context.
+    if (isFollowed && !this.#isChecked) this.#findChanges(this.#replaced);
+    this.#isChecked = false;
+    if (!isFollowed) {
+      const result = action();
+      this.#findChanges(this.#replaced);
+      return result;
+    }
+    const swapped = Array.from(earlier, ([watched, contents]) => ({ watched, contents, latest: watched.read() }));
+    for (const { watched, contents } of swapped) watched.write(contents);
+    try {
+      return action();
+    } finally {
+      let changed = swapped.find(({ watched, contents }) => !watched.holds(contents))?.watched;
+      for (const { watched, latest } of swapped) watched.write(latest);
+      changed ??= this.#own.firstChangeIn(context);
+      if (changed && this.#step) {
+        const text = describeRefusedChange(nameOf(), (actor.logic as AnyStateMachine).id, fieldOf(changed, context));
+        this.#step.failure ??= { error: new SynodError('CONTEXT_MUTATED', text) };
+      }
+    }
+  }
+
+  /** Reports a change in the context of an async action that no step has stored by the time the action ends. */
+  watchAsync<T>({ actor, context }: ActionPlace, nameOf: () => string, action: Promise<T>, report: Report): Promise<T> {
+    this.#hasRunAsyncAction = true;
+    return action.finally(() => {
+      const changed = this.#own.firstChangeIn(context);
+      if (changed) report(describeLateChange(nameOf(), (actor.logic as AnyStateMachine).id, fieldOf(changed, context)));
+    });
+  }
+
+  /** Makes the contexts what a restore would make of them. Call it after the actions of a step. */
+  takeStoredForm(): void {
+    this.#objects?.takeStoredForm(this.#onChange);
+  }
+
+  /** Gives the fields of a delayed event the form that a restore would give them. */
+  takeStoredFormOf(event: EventObject): void {
+    for (const [key, value] of Object.entries(event)) {
+      if (!isObject(value)) continue;
+      const holder = this.#own.watch([value]);
+      this.takeStoredForm();
+      Reflect.set(event, key, holder.contents[0]);
+    }
+  }
+
+  readonly #onChange: ChangeListener = (watched, before) => {
+    const step = this.#step;
+    if (step) step.isDirty = true;
+    else this.#isUnsaved = true;
+    step?.onUndo(() => this.#own.revert(watched, before));
+    for (const place of this.#places) {
+      place.isFollowed = true;
+      place.earlier ??= new Map();
+      if (!place.earlier.has(watched)) place.earlier.set(watched, before);
+    }
+  };
+
+  #noteReplaced(context: unknown): void {
+    if (isObject(context)) this.#replaced.push(context);
+  }
+
+  #contexts(): object[] {
+    const { root, living } = this.#tree;
+    const contexts: object[] = [];
+    // The root is undefined while XState constructs it, and not living once it has ended.
+    for (const actor of !root || living.has(root) ? living : [root, ...living]) {
+      const context = contextOf(actor);
+      if (isObject(context)) contexts.push(context);
+    }
+    return contexts;
+  }
+
+  #findChanges(further: readonly object[]): void {
+    this.#copying(() => this.#own.findChanges(this.#contexts().concat(further), this.#onChange));
+    this.#isChecked = true;
+  }
+
+  #copying<T>(work: () => T): T {
+    const own = this.#own;
+    const { copyCount } = own;
+    const result = work();
+    const event = this.#event;
+    if (event && own.copyCount > copyCount) own.referToCopies(event as never, Object.keys(event));
+    return result;
+  }
+}
+
+/** The field of a context that holds a changed object, or that differs if that object is the context. */
+function fieldOf({ object, contents }: WatchedObject, context: object): string {
+  const fields = context as Fields;
+  if (object !== context) return Object.keys(fields).find((key) => objectsIn(fields[key]).has(object)) ?? '';
+  const before = addItems(new Map<unknown, unknown>(), contents);
+  const keys = [...before.keys(), ...Object.keys(fields)] as string[];
+  return keys.find((key) => before.has(key) !== key in fields || !Object.is(before.get(key), fields[key])) ?? '';
+}

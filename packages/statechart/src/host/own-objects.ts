@@ -1,0 +1,197 @@
+import { unlessThrown } from '../errors.ts';
+import { isError, isPlainObject } from '../realms.ts';
+import { emptyLike } from './copy-data.ts';
+import { resolveLinks, StorageDecoder } from './decoder.ts';
+import { StorageEncoder } from './encoder.ts';
+import { ActorLink, type Fields, isActor } from './storable.ts';
+import { type Contents, WatchedObject } from './watched-object.ts';
+
+export const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** Receives an object that has been changed in place, and what it held before. */
+export type ChangeListener = (watched: WatchedObject, before: Contents) => void;
+
+/**
+ * The objects that the contexts of one stored machine consist of. Nothing outside has them: an object that enters is
+ * replaced by a copy. It remembers what each one holds, and so finds the changes that are made in place.
+ */
+export class OwnObjects {
+  readonly #watched = new WeakMap<object, WatchedObject>();
+  /** The copies since `forgetCopies`, by their originals. An object that enters twice gets one copy. */
+  #copies: Map<object, WatchedObject> | undefined;
+  /** The objects that differ from their stored form, or hold an instance that does. */
+  #unfinished: Set<WatchedObject> | undefined;
+  #searches = 0;
+
+  get copyCount(): number {
+    return this.#copies?.size ?? 0;
+  }
+
+  /** Whether `takeStoredForm` has anything to replace. */
+  get hasUnfinished(): boolean {
+    return this.#unfinished !== undefined;
+  }
+
+  /** Takes a value that nothing else has, such as a decoded one, without copying it. */
+  claim(value: unknown): void {
+    if (isObject(value) && !this.#watched.has(value)) this.#read(this.#add(new WatchedObject(value)), true);
+  }
+
+  /** Takes a new object as it is, and replaces the foreign objects within it by copies. */
+  watch(object: object): WatchedObject {
+    return this.#watched.get(object) ?? this.#read(this.#add(new WatchedObject(object)));
+  }
+
+  /** Returns the value with copies in place of its foreign objects. */
+  adopt<T>(value: T): T {
+    return isObject(value) && !this.#watched.has(value) ? (this.watch([value]).contents[0] as T) : value;
+  }
+
+  /** Reports each object within `roots` that has changed since it was last looked at. */
+  findChanges(roots: readonly object[], onChange: ChangeListener): void {
+    this.#search(roots, (watched) => {
+      const before = watched.contents;
+      onChange(this.#read(watched), before);
+    });
+  }
+
+  /** The first object that `findChanges` would report. It stays unreported. */
+  firstChangeIn(root: object): WatchedObject | undefined {
+    let first: WatchedObject | undefined;
+    this.#search([root], (watched) => {
+      first ??= watched;
+    });
+    return first;
+  }
+
+  /** Takes a change back. */
+  revert(watched: WatchedObject, before: Contents): void {
+    watched.write(before);
+    this.#read(watched);
+  }
+
+  /**
+   * Replaces what does not come back unchanged from storage by what does, such as an error of the app's own class by
+   * a plain one. The changes that it meets go to `onChange`.
+   */
+  takeStoredForm(onChange: ChangeListener): void {
+    const unfinished = this.#unfinished;
+    if (!unfinished) return;
+    const forms = new Map<object, unknown>();
+    const formOf = (item: unknown) => {
+      if (!isObject(item) || this.#watched.has(item) || isActor(item)) return item;
+      // The step that stores an instance refuses it if it has no stored form.
+      if (!forms.has(item)) forms.set(item, unlessThrown(() => this.#restored(item)) ?? item);
+      return forms.get(item);
+    };
+    for (const watched of unfinished) {
+      if (!watched.holds(watched.contents)) onChange(watched, watched.contents);
+      if (watched.isIrregular) watched.makeRegular();
+      watched.write(this.#read(watched).contents.map(formOf));
+      this.#read(watched);
+    }
+    this.#unfinished = undefined;
+  }
+
+  /** Lets the fields of `holder` refer to the copies of objects, not to their originals. */
+  referToCopies(holder: Fields, keys: readonly string[]): void {
+    const seen = new Map<object, unknown>();
+    const replaced = (value: unknown): unknown => {
+      if (!isObject(value) || this.#watched.has(value)) return value;
+      const known = this.#copies?.get(value)?.object ?? seen.get(value);
+      if (known) return known;
+      seen.set(value, value);
+      if (!Array.isArray(value) && !isPlainObject(value)) return value;
+      // The container is not the machine's, so a change goes to a copy of it.
+      const outer = WatchedObject.copyOf(value);
+      const contents = outer?.read().map(replaced) ?? [];
+      if (!outer || outer.holds(contents)) return value;
+      outer.write(contents);
+      seen.set(value, outer.object);
+      return outer.object;
+    };
+    for (const key of keys) {
+      const value = replaced(holder[key]);
+      if (!Object.is(value, holder[key])) Reflect.set(holder, key, value);
+    }
+  }
+
+  forgetCopies(): void {
+    this.#copies = undefined;
+  }
+
+  #add(watched: WatchedObject): WatchedObject {
+    this.#watched.set(watched.object, watched);
+    if (watched.isIrregular) this.#noteUnfinished(watched);
+    return watched;
+  }
+
+  #noteUnfinished(watched: WatchedObject): void {
+    this.#unfinished ??= new Set();
+    this.#unfinished.add(watched);
+  }
+
+  #search(roots: readonly object[], onChanged: (watched: WatchedObject) => void): void {
+    const search = ++this.#searches;
+    const pending: (readonly WatchedObject[])[] = [roots.map((root) => this.watch(root))];
+    for (let parts = pending.pop(); parts; parts = pending.pop()) {
+      for (let at = 0; at < parts.length; at++) {
+        const watched = parts[at] as WatchedObject;
+        if (watched.search === search) continue;
+        watched.search = search;
+        if (!watched.holds(watched.contents)) onChanged(watched);
+        if (watched.parts.length > 0) pending.push(watched.parts);
+      }
+    }
+  }
+
+  /** Notes what an object holds now, and does so for each new object within it. */
+  #read(first: WatchedObject, isClaimed = false): WatchedObject {
+    const pending = [first];
+    for (let watched = pending.pop(); watched; watched = pending.pop()) {
+      const contents = watched.read();
+      let parts: WatchedObject[] | undefined;
+      let holdsOriginals = false;
+      for (let at = watched.hasParts ? 0 : contents.length; at < contents.length; at++) {
+        const item = contents[at];
+        if (!isObject(item)) continue;
+        const part = this.#watched.get(item) ?? this.#copies?.get(item) ?? this.#enter(item, isClaimed, pending);
+        if (!part) {
+          if (!isActor(item)) this.#noteUnfinished(watched);
+          continue;
+        }
+        parts ??= [];
+        parts.push(part);
+        holdsOriginals ||= part.object !== item;
+        contents[at] = part.object;
+      }
+      if (holdsOriginals) watched.write(contents);
+      watched.contents = holdsOriginals ? watched.read() : contents;
+      if (parts || watched.parts.length > 0) watched.parts = parts ?? [];
+    }
+    return first;
+  }
+
+  /** Returns undefined for an object that is neither copied nor watched. */
+  #enter(item: object, isClaimed: boolean, pending: WatchedObject[]): WatchedObject | undefined {
+    const watched = isClaimed ? (isData(item) ? new WatchedObject(item) : undefined) : WatchedObject.copyOf(item);
+    if (!watched) return undefined;
+    if (!isClaimed) this.#copies = (this.#copies ?? new Map()).set(item, watched);
+    pending.push(watched);
+    return this.#add(watched);
+  }
+
+  /** What a restore makes of an instance. It keeps the actors within it. @throws SynodError `NOT_SERIALISABLE`. */
+  #restored(instance: object): unknown {
+    const actors: object[] = [];
+    const encoder = new StorageEncoder('', (actor) => new ActorLink([String(actors.push(actor) - 1)]));
+    const encoded = encoder.value(instance, '');
+    const decoded = new StorageDecoder(true).value(encoded, [], encoder.traitsOf(encoded));
+    const restored = resolveLinks(decoded, ({ path }) => actors[Number(path[0])]);
+    this.claim(restored);
+    return restored;
+  }
+}
+
+const isData = (item: object): boolean =>
+  item.constructor === Object || Array.isArray(item) || isError(item) || emptyLike(item) !== undefined;
