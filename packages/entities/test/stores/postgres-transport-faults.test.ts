@@ -66,30 +66,68 @@ describe.skipIf(lacksPostgres)('a transport through PostgreSQL, under faults', (
     );
   });
 
-  it('keeps its table small beside a long transaction, and goes on while a backup locks it', async () => {
-    const schema = newSchema();
-    const start = nodesOn(server.url, schema);
-    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
-    const size = () => numberOf(`pg_total_relation_size('${schema}.node_messages')`);
-    const client = await postgresPool(server.url).connect();
+  /** Holds what `pg_dump` holds on the server at `url`: a snapshot, and a lock on each table. */
+  async function duringBackup(schema: string, url: string) {
+    const client = await postgresPool(url).connect();
     afterTest(() => client.release(true));
-    await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT pg_current_xact_id(); SAVEPOINT backup');
+    await eventually(() => client.query(`SELECT '${schema}.node_messages'::regclass`));
+    await client.query('BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1');
     await client.query(`LOCK ${schema}.node_names, ${schema}.node_messages IN ACCESS SHARE MODE`);
-    async function sendMegabytes(first: number, last: number): Promise<void> {
+    return client;
+  }
+
+  it('does not hold up a standby that makes a backup, and uses its space again after a vacuum', async () => {
+    const primary = await startPostgresServer();
+    afterTest(() => primary.close());
+    const schema = newSchema();
+    const start = nodesOn(primary.url, schema);
+    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
+    const standby = await primary.startStandby('async');
+    afterTest(() => standby.close());
+    const backup = await duringBackup(schema, standby.url);
+    const read = (selected: string) => primary.sql(`SELECT ${selected}`).then(Number);
+    async function sizeAfterMegabytes(first: number, last: number): Promise<number> {
       for (let count = first; count <= last; count++) {
         n1.transport.send(megabyte('n1', 'n2'));
         await deliver(n1, n2, count);
       }
+      const expiry = () => read(`extract(epoch FROM min(expires_at)) FROM ${schema}.node_names`);
+      const before = await expiry();
+      await eventually(async () => expect(await expiry()).toBeGreaterThan(before));
+      return read(`pg_total_relation_size('${schema}.node_messages')`);
     }
-    await sendMegabytes(1, 6);
-    const expiry = () => numberOf(`extract(epoch FROM min(expires_at)) FROM ${schema}.node_names`);
-    const before = await expiry();
-    await eventually(async () => expect(await expiry()).toBeGreaterThan(before));
-    expect(await size()).toBeGreaterThan(6e6);
-    await client.query('ROLLBACK TO backup');
-    await sendMegabytes(7, 30);
-    await eventually(async () => expect(await size()).toBeLessThan(4.2e6));
-    expect([n2.received.length, n1.drops]).toEqual([60, []]);
+    const size = await sizeAfterMegabytes(1, 8);
+    await primary.sql(`VACUUM ${schema}.node_messages`);
+    await primary.sql(`CREATE TABLE ${schema}.later ()`);
+    await eventually(() => standby.sql(`TABLE ${schema}.later`));
+    await backup.query('COMMIT');
+    await primary.sql(`VACUUM ${schema}.node_messages`);
+    expect(await sizeAfterMegabytes(9, 14)).toBeLessThan(size + 2e6);
+    expect([n2.received.length, n1.drops]).toEqual([28, []]);
+  });
+
+  it('reads no more for a message the longer a backup runs', async () => {
+    const schema = newSchema();
+    const start = nodesOn(server.url, schema);
+    const [n1, n2] = await Promise.all([start('n1'), start('n2')]);
+    await server.sql('CREATE EXTENSION IF NOT EXISTS pg_stat_statements');
+    await duringBackup(schema, server.url);
+    const writer = await postgresPool(server.url).connect();
+    afterTest(() => writer.release(true));
+    await writer.query('BEGIN; SELECT pg_current_xact_id()');
+    let sent = 0;
+    async function blocksPerExchange(): Promise<number> {
+      await server.sql(`ANALYZE ${schema}.node_messages; SELECT pg_stat_statements_reset()`);
+      for (let count = 0; count < 30; count++) await deliver(n1, n2, ++sent);
+      return numberOf(`sum(shared_blks_hit + shared_blks_read) / sum(calls) FROM pg_stat_statements
+        WHERE query LIKE 'CALL %${schema}%node_exchange%'`);
+    }
+    const early = await blocksPerExchange();
+    await server.sql(`INSERT INTO ${schema}.node_messages SELECT 'test/n' || node, n::text::xid8, '', repeat('x', 500)::bytea
+      FROM generate_series(1, 2) node, generate_series(1, 500) n`);
+    await server.sql(`DELETE FROM ${schema}.node_messages WHERE sender = ''`);
+    expect(early).toBeGreaterThan(0);
+    expect(await blocksPerExchange()).toBeLessThan(2 * early);
   });
 
   it('adds no entries to pg_stat_statements', async () => {

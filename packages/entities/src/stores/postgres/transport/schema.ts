@@ -6,16 +6,13 @@ import { type Layout, type Migration, migrationSql } from '../schema-change.ts';
 /** The number of the migrations below. */
 export const TRANSPORT_VERSION = 2;
 
-/** A table is rewritten when it exceeds this size. Vacuum comes too seldom, and a long transaction holds it back. */
-const MAX_MESSAGES_BYTES = 4 * 1024 * 1024;
-const MAX_NAMES_BYTES = 128 * 1024;
-
 const tablesOf = (schema: string) => `${schema}.node_names, ${schema}.node_messages`;
-const routinesOf = (schema: string) => `${schema}.node_compact, ${schema}.node_claim, ${schema}.node_exchange`;
+const routinesOf = (schema: string) => `${schema}.node_claim, ${schema}.node_exchange`;
 
 /**
  * A name is `CLUSTER/NODE`. A row of `node_messages` has all payloads of one transaction for one receiver.
  * Unlogged tables cost no WAL and no sync. A crash of the server empties them, which only breaks the sockets.
+ * Nothing truncates them while nodes run: a standby replays that lock, and would cancel its backups for it.
  */
 const tables = (schema: string) => `
 CREATE UNLOGGED TABLE ${schema}.node_names (
@@ -33,30 +30,6 @@ CREATE UNLOGGED TABLE ${schema}.node_messages (
 ALTER TABLE ${schema}.node_messages ALTER data SET STORAGE EXTERNAL;`;
 
 /**
- * Rewrites the tables if they have grown. It gives up if another session, such as that of `pg_dump`, has locked one.
- * It runs as the owner, because it truncates. Its caller learns and changes nothing.
- */
-const compact = (schema: string) => `
-CREATE OR REPLACE FUNCTION ${schema}.node_compact() RETURNS void
-LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET lock_timeout = '20ms' AS $$
-DECLARE
-  names ${schema}.node_names[];
-  messages ${schema}.node_messages[];
-BEGIN
-  IF current_setting('transaction_isolation') <> 'read committed' THEN RETURN; END IF;
-  IF pg_total_relation_size('${schema}.node_messages') <= ${MAX_MESSAGES_BYTES}
-    AND pg_relation_size('${schema}.node_names') <= ${MAX_NAMES_BYTES} THEN RETURN; END IF;
-  LOCK ${tablesOf(schema)};
-  names := ARRAY(SELECT n FROM ${schema}.node_names n);
-  messages := ARRAY(SELECT m FROM ${schema}.node_messages m JOIN ${schema}.node_names ON name = receiver);
-  TRUNCATE ${tablesOf(schema)};
-  INSERT INTO ${schema}.node_names SELECT * FROM unnest(names);
-  INSERT INTO ${schema}.node_messages SELECT * FROM unnest(messages);
-EXCEPTION WHEN lock_not_available THEN NULL;
-END
-$$;`;
-
-/**
  * Frees the names that have expired, with their messages. Then it claims or renews one.
  * A node of another release gets no name, and so can neither send nor receive.
  */
@@ -65,16 +38,18 @@ CREATE OR REPLACE FUNCTION ${schema}.node_claim(the_name text, the_life text, le
 RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
   is_renewal boolean;
+  expired text;
 BEGIN
   IF the_version IS DISTINCT FROM ${TRANSPORT_VERSION} THEN
     RAISE 'POSTGRES_SCHEMA_VERSION: The tables of the transport have version ${TRANSPORT_VERSION}, which this release of Synod cannot use; use the release that wrote them.';
   END IF;
   SET LOCAL synchronous_commit = off;
-  PERFORM ${schema}.node_compact();
-  WITH expired AS (
+  FOR expired IN
     DELETE FROM ${schema}.node_names WHERE name IN (
-      SELECT name FROM ${schema}.node_names WHERE expires_at <= now() FOR UPDATE SKIP LOCKED) RETURNING name)
-  DELETE FROM ${schema}.node_messages WHERE receiver IN (SELECT name FROM expired);
+      SELECT name FROM ${schema}.node_names WHERE expires_at <= now() FOR UPDATE SKIP LOCKED) RETURNING name
+  LOOP
+    DELETE FROM ${schema}.node_messages WHERE receiver = expired;
+  END LOOP;
   is_renewal := EXISTS (SELECT FROM ${schema}.node_names WHERE name = the_name AND life = the_life);
   INSERT INTO ${schema}.node_names AS n VALUES (the_name, the_life, clock_timestamp() + lease_ms * interval '1 ms')
     ON CONFLICT (name) DO UPDATE SET expires_at = excluded.expires_at WHERE n.life = the_life;
@@ -86,6 +61,7 @@ $$;`;
 
 /**
  * Takes the rows that were committed since the snapshot `seen`, so it visits no row that waits for vacuum.
+ * It looks up each transaction that was running then, because the planner could turn a list of them into a filter.
  * It writes only to nodes that have their name, and returns null if the caller has lost its own.
  * It commits before it answers, so a paused caller holds no lock.
  */
@@ -108,8 +84,9 @@ BEGIN
   WITH later AS (
     DELETE FROM ${schema}.node_messages WHERE receiver = the_name AND xid >= pg_snapshot_xmax(seen) RETURNING *
   ), delayed AS (
-    DELETE FROM ${schema}.node_messages
-    WHERE receiver = the_name AND xid = ANY (ARRAY(SELECT pg_snapshot_xip(seen))) RETURNING *
+    DELETE FROM ${schema}.node_messages WHERE ctid = ANY (ARRAY(
+      SELECT (SELECT ctid FROM ${schema}.node_messages WHERE receiver = the_name AND xid = running)
+      FROM pg_snapshot_xip(seen) running)) RETURNING *
   )
   SELECT json_build_array(snapshot, json_agg(json_build_array(sender, encode(data, 'base64')) ORDER BY xid))
     INTO result FROM (TABLE later UNION ALL TABLE delayed) taken;
@@ -162,7 +139,9 @@ const versioning: Migration = {
 DROP TABLE IF EXISTS ${schema}.node_schema;
 CREATE TABLE ${schema}.node_schema AS SELECT 1 AS version;
 GRANT SELECT ON ${schema}.node_schema TO PUBLIC;
-TRUNCATE ${tablesOf(schema)};`,
+TRUNCATE ${tablesOf(schema)};
+ALTER TABLE ${schema}.node_messages SET (toast.vacuum_truncate = false);
+DROP FUNCTION IF EXISTS ${schema}.node_compact;`,
   replaces: ['node_claim'],
 };
 
@@ -172,7 +151,7 @@ export const TRANSPORT_LAYOUT: Layout = {
   mainTable: 'node_messages',
   versionTable: 'node_schema',
   migrations: [{ tables, grants: revokeAll }, versioning],
-  routines: (schema) => [compact, claim, exchange].map((part) => part(schema)).join('\n'),
+  routines: (schema) => [claim, exchange].map((part) => part(schema)).join('\n'),
   leases: (schema) => `SELECT name AS holder, concat_ws(' ', name, expires_at) AS beat,
       expires_at - clock_timestamp() AS lasts
     FROM ${schema}.node_names`,
