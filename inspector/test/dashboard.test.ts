@@ -42,17 +42,18 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
 });
 
 const none = { count: 0 };
-const calm = { parked: none, stranded: none, retrying: none, overdue: none };
+const calm = { parked: none, stranded: none, failed: none, retrying: none, overdue: none, deadLetters: none };
 
 it.each<[string, Partial<TroubleScan>, parked?: number]>([
-  ['No orders are parked, stranded, retrying or overdue. 2 orders are active. The longest stay is 2 h', {}],
-  ['1 min ago, no orders were parked, stranded, retrying or overdue. 2 orders are active.', { ageMs: 60_000 }],
-  ['It is not known whether any orders are in trouble.', { result: { ...calm, incomplete: true } }],
-  ['It is not known whether any orders are in trouble.', { result: undefined }],
+  ['No orders are parked, stranded, failed, retrying or overdue. 2 orders are active. The longest stay is 2 h', {}],
+  ['1 min ago, no orders were parked, stranded, failed, retrying or overdue. 2 orders are active.', { ageMs: 60_000 }],
+  ['3 orders are waiting after a failed call. Nothing repeats', { result: { ...calm, failed: { count: 3 } } }],
+  ['2 dead letters are waiting. A message', { result: { ...calm, deadLetters: { count: 2 } } }],
   [
-    'No orders are parked, stranded or overdue, or due to retry within 12 min.',
-    { result: { ...calm, searchedUntil: 780_000 }, now: 60_000 },
+    '1 order is waiting after a failed call. 1 dead letter is waiting.',
+    { result: { ...calm, failed: { count: 1 }, deadLetters: { count: 1 } } },
   ],
+  ['It is not known whether any orders are in trouble.', { result: undefined }],
   ['It is not known whether any orders are in trouble.', { failure: 'The store is down.' }],
   ['2 orders are retrying. A call fails', { result: { ...calm, retrying: { count: 2 } } }],
   ['1 min ago, 1 order was overdue. A timer is late', { result: { ...calm, overdue: { count: 1 } }, ageMs: 60_000 }],

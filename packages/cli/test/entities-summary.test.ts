@@ -47,7 +47,7 @@ it.for(['local', 'postgres'])('summarizes and lists the troubles of a stopped ap
   expect(code).toBe(0);
   expect(out).toMatch(/1 retrying +the oldest for [45] h +synod entities list order --trouble retrying\n/);
   expect(out).toMatch(/1 overdue +the oldest for [34] h +synod entities list order --trouble overdue\n/);
-  expect(out).toContain('quote: none is parked, stranded, retrying or overdue');
+  expect(out).toContain('quote: none is parked, stranded, failed, retrying or overdue');
   expect(await synodJson('entities', 'summary', 'order', ...flags)).toMatchObject({
     kind: 'order',
     parked: { count: 0 },
@@ -61,25 +61,4 @@ it.for(['local', 'postgres'])('summarizes and lists the troubles of a stopped ap
   expect((await run('resume order --all --trouble parked')).out).toContain('resumed 0 entities');
   for (const line of ['list --trouble parked', 'list order --trouble late', 'summary nothing'])
     expect((await run(line)).code, line).toBe(2);
-});
-
-it('says where a summary has stopped, instead of saying that none is retrying', async () => {
-  const directory = `${temporaryFile('')}.new`;
-  const storage = createLmdbStorage({ directory, cluster: 'shop' });
-  const system = await createSystem({ node: 'main', log: () => {}, storage });
-  onTestFinished(() => system.shutdown());
-  const orders = await entities({ system, name: 'order', machine });
-  const hold = (id: string) =>
-    orders
-      .get(id)
-      .create()
-      .then(() => orders.get(id).send({ type: 'HOLD' }));
-  await Promise.all(Array.from({ length: 1_100 }, (_, id) => hold(`${id}`)));
-  await system.shutdown();
-
-  const { out } = await synod('entities', 'summary', '--data', directory);
-  expect(out).toMatch(/^order: no trouble found so far\n {2}Timers after \d{4}-\S+Z were not searched for retries/);
-  expect(out).toContain('synod entities list order --trouble retrying');
-  const { searchedUntil } = await synodJson('entities', 'summary', 'order', '--data', directory);
-  expect((Number(searchedUntil) - Date.now()) / HOUR).toBeCloseTo(1, 0);
 });

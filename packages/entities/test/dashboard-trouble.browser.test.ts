@@ -34,7 +34,7 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
     );
   const click = (name: RegExp) => page.getByRole('button', { name }).first().click();
 
-  await text('.dashboard-headline h2').toBe('No accounts are parked, stranded, retrying or overdue.');
+  await text('.dashboard-headline h2').toBe('No accounts are parked, stranded, failed, retrying or overdue.');
   await click(/^booking 2 · 1 retrying$/);
   await text('.dashboard-headline h2').toBe('1 booking is retrying.');
   await click(/^1 retrying oldest \d+ min$/);
@@ -57,13 +57,13 @@ it('the dashboard reports an outage, and shows each region and abandoned call of
   for (const cell of await page.locator('.outcome-moved td:last-child').all())
     expect(await cell.evaluate(isCut)).toBe(false);
   expect(await page.content()).not.toContain('hunter2');
-  await text('.dashboard-headline h2').toBe('No bookings are parked, stranded, retrying or overdue.');
+  await text('.dashboard-headline h2').toBe('No bookings are parked, stranded, failed, retrying or overdue.');
   await page.keyboard.press('t');
   await expectAccessible(page);
   expect(complaints).toEqual([]);
 
   await publisher.stop();
-  await texts('.dashboard-headline h2').not.toContain('No bookings are parked, stranded, retrying or overdue.');
+  await texts('.dashboard-headline h2').not.toContain('No bookings are parked, stranded, failed, retrying or overdue.');
 });
 
 it('the dashboard reports a kind whose only host has stopped', { tags: 'exhaustive' }, async (context) => {

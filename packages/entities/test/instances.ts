@@ -9,6 +9,8 @@ import type { AnyStateMachine } from 'xstate';
 import { type EntitiesApi, type EntitiesOptions, type EntityStore, type EntityTable, entities } from '../src/index.ts';
 import { localStore } from '../src/stores/local/index.ts';
 
+const METHODS = ['updateOwnership', 'load', 'commit', 'due', 'list', 'history', 'failed', 'troubleSigns'] as const;
+
 export const range = (count: number): number[] => [...Array(count).keys()];
 
 /**
@@ -92,7 +94,7 @@ export class TestInstances extends VirtualTime {
         this.tables.get(name) ??
         (await localStore().open({ system: await createSystem({ node: 'db', clock: this.clock }), name, shards }));
       this.tables.set(name, table);
-      const methods = (['updateOwnership', 'load', 'commit', 'due', 'list', 'history'] as const).map((method) => [
+      const methods = METHODS.map((method) => [
         method,
         async (...values: [never]) => {
           const fault = this.storeFault(node, method);

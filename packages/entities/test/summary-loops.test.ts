@@ -142,45 +142,19 @@ test.each(STORES)('on the %s store, a pause is retrying also after a restart', a
   expect((await (await deploy(mixed)).summary()).retrying).toEqual({ count: 1, since: expect.any(Number) });
 });
 
-test('the search for pauses ends after 1,000 ordinary timers, and the summary is not incomplete', async () => {
+test('the summary counts all pauses behind any number of timers, and loads no entity', async () => {
   const t = new TestInstances();
   const orders = await t.open('a', mixed);
   const create = (prefix: string, fails: boolean) =>
     t.settle(Promise.all(range(1_200).map((id) => orders.get(`${prefix}${id}`).create(fails))));
-  await create('pausing', true);
   await create('waiting', false);
+  await t.clock.advance(PAUSE + MINUTE);
+  await create('pausing', true);
   await t.clock.advance(MINUTE);
   const load = vi.spyOn(t.tables.get('order') as EntityTable, 'load');
-  const summary = await t.settle(orders.summary());
-  expect([summary.retrying.count, summary.incomplete]).toEqual([1_200, undefined]);
-  expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id.startsWith('waiting'))).toHaveLength(1_000);
+  expect((await t.settle(orders.summary())).retrying.count).toBe(1_200);
+  expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => /^(waiting|pausing)/.test(id))).toEqual([]);
   expect(await t.ids(orders.list({ trouble: 'retrying' }))).toHaveLength(1_200);
-});
-
-test('a summary says how far it has searched, and a list finds the pauses behind that', async () => {
-  const t = new TestInstances();
-  const orders = await t.open('a', mixed);
-  await t.settle(orders.get('first').create(false));
-  expect(await t.settle(orders.summary())).not.toHaveProperty('searchedUntil');
-  await t.settle(Promise.all(range(1_200).map((id) => orders.get(`waiting${id}`).create(false))));
-  const timers = await t.settle(Promise.all(['first', 'waiting1199'].map((id) => orders.get(id).getSnapshot())));
-  const dueAt = timers.map((snapshot) => Number(snapshot?.waiting.timers[0]?.dueAt));
-  await t.clock.advance(PAUSE + MINUTE);
-  await t.settle(orders.get('pausing').create(true));
-  await t.clock.advance(MINUTE);
-  const { retrying, searchedUntil } = await t.settle(orders.summary());
-  expect(retrying.count).toBe(0);
-  expect(searchedUntil).toBeGreaterThanOrEqual(Math.floor(Math.min(...dueAt)));
-  expect(searchedUntil).toBeLessThanOrEqual(Math.ceil(Math.max(...dueAt)));
-  expect(await t.ids(orders.list({ trouble: 'retrying' }))).toEqual(['pausing']);
-});
-
-test('a list ends although the pauses keep moving ahead of it', async () => {
-  const { t, orders } = await refunds(after('calling'));
-  vi.spyOn(t.tables.get('order') as EntityTable, 'due').mockImplementation(async ({ limit, from, until }) =>
-    until > t.clock.now() + PAUSE ? range(limit).map(() => ({ id: '1', shard: 0, revision: 1, wakeAt: from })) : [],
-  );
-  expect(await t.ids(orders.list({ trouble: 'retrying' }))).toEqual(['1']);
 });
 
 test('no timer starves after a restart, if only few of the pausing entities fit into memory', async () => {

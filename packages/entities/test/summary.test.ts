@@ -1,10 +1,13 @@
 /** @module-tag slow */
 
-import { describe, expect, test, vi } from 'vitest';
+import { createSystem } from '@synod/runtime';
+import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
-import type { EntitiesApi, EntityListQuery, EntityTable } from '../src/index.ts';
+import { type EntitiesApi, type EntityListQuery, type EntityTable, entities, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
+import { postgresStore } from '../src/stores/postgres/index.ts';
 import { packBytes } from '../src/values/values.ts';
 import { deployments, STORES } from './deployments.ts';
 import { range, TestInstances } from './instances.ts';
@@ -15,7 +18,7 @@ const HOUR = 60 * MINUTE;
 const SLOWLY = { timeout: 20_000 };
 
 const NONE = { count: 0 };
-const HEALTHY = { parked: NONE, stranded: NONE, retrying: NONE, overdue: NONE };
+const HEALTHY = { parked: NONE, stranded: NONE, failed: NONE, retrying: NONE, overdue: NONE, deadLetters: NONE };
 const some = (count: number) => ({ count, since: expect.any(Number) });
 
 function shop() {
@@ -78,6 +81,50 @@ describe.each(STORES)('on the %s store, the summary and the list have', (kind) =
     expect(first?.retrying?.[0]?.error).toMatch(/the bank has refused (?!hunter2)/);
     bank.state = 'up';
     await expect.poll(() => orders.summary(), SLOWLY).toEqual(HEALTHY);
+  });
+
+  test('an entity that rests after a failed call, also after a restart, until it takes an event', async () => {
+    const { deploy } = await deployments(kind);
+    const { machine } = shop();
+    let orders = await deploy(machine);
+    for (const id of ['1', '2', '3']) await start(orders, id, 'PAY');
+    await expect.poll(() => orders.summary(), SLOWLY).toEqual({ ...HEALTHY, failed: some(3) });
+    const before = await orders.summary();
+    orders = await deploy(machine);
+    await orders.get('1').send({ type: 'UNKNOWN' });
+    expect(await orders.summary()).toEqual(before);
+    await orders.get('2').send({ type: 'HOLD' });
+    await orders.get('3').delete();
+    expect(await orders.summary()).toEqual({ ...HEALTHY, failed: { ...before.failed, count: 1 } });
+    const error = expect.stringMatching(/the bank has refused (?!hunter2)/);
+    const failed = { actor: 'charge', error, since: before.failed.since };
+    expect(await listed(orders, { trouble: 'failed' })).toMatchObject([{ id: '1', states: ['cart'], failed }]);
+    expect(await idsOf(orders, { trouble: 'retrying' })).toEqual([]);
+  });
+
+  test('no erased text in the error of a failed call', async () => {
+    const { deploy } = await deployments(kind);
+    const src = fromPromise(() => Promise.reject(new Error('no card of ann@example.com')));
+    const states = { paying: { invoke: { src, onError: 'stalled' } }, stalled: {} };
+    const orders = await deploy(
+      createMachine({ id: 'order', context: { email: 'ann@example.com' }, initial: 'paying', states }),
+    );
+    await orders.get('1').create();
+    await orders.get('1').waitFor(({ value }) => value === 'stalled');
+    await orders.erase('1', { fields: ['email'], copies: 'erase' });
+    const [{ failed } = {}] = await listed(orders, { trouble: 'failed' });
+    expect(failed?.error).toMatch(/no card of (?!ann)/);
+  });
+
+  test('the dead letters, until they are dropped', async () => {
+    const { deploy } = await deployments(kind);
+    const entry = sendToEntity('order', 'missing', { type: 'PAY' });
+    const orders = await deploy(createMachine({ id: 'order', entry }));
+    await orders.get('1').create();
+    await expect.poll(() => orders.summary(), SLOWLY).toEqual({ ...HEALTHY, deadLetters: some(1) });
+    expect(await observeEntities(orders).metrics()).toMatch(/^synod_entities_trouble\{.*"dead_letters"\} 1$/m);
+    for await (const { key } of orders.keptMessages.list()) await orders.keptMessages.drop(key);
+    expect(await orders.summary()).toEqual(HEALTHY);
   });
 
   test('a parked entity', async () => {
@@ -149,6 +196,22 @@ test.each([
   expect(await t.settle(orders.summary())).toEqual(HEALTHY);
 });
 
+test.each([
+  ['a success', { invoke: { src: fromPromise(async () => {}), onDone: 'ended' } }, 0],
+  ['a timer', { after: { 100: 'ended' } }, 1],
+  ['the end of a child machine', { invoke: { src: createMachine({ type: 'final' }), onDone: 'ended' } }, 1],
+  ['the end of the entity', { after: { 100: 'done' } }, 0],
+])('after a failed call and then %s, the count of failed entities is right', async (_, next, count) => {
+  const t = new TestInstances();
+  const invoke = { src: fromPromise(() => Promise.reject('503')), onError: 'next' };
+  const states = { calling: { invoke }, next, ended: {}, done: { type: 'final' } };
+  const orders = await t.open('a', createMachine({ id: 'order', initial: 'calling', states } as never) as typeof cart);
+  await t.settle(orders.get('1').create());
+  await t.clock.advance(1_000);
+  expect((await t.settle(orders.get('1').getSnapshot()))?.value).toMatch(/ended|done/);
+  expect((await t.settle(orders.summary())).failed.count).toBe(count);
+});
+
 test('a failure that an earlier release has stored counts, without an age', async () => {
   const t = new TestInstances();
   const orders = await t.open('a', shop().machine, RETRIES);
@@ -212,19 +275,38 @@ test('once a host has counted a rollback, a summary reads no healthy entity', as
   const list = vi.spyOn(table, 'list');
   const load = vi.spyOn(table, 'load');
   expect((await t.settle(orders.summary())).stranded.count).toBe(1);
-  expect(list.mock.calls.map(([{ status }]) => status)).toEqual(['parked']);
+  expect(list).not.toHaveBeenCalled();
   expect(load.mock.calls.flatMap(([ids]) => ids).filter((id) => id.startsWith('old'))).toEqual([]);
 });
 
-test('a summary that reaches its limit says so', async () => {
-  const t = new TestInstances();
-  const orders = await t.open('a', cart);
-  await t.clock.advance(MINUTE * 2);
-  vi.spyOn(t.tables.get('order') as EntityTable, 'due').mockImplementation(async ({ limit, from }) =>
-    range(limit).map((id) => ({ id: `${id}`, shard: 0, revision: 1, wakeAt: from })),
-  );
-  expect(await t.settle(orders.summary())).toEqual({ ...HEALTHY, incomplete: true });
-});
+test.skipIf(lacksPostgres)(
+  'without trouble, a summary takes three queries at most, whatever is busy or waits',
+  async () => {
+    const { deploy, pool, system } = await deployments('postgres');
+    const { bank, machine } = shop();
+    bank.state = 'slow';
+    const host = await deploy(machine, { handOverMs: 0 });
+    await Promise.all(range(300).map((id) => start(host, `${id}`, id % 2 ? 'PAY' : 'HOLD')));
+    const texts: string[] = [];
+    const counting = postgresPool(pool?.options.connectionString as string).on('connect', (client) => {
+      const query = client.query.bind(client);
+      client.query = ((config: { text: string }) => texts.push(config.text) && query(config)) as never;
+    });
+    const other = await createSystem({ node: `${system().node}-script` });
+    onTestFinished(() => other.shutdown());
+    const client = await entities({
+      system: other,
+      store: postgresStore(counting),
+      name: 'order',
+      machine,
+      host: false,
+    });
+    texts.length = 0;
+    expect(await client.summary()).toEqual(HEALTHY);
+    expect(texts.length).toBeGreaterThan(0);
+    expect(texts.length).toBeLessThanOrEqual(3);
+  },
+);
 
 test('the condition trouble is refused where it has no effect', async () => {
   const t = new TestInstances();

@@ -66,7 +66,7 @@ function TypeButton({ name }: { name: string }) {
       {name} {total !== undefined && formatCount(total)}
       {isIncomplete && <span title="The numbers by state may be wrong until migrateAll() has run."> · incomplete</span>}
       {facts && name !== shownEntityType.value && <span class="bad">{facts}</span>}
-      {(error || summary?.incomplete) && name !== shownEntityType.value && ' · trouble unknown'}
+      {error && name !== shownEntityType.value && ' · trouble unknown'}
       {kept > 0 && name !== shownEntityType.value && <span class="bad"> · {formatCount(kept)} kept</span>}
     </button>
   );

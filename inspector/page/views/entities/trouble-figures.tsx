@@ -12,7 +12,6 @@ export function TroubleFigures({ summary }: { summary: TroubleScan }) {
     <nav class="trouble-figures" aria-label={`Entities in trouble${asOf(ageMs)}`}>
       {TROUBLES.map((trouble) => {
         const { count, since } = result[trouble];
-        const mayBeMore = result.incomplete || (trouble === 'retrying' && result.searchedUntil !== undefined);
         return (
           <button
             key={trouble}
@@ -21,11 +20,8 @@ export function TroubleFigures({ summary }: { summary: TroubleScan }) {
             aria-pressed={entitySelection.value.filter.trouble === trouble}
             onClick={() => changeEntitySelection({ filter: { trouble }, id: undefined })}
           >
-            <strong class={count > 0 ? 'bad' : undefined}>
-              {formatCount(count)}
-              {mayBeMore && <span title="The summary has stopped at a limit. Click to list all.">+</span>}
-            </strong>{' '}
-            {trouble} {since !== undefined && <small>oldest {formatAge(scanTime(summary) - since)}</small>}
+            <strong class={count > 0 ? 'bad' : undefined}>{formatCount(count)}</strong> {trouble}{' '}
+            {since !== undefined && <small>oldest {formatAge(scanTime(summary) - since)}</small>}
           </button>
         );
       })}

@@ -3,7 +3,7 @@ import type { EntityCounts, EntityFilter, EntityTrouble, TroubleScan } from '../
 import { isStranded } from '../system/stranded.ts';
 import { formatAge } from '../time-text.ts';
 import { leafPaths, unchartedStates } from './states.ts';
-import { presentTroubles, TROUBLE_ADVICE } from './troubles.ts';
+import { DEAD_LETTERS_ADVICE, presentTroubles, TROUBLE_ADVICE } from './troubles.ts';
 import { countOf, formatCount, isOldCount, pluralOf, shortError } from './words.ts';
 
 export interface Headline {
@@ -29,6 +29,8 @@ export const strandedVersions = ({ members }: EntityAnswer<'overview'>, { versio
     .map(([version, count]) => ({ version: Number(version), count }))
     .filter((stored) => isStranded(stored, members));
 
+const wordsOf = (trouble: EntityTrouble): string => (trouble === 'failed' ? 'waiting after a failed call' : trouble);
+
 /** Names all troubles in the summary. `counted` is preferred if it says the same with more detail. */
 export function troubleHeadline(
   name: string,
@@ -36,28 +38,28 @@ export function troubleHeadline(
   counted?: Headline,
 ): Headline | undefined {
   const [first, ...others] = presentTroubles(result);
-  if (!first) return undefined;
+  const deadLetters = result?.deadLetters.count ?? 0;
+  const letters = `${subject(deadLetters, 'dead letter', first ? 0 : ageMs)} waiting.`;
+  if (!first) return deadLetters > 0 ? { title: letters, detail: DEAD_LETTERS_ADVICE } : undefined;
   const { trouble, count } = first;
-  if (others.length === 0 && counted?.about?.trouble === trouble && counted.about.count === count) return counted;
+  if (others.length + deadLetters === 0 && counted?.about?.trouble === trouble && counted.about.count === count)
+    return counted;
   const parts = [
-    `${subject(count, name, ageMs)} ${trouble}`,
-    ...others.map((each) => `${formatCount(each.count)} ${each.trouble}`),
+    `${subject(count, name, ageMs)} ${wordsOf(trouble)}`,
+    ...others.map((each) => `${formatCount(each.count)} ${wordsOf(each.trouble)}`),
   ];
   return {
-    title: `${new Intl.ListFormat('en-GB').format(parts)}.`,
+    title: `${new Intl.ListFormat('en-GB').format(parts)}.${deadLetters > 0 ? ` ${letters}` : ''}`,
     detail: TROUBLE_ADVICE[trouble],
     filter: { trouble },
   };
 }
 
 /** The title for a summary that counts no trouble. */
-function calmTitle(name: string, { result, failure, ageMs, now }: TroubleScan): string {
-  if (!result || result.incomplete || failure !== undefined)
-    return `It is not known whether any ${pluralOf(name)} are in trouble.`;
+function calmTitle(name: string, { result, failure, ageMs }: TroubleScan): string {
+  if (!result || failure !== undefined) return `It is not known whether any ${pluralOf(name)} are in trouble.`;
   const none = isOldCount(ageMs) ? `${formatAge(ageMs)} ago, no` : 'No';
-  const lead = `${none} ${pluralOf(name)} ${verb(0, ageMs)} parked, stranded`;
-  if (result.searchedUntil === undefined) return `${lead}, retrying or overdue.`;
-  return `${lead} or overdue, or due to retry within ${formatAge(result.searchedUntil - (now - ageMs))}.`;
+  return `${none} ${pluralOf(name)} ${verb(0, ageMs)} parked, stranded, failed, retrying or overdue.`;
 }
 
 /**

@@ -4,9 +4,12 @@ import { type EntityTrouble, TROUBLES, type TroubleScan } from '../system/entity
 export const TROUBLE_ADVICE: Readonly<Record<EntityTrouble, string>> = {
   parked: 'A step keeps failing. Fix the code or the data, and then resume.',
   stranded: 'No running version can read the data. Deploy the one that has stored it, or repair the migration.',
+  failed: 'Nothing repeats that call. Check what its error names, and then send an event.',
   retrying: 'A call fails, and is repeated. Check the service, the code or the data that the error names.',
   overdue: 'A timer is late. Check that each shard has an owner, and that no instance is overloaded.',
 };
+
+export const DEAD_LETTERS_ADVICE = 'A message has not reached its receiver. Resend it, or drop it.';
 
 /** The troubles that some entity has, the gravest first. */
 export const presentTroubles = (summary: TroubleScan['result']) =>

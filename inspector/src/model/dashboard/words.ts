@@ -41,7 +41,7 @@ function promiseText(promise: NonNullable<FoundEntity['waiting']>['promises'][nu
 
 /** Says what can move an entity on. */
 export function waitingText(entity: FoundEntity, chart: Chart, now: number, hosts: Hosts): string {
-  const { status, states, error, waiting, refused } = entity;
+  const { status, states, error, waiting, refused, failed } = entity;
   if (isStranded(entity, hosts)) return `needs an instance of version ${entity.version} or later`;
   if (error !== undefined) return shortError(error);
   if (!waiting) return '';
@@ -64,6 +64,7 @@ export function waitingText(entity: FoundEntity, chart: Chart, now: number, host
   if (dueAt !== undefined)
     parts.push(dueAt >= now ? `a timer in ${formatAge(dueAt - now)}` : `a timer, due ${formatAge(now - dueAt)} ago`);
   if (refused !== undefined) parts.push(`${refused} was refused`);
+  if (failed) parts.push(`${failed.actor} has failed: ${shortError(failed.error)}`);
   if (parts.length > 0) return parts.join('; ');
   return states.every((path) => known.has(path)) ? 'nothing: its state has no event, timer or promise' : 'a migration';
 }

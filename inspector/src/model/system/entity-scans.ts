@@ -6,7 +6,7 @@ import { count, status, text } from './one-entity.ts';
 export const MAX_SEARCHED_FIELDS = 4;
 
 /** The troubles that the summary counts, the gravest first. */
-export const TROUBLES = ['parked', 'stranded', 'retrying', 'overdue'] as const;
+export const TROUBLES = ['parked', 'stranded', 'failed', 'retrying', 'overdue'] as const;
 export type EntityTrouble = (typeof TROUBLES)[number];
 
 const storable = v.pipe(text, v.excludes('\0'));
@@ -66,6 +66,8 @@ const row = v.object({
   error,
   /** The type of the last event, if guards have refused it. It needs the permission `history`. */
   refused: v.optional(v.string()),
+  /** Its last call, if that has failed and nothing repeats it. */
+  failed: v.optional(v.object({ actor: v.string(), error: v.string() })),
   waiting: v.optional(
     v.object({
       /** The deadline of the next timer. */
@@ -87,10 +89,10 @@ const summary = scanned(
   v.object({
     parked: figure,
     stranded: figure,
+    failed: figure,
     retrying: figure,
     overdue: figure,
-    incomplete: isIncomplete,
-    searchedUntil: time,
+    deadLetters: figure,
   }),
 );
 export type TroubleScan = v.InferOutput<typeof summary>;

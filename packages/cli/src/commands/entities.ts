@@ -73,7 +73,7 @@ const addCommand = (parent: Command, name: string, about: string, examples: read
       `\nExamples:\n${examples.map((each) => `  synod entities ${name} ${each}\n`).join('')}${EXIT_HELP}`,
     );
 
-const TROUBLES = ['parked', 'stranded', 'retrying', 'overdue'];
+const TROUBLES = ['parked', 'stranded', 'failed', 'retrying', 'overdue'];
 
 const withFilters = (command: Command): Command =>
   command
@@ -97,7 +97,7 @@ export function addEntitiesCommand(program: Command): void {
     .command('entities')
     .description('see, repair, back up and move the entities in PostgreSQL or in a stopped local store')
     .addHelpText('after', '\nThe command owns no shard, and runs no action, promise or timer of a machine.');
-  addCommand(entities, 'summary', 'count the parked, stranded, retrying and overdue entities', ['--data data', 'order'])
+  addCommand(entities, 'summary', 'count the entities in trouble, and the dead letters', ['--data data', 'order'])
     .argument('[kind]', `${KIND} (default: all kinds)`)
     .action(async (kind, flags) => (await import('../entities/summary.ts')).runSummary(kind, flags));
 

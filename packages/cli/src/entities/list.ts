@@ -34,9 +34,10 @@ export async function printQueryWarnings(kind: StoredKind, flags: FilterFlags): 
   for (const warning of await warningsOf(kind, queryOf(flags))) printWarning(flags, warning);
 }
 
-const troubleText = ({ retrying = [], dueAt }: Pick<ListedEntity, 'retrying' | 'dueAt'>): string =>
+const troubleText = ({ failed, retrying = [], dueAt }: Pick<ListedEntity, 'failed' | 'retrying' | 'dueAt'>): string =>
   [
     ...(dueAt === undefined ? [] : [`a timer is ${ageText(dueAt)} late`]),
+    ...(failed ? [`${failed.actor} has failed: ${failed.error}`] : []),
     ...retrying.map(({ actor, failures, error }) => `${actor} has failed ${countWithNoun(failures, 'time')}: ${error}`),
   ].join('; ');
 

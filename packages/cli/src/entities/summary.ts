@@ -1,27 +1,25 @@
-import type { EntityTrouble, TroubleSummary } from '@synod/entities';
+import type { TroubleSummary } from '@synod/entities';
 import { openKind, summarizeStored, TROUBLES } from '@synod/entities/internal/operator';
-import { formatCount, Output } from '@synod/terminal/output';
+import { countWithNoun, formatCount, Output } from '@synod/terminal/output';
 import { type StoreFlags, withStore } from './store.ts';
-import { ageText, printWarning, tableText, timeText } from './text.ts';
+import { ageText, tableText } from './text.ts';
 
-const rowOf = (name: string, trouble: EntityTrouble, { count, since }: TroubleSummary[EntityTrouble]): string[] => [
-  '',
-  `${formatCount(count)} ${trouble}`,
-  since === undefined ? '' : `the oldest for ${ageText(since)}`,
-  `synod entities list ${name} --trouble ${trouble}`,
-];
+type TroubleCount = TroubleSummary['parked'];
 
-function summaryText(name: string, summary: TroubleSummary): string {
-  const rows = TROUBLES.filter((each) => summary[each].count > 0).map((each) => rowOf(name, each, summary[each]));
-  const { incomplete, searchedUntil } = summary;
-  const calm =
-    incomplete || searchedUntil !== undefined
-      ? 'no trouble found so far'
-      : 'none is parked, stranded, retrying or overdue';
-  const text = rows.length > 0 ? `${name}:\n${tableText(rows)}` : `${name}: ${calm}`;
-  if (searchedUntil === undefined) return text;
-  const all = `synod entities list ${name} --trouble retrying`;
-  return `${text}\n  Timers after ${timeText(searchedUntil)} were not searched for retries. To search all: ${all}`;
+const rowOf = ({ count, since }: TroubleCount, text: string, command: string): string[][] =>
+  count > 0
+    ? [['', text, since === undefined ? '' : `the oldest for ${ageText(since)}`, `synod entities ${command}`]]
+    : [];
+
+function summaryText(name: string, { deadLetters, ...troubles }: TroubleSummary): string {
+  const rows = [
+    ...TROUBLES.flatMap((each) =>
+      rowOf(troubles[each], `${formatCount(troubles[each].count)} ${each}`, `list ${name} --trouble ${each}`),
+    ),
+    ...rowOf(deadLetters, countWithNoun(deadLetters.count, 'dead letter'), `kept ${name}`),
+  ];
+  if (rows.length > 0) return `${name}:\n${tableText(rows)}`;
+  return `${name}: none is parked, stranded, failed, retrying or overdue, and there is no dead letter`;
 }
 
 /** Prints the troubles of one kind, or of all. */
@@ -33,8 +31,6 @@ export function runSummary(only: string | undefined, flags: StoreFlags): Promise
     for (const name of names) {
       const summary = await openKind(access, name, summarizeStored);
       output.result(summaryText(name, summary), { kind: name, ...summary });
-      if (summary.incomplete)
-        printWarning(flags, `Too many of the entities "${name}" are busy or late to count; list --trouble finds all.`);
     }
   });
 }

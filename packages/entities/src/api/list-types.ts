@@ -1,6 +1,6 @@
 import type { AnyStateMachine, SnapshotFrom } from 'xstate';
 import type { EntityFields, EntityStatus } from '../contract/store.ts';
-import type { EntityTrouble, RetryingPromise } from './trouble-types.ts';
+import type { EntityTrouble, FailedCall, RetryingPromise } from './trouble-types.ts';
 
 /** The dotted paths of all states in a state value. */
 type StatePaths<TValue> = string extends TValue
@@ -67,6 +67,8 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly version: number | undefined;
   /** Why it is parked. */
   readonly error: string | undefined;
+  /** In a list with the trouble `failed`, the call that has failed. */
+  readonly failed?: FailedCall;
   /** In a list with `trouble`, the promises that have failed and will be tried again. */
   readonly retrying?: readonly RetryingPromise[];
   /** In a list with `trouble`, when its overdue timer was due, in milliseconds since 1970. */

@@ -1,10 +1,12 @@
 /**
  * - `parked`: it has failed, and takes no events until it is resumed.
  * - `stranded`: no host has a version of the machine that can run it. It counts for no other trouble.
+ * - `failed`: its last call of a promise has failed, and nothing will try again. A promise's success ends that, and so
+ *   does an event from outside that it takes.
  * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
-export type EntityTrouble = 'parked' | 'stranded' | 'retrying' | 'overdue';
+export type EntityTrouble = 'parked' | 'stranded' | 'failed' | 'retrying' | 'overdue';
 
 /** The entities with one trouble. */
 export interface TroubleCount {
@@ -15,13 +17,8 @@ export interface TroubleCount {
 
 /** The result of `summary`. */
 export interface TroubleSummary extends Readonly<Record<EntityTrouble, TroubleCount>> {
-  /** Set if it has stopped at 10,000 busy, late or pausing entities. `retrying` and `overdue` may be too low. */
-  readonly incomplete?: true;
-  /**
-   * Set if it has stopped after the next 1,000 timers without trouble. `retrying` then lacks the entities whose
-   * machine calls again after this time, in milliseconds since 1970. `list({ trouble: 'retrying' })` finds all.
-   */
-  readonly searchedUntil?: number;
+  /** The messages that were not delivered, and that nobody has resent or dropped. `keptMessages` lists them. */
+  readonly deadLetters: TroubleCount;
 }
 
 /** A promise that has failed, and that will be tried again. */
@@ -32,6 +29,15 @@ export interface RetryingPromise {
   readonly actor: string;
   /** The number of its failures from `since` on, and the last of their errors. */
   readonly failures: number;
+  readonly error: string;
+  /** When it first failed, in milliseconds since 1970. Missing if an early release has stored the failure. */
+  readonly since?: number;
+}
+
+/** The last call of an entity with the trouble `failed`. */
+export interface FailedCall {
+  /** The name of its actor. For a failure that an earlier release has stored, it may be the path of the promise. */
+  readonly actor: string;
   readonly error: string;
   /** When it first failed, in milliseconds since 1970. Missing if an early release has stored the failure. */
   readonly since?: number;

@@ -19,9 +19,9 @@ export interface KindRows {
   readonly shapes: ChangedShapes;
 }
 
-/** `search`, `ordered` and `groups` may take longer the more rows there are, so they have no time limit here. */
+/** All methods but `list` may take longer the more rows there are, so they have no time limit here. */
 function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable {
-  const { search, ordered, groups, isInByteOrder = false } = opened;
+  const { search, ordered, groups, failed, troubleSigns, isInByteOrder = false } = opened;
   const fail = (error: unknown) => Promise.reject(storeUnavailableError(error));
   return {
     isInByteOrder,
@@ -29,6 +29,8 @@ function queriedTableOf(table: BatchedTable, opened: EntityTable): QueriedTable 
     ...(search && { search: (query) => search.call(opened, query).catch(fail) }),
     ...(ordered && { ordered: (query) => ordered.call(opened, query).catch(fail) }),
     ...(groups && { groups: (filter) => groups.call(opened, filter).catch(fail) }),
+    ...(failed && { failed: (query) => failed.call(opened, query).catch(fail) }),
+    ...(troubleSigns && { troubleSigns: (time) => troubleSigns.call(opened, time).catch(fail) }),
   };
 }
 

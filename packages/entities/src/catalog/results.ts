@@ -7,7 +7,7 @@ import type { TroubledRow } from './troubled-rows.ts';
 // Rows and groups as users get them.
 
 export function listedEntityOf(row: TroubledRow, state?: string): ListedEntity {
-  const { id, status, states, details, retrying, dueAt } = row;
+  const { id, status, states, details, failed, retrying, dueAt } = row;
   return {
     id: idOfRow(id),
     status: status as EntityStatus,
@@ -19,6 +19,7 @@ export function listedEntityOf(row: TroubledRow, state?: string): ListedEntity {
     enteredAt: details?.enteredAt.length ? entryTimeOf(row, state) : undefined,
     version: details?.version,
     error: details?.error ?? undefined,
+    ...(failed && { failed }),
     ...(retrying && { retrying }),
     ...(dueAt !== undefined && { dueAt }),
   };

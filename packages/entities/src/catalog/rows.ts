@@ -6,7 +6,10 @@ import { MISSING_DETAILS_ADVICE } from '../releases/queries.ts';
 
 // Queries on any store. They need no machine, and their ids are those of rows.
 
-export type QueriedTable = Pick<EntityTable, 'list' | 'search' | 'ordered' | 'groups' | 'isInByteOrder'>;
+export type QueriedTable = Pick<
+  EntityTable,
+  'list' | 'search' | 'ordered' | 'groups' | 'failed' | 'troubleSigns' | 'isInByteOrder'
+>;
 
 export const PAGE = 1_000;
 

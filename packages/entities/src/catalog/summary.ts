@@ -1,22 +1,36 @@
 import type { TroubleCount, TroubleSummary } from '../api/trouble-types.ts';
+import type { TroubleSigns } from '../contract/store.ts';
+import { keptRows } from '../row/kept.ts';
+import { KEPT_FROM } from '../row/state.ts';
 import { groupPages, groupRows, totalOf } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
-import { findDue, stoppedPages } from './troubled-rows.ts';
+import { failurePages, overdueBefore, overduePages, stoppedPages } from './troubled-rows.ts';
 
-/** They keep the cost of a summary independent of the number of entities. */
-const LIMITS = { loads: 10_000, misses: 1_000 };
+/** A store that gives no signs is searched for every trouble. */
+const ALL_SIGNS: TroubleSigns = { parked: true, failed: true, overdue: true, deadLetters: true };
 
-function countOf(count: number, times: readonly (number | undefined)[]): TroubleCount {
-  const since = times.reduce<number>((earliest, time) => Math.min(earliest, time ?? Infinity), Infinity);
-  return count > 0 && since < Infinity ? { count, since: Math.floor(since) } : { count };
+/** Counts troubles, and keeps the time at which the oldest began. */
+class Tally {
+  #count = 0;
+  #since = Infinity;
+
+  add(since: number | undefined, count = 1): this {
+    this.#count += count;
+    this.#since = Math.min(this.#since, since ?? Infinity);
+    return this;
+  }
+
+  get total(): TroubleCount {
+    const count = this.#count;
+    return count > 0 && this.#since < Infinity ? { count, since: Math.floor(this.#since) } : { count };
+  }
 }
 
 async function countParked(source: TroubleSource, stranding: Stranding): Promise<TroubleCount> {
   const groups = await (stranding.isEmpty && !stranding.rollback
     ? groupRows(source.stored, { status: 'parked' })
     : groupPages(stoppedPages(source, stranding, 'parked')));
-  const times = groups.map(({ details }) => details?.updatedAt);
-  return countOf(totalOf(groups), times);
+  return groups.reduce((tally, { details, count }) => tally.add(details?.updatedAt, count), new Tally()).total;
 }
 
 /** After a rollback, it reads the columns of all rows until a host has recorded its own count. */
@@ -32,16 +46,25 @@ async function countStranded(source: TroubleSource, stranding: Stranding): Promi
 /** Counts the entities that are in trouble, from the store alone. @throws SynodError `ENTITY_STORE_UNAVAILABLE`. */
 export async function summarize(source: TroubleSource): Promise<TroubleSummary> {
   const stranding = await loadStranding(source);
-  const { rows: due, isCut, searchedUntil } = await findDue(source, stranding, 'retrying', LIMITS);
-  const retrying = due.filter((row) => row.retrying);
-  const failedAt = retrying.flatMap((row) => row.retrying?.map(({ since }) => since));
-  const dueAt = due.flatMap((row) => row.dueAt ?? []);
+  const signs = (await source.stored.troubleSigns?.(overdueBefore(source))) ?? ALL_SIGNS;
+  const failed = new Tally();
+  const retrying = new Tally();
+  const overdue = new Tally();
+  const deadLetters = new Tally();
+  if (signs.failed)
+    for await (const page of failurePages(source, stranding))
+      for (const { failure } of page) (failure.isRetrying ? retrying : failed).add(failure.since);
+  if (signs.overdue)
+    for await (const page of overduePages(source, stranding)) for (const { dueAt } of page) overdue.add(dueAt);
+  if (signs.deadLetters)
+    for await (const page of keptRows(source.table, source.shards.length))
+      for (const { wakeAt } of page) deadLetters.add(wakeAt - KEPT_FROM);
   return {
-    parked: await countParked(source, stranding),
-    stranded: countOf(await countStranded(source, stranding), [stranding.since]),
-    retrying: countOf(retrying.length, failedAt),
-    overdue: countOf(dueAt.length, dueAt),
-    ...(isCut && { incomplete: true }),
-    ...(searchedUntil !== undefined && { searchedUntil }),
+    parked: signs.parked ? await countParked(source, stranding) : { count: 0 },
+    stranded: new Tally().add(stranding.since, await countStranded(source, stranding)).total,
+    failed: failed.total,
+    retrying: retrying.total,
+    overdue: overdue.total,
+    deadLetters: deadLetters.total,
   };
 }

@@ -1,52 +1,29 @@
-import type { EntityTrouble, RetryingPromise } from '../api/trouble-types.ts';
+import type { EntityTrouble, FailedCall, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
-import type { DueRow, EntitySummary } from '../contract/store.ts';
-import { entityStatusOf, KEPT_FROM, stateIfReadable } from '../row/state.ts';
+import type { DueRow, EntitySummary, FailedRow } from '../contract/store.ts';
+import { marksOfRow } from '../row/marks.ts';
+import { entityStatusOf, stateIfReadable } from '../row/state.ts';
 import { firstTimerOf, retryingOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { isSideRowId } from '../values/ids.ts';
 import { correctedRow } from './rollback.ts';
-import { LOAD_PAGE, pagesOfRows } from './rows.ts';
+import { LOAD_PAGE, PAGE, pagesOfRows } from './rows.ts';
 import { loadStranding, type Stranding, type TroubleSource } from './trouble-source.ts';
 
 // Finds the rows of the entities that are in trouble. It wakes none of them.
 
-export const TROUBLES: readonly EntityTrouble[] = ['parked', 'stranded', 'retrying', 'overdue'];
+export const TROUBLES: readonly EntityTrouble[] = ['parked', 'stranded', 'failed', 'retrying', 'overdue'];
 
 /** A timer is overdue once it is this many milliseconds late. */
 const OVERDUE_MS = 60_000;
 
-/** A search ends once it has met each row this many times on average. */
-const MAX_MEETINGS = 10;
+export const overdueBefore = ({ now }: TroubleSource): number => now - OVERDUE_MS;
 
 export interface TroubledRow extends EntitySummary {
+  readonly failed?: FailedCall | undefined;
   readonly retrying?: readonly RetryingPromise[] | undefined;
   /** When its overdue timer was due. */
   readonly dueAt?: number | undefined;
-}
-
-/** Where a search stops in each range: after this many entities, or after this many rows without trouble. */
-interface Limits {
-  readonly loads: number;
-  /** It concerns only the timers that are not late. No index has the pauses of retry loops among them. */
-  readonly misses: number;
-}
-
-const NO_LIMITS: Limits = { loads: Infinity, misses: Infinity };
-
-interface WakeRange extends Limits {
-  readonly from: number;
-  readonly until: number;
-}
-
-/** The ranges of `wakeAt` in which a trouble can lie. Work in progress has 0, which hides the row's timers. */
-function rangesOf({ now }: TroubleSource, trouble: 'retrying' | 'overdue', { loads, misses }: Limits): WakeRange[] {
-  const late = Math.max(0, Math.floor(now - OVERDUE_MS));
-  return [
-    { from: 0, until: 0, loads, misses: Infinity },
-    { from: 1, until: late, loads, misses: Infinity },
-    ...(trouble === 'retrying' ? [{ from: late + 1, until: KEPT_FROM - 1, loads, misses }] : []),
-  ];
 }
 
 async function inspect(source: TroubleSource, stranding: Stranding, id: string): Promise<TroubledRow | undefined> {
@@ -62,58 +39,54 @@ async function inspect(source: TroubleSource, stranding: Stranding, id: string):
     states,
     ...(details && { details }),
     ...(retrying.length > 0 && { retrying }),
-    ...(dueAt < source.now - OVERDUE_MS && { dueAt }),
+    ...(dueAt < overdueBefore(source) && { dueAt }),
   };
 }
 
-interface Found {
-  readonly rows: ReadonlyMap<string, TroubledRow>;
-  /** Set if it has stopped at the limit of loads, or has kept meeting the same rows. */
-  readonly isCut?: true;
-  /** The last `wakeAt` that it has read, if it has stopped at the limit of misses. */
-  readonly searchedUntil?: number;
-}
-
-/** The retrying and the overdue entities in a range of the index of due rows. */
-async function findInRange(source: TroubleSource, stranding: Stranding, range: WakeRange): Promise<Found> {
-  const { from, until, loads, misses } = range;
-  const query = { shards: [...source.shards.keys()], from, until, limit: LOAD_PAGE };
-  const rows = new Map<string, TroubledRow>();
+/** The overdue entities, each once. Work in progress has a `wakeAt` of 0, which hides the row's timers. */
+export async function* overduePages(source: TroubleSource, stranding: Stranding): AsyncGenerator<TroubledRow[], void> {
+  const until = Math.max(0, Math.floor(overdueBefore(source)));
+  const query = { shards: [...source.shards.keys()], from: 0, until, limit: LOAD_PAGE };
   const met = new Set<string>();
   let after: DueRow | undefined;
-  for (let left = loads, read = LOAD_PAGE; until >= from; read += LOAD_PAGE) {
-    const page = await source.table.call((store) => store.due({ ...query, after }));
-    const due = page.filter(({ id }) => !met.has(id) && !isSideRowId(id));
-    for (const { id } of page) met.add(id);
-    for (const row of await Promise.all(due.slice(0, left).map(({ id }) => inspect(source, stranding, id))))
-      if (row?.retrying || row?.dueAt !== undefined) rows.set(row.id, row);
-    left -= due.length;
-    if (left < 0) return { rows, isCut: true };
+  do {
+    const page: readonly DueRow[] = await source.table.call((store) => store.due({ ...query, after }));
+    const unmet = page.filter(({ id }) => !met.has(id) && !isSideRowId(id));
+    for (const { id } of unmet) met.add(id);
+    const rows = await Promise.all(unmet.map(({ id }) => inspect(source, stranding, id)));
+    yield rows.flatMap((row) => (row?.dueAt === undefined ? [] : row));
     after = page[LOAD_PAGE - 1];
-    if (!after) break;
-    if (met.size - rows.size >= misses) return { rows, searchedUntil: after.wakeAt };
-    // Short timers move ahead of the search, which must not follow them for ever.
-    if (read > MAX_MEETINGS * met.size) return { rows, isCut: true };
-  }
-  return { rows };
+  } while (after);
 }
 
-/** Searches each range of a trouble. Those of `retrying` include those of `overdue`. */
-export async function findDue(
-  source: TroubleSource,
-  stranding: Stranding,
-  trouble: 'retrying' | 'overdue',
-  limits = NO_LIMITS,
-) {
-  const found: Found[] = [];
-  for (const range of rangesOf(source, trouble, limits)) found.push(await findInRange(source, stranding, range));
-  // An entity may move from one range to another between two reads.
-  const distinct = new Map(found.flatMap(({ rows }) => [...rows]));
-  return {
-    rows: [...distinct.values()],
-    isCut: found.some(({ isCut }) => isCut),
-    searchedUntil: found.at(-1)?.searchedUntil,
-  };
+/** Reads the store's index of failures. Where that is lacking, it loads the active entities. */
+async function* markedPages(
+  { stored, table }: TroubleSource,
+  from?: string,
+): AsyncGenerator<readonly FailedRow[], void> {
+  let after = from;
+  while (stored.failed) {
+    const page = await stored.failed({ after, limit: PAGE });
+    if (!page) break;
+    yield page;
+    if (page.length < PAGE) return;
+    after = page.at(-1)?.id;
+  }
+  for await (const page of pagesOfRows(stored, { status: 'active' }, after, LOAD_PAGE)) {
+    const rows = await Promise.all(page.map(({ id }) => table.load(id)));
+    yield page.flatMap((summary, at) => {
+      const failure = rows[at] && marksOfRow(rows[at]).failure;
+      return failure ? { ...summary, failure } : [];
+    });
+  }
+}
+
+/** The entities whose last call has failed, whether or not they are retrying. */
+export async function* failurePages(source: TroubleSource, stranding: Stranding, after?: string) {
+  for await (const page of markedPages(source, after)) {
+    const areStranded = stranding.isEmpty ? [] : await Promise.all(page.map((row) => stranding.has(row)));
+    yield page.filter((_, at) => !areStranded[at]);
+  }
 }
 
 /** The parked or the stranded entities. A search for stranded ones reads the columns of all rows. */
@@ -142,12 +115,27 @@ export async function* troubledPages(
   after?: string,
 ): AsyncGenerator<readonly TroubledRow[], void> {
   if (!TROUBLES.includes(trouble))
-    throw entityInvalidError('condition trouble', 'use "parked", "stranded", "retrying" or "overdue"');
+    throw entityInvalidError('condition trouble', 'use "parked", "stranded", "failed", "retrying" or "overdue"');
   const stranding = await loadStranding(source);
   if (trouble === 'parked' || trouble === 'stranded') return yield* stoppedPages(source, stranding, trouble, after);
-  const rows = (await findDue(source, stranding, trouble)).rows
-    .filter((row) => (trouble === 'overdue' ? row.dueAt : row.retrying) !== undefined)
-    .filter(({ id }) => after === undefined || compareIds(id, after) > 0)
-    .sort((a, b) => compareIds(a.id, b.id));
-  for (let start = 0; start < rows.length; start += LOAD_PAGE) yield rows.slice(start, start + LOAD_PAGE);
+  if (trouble === 'overdue') {
+    const rows: TroubledRow[] = [];
+    for await (const page of overduePages(source, stranding))
+      rows.push(...page.filter(({ id }) => after === undefined || compareIds(id, after) > 0));
+    rows.sort((a, b) => compareIds(a.id, b.id));
+    for (let start = 0; start < rows.length; start += LOAD_PAGE) yield rows.slice(start, start + LOAD_PAGE);
+    return;
+  }
+  for await (const page of failurePages(source, stranding, after)) {
+    if (trouble === 'failed') {
+      yield page.flatMap(({ failure: { isRetrying, ...failed }, ...row }) => (isRetrying ? [] : { ...row, failed }));
+      continue;
+    }
+    // The mark names only one promise.
+    const ids = page.flatMap(({ id, failure }) => (failure.isRetrying ? id : []));
+    for (let start = 0; start < ids.length; start += LOAD_PAGE) {
+      const rows = await Promise.all(ids.slice(start, start + LOAD_PAGE).map((id) => inspect(source, stranding, id)));
+      yield rows.flatMap((row) => (row?.retrying ? row : []));
+    }
+  }
 }

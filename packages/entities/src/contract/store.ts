@@ -196,6 +196,22 @@ export interface StrandedRows {
   readonly sleepers: readonly string[];
 }
 
+/** An active entity whose last call has failed. */
+export interface FailedRow extends EntitySummary {
+  readonly failure: CallFailure;
+}
+
+/** For each trouble, false if the table certainly has no such row. */
+export interface TroubleSigns {
+  readonly parked: boolean;
+  /** An active entity has a `failure`. */
+  readonly failed: boolean;
+  /** The first timer of an active entity was due before the given time. */
+  readonly overdue: boolean;
+  /** A row has a `wakeAt` of at least 2^52, as dead letters do. */
+  readonly deadLetters: boolean;
+}
+
 /** A message that an app has committed in PostgreSQL, and that waits for the entity `id`. */
 export interface InboxRow {
   readonly id: string;
@@ -282,6 +298,13 @@ export interface EntityTable {
   keepsCreationTimes?(): boolean;
   /** Without this method, Synod counts the pages of `list`. */
   groups?(filter: RowFilter): Promise<readonly RowGroup[]>;
+  /**
+   * Like `search`, for the entities with a `failure`, in the order of `list`.
+   * Without this method, or if it returns undefined, Synod loads all active entities to find them.
+   */
+  failed?(query: Pick<SummaryQuery, 'after' | 'limit'>): Promise<readonly FailedRow[] | undefined>;
+  /** Spares a summary the searches that would find nothing. It must limit its own waits. */
+  troubleSigns?(overdueBefore: number): Promise<TroubleSigns>;
   /** Starts to build an index of a field. It precedes each served list, so a repeat must be cheap. */
   index?(field: string): void;
   /** Quickly counts the entities in each state, for the dashboard. It may lack recent writes, and omit states. */

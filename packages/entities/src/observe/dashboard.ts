@@ -6,6 +6,7 @@ import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
 import { entryTimeOf, longestStays } from '../contract/filter.ts';
 import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../contract/store.ts';
 import { decodeRecord } from '../history/format.ts';
+import { callFailureOf } from '../row/marks.ts';
 import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityInvalidError, entityLabel } from '../shared/errors.ts';
@@ -154,7 +155,9 @@ async function waitsOf(entities: InspectedEntities, row: EntityRow, permitsHisto
     const content = stateOfRow(row, entityLabel(settings.name, idOfRow(row.id)));
     const { timers, promises, messages, unsent } = await loadWaiting(table, content);
     const shown = (text: string | undefined) => shownValue(settings, text, content.actor);
+    const failure = callFailureOf(content);
     return {
+      failed: failure?.isRetrying === false ? { actor: failure.actor, error: shown(failure.error) } : undefined,
       version: versionOf(content.actor),
       error: shown(content.error ?? undefined),
       // The entity's own panel reports a history that cannot be read.

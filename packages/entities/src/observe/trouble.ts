@@ -24,13 +24,16 @@ export function troubleReader(entities: Pick<EntitiesApi, 'summary'>, wallTime: 
 
 type Metric = ScrapedMetric<readonly { readonly name: string; readonly trouble: TroubleReading }[]>;
 
+/** The figures of a summary, each with its label. */
+const FIGURES = [...TROUBLES.map((each) => [each, each] as const), ['deadLetters', 'dead_letters'] as const];
+
 const byTrouble = (name: string, help: string, value: (found: TroubleCount, now: number) => number): Metric => ({
   name,
   help,
   labels: ['name', 'trouble'],
   samples: (all) =>
     all.flatMap(({ name, trouble: { summary, now } }) =>
-      TROUBLES.map((trouble) => [summary ? value(summary[trouble], now) : 0, name, trouble] as const),
+      FIGURES.map(([figure, label]) => [summary ? value(summary[figure], now) : 0, name, label] as const),
     ),
 });
 
@@ -42,10 +45,13 @@ const flag = (name: string, help: string, isSet: (reading: TroubleReading) => bo
 });
 
 export const TROUBLE_METRICS = [
-  byTrouble('synod_entities_trouble', 'Entities in trouble. Each instance reports all of them.', ({ count }) => count),
+  byTrouble(
+    'synod_entities_trouble',
+    'Entities in trouble, and dead letters. Each instance reports all of them.',
+    ({ count }) => count,
+  ),
   byTrouble('synod_entities_trouble_oldest_seconds', 'Age of the oldest of these troubles.', ({ since }, now) =>
     since === undefined ? 0 : Math.max(0, now - since) / 1_000,
   ),
   flag('synod_entities_summary_up', 'Whether the last count of the troubles has succeeded.', ({ isUp }) => isUp),
-  flag('synod_entities_summary_incomplete', 'Whether a limit has cut it short.', ({ summary }) => summary?.incomplete),
 ];

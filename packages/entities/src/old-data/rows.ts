@@ -15,10 +15,12 @@ interface OldRow {
   readonly deletedAt?: number;
   /** The messages and the callers of 0.3.0 have no revision. */
   readonly outbox: readonly object[];
-  readonly callers: readonly { readonly revision?: number }[];
+  readonly callers: readonly { readonly revision?: number; readonly at: number }[];
+  readonly forgottenAt: number;
+  readonly failures?: readonly { readonly id: string; readonly since?: number }[];
   readonly runs?: unknown;
   readonly runsRevision?: number;
-  readonly loops?: unknown;
+  readonly loops?: readonly { readonly id: string; readonly actor: string }[];
   readonly loopsRevision?: number;
   readonly dropped?: unknown;
   readonly droppedAfter?: number;
@@ -28,6 +30,19 @@ interface OldRow {
   readonly timedRevision?: number;
   readonly errorCause?: { readonly revision: number; readonly text: string };
   readonly answers?: { readonly revision: number; readonly patches: unknown };
+}
+
+/**
+ * An old row does not say what has followed its last failure. That gets the mark, unless the row shows a later request.
+ * The path of its promise stands in for the name of the actor, which only a loop has stored.
+ */
+function markedFailures({ failures, callers, forgottenAt, revision, loops }: OldRow) {
+  const last = failures?.at(-1);
+  if (!failures || !last) return failures;
+  const { id, since = Infinity } = last;
+  if (forgottenAt > since || callers.some((caller) => caller.revision === revision || caller.at > since))
+    return failures;
+  return failures.with(-1, Object.assign({ markedActor: loops?.find((loop) => loop.id === id)?.actor ?? id }, last));
 }
 
 /** Returns the content of an old row in today's form, apart from its `format`. It throws for a damaged row. */
@@ -40,6 +55,7 @@ export function upgradeRow(old: object): { readonly createdAt?: number } {
     outbox: row.outbox.map((message) => ({ revision: actor ? revision : 0, ...message })),
     // No instance of an old release repeats a request any more.
     callers: row.callers.filter((caller) => caller.revision !== undefined),
+    failures: markedFailures(old as OldRow),
     runs: holds(runsRevision) ? runs : undefined,
     loops: holds(loopsRevision) ? loops : undefined,
     dropped: actor && droppedAfter === deletedAt ? dropped : undefined,

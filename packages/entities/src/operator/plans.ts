@@ -80,9 +80,9 @@ function editOf(context: PlanContext, before: RowContent, cause: HistoryEntry['k
   const fields = settings?.fields && draft.actor ? fieldsOf(settings, row.id, draft, row.details) : row.details?.fields;
   // The host has redacted the listed error, perhaps with more names.
   const error = draft.error && (row.details?.error ?? draft.error);
-  const details = detailsOf({ ...draft, error }, fields ?? null, rules.redact);
-  const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
   const wakeAt = wakeColumnOf(rules, draft, draft.outbox.length + (draft.pages?.length ?? 0));
+  const details = detailsOf({ ...draft, error }, fields ?? null, rules.redact, wakeAt);
+  const keepsExpiry = row.status === 'done' && rules.keepDoneMs === Infinity && row.wakeAt !== null;
   const expiry = draft.dropped ? Math.min(row.wakeAt ?? Infinity, wakeAt ?? Infinity) : row.wakeAt;
   return {
     status: entityStatusOf(draft),

@@ -9,6 +9,7 @@ import type { BatchedTable } from '../table/batched-table.ts';
 import { storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';
 import { decodeStored, storableText } from '../values/values.ts';
+import { marksOf } from './marks.ts';
 import { hasGap, newSecretNames } from './recording.ts';
 import { wakeColumnOf } from './retention.ts';
 import { type EntityDraft, type EntityState, stateIfReadable, statePathsOf, versionOf } from './state.ts';
@@ -85,6 +86,7 @@ export function detailsOf(
   state: EntityState,
   fields: EntityFields | null,
   redact: readonly string[],
+  wakeAt: number | null,
 ): EntityDetails | undefined {
   const { actor, updatedAt, enteredAt, error } = state;
   if (!actor || updatedAt === undefined || !enteredAt) return undefined;
@@ -95,6 +97,7 @@ export function detailsOf(
     version: versionOf(actor),
     error: error && redactedError(actor, error, redact),
     fields,
+    ...marksOf(state, wakeAt),
   };
 }
 

@@ -16,6 +16,8 @@ export type PromiseFailures = readonly {
   readonly since?: number;
   /** The number of failures from `since` on. Both run on across the runs of a `RetryLoop`. */
   readonly streak?: number;
+  /** The name of its actor. Only the latest failure has it, and only until a success or an event from outside. */
+  readonly markedActor?: string;
 }[];
 
 /** A failed promise that the machine calls again after a timer. */
@@ -63,7 +65,12 @@ export function promisesOf(
     if (snapshot?.status !== 'active' || !('input' in snapshot)) return NONE;
     const id = childPathOf(parents, own);
     const hasResult = records.runs?.some((run) => storedResultOf(run) && run.path.join('/') === id);
-    const { run: _, since: __, streak: ___, ...failure } = records.failures?.find((each) => each.id === id) ?? {};
+    const failed = records.failures?.find((each) => each.id === id);
+    const failure = failed && {
+      error: failed.error,
+      ...(failed.cause && { cause: failed.cause }),
+      failures: failed.failures,
+    };
     return [{ id, src, ...failure, ...(hasResult && { hasResult }) }];
   });
 }

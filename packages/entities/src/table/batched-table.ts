@@ -71,7 +71,7 @@ interface TakenWrite {
 }
 
 function bytesOfDetails({ details }: EntityWrite): number {
-  let characters = details?.error?.length ?? 0;
+  let characters = (details?.error?.length ?? 0) + (details?.failure?.error.length ?? 0);
   for (const name in details?.fields) characters += name.length + String(details.fields[name]).length + 2;
   return 3 * characters;
 }

@@ -4,6 +4,7 @@ import { appendRecord } from '../../history/append.ts';
 import type { HistoryEntry } from '../../history/format.ts';
 import { answersAfter, packAnswers, unpackAnswers } from '../../row/answers.ts';
 import { stampTimes } from '../../row/details.ts';
+import { callFailureOf } from '../../row/marks.ts';
 import { hasGap } from '../../row/recording.ts';
 import { entityStatusOf, type RowContent } from '../../row/state.ts';
 import { MAX_VALUE_BYTES, packBytes, packTransient } from '../../values/values.ts';
@@ -61,6 +62,7 @@ export function erasedRow(row: EntityRow, before: RowContent, eraser: Eraser, no
   const details = row.details && {
     ...row.details,
     error: eraser.copies(row.details.error),
+    failure: callFailureOf(draft),
     fields: eraser.value(row.details.fields),
   };
   return { state: draft, edit: { ...editWith(row, data), ...(details && { details }), ...(history && { history }) } };

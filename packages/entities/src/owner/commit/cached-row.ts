@@ -233,13 +233,14 @@ export class CachedRow implements RowView {
         ...(answers.length > 0 && { answers: packAnswers(answers, state, free()) }),
       } satisfies RowContent);
     }
+    const wakeAt = wakeColumnOf(context, state, this.unsent);
     this.#addWrite({
       status: this.status,
       states: statePathsOf(state),
       // The column is stored with the state that it describes, so no crash can hide work from the next owner's scan.
-      wakeAt: wakeColumnOf(context, state, this.unsent),
+      wakeAt,
       data,
-      details: detailsOf(state, fieldsOf(context, this.id, state, this.details), context.redact),
+      details: detailsOf(state, fieldsOf(context, this.id, state, this.details), context.redact, wakeAt),
       history: this.#history,
       pages,
     });

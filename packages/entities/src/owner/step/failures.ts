@@ -5,7 +5,7 @@ import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { redactedError } from '../../row/details.ts';
 import { type EntityState, type FailedRequest, MAX_REQUEST_AGE_MS, type RunRecord } from '../../row/state.ts';
-import { childPathOf, type PromiseFailures } from '../../row/unfinished.ts';
+import { childPathOf, type PromiseFailures, promisesOf } from '../../row/unfinished.ts';
 import { describeCauses } from '../../shared/error-texts.ts';
 import type { RowView } from '../context.ts';
 import { failureEntry } from './entries.ts';
@@ -26,6 +26,14 @@ export function failureTextsOf({ state, host }: RowView, error: unknown): { erro
   return { error: shown(describeError(error)), ...(cause && { cause: shown(cause) }) };
 }
 
+/** The name of the actor of a promise that was running before the row's next step. */
+const actorOf = ({ state: { actor } }: RowView, id: string): string | undefined =>
+  actor ? promisesOf(actor.snapshot, {}).find((each) => each.id === id)?.src : undefined;
+
+const isMarked = (all: PromiseFailures | undefined): all is PromiseFailures => all?.at(-1)?.markedActor !== undefined;
+
+const unmarked = (all: PromiseFailures): PromiseFailures => all.map(({ markedActor: _, ...failure }) => failure);
+
 function withFailure(row: RowView, all: PromiseFailures | undefined, id: string, cause: unknown) {
   const last = all?.find((each) => each.id === id);
   const failures = 1 + (last?.failures ?? 0);
@@ -35,22 +43,36 @@ function withFailure(row: RowView, all: PromiseFailures | undefined, id: string,
   const previous = last?.run === run ? last : all?.find((each) => each.id === loop?.id);
   const streak = 1 + (previous?.streak ?? 0);
   const since = previous?.since ?? Math.floor(row.host.context.wallTime());
-  const others = all?.filter((each) => each.id !== id) ?? [];
-  return [...others, { id, ...failureTextsOf(row, cause), failures, run, since, streak }].slice(-MAX_FAILURES);
+  const others = unmarked(all?.filter((each) => each.id !== id) ?? []);
+  const failure = {
+    id,
+    ...failureTextsOf(row, cause),
+    failures,
+    run,
+    since,
+    streak,
+    markedActor: actorOf(row, id) ?? id,
+  };
+  return [...others, failure].slice(-MAX_FAILURES);
 }
 
-/** Counts the results among the causes of a row's next step. With `thrown`, that step has failed. */
+/**
+ * Counts the results among the causes of a row's next step. With `thrown`, that step has failed.
+ * A promise's success ends the mark of the last failure, and so does an event from outside that the machine takes.
+ */
 export function failuresAfter(
   row: RowView,
   causes: readonly JournalCause[],
   thrown?: JournalFailure,
 ): PromiseFailures | undefined {
   let all = row.state.failures;
-  for (const { child, target, event } of causes) {
+  for (const { kind, child, target, event, outcome } of causes) {
+    if (kind === 'dispatched' && outcome?.taken && isMarked(all)) all = unmarked(all);
     if (child === undefined || !row.state.actor) continue;
     const id = childPathOf(target, child);
     if (thrown || event.type.startsWith('xstate.error.')) all = withFailure(row, all, id, (thrown ?? event).error);
-    else all = all?.filter((each) => each.id !== id);
+    else
+      all = (isMarked(all) && actorOf(row, id) !== undefined ? unmarked(all) : all)?.filter((each) => each.id !== id);
   }
   return all;
 }

@@ -7,6 +7,7 @@ import type {
   EntityWrite,
   HistoryRow,
 } from '../../contract/store.ts';
+import type { Marks } from '../../row/marks.ts';
 
 // Rows and records on their way to the server and back.
 // Each SQL text is next to the code that writes or reads its values.
@@ -38,7 +39,11 @@ export const ROW_COLUMNS = `shard, revision, wake_at, state_hash, id, status, st
  * The keys are in the order of jsonb, which saves the server a sort for each row.
  * Numbers are sent as text, because the server would convert each to numeric and back.
  */
-export function encodeRow(row: EntityRow | EntityWrite, bytes: JoinedBytes): object {
+export function encodeRow(
+  row: EntityRow | EntityWrite,
+  bytes: JoinedBytes,
+  marks: Marks | undefined = row.details,
+): object {
   const { id, shard, revision, status, states, wakeAt, data, details } = row;
   return {
     id,
@@ -50,11 +55,11 @@ export function encodeRow(row: EntityRow | EntityWrite, bytes: JoinedBytes): obj
     fields: details?.fields ?? undefined,
     states,
     status,
-    failure: details?.failure,
+    failure: marks?.failure,
     version: details && `${details.version}`,
     wake_at: wakeAt === null ? undefined : `${safeTime(wakeAt)}`,
     revision: `${revision}`,
-    timer_at: details?.timerAt?.toString(),
+    timer_at: marks?.timerAt?.toString(),
     created_at: details?.createdAt?.toString(),
     entered_at: details && `{${details.enteredAt}}`,
     updated_at: details && `${details.updatedAt}`,

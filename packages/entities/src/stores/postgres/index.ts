@@ -4,6 +4,7 @@ import { internalsOf } from '@synod/runtime/internal/hosting';
 import { BEGIN_BRIEFLY, connectionsOf, type PostgresPool } from '@synod/runtime/internal/postgres';
 import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
+import { fillMarks } from '../../old-data/postgres-marks.ts';
 import { attached } from '../../shared/attached.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { type PostgresDatabase, postgresDatabase } from './database.ts';
@@ -24,6 +25,7 @@ import { postgresSearch } from './search.ts';
 import { PostgresSet } from './set.ts';
 import { watchPools } from './sql-outside.ts';
 import { postgresSqlRuns } from './sql-runs.ts';
+import { postgresTrouble } from './trouble.ts';
 
 export type { PostgresClient, PostgresPool } from '@synod/runtime/internal/postgres';
 export { createPostgresTransport, type PostgresTransportOptions } from './transport/index.ts';
@@ -106,6 +108,8 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
       try {
         await prepareSchema(database, system);
         const set = await PostgresSet.open(database, { name, shards, warn, onReset });
+        const rows = postgresRows(set);
+        if (set.stored.lacksMarks) await fillMarks(database.query, database.schema, set.id, rows.load);
         const update = postgresOwnership(set, sendHeartbeat);
         const closed = new AbortController();
         const buildIndex = postgresIndexBuilder(set, closed.signal);
@@ -115,7 +119,8 @@ function createStore(pool: PostgresPool, schema: string, timeoutMs: number): Ent
           // A call waits for a connection, and then for a response.
           timeoutMs: 2 * timeoutMs,
           isInByteOrder: true,
-          ...postgresRows(set),
+          ...rows,
+          ...postgresTrouble(set),
           ...postgresSearch(set),
           sqlRuns: postgresSqlRuns(set, connections),
           index: (field) => buildIndex(indexOfField(field)),

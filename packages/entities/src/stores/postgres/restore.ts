@@ -7,6 +7,7 @@ import type { DumpedPart } from '../../contract/inbox.ts';
 import type { StorePart } from '../../contract/store.ts';
 import { withoutClients } from '../../hosts/members.ts';
 import { withCreationTime } from '../../old-data/rows.ts';
+import { marksOfRow } from '../../row/marks.ts';
 import { encodedRecordsSql, encodedRowsSql, encodeRecords, encodeRow, JoinedBytes, ROW_COLUMNS } from './columns.ts';
 import type { PostgresDatabase } from './database.ts';
 import { restoreInbox } from './inbox.ts';
@@ -74,7 +75,7 @@ function insertionOf(schema: string, part: Exclude<StorePart, { type: 'table' }>
     return {
       sql: `INSERT INTO ${schema}.entities (set_id, ${ROW_COLUMNS})
         SELECT $1, ${ROW_COLUMNS} FROM (${encodedRowsSql('$2', '$3::bytea')}) r`,
-      items: part.rows.map((row) => encodeRow(withCreationTime(row), bytes)),
+      items: part.rows.map((row) => encodeRow(withCreationTime(row), bytes, marksOfRow(row))),
     };
   const ids = part.records.map(({ id }) => id);
   return {

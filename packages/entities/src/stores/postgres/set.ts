@@ -24,6 +24,8 @@ export interface StoredSet {
   readonly shards: number;
   readonly identity: string;
   readonly epoch: string;
+  /** Whether its rows come from an earlier schema, and have yet to get their marks of trouble. */
+  readonly lacksMarks: boolean;
   /** Changes when a standby is promoted, if the server tells that. */
   readonly timeline?: string | undefined;
 }
@@ -41,7 +43,8 @@ const noRowsIf = (states: string[]) => (error: unknown) =>
 async function findSet({ leaseQuery, schema }: PostgresDatabase, name: string): Promise<StoredSet | undefined> {
   // A standby refuses READ WRITE. Its rows may be old.
   const [found] = await leaseQuery<StoredSet>(`${BEGIN_BRIEFLY} SET TRANSACTION READ WRITE;
-    SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', identity, 'epoch', ${epochOf(schema)})
+    SELECT json_build_object('id', id, 'shards', cardinality(tokens), 'identity', identity,
+      'lacksMarks', lacks_marks, 'epoch', ${epochOf(schema)})
     FROM ${schema}.entity_sets WHERE name = ${sqlText(name)}`).catch(noRowsIf(MISSING));
   if (!found) return undefined;
   // It names the table in this cluster and its physical copies, if the role may know that.

@@ -16,9 +16,9 @@ function tagOfField({ details }: IndexedRow, name: string): string {
   return Object.hasOwn(fields, name) ? tagOf(fields[name] ?? null) : LACKING;
 }
 
-/** The indexes of one table, for fields and orders. The table must report each change before a read can see it. */
+/** The indexes of one table, such as those of fields. The table must report each change before a read can see it. */
 export class FieldIndexes {
-  /** Each name is JSON: of a field's name, or of the shape of an ordered list. */
+  /** By name. For a field or an ordered list, that is the JSON of its name or of its shape. */
   readonly #indexes = new Map<string, RowIndex>();
 
   ensureField(system: System, read: StorageTable['read'], field: string): void {

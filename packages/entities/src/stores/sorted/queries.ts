@@ -9,6 +9,7 @@ import { historyPage } from './history.ts';
 import { firstInOrder, NUMBER_DIGITS, nextTurn, SCAN_BYTES, SCAN_KEYS, successor, tolerantReader } from './keys.ts';
 import { orderedRows } from './ordered.ts';
 import { isDamaged, readRow, STATUSES, statePrefix, statusPrefix, timePrefix, wakeKey } from './rows.ts';
+import { troubleQueries } from './trouble.ts';
 
 export function loadRow(reader: TableReader, id: string, shards: number): EntityRow | undefined {
   const row = readRow(reader, id);
@@ -121,7 +122,17 @@ export const rowQueries = (
   indexes: FieldIndexes,
 ): Pick<
   EntityTable,
-  'load' | 'history' | 'due' | 'list' | 'ordered' | 'keepsCreationTimes' | 'index' | 'estimate' | 'isInByteOrder'
+  | 'load'
+  | 'history'
+  | 'due'
+  | 'list'
+  | 'ordered'
+  | 'keepsCreationTimes'
+  | 'index'
+  | 'estimate'
+  | 'isInByteOrder'
+  | 'failed'
+  | 'troubleSigns'
 > => ({
   isInByteOrder: true,
   load: (ids, _postpone, check) =>
@@ -136,4 +147,5 @@ export const rowQueries = (
   keepsCreationTimes: () => true,
   index: (field) => indexes.ensureField(system, read, field),
   estimate: () => estimateStates(system, read),
+  ...troubleQueries(system, read, indexes),
 });
