@@ -84,7 +84,10 @@ export async function assemble() {
   }
   await shareElk(join(root, OUT, 'inspector/dist'));
   await dropUnreachedTypes();
-  await convertToCommonJs(OUT, await mergedManifest());
+  const manifest = { ...JSON.parse(await readFile(join(root, 'package.json'), 'utf8')), ...(await mergedManifest()) };
+  await convertToCommonJs(OUT, manifest);
+  // Rolldown can be imported only after the installation.
+  await (await import('./stored-package.mjs')).writeStoredPackage(manifest);
 }
 
 /**

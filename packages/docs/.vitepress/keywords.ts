@@ -15,6 +15,7 @@ export const KEYWORDS: Readonly<Record<string, string>> = {
   stored: 'serverless lambda optimistic locking lost update revision own database row',
   databases: 'drizzle typeorm nestjs mysql mariadb mongodb sqlite redis cloudflare workers jsonb',
   adopt: 'existing getPersistedSnapshot',
+  'small-package': 'install size production docker image omit dev dependencies',
   'first-entity': 'save persist store durable state disk snapshot per id user workflow',
   'how-entities-work': 'what happens server crashes recovery failover guarantees durability sharding architecture',
   requests: 'send event get read current state subscribe observe webhook duplicates deduplicate idempotent',

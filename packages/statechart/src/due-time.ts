@@ -1,10 +1,11 @@
 import type { EventObject } from 'xstate';
+import { processWide } from './copies.ts';
 import { defineHidden } from './sender.ts';
 
 const DUE_TIME = Symbol.for('synod.dueTime');
 
 /** The events of timers under `createActor` and in checks. Those have no downtime, and so fire on time. */
-const punctual = new WeakSet<object>();
+const punctual = processWide('punctualEvents', () => new WeakSet<object>());
 
 /**
  * The time for which the timer of an event was due, in milliseconds since 1970, however late it has fired.

@@ -27,6 +27,9 @@ export async function runInCleanShell(cwd: string, command: string, ...args: str
 const PACK = `const { packInto } = await import('./.scripts/pack.mjs');
 process.stdout.write(await packInto(process.argv[1]));`;
 
-/** Packs Synod as users install it, and returns the path of the tarball. */
-export const packTarball = async (): Promise<string> =>
-  runInCleanShell(ROOT, process.execPath, '--input-type=module', '--eval', PACK, await emptyDirectory());
+/** Packs Synod as users install it, and returns the path of the tarball in `folder`. */
+export const packTarballInto = (folder: string): Promise<string> =>
+  runInCleanShell(ROOT, process.execPath, '--input-type=module', '--eval', PACK, folder);
+
+/** As `packTarballInto`, with a folder that is removed after the test. */
+export const packTarball = async (): Promise<string> => packTarballInto(await emptyDirectory());

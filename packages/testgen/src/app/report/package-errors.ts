@@ -9,7 +9,7 @@ export function withPackageNote(app: App, failure: AppFailure): AppFailure {
   const { kind, input, steps, story } = failure;
   const file = kind === 'error' ? originOf(errorAtEndOf(followSteps(app, input, steps))) : undefined;
   const name = file?.replaceAll('\\', '/').match(/.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1];
-  if (!name || name === 'xstate' || name === 'synod') return failure;
+  if (!name || ['xstate', 'synod', 'synod-tools'].includes(name)) return failure;
   const note = `The package ${name} threw this error. If your app sets it up elsewhere, do that before the check, as with --setup.`;
   return { ...failure, story: story.with(-1, [...(story.at(-1) ?? []), note]) };
 }
