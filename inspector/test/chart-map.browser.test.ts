@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { entities } from '@synod/entities';
 import { streamOf } from '@synod/protocol';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { savePicture, showAppParts, useBrowser } from '@synod/test-support/browser';
 import type { Page } from 'playwright-core';
 import { expect, it, type TestContext } from 'vitest';
@@ -237,7 +237,7 @@ it('the outline marks the active child of a folded state, and so does its saved 
 });
 
 it('the dashboard opens with all states of a shop, and Enter selects a state that was found', async (context) => {
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   const inspector = await startInspector();
   const orders = await entities({ system, name: 'order', machine: order as AnyStateMachine, shards: 1 });
   await orders.get('1').create();

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { entities } from '@synod/entities';
 import { serveEntities } from '@synod/entities/http';
-import { createSystem, createWebSocketTransport } from '@synod/runtime';
+import { createMemoryStorage, createSystem, createWebSocketTransport } from '@synod/runtime';
 import { PAGE_TIMEOUT_MS, useBrowser } from '@synod/test-support/browser';
 import { serveHandler } from '@synod/test-support/http-handler';
 import { createHttpCluster } from '@synod/test-support/kv/http-cluster';
@@ -85,7 +85,7 @@ async function startServers() {
   const shared = { cluster: 'test', heartbeatMs: PAGE_TIMEOUT_MS, handshakeMs: PAGE_TIMEOUT_MS };
   const transport = createWebSocketTransport({ ...shared, allowedOrigins: [origin], tokens: { [token]: 'page' } });
   const server = await createSystem({ node: 'server', transport });
-  const host = await createSystem({ node: 'host' });
+  const host = await createSystem({ node: 'host', storage: createMemoryStorage() });
   onTestFinished(async () => void (await Promise.all([server.shutdown(), host.shutdown()])));
   const api = serveEntities(await entities({ system: host, name: 'door', machine: door, shards: 1 }), {
     caller: () => 'ann',

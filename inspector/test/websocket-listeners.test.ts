@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { serveControl } from '@synod/cluster/launcher/control';
 import { createKvNode, createKvServer } from '@synod/kv';
 import { defineInterface, serve } from '@synod/rpc';
-import { createSystem, type WebSocketTransportOptions } from '@synod/runtime';
+import { createMemoryStorage, createSystem, type WebSocketTransportOptions } from '@synod/runtime';
 import { packValue } from '@synod/runtime/internal/wire';
 import { startNginx } from '@synod/test-support/nginx';
 import { createAuthority } from '@synod/test-support/transport/authority';
@@ -99,7 +99,7 @@ async function rpc(host = '127.0.0.1'): Promise<Listener> {
 }
 
 async function store(host?: string): Promise<Listener> {
-  const system = await createSystem({ node: 'n1', log: false });
+  const system = await createSystem({ node: 'n1', log: false, storage: createMemoryStorage() });
   afterTest(() => system.shutdown());
   const node = await createKvNode({ system, peers: [] });
   const server = createKvServer({

@@ -18,6 +18,9 @@ export interface Clock {
   wall?(): number;
 }
 
+/** The key that marks a virtual clock, and the clocks that are made from one. */
+export const VIRTUAL = Symbol.for('synod.virtualClock');
+
 /** The time of day of a clock. */
 export const wallTime = (clock: Clock): number => clock.wall?.() ?? Date.now();
 

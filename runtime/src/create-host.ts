@@ -11,6 +11,8 @@ import { TurnScheduler } from './turns.ts';
 
 /** The parts of a system with which other packages host actors. */
 export interface SystemInternals {
+  /** Whether the storage is in memory without the app's choice, and the clock is real. */
+  readonly lacksStorage: boolean;
   /** How often the node has started with its storage, including this time. */
   readonly incarnation: number;
   readonly host: CellHost;

@@ -3,6 +3,7 @@
 import { assert } from '@synod/protocol';
 import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
+import { storageMissingError } from './system-errors.ts';
 
 export type { ActorStep } from './cells/actor-step.ts';
 export type { CellDriver, MigrationsAt, RestoredPromises } from './cells/cell-driver.ts';
@@ -25,4 +26,13 @@ export function internalsOf(system: System): NodeSystem['internals'] {
   const internals = (system as Partial<NodeSystem> | undefined)?.internals;
   assert(internals?.isStopping, 'the option system must be the result of createSystem');
   return internals;
+}
+
+/**
+ * Refuses to keep `what` in a storage that the app has not chosen. `alternative` is the option that needs no storage.
+ * @throws SynodError `STORAGE_MISSING`.
+ */
+export function requireStorage(system: System, what: string, alternative?: string): void {
+  if (internalsOf(system).lacksStorage)
+    throw storageMissingError(what, alternative && ` To use PostgreSQL instead, pass the option ${alternative}.`);
 }

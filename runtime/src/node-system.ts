@@ -12,7 +12,7 @@ import type { Cell } from './cell.ts';
 import { CellRegistry, type ParkedActor } from './cells/cells.ts';
 import { createCell } from './cells/create-cell.ts';
 import { StoredActors, type StoredMachine } from './cells/stored-actors.ts';
-import { systemClock } from './clock.ts';
+import { systemClock, VIRTUAL } from './clock.ts';
 import type { ClusterHandle } from './cluster/cluster.ts';
 import { memberRecords } from './cluster/member-records.ts';
 import { NodeCluster } from './cluster/node-cluster.ts';
@@ -35,7 +35,7 @@ import { startSnapshots } from './snapshot/start.ts';
 import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { AskOptions, SpawnOptions, System, SystemOptions, WatchOptions } from './system.ts';
-import { nameInvalidError, nameTakenError, systemStoppedError } from './system-errors.ts';
+import { nameInvalidError, nameTakenError, storageMissingError, systemStoppedError } from './system-errors.ts';
 import { checkAskOptions, checkSpawnOptions } from './system-options.ts';
 import { createSecretRedactor } from './trace-secrets.ts';
 import { Tracer } from './tracer.ts';
@@ -123,7 +123,9 @@ export class NodeSystem implements System {
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     const { allows } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
-    this.internals = { host: this.#host, cells, transport, allows, reuse: options.reuse, isStopping, incarnation };
+    const lacksStorage = !options.storage && !(VIRTUAL in clock);
+    const { reuse } = options;
+    this.internals = { host: this.#host, cells, transport, allows, reuse, isStopping, incarnation, lacksStorage };
   }
 
   async spawn<TMachine extends AnyStateMachine>(
@@ -280,6 +282,7 @@ export class NodeSystem implements System {
     if (this.#stopping) throw systemStoppedError();
     if (!isActorName(name) || isAskName(name) || name === SYSTEM_ACTOR) throw nameInvalidError('an actor', name);
     if (this.#cells.has(name)) throw nameTakenError(name, this.node);
+    if (options.persist && this.internals.lacksStorage) throw storageMissingError(`the persisted actor "${name}"`);
     const host = options.persist ? this.#persistHost : this.#host;
     return this.#cells.start(name, createCell(host, address(name, this.node), logic, options), emitted);
   }

@@ -15,6 +15,12 @@ export const nameTakenError = (name: string, node: string) =>
     `An actor "${name}" is already running on ${node}; stop it first, or choose another name.`,
   );
 
+export const storageMissingError = (what: string, alternative = '') =>
+  new SynodError(
+    'STORAGE_MISSING',
+    `A restart would lose ${what}, because the system has no storage. Give createSystem the option storage: createLmdbStorage({ cluster, directory }), or createMemoryStorage() in a test.${alternative}`,
+  );
+
 export const systemStoppedError = () =>
   new SynodError('SYSTEM_STOPPED', 'The actor system has stopped; create a new one.');
 

@@ -37,7 +37,10 @@ export interface SystemOptions {
   readonly transport?: Transport;
   /** Which other node may reach which actors of this one. Default: each may reach all. */
   readonly rules?: PeerRules;
-  /** Stores durable fields. Default: in memory, so they are lost when the process ends. */
+  /**
+   * Stores what must survive a restart. Without it, `persist`, entities, replicated state and transactions refuse to
+   * start on a real clock, unless they use PostgreSQL. The durable fields of a spawned protocol then stay in memory.
+   */
   readonly storage?: Storage;
   /** Default: the process's monotonic clock. */
   readonly clock?: Clock;

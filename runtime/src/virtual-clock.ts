@@ -3,7 +3,7 @@
 import { assert } from '@synod/protocol';
 import { VirtualTimers } from '@synod/statechart/internal';
 import { afterMicrotasks } from '#platform';
-import type { Clock } from './clock.ts';
+import { type Clock, VIRTUAL } from './clock.ts';
 
 /** A clock that only advances on request, for tests and reproducible runs. */
 export interface VirtualClock extends Clock {
@@ -22,6 +22,7 @@ export function createVirtualClock(start = 0): VirtualClock {
   const timers = new VirtualTimers();
   timers.now = start;
   return {
+    ...{ [VIRTUAL]: true },
     now: () => timers.now,
     wall: () => timers.now,
     setTimer(callback, delayMs) {

@@ -2,7 +2,7 @@
 
 import { type EntitiesOptions, entities } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
-import { createLmdbStorage, createSystem, type SystemOptions } from '@synod/runtime';
+import { createLmdbStorage, createMemoryStorage, createSystem, type SystemOptions } from '@synod/runtime';
 import { synod, synodJson } from '@synod/test-support/command/synod';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
@@ -18,7 +18,7 @@ const reminding = createMachine({
 });
 
 async function startApp(options: Partial<SystemOptions>, kind: Pick<EntitiesOptions, 'store'> = {}) {
-  const system = await createSystem({ node: 'main', log: () => {}, ...options });
+  const system = await createSystem({ node: 'main', log: () => {}, storage: createMemoryStorage(), ...options });
   onTestFinished(() => system.shutdown());
   const booking = (await entities({ system, name: 'booking', machine, historyMs: 3_600_000, ...kind })).get('17');
   await booking.getOrCreate();

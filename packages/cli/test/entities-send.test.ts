@@ -2,7 +2,7 @@
 
 import { callerOf, type EntitiesOptions, entities } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
-import { createLmdbStorage, createSystem, type SystemOptions } from '@synod/runtime';
+import { createLmdbStorage, createMemoryStorage, createSystem, type SystemOptions } from '@synod/runtime';
 import { synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
@@ -22,7 +22,7 @@ const note = (text: string) => JSON.stringify({ type: 'NOTE', text });
 const refusal = (code: number, text: string) => ({ code, err: expect.stringContaining(text) });
 
 async function startApp(options: Partial<SystemOptions>, kind: Pick<EntitiesOptions, 'store'> = {}) {
-  const system = await createSystem({ node: 'main', log: () => {}, ...options });
+  const system = await createSystem({ node: 'main', log: () => {}, storage: createMemoryStorage(), ...options });
   onTestFinished(() => system.shutdown());
   const pads = await entities({ system, name: 'pad', machine, shards: 4, ...kind });
   for (const id of ['1', '2']) await pads.get(id).getOrCreate();

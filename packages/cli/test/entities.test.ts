@@ -4,7 +4,13 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { type Entities, type EntitiesOptions, entities, sendToEntity } from '@synod/entities';
 import { postgresStore } from '@synod/entities/postgres';
-import { createLmdbStorage, createSystem, createVirtualClock, type SystemOptions } from '@synod/runtime';
+import {
+  createLmdbStorage,
+  createMemoryStorage,
+  createSystem,
+  createVirtualClock,
+  type SystemOptions,
+} from '@synod/runtime';
 import { startCommand, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { lacksPostgres, postgresPool, startPostgres } from '@synod/test-support/postgres';
@@ -29,7 +35,7 @@ function commandsFor(...store: string[]) {
 }
 
 async function startApp(options: Partial<SystemOptions>, kind: object = {}) {
-  const system = await createSystem({ node: 'main', log: () => {}, ...options });
+  const system = await createSystem({ node: 'main', log: () => {}, storage: createMemoryStorage(), ...options });
   onTestFinished(() => system.shutdown());
   const orders: Entities = await entities({ system, ...first, ...kind } as EntitiesOptions);
   return { system, orders };

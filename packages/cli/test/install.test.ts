@@ -121,10 +121,10 @@ async function megabytes(folder: string): Promise<number> {
 const ON_POSTGRES = `import pg from 'pg';
 import { entities } from 'synod/entities';
 import { postgresStore } from 'synod/entities/postgres';
-import { createSystem } from 'synod/runtime';
+import { createMemoryStorage, createSystem } from 'synod/runtime';
 import { createMachine } from 'xstate';
 const store = postgresStore(new pg.Pool({ connectionString: process.argv[2] }));
-const system = await createSystem({ node: 'a' });
+const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
 const machine = createMachine({ initial: 'open', states: { open: {} } });
 const orders = await entities({ system, store, name: 'order', machine });
 console.log((await orders.get('1').getOrCreate()).value);
@@ -282,8 +282,8 @@ describe('a new project', { tags: 'exhaustive', timeout: 1_800_000 }, () => {
 });
 
 const TRACED_APP = `import { createKvNode, createKvServer } from 'synod/kv';
-import { createMemoryNetwork, createSystem } from 'synod/runtime';
-const system = await createSystem({ node: 'n1', transport: createMemoryNetwork().transport() });
+import { createMemoryNetwork, createMemoryStorage, createSystem } from 'synod/runtime';
+const system = await createSystem({ node: 'n1', transport: createMemoryNetwork().transport(), storage: createMemoryStorage() });
 const server = createKvServer({ node: await createKvNode({ system, peers: [] }) });
 await server.start();
 await fetch(server.url + '/v1/kv/a', { method: 'PUT', body: 'x' });

@@ -18,6 +18,7 @@ async function open(...migrations: Migration[]) {
   const system = await createSystem({
     node: 'n',
     log: ({ code, text }) => code === 'MIGRATION_INVALID' && logs.push(text),
+    storage: createMemoryStorage(),
   });
   onTestFinished(() => system.shutdown());
   const migrate = Object.fromEntries(migrations.map((migration, at) => [at + 1, migration]));
@@ -101,7 +102,7 @@ const reminding = (type: string, handled = type) =>
 
 /** Stores an entity with the first machine. */
 async function storedBy(machine: AnyStateMachine) {
-  const system = await createSystem({ node: 'n' });
+  const system = await createSystem({ node: 'n', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const kind = await entities({ system, name: 'booking', machine, shards: 1 });
   await kind.get('a').create();
@@ -187,7 +188,7 @@ it.each([
   ['migration', 'migrate'],
   ['versions', 'version'],
 ])('the option %s gets an error that suggests %s', async (key, name) => {
-  const system = await createSystem({ node: 'n' });
+  const system = await createSystem({ node: 'n', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const text = `has no option "${key}"; the closest name is "${name}".`;
   await expect(entities({ system, name: 'account', machine, [key]: {} })).rejects.toThrow(`entities ${text}`);

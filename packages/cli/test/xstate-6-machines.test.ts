@@ -13,7 +13,7 @@ import { createSynodInspector } from '@synod/inspector/xstate';
 import { chartOf, defineProtocol, defineSpecification, encodeTrace, type TraceRecord } from '@synod/protocol';
 import { recordingHeader } from '@synod/protocol/internal/trace';
 import { coordinate } from '@synod/replicated';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { compile, compileLogic, createEngine, engineFor } from '@synod/statechart';
 import { appFolder } from '@synod/test-support/app-folder';
 import { synod } from '@synod/test-support/command/synod';
@@ -39,7 +39,7 @@ const promise = six.createAsyncLogic({ run: async () => 1 }) as never;
 const protocol = defineProtocol({ name: 'order', machine: five, messages: {} });
 
 async function system() {
-  const made = await createSystem({ node: 'n1', log: false });
+  const made = await createSystem({ node: 'n1', log: false, storage: createMemoryStorage() });
   onTestFinished(() => made.kill());
   return made;
 }

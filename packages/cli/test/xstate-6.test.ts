@@ -71,10 +71,10 @@ process.exit(0);
 
 /** Runs a machine of each of these copies of XState as an entity, and checks it. */
 const withMachinesOf = (...copies: string[]) => `import { entities } from 'synod/entities';
-import { createSystem } from 'synod/runtime';
+import { createMemoryStorage, createSystem } from 'synod/runtime';
 import { searchMachine } from 'synod/testgen';
 
-const system = await createSystem({ node: 'a' });
+const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
 async function use(name) {
   const { assign, createMachine, fromPromise = (run) => run } = await import(name);
   const machine = createMachine({

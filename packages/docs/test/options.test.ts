@@ -11,7 +11,7 @@ import { chandyLamport } from '@synod/machines/chandy-lamport';
 import { swim } from '@synod/machines/swim';
 import { specification } from '@synod/machines/two-phase-commit';
 import { coordinate, replicate } from '@synod/replicated';
-import { createMemoryNetwork, createSystem, type System } from '@synod/runtime';
+import { createMemoryNetwork, createMemoryStorage, createSystem, type System } from '@synod/runtime';
 import { describeError } from '@synod/statechart/internal';
 import { storedMachine } from '@synod/stored';
 import { transactions } from '@synod/transactions';
@@ -86,7 +86,7 @@ let instances: Readonly<Record<string, object>>;
 let required: Readonly<Record<string, readonly unknown[]>>;
 
 async function startSystem(): Promise<System> {
-  const system = await createSystem({ node: 'a', log, snapshots: chandyLamport() });
+  const system = await createSystem({ node: 'a', log, snapshots: chandyLamport(), storage: createMemoryStorage() });
   systems.push(system);
   return system;
 }

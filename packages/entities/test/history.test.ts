@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { randomBytes } from 'node:crypto';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { assign, createMachine, fromCallback, fromPromise, raise } from 'xstate';
 import { type EntityStore, type EntityTable, entities } from '../src/index.ts';
@@ -236,7 +236,7 @@ test('details keep their times through a refusal and an undo, and a throwing fie
 });
 
 test('refuses bad options and a store without history, and notes the steps that a store could not record', async () => {
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const storeWith = (parts: object): EntityStore => ({
     isExclusive: true,

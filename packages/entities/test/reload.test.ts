@@ -1,4 +1,10 @@
-import { createSystem, createVirtualClock, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import {
+  createMemoryStorage,
+  createSystem,
+  createVirtualClock,
+  createWebSocketTransport,
+  type SystemOptions,
+} from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, fromPromise } from 'xstate';
 import { type EntitiesOptions, entities, sendToEntity } from '../src/index.ts';
@@ -17,7 +23,12 @@ const machineOf = (code: string) =>
   });
 
 async function start(options?: Partial<SystemOptions>) {
-  const system = await createSystem({ node: crypto.randomUUID(), reuse: 'reload', ...options });
+  const system = await createSystem({
+    node: crypto.randomUUID(),
+    reuse: 'reload',
+    storage: createMemoryStorage(),
+    ...options,
+  });
   onTestFinished(() => system.shutdown());
   return system;
 }

@@ -1,4 +1,4 @@
-import { createSystem, createVirtualClock } from '@synod/runtime';
+import { createMemoryStorage, createSystem, createVirtualClock } from '@synod/runtime';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyActorRef, assign, createMachine, emit, fromCallback, fromPromise } from 'xstate';
@@ -221,7 +221,7 @@ describe('the answer to `create`', () => {
 
 // This test needs the real clock, because a system on virtual time never yields to the event loop.
 it('an entity that keeps sending events to its own address lets the event loop run', async () => {
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const limit = 50_000;
   let steps = 0;

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { createSystem, type LogEntry } from '@synod/runtime';
+import { createMemoryStorage, createSystem, type LogEntry } from '@synod/runtime';
 import {
   lacksPgbouncer,
   lacksPostgres,
@@ -97,7 +97,7 @@ const delivered = (left = 0) => expect.poll(() => rowCountOf('SELECT FROM synod.
 const send = (args: string) => admin.query(`SELECT synod.entity_send(${args})`);
 
 it('sqlSender refuses other stores, and a client that runs nothing', async () => {
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const lists = await entities({ system, name: 'list', machine });
   expect(() => sqlSender(lists)).toThrow(expect.objectContaining({ code: 'ENTITY_UNSUPPORTED' }));
@@ -369,7 +369,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       for (const item of [1, large, 2]) await sender.send(admin, id, add(item), { input: [] });
     const to = new PassThrough();
     const [bytes] = await Promise.all([buffer(to), exportEntities({ system, store, to })]);
-    const other = await createSystem({ node: 'b' });
+    const other = await createSystem({ node: 'b', storage: createMemoryStorage() });
     onTestFinished(() => other.shutdown());
     const importInto = (options: object) => importEntities({ system: other, from: Readable.from([bytes]), ...options });
     await expect(importInto({})).rejects.toMatchObject({ code: 'ENTITY_UNSUPPORTED' });

@@ -61,7 +61,16 @@ it('valid options pass, also if they are absent or have another prototype', () =
     url = 'a';
   }
   const valid = { url: 'a', queue: { maxBytes: 1 }, trust: { crl: '' } };
-  for (const options of [valid, { queue: null }, undefined, null, false, new Settings(), Object.create(null)])
+  for (const options of [
+    valid,
+    { queue: null },
+    undefined,
+    null,
+    false,
+    new Settings(),
+    new Request('http://localhost'),
+    Object.create(null),
+  ])
     expect(() => open(options)).not.toThrow();
 });
 

@@ -2,7 +2,7 @@ import { type RaftContext, type RaftInput, type RaftSettings, raft, type StateMa
 import { actorOf, address, nodeOf, type SynodError } from '@synod/protocol';
 import { type Clock, type SpawnOptions, systemClock } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
-import { internalsOf, type LagCheck, logOf } from '@synod/runtime/internal/hosting';
+import { internalsOf, type LagCheck, logOf, requireStorage } from '@synod/runtime/internal/hosting';
 import {
   type BehaviorSubject,
   distinctUntilChanged,
@@ -52,7 +52,7 @@ const HAND_OVER_MS = 1_000;
 
 /**
  * Starts a replica of `stateMachine`: its Raft actor on `system`, recovered from what the system's storage holds.
- * @throws SynodError what `system.spawn` throws; `PEERS_INVALID`.
+ * @throws SynodError what `system.spawn` throws; `PEERS_INVALID`, `STORAGE_MISSING`.
  */
 export async function startReplica<State, Command, Response>(
   stateMachine: StateMachine<State, Command, Response>,
@@ -60,6 +60,7 @@ export async function startReplica<State, Command, Response>(
   safeguards: RaftInput['safeguards'] = {},
 ): Promise<Replica<State, Command, Response>> {
   const { system, peers, name = 'raft', spawn = {} } = options;
+  requireStorage(system, `the replicated state "${name}"`);
   const join = !!options.join;
   // A text from an environment variable must not found a group.
   if (join && options.join !== true)

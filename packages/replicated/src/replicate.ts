@@ -4,7 +4,6 @@ import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
-import { internalsOf } from '@synod/runtime/internal/hosting';
 import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
@@ -131,12 +130,6 @@ export async function startReplicated<State, Command, Answer>(
     ? toRaftStateMachine(stateMachine, checker)
     : toRaftStateMachine({ ...stateMachine, isImmutable: true });
   const replica = await startReplica(machine, { ...rest, name }, { version: versionOf(stateMachine) });
-  const { host } = internalsOf(rest.system);
-  if ('crash' in host.storage)
-    host.warn(
-      'REPLICATED_STORAGE_VOLATILE',
-      `"${name}" is stored in memory, so a restart can lose acknowledged commands or give a lock two holders; pass a storage on disk to createSystem.`,
-    );
   rest.system.beforeShutdown(() => replica.handOver());
   const differences = isUsers ? new DifferenceWatch(options, machine, replica, checker) : undefined;
   const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences });

@@ -116,13 +116,6 @@ it('a broken assertion halts a replica with its data, also across a restart', as
   await expect(cluster.start(name)).rejects.toMatchObject({ code: 'ACTOR_HALTED' });
 });
 
-it('replicate warns about a storage in memory', async () => {
-  const { cluster } = await start(['a']);
-  expect(cluster.log).toEqual([
-    expect.stringMatching(/^a REPLICATED_STORAGE_VOLATILE: "replicated" is stored in memory/),
-  ]);
-});
-
 it('the only founder of a group that has grown stops serving its new, empty group when the other members return', async () => {
   const { cluster, read } = await start(['a']);
   for (const name of ['b', 'c'] as const) await cluster.start(name, { join: true });

@@ -66,13 +66,17 @@ export function checkOptions<T, const Names extends string, const Nested extends
   // `false` comes from `condition && { key }`.
   if ((options ?? false) === false) return;
   const kind = Object.prototype.toString.call(options).slice('[object '.length, -1);
-  if (kind !== 'Object' && kind !== 'Module') {
+  if (kind !== 'Object' && kind !== 'Module' && !offersAny(options, names)) {
     const given = kind === 'String' ? 'a text' : `a value of the type ${kind}`;
     const text = `${owner} has ${given} in place of its options; pass an object with ${namesIn(names).join(', ')}.`;
     throw new SynodError('OPTION_UNKNOWN', text);
   }
   checkLevel(owner, options, '', names, handling as OptionHandling);
 }
+
+/** Whether an object of the platform has one of the options, as an `AbortController` has `signal`. */
+const offersAny = (value: unknown, names: string): boolean =>
+  typeof value === 'object' && !Array.isArray(value) && namesIn(names).some((name) => name in Object(value));
 
 function checkLevel(owner: string, options: unknown, path: string, top: string, handling: OptionHandling = {}): void {
   if (typeof options !== 'object' || !options || Array.isArray(options)) return;

@@ -10,7 +10,7 @@ import { entities } from '@synod/entities';
 import { publishTrace } from '@synod/inspector/publisher';
 import { createSynodInspector } from '@synod/inspector/xstate';
 import { encodeRecording, encodeTrace, type TraceRecord } from '@synod/protocol';
-import { createLmdbStorage, createSystem, type SystemOptions } from '@synod/runtime';
+import { createLmdbStorage, createMemoryStorage, createSystem, type SystemOptions } from '@synod/runtime';
 import { testOfRun } from '@synod/workbench/machine/copy-test';
 import { checkForPage } from '@synod/workbench/machine/findings';
 import { PlayedMachine } from '@synod/workbench/machine/play';
@@ -47,7 +47,7 @@ const thrower = createMachine({
 });
 
 async function systemWith(options: Partial<SystemOptions> = {}) {
-  const system = await createSystem({ node: 'a', log: false, ...options });
+  const system = await createSystem({ node: 'a', log: false, storage: createMemoryStorage(), ...options });
   onTestFinished(() => system.shutdown());
   return system;
 }

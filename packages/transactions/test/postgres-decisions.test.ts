@@ -318,7 +318,7 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
     it('commits, and warns once that keys are not checked', async () => {
       const { add, logged } = await startClerk(false);
       for (const key of 'aba') await add(key);
-      expect([await db.cents(), logged]).toEqual([2, ['TRANSACTION_STORAGE_VOLATILE', 'POSTGRES_KEYS_UNCHECKED']]);
+      expect([await db.cents(), logged]).toEqual([2, ['POSTGRES_KEYS_UNCHECKED']]);
     });
 
     it('cannot start with shared decisions until it may use their tables', async () => {

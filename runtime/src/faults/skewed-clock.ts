@@ -1,5 +1,5 @@
 import { assert } from '@synod/protocol';
-import { type Clock, systemClock, type Timer, wallTime } from '../clock.ts';
+import { type Clock, systemClock, type Timer, VIRTUAL, wallTime } from '../clock.ts';
 
 /** The error of a clock. */
 export interface Skew {
@@ -41,6 +41,7 @@ export function createSkewedClock(inner: Clock = systemClock): SkewedClock {
     );
 
   return {
+    ...(VIRTUAL in inner && { [VIRTUAL]: true }),
     now,
     wall: () => wallTime(inner),
     defer: (callback) => inner.defer(callback),

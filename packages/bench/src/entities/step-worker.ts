@@ -44,9 +44,9 @@ function startActors() {
 
 async function startEntities() {
   const { entities }: typeof import('@synod/entities') = await load('@synod/entities');
-  const { createSystem }: typeof import('@synod/runtime') = await load('@synod/runtime');
+  const { createMemoryStorage, createSystem }: typeof import('@synod/runtime') = await load('@synod/runtime');
   const orders = await entities({
-    system: await createSystem({ node: 'a' }),
+    system: await createSystem({ node: 'a', storage: createMemoryStorage() }),
     name: 'order',
     machine,
     idleMs: 3_600_000,

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { getRequestListener } from '@hono/node-server';
 import { type EntitySnapshot, entities } from '@synod/entities';
 import { serveEntities } from '@synod/entities/http';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { benchOrderMachine, type ORDER_EVENTS } from './order.ts';
 
 type OrderSnapshot = EntitySnapshot<typeof benchOrderMachine>;
@@ -14,7 +14,7 @@ type OrderSnapshot = EntitySnapshot<typeof benchOrderMachine>;
 process.once('disconnect', () => process.exit());
 
 const [kind, count] = process.argv.slice(2);
-const system = await createSystem({ node: 'a' });
+const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
 // An order that left memory would hide a leak.
 const orders = await entities({ system, name: 'order', machine: benchOrderMachine, idleMs: 3_600_000 });
 for (let id = 0; id < Number(count); id++) {

@@ -1,5 +1,5 @@
 import { createKvNode } from '@synod/kv';
-import { createMemoryNetwork, createSystem } from '@synod/runtime';
+import { createMemoryNetwork, createMemoryStorage, createSystem } from '@synod/runtime';
 
 // Puts per second of three nodes in one process, with network and storage in memory: node one-process-worker.js
 // OUTSTANDING SECONDS
@@ -12,7 +12,7 @@ const names = ['n1', 'n2', 'n3'];
 const network = createMemoryNetwork();
 const nodes = await Promise.all(
   names.map(async (node) => {
-    const system = await createSystem({ node, transport: network.transport() });
+    const system = await createSystem({ node, transport: network.transport(), storage: createMemoryStorage() });
     return createKvNode({ system, peers: names.filter((name) => name !== node) });
   }),
 );

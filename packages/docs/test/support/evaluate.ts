@@ -89,7 +89,12 @@ export class SnippetHost extends VirtualTime {
   };
 
   system = (node: string, options: Partial<SystemOptions> = {}) =>
-    this.own.createSystem({ node, transport: this.network.transport(), ...options });
+    this.own.createSystem({
+      node,
+      transport: this.network.transport(),
+      storage: runtime.createMemoryStorage(),
+      ...options,
+    });
 
   /** Runs a snippet. `scope` supplies its undeclared variables, and overrides imports of the same name. */
   async evaluate(example: string, scope: SnippetScope): Promise<void> {

@@ -1,5 +1,5 @@
 // The manual and the examples of the last release, as its commit has them.
-import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { extractFiles, LAST_RELEASE, lacksOldBuild } from '@synod/test-support/old-build';
@@ -13,6 +13,26 @@ import { byFile } from './run-snippets.ts';
 
 export const EXAMPLES = 'packages/examples';
 const API_EXAMPLES = `${DOCS}/examples`;
+
+/** The changelog's upgrade steps, as edits of the release's files that need them. */
+const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: string): string }[] = [
+  {
+    files: ['calls', 'erase', 'lists', 'messages', 'requests'].map((page) => `${DOCS}/book/${page}.md`),
+    edit: (text) =>
+      text
+        .replaceAll('import { createSystem } from', 'import { createMemoryStorage, createSystem } from')
+        .replaceAll("createSystem({ node: 'a' })", "createSystem({ node: 'a', storage: createMemoryStorage() })"),
+  },
+];
+
+function takeUpgradeSteps(checkout: string): void {
+  for (const { files, edit } of UPGRADE_STEPS)
+    for (const path of files.map((file) => join(checkout, file))) {
+      const text = readFileSync(path, 'utf8');
+      if (edit(text) === text) throw new Error(`${path} needs no upgrade step; remove it from UPGRADE_STEPS.`);
+      writeFileSync(path, edit(text));
+    }
+}
 
 /** The snippets of the pages in `checkout`. The release's own rules say how each is tested. */
 async function snippetsOfRelease(checkout: string): Promise<Snippet[]> {
@@ -31,7 +51,10 @@ export async function lastRelease() {
     rmSync(checkout, { recursive: true });
     await uninstall();
   });
-  if (!lacksOldBuild) extractFiles(LAST_RELEASE, ['*.md', 'tsconfig.base.json', EXAMPLES, API_EXAMPLES], checkout);
+  if (!lacksOldBuild) {
+    extractFiles(LAST_RELEASE, ['*.md', 'tsconfig.base.json', EXAMPLES, API_EXAMPLES], checkout);
+    takeUpgradeSteps(checkout);
+  }
   const all = lacksOldBuild ? [] : await snippetsOfRelease(checkout);
   const having = (how: Snippet['how']) => all.filter((each) => each.how === how);
   return { checkout, all, having };

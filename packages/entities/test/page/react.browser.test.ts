@@ -5,7 +5,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { getRequestListener } from '@hono/node-server';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { useBrowser } from '@synod/test-support/browser';
 import { fencedBlocksOf } from '@synod/test-support/command/walkthrough';
 import { renderToString } from 'react-dom/server';
@@ -220,7 +220,7 @@ it('runs the client of the manual', { tags: 'exhaustive' }, async (context) => {
     context: { items: 0 },
     on: { ADD: { actions: assign({ items: ({ event }) => event.count }) } },
   });
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const api = serveEntities(await entities({ system, name: 'order', machine }), {
     caller: () => 'ann',
@@ -246,7 +246,7 @@ it('runs the form, the list and the progress of the manual', { tags: 'exhaustive
     context: ({ input }) => input,
     invoke: { src: 'ask', onDone: { actions: assign({ answer: 'Green tea.' }) } },
   });
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const api = serveEntities(await entities({ system, name: 'question', machine }), {
     caller: () => 'ann',

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OwnershipMember, OwnershipUpdate } from '@synod/machines/internal/shard-ownership';
-import { createLmdbStorage, createSystem, type Storage, type System } from '@synod/runtime';
+import { createLmdbStorage, createMemoryStorage, createSystem, type Storage, type System } from '@synod/runtime';
 import { onTestFinished } from 'vitest';
 import type {
   EntityDetails,
@@ -50,8 +50,8 @@ export const revisionOf = async (table: EntityTable, id: string): Promise<number
   (await table.load([id]))[0]?.revision ?? 0;
 
 /** Starts a system that shuts down after the test. */
-export async function startStoreSystem(storage?: Storage): Promise<System> {
-  const system = await createSystem({ node: 'a', log: false, ...(storage && { storage }) });
+export async function startStoreSystem(storage: Storage = createMemoryStorage()): Promise<System> {
+  const system = await createSystem({ node: 'a', log: false, storage });
   onTestFinished(() => system.shutdown());
   return system;
 }

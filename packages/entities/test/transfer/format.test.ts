@@ -5,13 +5,13 @@ import { basename, dirname } from 'node:path';
 import { PassThrough, Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { temporaryFile } from '@synod/test-support/nats-server';
 import { afterAll, expect, it } from 'vitest';
 import type { StorePart } from '../../src/contract/store.ts';
 import { type EntityStore, exportEntities, importEntities } from '../../src/index.ts';
 
-const system = await createSystem({ node: 'a' });
+const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
 afterAll(() => system.shutdown());
 
 const data = Uint8Array.of(0, 10, 255);
@@ -148,7 +148,7 @@ it('fails if onProgress rejects', async () => {
 });
 
 it('ends a stalled export when the system has stopped', async () => {
-  const system = await createSystem({ node: 'b' });
+  const system = await createSystem({ node: 'b', storage: createMemoryStorage() });
   const to = new Writable({ write() {} });
   const exporting = exportEntities({ system, store: storeWith(PARTS), to }).catch(({ code }) => code);
   await expect.poll(() => to.writableLength).toBeGreaterThan(0);

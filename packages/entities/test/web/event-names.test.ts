@@ -1,4 +1,4 @@
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { type AnyStateMachine, createMachine } from 'xstate';
 import { entities } from '../../src/index.ts';
@@ -7,7 +7,11 @@ import { serveEntities } from '../../src/web/server/index.ts';
 /** Serves a machine with the given events, and posts the first twice. */
 async function serve(machine: AnyStateMachine, ...types: string[]) {
   const logs: string[] = [];
-  const system = await createSystem({ node: 'n', log: ({ code, text }) => logs.push(`${code}: ${text}`) });
+  const system = await createSystem({
+    node: 'n',
+    log: ({ code, text }) => logs.push(`${code}: ${text}`),
+    storage: createMemoryStorage(),
+  });
   onTestFinished(() => system.shutdown());
   const orders = await entities({ system, name: 'order', machine, shards: 1 });
   const events = Object.fromEntries(types.map((type) => [type, true as const]));

@@ -1,4 +1,4 @@
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { entities } from '../../src/index.ts';
 import { range, TestInstances } from '../instances.ts';
@@ -21,7 +21,7 @@ it('a stream outlasts an outage of the store, and the death of the owner', async
 });
 
 it('a hot reload ends the streams, and an earlier handler opens new ones', async () => {
-  const system = await createSystem({ node: 'a', reuse: 'stream-recovery' });
+  const system = await createSystem({ node: 'a', reuse: 'stream-recovery', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const load = () => entities({ system, name: 'claim', machine: claimMachine, shards: 2 });
   const claims = await load();
@@ -38,7 +38,7 @@ it('a hot reload ends the streams, and an earlier handler opens new ones', async
 });
 
 it.each(['route', undefined])('a further handler ends the earlier streams only with reuse: %s', async (reuse) => {
-  const system = await createSystem({ node: 'a', reuse });
+  const system = await createSystem({ node: 'a', reuse, storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const claims = await entities({ system, name: 'claim', machine: claimMachine, shards: 2 });
   await claims.get('1').create({ owner: 'ann' });

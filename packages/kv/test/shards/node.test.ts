@@ -176,7 +176,7 @@ describe('the number of shards', () => {
   });
 
   it('cannot be raised for an unsharded store, and must be an integer from 2 to 256', async () => {
-    const system = await createSystem({ node: 'n1' });
+    const system = await createSystem({ node: 'n1', storage: createMemoryStorage() });
     onTestFinished(() => system.shutdown());
     await (await createKvNode({ system, peers: [] })).close();
     await expect(createShardedKvNode({ system, peers: [], shards: 8 })).rejects.toMatchObject({

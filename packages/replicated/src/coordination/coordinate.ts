@@ -4,7 +4,7 @@ import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type SpawnOptions, systemClock } from '@synod/runtime';
 import type { SpawnArguments } from '@synod/runtime/internal';
 import { logOf } from '@synod/runtime/internal/hosting';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { isRemoved } from '../members.ts';
@@ -109,12 +109,13 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   void system.closed.then(close);
   return {
     node,
-    elect(election, job, given) {
-      checkOptions('elect', given, 'once signal togetherMs');
+    // The coordinator has its own advice for values that are no options, such as a callback.
+    async elect(election, job, given) {
+      if (isPlainObject(given as unknown)) checkOptions('elect', given, 'once signal togetherMs');
       return coordinator.elect(election, job, given);
     },
     async lock(lock, ...given) {
-      checkOptions('lock', given[0], 'signal timeoutMs');
+      if (isPlainObject(given[0] as unknown)) checkOptions('lock', given[0], 'signal timeoutMs');
       return coordinator.lock(lock, ...given);
     },
     singleton: (actor, logic, ...[spawn = {}]) =>

@@ -2,6 +2,7 @@
 
 import { nodeOf } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import { requireStorage } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import { optionInvalidError } from '../errors.ts';
 import { Leftovers } from '../leftovers.ts';
@@ -22,6 +23,7 @@ import { sweepForever } from './sweep.ts';
 /** Reads the node's storage. The returned function starts the host. */
 export async function openHost(system: System, context: NodeContext): Promise<() => Host> {
   const { runtime, scheduler, token } = context;
+  requireStorage(system, 'the open transactions', 'decisions');
   const table = runtime.storage.table?.(TABLE);
   if (!table) throw optionInvalidError('system', 'give it a storage with tables, such as createLmdbStorage');
   const journal = new Journal(table, runtime, scheduler);
@@ -30,11 +32,6 @@ export async function openHost(system: System, context: NodeContext): Promise<()
   await journal.settled();
   if (journal.failure) throw journal.failure.error;
   const rows = await store.openRows();
-  if ('crash' in runtime.storage)
-    runtime.warn(
-      'TRANSACTION_STORAGE_VOLATILE',
-      'Transactions are stored in memory, so a restart can leave resources locked; use the option decisions, or pass a storage on disk to createSystem.',
-    );
   const resources = new Resources(context, store.identity);
   return () => serve(system, Object.assign(context, { journal, store, resources }), rows);
 }

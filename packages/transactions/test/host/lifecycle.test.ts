@@ -4,7 +4,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Address, Message } from '@synod/protocol';
-import { createLmdbStorage, createSystem, createWebSocketTransport, type SystemOptions } from '@synod/runtime';
+import {
+  createLmdbStorage,
+  createMemoryStorage,
+  createSystem,
+  createWebSocketTransport,
+  type SystemOptions,
+} from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { describe, expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { transactions } from '../../src/index.ts';
@@ -12,7 +18,7 @@ import { Store } from './store.ts';
 import { fails, ORDER, PREPARE_MS, PROTOCOLS, TTL_MS, World } from './world.ts';
 
 async function start(options: Partial<SystemOptions> = {}) {
-  const system = await createSystem({ node: 'a', log: false, ...options });
+  const system = await createSystem({ node: 'a', log: false, storage: createMemoryStorage(), ...options });
   onTestFinished(() => system.shutdown());
   return system;
 }
@@ -65,12 +71,6 @@ test('the reason for an abort has the causes of the error', async () => {
   const prepare = () => Promise.reject(new Error(`Failed query: ${'x'.repeat(2_000)}`, { cause }));
   const tx = await transactions({ system: await start(), resources: { stock: { prepare, commit() {}, abort() {} } } });
   expect((await tx.run({ 'stock@a': 1 })).reason).toMatch(/Failed query: x+.*; caused by: duplicate key$/);
-});
-
-test('a storage in memory gets a warning', async () => {
-  const log: unknown[] = [];
-  await transactions({ system: await start({ log: (entry) => log.push(entry) }) });
-  expect(JSON.stringify(log)).toContain('memory');
 });
 
 describe.each(PROTOCOLS)('%s', (protocol) => {

@@ -4,7 +4,7 @@ import type { createEntityClient } from '@synod/entities/client';
 import { serveEntities } from '@synod/entities/http';
 import { startInspector } from '@synod/inspector';
 import type { SynodInspectorOptions } from '@synod/inspector/xstate';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { serveHandler } from '@synod/test-support/http-handler';
 import { collectRecords, connectPage, httpGet, login } from '@synod/test-support/inspector';
 import * as v from 'valibot';
@@ -40,7 +40,7 @@ async function openInspector() {
 
 /** Serves notes to the user `ann`. `detour` may answer in the handler's place. */
 async function serveNotes() {
-  const system = await createSystem({ node: 'a' });
+  const system = await createSystem({ node: 'a', storage: createMemoryStorage() });
   onTestFinished(() => system.shutdown());
   const add = assign(({ context, event }) => ({ text: context.text + event.text }));
   const machine = createMachine({ context: { text: '' }, on: { ADD: { actions: add as never } } });

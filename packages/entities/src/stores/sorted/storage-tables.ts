@@ -4,7 +4,7 @@
 import { SynodError } from '@synod/protocol';
 import type { StorageTable, System } from '@synod/runtime';
 import type { TableChange, TableReader } from '@synod/runtime/internal';
-import { internalsOf } from '@synod/runtime/internal/hosting';
+import { internalsOf, requireStorage } from '@synod/runtime/internal/hosting';
 import { describeError } from '@synod/statechart/internal';
 import { attached } from '../../shared/attached.ts';
 import { checkDiskSpace } from '../../table/full-disk.ts';
@@ -30,8 +30,9 @@ const tablesOf = attached('nodeTables', (): NodeTables => ({ writes: new Map(), 
 export const exportFailedError = (why: string, cause?: unknown) =>
   new SynodError('ENTITY_EXPORT_FAILED', `Cannot export the entities: ${why}`, { cause });
 
-/** @throws SynodError `STORAGE_UNAVAILABLE` if the system's storage has no tables. */
+/** @throws SynodError `STORAGE_MISSING`, or `STORAGE_UNAVAILABLE` if the system's storage has no tables. */
 export function storageTableOf(system: System, name: string): StorageTable {
+  requireStorage(system, 'the entities', 'store');
   const table = internalsOf(system).host.storage.table?.(name);
   if (!table)
     throw new SynodError('STORAGE_UNAVAILABLE', 'This storage cannot store entities; give it the method table.');
