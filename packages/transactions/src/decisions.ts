@@ -6,6 +6,7 @@ export interface NewRecord {
   readonly key: string | undefined;
   /** The names of the resources, in order. */
   readonly resources: readonly string[];
+  /** A list of the packed operations. With a key, their fingerprint follows, except in an old record. */
   readonly operations: Uint8Array;
   readonly leaseMs: number;
 }

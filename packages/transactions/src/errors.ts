@@ -1,6 +1,7 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { describeError, isError } from '@synod/statechart/internal';
+import { describeError, isError, keyReusedError } from '@synod/statechart/internal';
+import type { TransactionResult } from './types.ts';
 
 /**
  * Describes an error of a resource.
@@ -31,6 +32,9 @@ export const otherResourcesError = (id: string, resources: readonly string[]) =>
     `The key belongs to transaction ${id}, which has the resources ${resources.join(', ')}; get its decision with status, and use another key for other work.`,
     { definite: false, details: { id } },
   );
+
+/** `first` is the result of the transaction that has the key. */
+export const otherWorkError = (first: TransactionResult) => keyReusedError(`Transaction ${first.id}`, first);
 
 /** Describes an error of `prepare`. The text follows the resource's name in the reason for the abort. */
 export const describeRefusal = (error: unknown): string =>

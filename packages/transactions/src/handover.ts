@@ -41,7 +41,7 @@ async function copy({ runtime, settings }: NodeContext, decisions: DecisionStore
   const keepMs = finishedAt + settings.keyTtlMs - wallTime(runtime.clock);
   if (header.key === undefined || decision !== 'commit' || keepMs <= 0) return;
   const resources = header.participants.map(actorOf).sort();
-  const operations = pack(resources.map((name) => packOperation(name, undefined)));
+  const operations = pack([...resources.map((name) => packOperation(name, undefined)), header.fingerprint]);
   // If the node crashes between these calls, the long lease keeps other instances from aborting the record.
   const record = { id, key: header.key, resources, operations, leaseMs: keepMs + 60_000 };
   let first = await decisions.begin(record);

@@ -3,7 +3,7 @@
 import { type Address, actorOf } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal/define';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { checkOptions } from '@synod/statechart/internal';
+import { checkOptions, fingerprintOf } from '@synod/statechart/internal';
 import { packOperation } from './codec.ts';
 import type { DecisionStore } from './decisions.ts';
 import { optionInvalidError, transactionInvalidError } from './errors.ts';
@@ -29,6 +29,8 @@ export interface RunRequest {
   /** In the order in which the resources prepare. */
   readonly operations: ReadonlyMap<Address, Uint8Array>;
   readonly key: string | undefined;
+  /** Identifies the operations of a request with a key, in their order. */
+  readonly fingerprint: string | undefined;
   readonly timeoutMs: number;
 }
 
@@ -130,5 +132,6 @@ export function readRunRequest(operations: unknown, options: RunOptions, setting
   const total = packed.reduce((sum, [, bytes]) => sum + bytes.length, 0);
   if (total > MAX_TRANSACTION_BYTES)
     throw transactionInvalidError('operations', `they have ${total} bytes, and the limit is ${MAX_TRANSACTION_BYTES}`);
-  return { operations: new Map(packed), key, timeoutMs };
+  const fingerprint = key === undefined ? undefined : fingerprintOf(entries.map(([, operation]) => operation));
+  return { operations: new Map(packed), key, fingerprint, timeoutMs };
 }

@@ -2,7 +2,7 @@
 
 import type { Address } from '@synod/protocol';
 import { isAddress } from '@synod/protocol/internal/define';
-import { isBytes } from '@synod/statechart/internal';
+import { hashOfText, isBytes } from '@synod/statechart/internal';
 import * as v from 'valibot';
 
 export const MAX_PARTICIPANTS = 64;
@@ -27,6 +27,7 @@ const id = v.custom<string>(isId);
 const address = v.custom<Address>(isAddress);
 const storage = v.pipe(v.string(), v.maxLength(20));
 const decision = v.optional(v.picklist(['commit', 'abort']));
+const fingerprint = v.optional(v.pipe(v.string(), v.maxLength(20)));
 const flag = v.optional(v.boolean());
 const reason = v.optional(v.pipe(v.string(), v.maxLength(MAX_REASON_LENGTH)));
 
@@ -39,6 +40,8 @@ const header = v.object({
   storages: v.pipe(v.array(storage), v.maxLength(MAX_PARTICIPANTS)),
   prepareTimeoutMs: v.pipe(v.number(), v.finite(), v.minValue(MIN_PREPARE_TIMEOUT_MS)),
   key: v.optional(v.custom<string>(isKey)),
+  /** That of the operations, if there is a key. An old row lacks it. */
+  fingerprint,
   /** The participants prepare one at a time. */
   ordered: flag,
   /** The quorums of three-phase commit count nodes. In the rows that 0.4.0 stored, they count participants. */
@@ -67,6 +70,8 @@ const report = v.object({
   kind: v.literal('report'),
   ...route,
   first: id,
+  /** The result of `workOf` for that transaction. */
+  work: fingerprint,
   decision,
   proven: decision,
   isApplied: v.boolean(),
@@ -95,6 +100,10 @@ export type Report = v.InferOutput<typeof report>;
 export type Profile = v.InferOutput<typeof profile>;
 export type Batch = v.InferOutput<typeof batch>;
 export type Item = Batch['items'][number];
+
+/** Identifies the resources and the operations of a transaction with a key. */
+export const workOf = ({ participants, fingerprint }: Pick<Header, 'participants' | 'fingerprint'>) =>
+  fingerprint && hashOfText(`${participants} ${fingerprint}`);
 
 export const processesOf = ({ coordinator, participants }: Header): Address[] => [coordinator, ...participants];
 

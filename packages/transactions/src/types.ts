@@ -62,7 +62,7 @@ export interface TransactionsOptions {
 }
 
 export interface RunOptions {
-  /** A repeated key gets the decision of its first transaction, on any node. */
+  /** A repeated key gets the decision of its first transaction, on any node. Other operations get `KEY_REUSED`. */
   readonly key?: string | undefined;
   /**
    * The longest wait for the decision.

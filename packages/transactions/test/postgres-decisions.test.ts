@@ -175,6 +175,8 @@ describe.skipIf(lacksPostgres)('decisions and keys in PostgreSQL', { tags: ['exh
         expect([...rest, await other.add(key)]).toEqual([first, first, first]);
         expect(await other.tx.status(first.id)).toBe('commit');
       }
+      const refusal = { code: 'KEY_REUSED', definite: false, details: { outcome: await one.add('a') } };
+      await expect(other.tx.run({ sql: ADD, vote: 'other' }, { key: 'a' })).rejects.toMatchObject(refusal);
       await expect(one.tx.run({ sql: ADD }, { key: 'a' })).rejects.toMatchObject({ code: 'TRANSACTION_KEY_TAKEN' });
       expect(await db.cents()).toBe(5);
       expect([...one.logged, ...other.logged]).toEqual([]);

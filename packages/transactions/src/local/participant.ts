@@ -1,5 +1,5 @@
 import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
-import { type ChartItem, processesOf } from '../messages.ts';
+import { type ChartItem, processesOf, workOf } from '../messages.ts';
 import { MAX_OPEN } from '../node.ts';
 import { describeSilence, Operation } from '../operation.ts';
 import type { Decision } from '../types.ts';
@@ -123,6 +123,7 @@ export class Participant extends Part {
       from: self,
       to,
       first: id,
+      work: workOf(header),
       decision,
       proven,
       isApplied: true,

@@ -4,7 +4,7 @@ import { wallTime } from '@synod/runtime/internal/hosting';
 import { CHARTS } from '../charts.ts';
 import { splitError } from '../errors.ts';
 import type { Records } from '../leftovers.ts';
-import { type ChartItem, type Header, type Inquiry, isId, processesOf, storageOf } from '../messages.ts';
+import { type ChartItem, type Header, type Inquiry, isId, processesOf, storageOf, workOf } from '../messages.ts';
 import type { Held } from '../resources.ts';
 import type { HostContext } from './context.ts';
 import { Coordinator } from './coordinator.ts';
@@ -92,6 +92,7 @@ export class Parts implements PartOwner, Records {
     const isApplied = row.finishedAt !== undefined || !row.operation;
     const progress = {
       first: row.id,
+      work: workOf(row.header),
       decision: row.decision,
       proven: provenDecision(row),
       reason: row.reason,

@@ -1,6 +1,6 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { splitError, timeoutError } from '../errors.ts';
-import type { Report } from '../messages.ts';
+import { type Report, workOf } from '../messages.ts';
 import type { Timer } from '../scheduler.ts';
 import type { TransactionResult } from '../types.ts';
 import type { HostContext } from './context.ts';
@@ -18,6 +18,8 @@ export class Run {
   /** Whether this call began its transaction, and did not join it. */
   hasBegun = false;
   isSettled = false;
+  /** The result of `workOf` for the transaction whose result the call has got. */
+  work: string | undefined;
   readonly result: Promise<TransactionResult>;
   readonly #host: HostContext;
   readonly #reports = new Map<Address, Report>();
@@ -62,6 +64,7 @@ export class Run {
     this.isSettled = true;
     this.#deadline.cancel();
     this.#poll?.cancel();
+    this.work = this.#row && this.#outcome(this.#row)?.work;
     if (result) this.#resolve(result);
     else this.#reject(split === undefined ? error : splitError(split));
   }
@@ -126,14 +129,15 @@ export class Run {
    * An abort says nothing about other transactions with the same key. A commit needs the key at every participant, so
    * one participant that has bound it to an aborted transaction proves that none commits.
    */
-  #outcome(row: Row): Pick<Report, 'id' | 'decision' | 'reason'> | undefined {
-    if (row.decision === 'commit' || row.header.key === undefined) return row;
+  #outcome(row: Row): Pick<Report, 'id' | 'decision' | 'reason' | 'work'> | undefined {
+    const own = { id: row.id, decision: row.decision, reason: row.reason, work: workOf(row.header) };
+    if (row.decision === 'commit' || row.header.key === undefined) return own;
     const reports = row.header.participants.flatMap((each) => this.#reports.get(each) ?? []);
     const others = reports.filter(({ first }) => first !== row.id);
     // A commit of this transaction counts too: a coordinator that was restored from a backup may have presumed its
     // abort.
     const other = reports.find(({ decision }) => decision === 'commit') ?? others.find(({ decision }) => decision);
     if (other) return { ...other, id: other.first };
-    return others.length === 0 && reports.length > 0 ? row : undefined;
+    return others.length === 0 && reports.length > 0 ? own : undefined;
   }
 }

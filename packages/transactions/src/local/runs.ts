@@ -1,15 +1,17 @@
 import { type Address, nodeOf } from '@synod/protocol';
 import { wallTime } from '@synod/runtime/internal/hosting';
+import { isOtherRequest } from '@synod/statechart/internal';
 import {
   interruptedError,
   keyErrorOf,
+  otherWorkError,
   overloadedError,
   resourceUnknownError,
   stoppedError,
   unwritableError,
 } from '../errors.ts';
 import type { RunRequest } from '../input.ts';
-import { type ChartItem, COORDINATOR, type Report } from '../messages.ts';
+import { type ChartItem, COORDINATOR, type Report, workOf } from '../messages.ts';
 import { MAX_OPEN } from '../node.ts';
 import type { TransactionResult } from '../types.ts';
 import type { HostContext } from './context.ts';
@@ -59,6 +61,8 @@ export class Runs {
         for (const each of request.operations.keys()) this.#check(each);
       const keyError = keyErrorOf(result.reason);
       if (keyError) throw keyError;
+      const work = workOf({ participants: [...request.operations.keys()], fingerprint: request.fingerprint });
+      if (isOtherRequest(run.work, work)) throw otherWorkError(result);
       return result;
     } finally {
       this.#remove(run);
@@ -122,7 +126,7 @@ export class Runs {
     return true;
   }
 
-  #begin(run: Run, { operations, key }: RunRequest): void {
+  #begin(run: Run, { operations, key, fingerprint }: RunRequest): void {
     const { node, store, journal, runtime, settings } = this.#host;
     if (journal.failure) throw unwritableError(node, journal.failure.error);
     if (this.#parts.open.size >= MAX_OPEN) throw overloadedError(node);
@@ -136,6 +140,7 @@ export class Runs {
       storages,
       prepareTimeoutMs,
       key,
+      fingerprint,
       ordered,
       votesByNode: protocol === 'three-phase',
     };

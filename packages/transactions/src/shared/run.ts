@@ -1,9 +1,11 @@
 import { actorOf, nodeOf } from '@synod/protocol';
-import { pack } from '../codec.ts';
-import type { NewRecord, StoredRecord } from '../decisions.ts';
+import { isOtherRequest } from '@synod/statechart/internal';
+import { pack, unpack } from '../codec.ts';
+import type { DecisionStore, StoredRecord } from '../decisions.ts';
 import {
   keyErrorOf,
   otherResourcesError,
+  otherWorkError,
   resourceUnknownError,
   timeoutError,
   transactionInvalidError,
@@ -43,6 +45,8 @@ export class SharedRun {
   #known: TransactionResult | undefined;
   #isSettled = false;
   #hasLateWrite = false;
+  /** Whether the transaction that has the key has other operations. */
+  #isOtherWork = false;
   #resolve!: (result: TransactionResult) => void;
   #reject!: (error: unknown) => void;
 
@@ -63,21 +67,28 @@ export class SharedRun {
   end(error?: unknown): void {
     this.#isSettled = true;
     for (const timer of this.#timers) timer.cancel();
-    const keyError = keyErrorOf(this.#known?.reason);
+    const keyError =
+      keyErrorOf(this.#known?.reason) ?? (this.#known && this.#isOtherWork ? otherWorkError(this.#known) : undefined);
     if (this.#known && !keyError) this.#resolve(this.#known);
     else this.#reject(keyError ?? error);
   }
 
   async #start(request: RunRequest): Promise<void> {
     const { id } = this;
-    const { key } = request;
+    const { key, fingerprint } = request;
     const open = this.#open;
     const operations = localOperations(this.#host, request);
     const resources = [...operations.keys()];
-    const packed = pack([...operations.values()]);
-    const record = await this.#store({ id, key, resources, operations: packed, leaseMs: leaseMsOf(this.#host) });
+    const packed = pack([...operations.values(), fingerprint]);
+    const leaseMs = leaseMsOf(this.#host);
+    const record = await this.#persist((store) => store.begin({ id, key, resources, operations: packed, leaseMs }));
     if (!record || this.#host.scheduler.isStopped) return;
     if (record.resources.join() !== resources.join()) throw otherResourcesError(record.id, record.resources);
+    if (record.id !== id) {
+      const stored = await this.#persist((store) => store.operationsOf(record.id));
+      const first = stored && ((unpack(stored) as unknown[])[resources.length] as string | undefined);
+      this.#isOtherWork = isOtherRequest(first, fingerprint);
+    }
     // After a late answer, an instance may have taken this call's own record.
     if (record.id !== id || record.decision || open.all.has(id)) return this.#follow(record);
     const transaction = open.add(id, operations);
@@ -88,16 +99,16 @@ export class SharedRun {
   }
 
   /**
-   * Repeats the write until the call ends.
+   * Repeats a call of the store until the call of `run` ends.
    * Even a failure without effect says nothing about an earlier call with the key.
    */
-  async #store(record: NewRecord): Promise<StoredRecord | undefined> {
+  async #persist<T>(call: (store: DecisionStore) => Promise<T>): Promise<T | undefined> {
     for (let failures = 0; !this.#isSettled; failures++) {
       try {
-        return await withStore(this.#host, (store) => store.begin(record));
+        return await withStore(this.#host, call);
       } catch {
         this.#hasLateWrite = true;
-        await this.#host.scheduler.sleep(Math.min(backOffMs(failures), record.leaseMs / 2));
+        await this.#host.scheduler.sleep(Math.min(backOffMs(failures), leaseMsOf(this.#host) / 2));
       }
     }
     return undefined;

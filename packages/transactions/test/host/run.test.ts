@@ -140,6 +140,22 @@ describe.each(PROTOCOLS)('%s: input', (protocol) => {
 describe.each(PROTOCOLS)('%s: a repeated key', (protocol) => {
   const key = { key: 'order/17 ü' };
 
+  test.each(['commit', 'abort'] as const)(
+    'is refused with other work after the decision %s, on each node',
+    async (decision) => {
+      const world = await World.start(protocol);
+      world.b.store.before.prepare = () => decision === 'commit';
+      const { id } = await world.c.run(key, { 'stock@a': { n: 1, m: 2 }, 'ledger@b': 3 });
+      const refusal = { code: 'KEY_REUSED', definite: false, details: { outcome: { id, decision } } };
+      for (const node of world.nodes) {
+        await expect(node.run(key, { 'stock@a': { n: 1, m: 2 }, 'ledger@b': 4 })).rejects.toMatchObject(refusal);
+        await expect(node.run(key, { 'ledger@b': 3 })).rejects.toMatchObject(refusal);
+        expect(await node.run(key, { 'ledger@b': 3, 'stock@a': { m: 2, n: 1 } })).toMatchObject({ id, decision });
+      }
+      expect(await world.committed()).toEqual(decision === 'commit' ? [id] : []);
+    },
+  );
+
   test.each(['commit', 'abort'])('gets the first %s on any node, also after restarts', async (decision) => {
     const world = await World.start(protocol);
     world.b.store.before.prepare = () => decision === 'commit';

@@ -66,10 +66,16 @@ export class Callers {
     const timer = instance.process.clock.setTimer(late, 1.1 * timeoutMs + 1_000);
     try {
       const died = new Promise<void>((resolve) => instance.onEnd.add(resolve));
-      const result = await Promise.race([host.run(operations, { timeoutMs, ...(key && { key }) }), died]);
+      // Each try has its own number in its operations, so a used key is refused with the first result.
+      const answer = host.run(operations, { timeoutMs, ...(key && { key }) }).then(
+        (result) => ({ result, isRefused: false }),
+        (error) =>
+          error.code === 'KEY_REUSED' ? { result: error.details.outcome, isRefused: true } : Promise.reject(error),
+      );
+      const { result, isRefused = false } = (await Promise.race([answer, died])) ?? {};
       if (!result || instance.process.isDead) return;
-      world.note(`request ${number} returns ${JSON.stringify(result)}`);
-      oracle.answered(request, result);
+      world.note(`request ${number} ${isRefused ? 'is refused with' : 'returns'} ${JSON.stringify(result)}`);
+      oracle.answered(request, result, isRefused);
       return result.decision;
     } catch (error) {
       if (instance.process.isDead) return;

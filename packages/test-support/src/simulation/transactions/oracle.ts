@@ -107,10 +107,15 @@ export class TransactionOracle {
     return transaction;
   }
 
-  answered(request: Request, { id, decision, pending }: Result): void {
+  answered(request: Request, { id, decision, pending }: Result, isRefused: boolean): void {
     const world = this.#world;
     const transaction = this.decided(id, decision, `a caller on ${request.node}`);
     const { locked, agreed, hasLateLock, request: first = request } = transaction;
+    if (transaction.request && request.key)
+      world.check(
+        'a key is refused exactly for other operations',
+        isRefused !== (first !== request) && `${request.key} is ${isRefused ? 'refused' : 'answered'} with ${id}`,
+      );
     if (first !== request) {
       world.count(`key answered on ${first.node === request.node ? 'the same' : 'another'} node`);
       if (!request.key || request.key !== first.key) world.fail('an answer is true', `${id} is another request`);
