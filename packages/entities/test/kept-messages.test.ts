@@ -13,7 +13,7 @@ import {
   type KeptMessage,
   sendToEntity,
 } from '../src/index.ts';
-import { KEEP_MS, keptRowOf, MAX_KEPT } from '../src/row/kept.ts';
+import { keptRowOf } from '../src/row/kept.ts';
 import { packArgument, packBytes } from '../src/values/values.ts';
 import { range, TestInstances } from './instances.ts';
 import { CustomStore } from './upgrade/custom-store.ts';
@@ -253,9 +253,10 @@ describe('a rejected message', () => {
     expect(payers.status().active).toBe(0);
   });
 
-  it('expires by its age, and by the number of newer ones of its type', async () => {
+  it('stays, whatever its age and the number of newer ones', async () => {
+    const DAY = 86_400_000;
     const world = new TestInstances();
-    await world.clock.advance(KEEP_MS);
+    await world.clock.advance(400 * DAY);
     const { payers } = await newBank([], { leaseMs: 100_000 }, world);
     const token = payers.status().ownership.shards[0]?.token as number;
     const writeOf = (type: string, at: number) => {
@@ -272,13 +273,10 @@ describe('a rejected message', () => {
         data: packBytes(content),
       };
     };
-    const flood = range(MAX_KEPT + 1).map((at) => writeOf('PING', KEEP_MS - 20_000 + at));
-    const writes = [writeOf('CREDIT', 1), writeOf('CREDIT', 600_000), ...flood];
+    const writes = [writeOf('CREDIT', 1), ...range(10_001).map((at) => writeOf('PING', 399 * DAY + at))];
     await tableOf(world).commit(writes);
-    await world.clock.advance(65_000);
-    const ids = writes.slice(0, 4).map(({ id }) => id);
-    expect((await tableOf(world).load(ids)).map(({ id }) => id)).toEqual([ids[1], ids[3]]);
-    expect(world.logs.map(({ code }) => code)).toContain('ENTITY_MESSAGE_EXPIRED');
+    await world.clock.advance(2 * 3_600_000);
+    expect(await tableOf(world).load(writes.map(({ id }) => id))).toHaveLength(writes.length);
   });
 });
 

@@ -36,7 +36,7 @@ const HISTORICAL = {
   SnapshotRecord: 'error',
   EntityState: 'error errorCause failures loops history',
   RowContent: 'answers',
-  KeyReceipt: 'outcome use',
+  KeyReceipt: 'outcome use fingerprint',
   CallerRecord: 'outcome',
 };
 

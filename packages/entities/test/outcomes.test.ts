@@ -119,16 +119,6 @@ describe('the outcome of an event', () => {
     });
     expect((await test.settle(again.send(APPROVE, { key: 'manager' }))).outcome).toEqual({ ...TAKEN, repeated: true });
   });
-
-  it('is a refusal if the creation has used its key', async () => {
-    const test = new TestInstances();
-    const entity = (await test.open('a', claim)).get('1');
-    await test.settle(entity.create(undefined, { key: 'k' }));
-    expect((await test.settle(entity.send(APPROVE, { key: 'k', by: 'manager' }))).outcome).toEqual({
-      ...UNHANDLED,
-      repeated: true,
-    });
-  });
 });
 
 describe('the caller', () => {

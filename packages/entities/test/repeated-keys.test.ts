@@ -5,14 +5,17 @@ import { createMachine } from 'xstate';
 import { sendToEntity } from '../src/index.ts';
 import { isRepetition } from '../src/owner/step/used-keys.ts';
 import { ABSENT_ENTITY } from '../src/row/state.ts';
+import { serveEntities } from '../src/web/server/index.ts';
 import { HOUR, set, start, storedRow } from './history-support.ts';
-import { range } from './instances.ts';
+import { range, TestInstances } from './instances.ts';
+import { JournalInstances } from './journals.ts';
 import { ADD, requestOf, servedClaims } from './web/served-claims.ts';
 
 const reused = (text: string) => ({ code: 'ENTITY_KEY_REUSED', text: expect.stringContaining(text) });
+const refusal = (outcome: object) => ({ code: 'KEY_REUSED', definite: false, details: { outcome } });
 
 describe('a repeated key', () => {
-  test.each([0, 20])('is marked, and logged only for another type, with %i later keys', async (later) => {
+  test.each([0, 20])('is marked, and refused with another event, with %i later keys', async (later) => {
     const { t, entity } = await start();
     const outcomeOf = async (type: string, key: string) => (await t.settle(entity.send({ type }, { key }))).outcome;
     expect(await outcomeOf('SET', 'a')).toStrictEqual({ taken: true });
@@ -21,18 +24,56 @@ describe('a repeated key', () => {
     expect(await outcomeOf('SET', 'a')).toEqual({ taken: true, repeated: true });
     expect(await outcomeOf('UNKNOWN', 'b')).toEqual({ taken: false, guards: [], repeated: true });
     expect(t.logs).toEqual([]);
-    const outcome = await outcomeOf('CLOSE', 'a');
-    expectTypeOf(outcome.repeated).toEqualTypeOf<true | undefined>();
-    expect(outcome).toEqual({ taken: true, repeated: true });
-    expect(t.logs).toMatchObject([reused('"send CLOSE", because its key was used for "send SET"')]);
+    expectTypeOf((await outcomeOf('SET', 'a')).repeated).toEqualTypeOf<true | undefined>();
+    const before = await t.settle(entity.getSnapshot());
+    await expect(outcomeOf('CLOSE', 'a')).rejects.toMatchObject(refusal({ taken: true }));
+    await expect(outcomeOf('CLOSE', 'b')).rejects.toMatchObject(refusal({ taken: false, guards: [] }));
+    await expect(t.settle(entity.send(set({ n: 9 }), { key: 'a' }))).rejects.toMatchObject(refusal({ taken: true }));
+    await expect(t.settle(entity.delete({ key: 'a' }))).rejects.toMatchObject(refusal({ taken: true }));
+    expect([await t.settle(entity.getSnapshot()), t.logs]).toEqual([before, []]);
   });
 
-  test('of a creation is marked, and logged for an event', async () => {
+  test('of a creation is marked, and refused with another input or an event', async () => {
     const { t, claims } = await start();
-    const create = async () => (await t.settle(claims.get('2').create({}, { key: 'k' }))).outcome;
+    const create = async (input = {}) => (await t.settle(claims.get('2').create(input, { key: 'k' }))).outcome;
     expect([await create(), await create(), t.logs]).toEqual([undefined, { repeated: true }, []]);
-    await t.settle(claims.get('2').send(set({}), { key: 'k' }));
-    expect(t.logs).toMatchObject([reused('used for "create"')]);
+    await expect(create({ n: 1 })).rejects.toMatchObject(refusal({ taken: true }));
+    await expect(t.settle(claims.get('2').send(set({}), { key: 'k' }))).rejects.toMatchObject(refusal({ taken: true }));
+  });
+
+  test('is a repetition with another order of fields, and another caller', async () => {
+    const { t, entity } = await start();
+    await t.settle(entity.send(set({ a: 1, at: new Date(5) }), { key: 'k', by: 'ann' }));
+    const again = entity.send(set({ at: new Date(5), a: 1, b: undefined }), { key: 'k', by: 'job' });
+    expect((await t.settle(again)).outcome).toEqual({ taken: true, repeated: true });
+  });
+
+  test('is refused on each instance, with the first outcome', async () => {
+    const world = new JournalInstances();
+    const a = await world.join('a');
+    const b = await world.join('b');
+    await world.forAll(a, (each) => each.create());
+    await world.forAll(a, (each) => each.send({ type: 'NOTE', note: 'x' }, { key: 'k' }));
+    const errors = await world.forAll(b, (each) =>
+      each.send({ type: 'NOTE', note: 'y' }, { key: 'k' }).catch((e) => e),
+    );
+    expect(errors).toMatchObject(world.journalIds.map(() => refusal({ taken: true })));
+  });
+
+  test.each([
+    ['converts events', { events: { SET: (event: object) => event } }, { outcome: { repeated: true } }],
+    ['converts no event', {}, refusal({ taken: true })],
+  ])('with another event, after a migration that %s', async (_, migration, expected) => {
+    const t = new TestInstances();
+    const machine = createMachine({ id: 'card', on: { SET: { actions: () => {} } } });
+    const first = await t.open('a', machine);
+    await t.settle(first.get('1').create());
+    await t.settle(first.get('1').send({ type: 'SET', euros: 1 }, { key: 'k' }));
+    await t.settle(first.close());
+    const card = (await t.open('b', machine, { version: 2, migrate: { 1: migration as never } })).get('1');
+    expect(await t.settle(card.send({ type: 'SET', cents: 100 }, { key: 'k' })).catch((e) => e)).toMatchObject(
+      expected,
+    );
   });
 
   test('is not reported for a call that the instance retries itself', async () => {
@@ -64,9 +105,39 @@ describe('a repeated key', () => {
     expect(await twice('PUT 2', 'a', {})).toEqual(['201 null', '201 true']);
     expect(await twice('POST 1', 'b', ADD)).toEqual(['200 null', '200 true']);
     expect(await twice('POST 1', 'c', { type: 'APPROVE' })).toEqual(['409 null', '409 true']);
+    expect(await twice('PUT 3', 'd', {}, { other: 1 })).toEqual(['201 null', '422 null']);
+    expect(await twice('POST 1', 'e', ADD, { type: 'APPROVE' })).toEqual(['200 null', '422 null']);
+    const refused = await api(requestOf('ann', 'POST 1', ADD, { 'idempotency-key': 'c' }));
+    expect(await refused.json()).toMatchObject({ code: 'KEY_REUSED', definite: false });
+    // The first write takes the caller's view away.
+    expect(await twice('POST 1', 'f', { type: 'LEAVE' }, ADD)).toEqual(['204 null', '422 null']);
+    expect(await twice('POST 1', 'f', { type: 'LEAVE' })).toEqual(['204 true', '204 true']);
     expect(logs).toEqual([]);
-    expect(await twice('POST 1', 'd', { type: 'LEAVE' }, ADD)).toEqual(['204 null', '204 true']);
-    expect(logs).toMatchObject([reused('"send ADD"')]);
+  });
+
+  test('over HTTP is a repetition if only the server has made the event or the input differ', async () => {
+    const { t, claims } = await start();
+    let made = 0;
+    const stamped = {
+      '~standard': { version: 1, vendor: 'test', validate: () => ({ value: { made: ++made } }) },
+    } as const;
+    const api = serveEntities(
+      claims as never,
+      {
+        caller: () => ({ id: 'ann' }),
+        view: () => ({}),
+        events: { SET: stamped },
+        create: { input: () => ({ made: ++made }) },
+      } as never,
+    );
+    const statuses = [];
+    for (const [line, body] of [
+      ['PUT 2', {}],
+      ['POST 2', { type: 'SET' }],
+    ] as const)
+      for (const _ of range(2))
+        statuses.push((await t.settle(api(requestOf('ann', line, body, { 'idempotency-key': 'k' })))).status);
+    expect([statuses, made > 2]).toEqual([[201, 201, 200, 200], true]);
   });
 });
 
@@ -111,7 +182,8 @@ describe('an entity that keepDoneMs has deleted', () => {
 
   test('is not created by a used key', async () => {
     const { t, entity } = await expired();
-    await expect(t.settle(entity.create({}, { key: 'payment' }))).rejects.toMatchObject({ code: 'ENTITY_NOT_FOUND' });
+    await expect(t.settle(entity.create({}, { key: 'payment' }))).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    expect(await t.settle(entity.getSnapshot())).toBeUndefined();
   });
 
   test('is replaced by a new message with an input', async () => {

@@ -267,7 +267,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       CREATE TRIGGER tell AFTER INSERT ON synod.own FOR EACH ROW EXECUTE FUNCTION synod.tell()`);
     await admin.query('INSERT INTO synod.own VALUES ($1), ($1)', [id]);
     await delivered();
-    const { context, outcome } = await lists.get(id).send(add(4), { key: 'k' });
+    const { context, outcome } = await lists.get(id).send(add([null]), { key: 'k' });
     expect(context).toEqual({ items: [rich, 2, [null]], by: 'bob' });
     expect(outcome).toEqual({ taken: true, repeated: true });
     const last = { kind: 'event', by: 'bob', key: 'k' };
@@ -301,6 +301,18 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     }
     expect(await itemsOf('1')).toEqual(['b', 1]);
     expect(await kept()).toHaveLength(4);
+  });
+
+  it('is kept if its key was used for another event, and a resend applies it', async () => {
+    const { sender, lists, itemsOf, kept } = await start();
+    await lists.get('1').create([]);
+    await lists.get('1').send(add(1), { key: 'k' });
+    for (const item of [1, 2]) await sender.send(admin, '1', add(item), { key: 'k' });
+    await delivered();
+    const messages = await kept();
+    expect([messages, await itemsOf('1')]).toMatchObject([[{ event: add(2), code: 'KEY_REUSED' }], [1]]);
+    await lists.keptMessages.resend(messages[0]?.key as string);
+    await expect.poll(() => itemsOf('1'), SLOWLY).toEqual([1, 2]);
   });
 
   it('takes effect once if its row outlives the step', async () => {

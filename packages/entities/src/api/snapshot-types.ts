@@ -62,7 +62,7 @@ export type EntitySnapshot<TMachine extends AnyStateMachine = AnyStateMachine> =
 /** The snapshot after an event. */
 export type SentSnapshot<TMachine extends AnyStateMachine> = SnapshotFields<TMachine> & {
   /**
-   * A repeated key gets its first outcome. Missing if a host of an early release has handled the request or its key.
+   * A repeated key gets its first outcome. Missing if an early release has stored the key.
    */
   readonly outcome: EventOutcome & {
     /** Set if an earlier call has used the key, so that this one has changed nothing. */

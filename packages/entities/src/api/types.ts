@@ -130,7 +130,8 @@ export interface EntityRequestOptions {
 export interface EntityWriteOptions extends EntityRequestOptions {
   /**
    * An idempotency key of at most 256 characters.
-   * A later request with the same key changes nothing, and gets the current snapshot with `outcome.repeated`.
+   * A repetition with the same key changes nothing, and gets the current snapshot with `outcome.repeated`.
+   * Another request with that key fails with `KEY_REUSED`.
    * An event on which the machine throws leaves its key unused.
    */
   readonly key?: string | undefined;

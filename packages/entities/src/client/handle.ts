@@ -7,6 +7,7 @@ import type { HistoryRange, HistoryRecord } from '../api/history-types.ts';
 import type { EntityProgress } from '../api/progress.ts';
 import type { CreateFromOptions, EntityRequestOptions, EntityWriteOptions } from '../api/types.ts';
 import { readHistory } from '../history/read.ts';
+import { type RequestFingerprint, requestFingerprintOf } from '../requests/fingerprints.ts';
 import { packImport } from '../requests/imports.ts';
 import { type EntityOperation, LONG_POLL_MS, type OperationOf, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
@@ -21,7 +22,7 @@ import {
 } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkKey } from '../values/ids.ts';
-import { packArgument, packCaller } from '../values/values.ts';
+import { packArgument, packCaller, unpackArgument } from '../values/values.ts';
 import type { EntityCalls } from './calls.ts';
 import { followProgress } from './follow-progress.ts';
 import { readPersistedSnapshot } from './persisted-snapshot.ts';
@@ -35,6 +36,8 @@ export interface ServedWrite {
   readonly revision?: number | undefined;
   /** Another spelling of the key. */
   readonly alias?: string | undefined;
+  /** That of the body. The event may differ between two tries, because a schema or the app's code has made it. */
+  readonly fingerprint?: RequestFingerprint | undefined;
 }
 
 type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
@@ -200,7 +203,7 @@ export class EntityHandle {
     try {
       if (options !== undefined) this.#checkOptions(type, options);
       const operation = this.#operationOf(type, options, argument);
-      if (options !== undefined && operation.type !== 'read') this.#addOptions(operation, options);
+      if (options !== undefined && operation.type !== 'read') this.#addOptions(operation, options, argument);
       if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input ?? operation.snapshot))
         requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
@@ -234,14 +237,19 @@ export class EntityHandle {
     if (options.timeoutMs !== undefined) checkNumericOption('timeoutMs', options.timeoutMs);
   }
 
-  #addOptions(operation: OperationOf<Exclude<Method, 'read'>>, options: WriteOptions): void {
+  #addOptions(operation: OperationOf<Exclude<Method, 'read'>>, options: WriteOptions, argument: unknown): void {
     const { key, by } = options;
+    const served: ServedWrite | undefined = Object(options)[SERVED];
     if (key !== undefined) {
       checkKey(key);
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
+      const packed = operation.event ?? operation.input;
+      const fingerprint = served
+        ? served.fingerprint
+        : requestFingerprintOf(operation.type, packed ? unpackArgument(packed) : argument, this.#settings.version);
+      if (fingerprint) operation.fingerprint = fingerprint;
     }
-    const served: ServedWrite | undefined = Object(options)[SERVED];
     if (served?.revision !== undefined && operation.type === 'send') operation.ifRevision = served.revision;
     if (served?.alias !== undefined) operation.alias = `k${served.alias}`;
     if (by !== undefined) operation.by = packCaller(this.#settings.name, by);

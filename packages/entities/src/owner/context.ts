@@ -64,7 +64,6 @@ export interface EntityHost {
   /** The time of day since which this instance has served a shard without a break. */
   servedSince(shard: number): number;
   readonly changes: ChangeLog;
-  readonly keptSweeper: { schedule(): void };
   readonly unfit: { add(rowId: string, label: string): void };
   /** Whether new promises of a shard are left to its next owner. */
   isLeaving(shard: number): boolean;

@@ -44,6 +44,8 @@ const write = {
   key: v.exactOptional(textSchema),
   /** Another spelling of `key`. A use of either counts for both. */
   alias: v.exactOptional(textSchema),
+  /** A `RequestFingerprint`. With it, a used key of the app refuses another request. */
+  fingerprint: v.exactOptional(v.pipe(v.tuple([textSchema, countSchema]), v.readonly())),
 };
 
 /** The fields of a write that delivers a stored message. */
@@ -240,8 +242,8 @@ export type SettleBatch = (results: EntityResult[]) => void;
 export function packResults(results: readonly EntityResult[]): Uint8Array {
   const plain = results.map((result) => {
     if (!('error' in result)) return result;
-    const { code, message, definite } = result.error;
-    return { error: { code, message: message.slice(0, 4_000), definite } };
+    const { code, message, definite, details } = result.error;
+    return { error: { code, message: message.slice(0, 4_000), definite, ...(code === 'KEY_REUSED' && { details }) } };
   });
   const packed = packBytes(plain);
   if (packed.length <= MAX_VALUE_BYTES) return packed;
@@ -264,7 +266,7 @@ export function packResults(results: readonly EntityResult[]): Uint8Array {
 export function unpackResults(packed: Uint8Array): EntityResult[] {
   return (unpackBytes(packed) as EntityResult[]).map((result) => {
     if (!('error' in result)) return result;
-    const { code, message, definite } = result.error;
-    return { error: new SynodError(code, message, { definite }) };
+    const { code, message, definite, details } = result.error;
+    return { error: new SynodError(code, message, { definite, details }) };
   });
 }

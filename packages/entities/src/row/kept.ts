@@ -5,11 +5,14 @@ import { ABSENT_ENTITY, KEPT_FROM, type KeptRecord, type RowContent } from './st
 import { eventTypeOf } from './waiting.ts';
 
 // A message that its receiver has rejected, and whose rejection its sender has not taken, gets a row of its own in the
-// sender's shard. To resend it, an operator moves it to the outbox of that same row, so it is never in both places.
+// sender's shard. It stays until an operator drops or resends it. A resend moves it to the outbox of that same row, so
+// it is never in both places.
 
-/** A message is kept for this many milliseconds. A kind keeps this many for each receiving kind and event type. */
-export const KEEP_MS = 30 * 86_400_000;
-export const MAX_KEPT = 10_000;
+/**
+ * The row of a dropped or resent message stays for this many milliseconds.
+ * The time of a resend is read back from that expiry, so this number is part of the format.
+ */
+const REMAINS_MS = 30 * 86_400_000;
 
 const PAGE = 512;
 
@@ -19,7 +22,7 @@ export const keptRowOf = (kept: KeptRecord): { id: string; content: RowContent }
 });
 
 /** The row after its message is dropped. It stays, because the sender may still repeat the write that created it. */
-export const droppedContent = (now: number): RowContent => ({ ...ABSENT_ENTITY, expiresAt: now + KEEP_MS });
+export const droppedContent = (now: number): RowContent => ({ ...ABSENT_ENTITY, expiresAt: now + REMAINS_MS });
 
 /** The message needs a new key, because its receiver remembers the rejection. */
 export const resentContent = (
@@ -32,7 +35,7 @@ export const resentContent = (
 });
 
 export const resentRecordOf = ({ outbox: [message], expiresAt }: RowContent): KeptRecord | undefined =>
-  message && { from: message.from as string, message, code: 'ENTITY_UNDELIVERED', at: expiresAt - KEEP_MS };
+  message && { from: message.from as string, message, code: 'ENTITY_UNDELIVERED', at: expiresAt - REMAINS_MS };
 
 /** Yields pages of the rows with kept messages, oldest first, or of those whose resent messages wait. */
 export async function* keptRows(

@@ -3,6 +3,7 @@ import type { StateValue } from 'xstate';
 import type { EntityRow, EntityStatus } from '../contract/store.ts';
 import type { HistoryMark } from '../history/format.ts';
 import { LAST_OLD_FORMAT, upgradeRow } from '../old-data/rows.ts';
+import type { RequestFingerprint } from '../requests/fingerprints.ts';
 import type { ReadableRange, StoredOutcome } from '../requests/requests.ts';
 import { entityUnreadableError, isMismatch } from '../shared/errors.ts';
 import { unpackBytes } from '../values/values.ts';
@@ -101,6 +102,8 @@ export interface KeyReceipt {
   readonly outcome?: StoredOutcome;
   /** The request that used the key, and the revision after it. An old receipt may lack this. */
   readonly use?: readonly [purpose: string, calledAt: number, revision: number];
+  /** Set only for a key of the app. Without it, any request with the key counts as a repetition. */
+  readonly fingerprint?: RequestFingerprint;
 }
 
 /** The requests of one instance that it may still repeat. */

@@ -40,8 +40,6 @@ export const keptRowId = (group: string, key: string): string => `${KEPT_PREFIX}
 
 export const isKeptRowId = (rowId: string): boolean => rowId.startsWith(KEPT_PREFIX);
 
-export const groupOfKeptRow = (rowId: string): string => rowId.slice(0, rowId.indexOf('-'));
-
 export const resentKeyOf = (rowId: string): string => `r${rowId.slice(KEPT_PREFIX.length)}`;
 
 /** The id of the row in whose outbox a message is. */

@@ -58,6 +58,8 @@ export interface EntityProblem {
   readonly details: {
     readonly field?: string;
     readonly issues?: readonly { readonly field: string; readonly message: string }[];
+    /** For `KEY_REUSED`, the outcome of the first write with the key. */
+    readonly outcome?: { readonly taken: boolean };
   };
   readonly docs: string;
 }

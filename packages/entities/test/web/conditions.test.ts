@@ -62,7 +62,7 @@ describe('a precondition', () => {
     expect(results.map((each) => Object(each).reason?.code)).toEqual([undefined, 'ENTITY_CHANGED', 'ENTITY_CHANGED']);
   });
 
-  it('with its event in an array is refused, unless an earlier try has taken effect', async () => {
+  it('with its event in an array is refused', async () => {
     const { call } = await servedClaims();
     const write = (body: object, key: string) =>
       call('ann', 'POST 1', body, { 'if-match': '"1"', 'idempotency-key': `"synod-${key}"` });
@@ -71,8 +71,6 @@ describe('a precondition', () => {
       definite: true,
       detail: expect.stringContaining('Reload'),
     });
-    await write(ADD, 'b');
-    expect(await write([ADD], 'b')).toMatchObject({ status: 200, view: { cents: 5 } });
   });
 
   it('says why a tag that a proxy has changed cannot match', async () => {

@@ -3,13 +3,14 @@ import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import type { ActorOutput } from '@synod/protocol/internal/host';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityMessage } from '../../api/send-to-entity.ts';
+import { requestFingerprintOf } from '../../requests/fingerprints.ts';
 import type { EntityOperation, OperationOf } from '../../requests/requests.ts';
 import { APP } from '../../row/app-messages.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { entityLabel, entityTooLargeError } from '../../shared/errors.ts';
 import { Slots } from '../../shared/slots.ts';
 import { checkEntitiesName, checkEntityId, idOfRow } from '../../values/ids.ts';
-import { MAX_VALUE_BYTES, packArgument } from '../../values/values.ts';
+import { MAX_VALUE_BYTES, packArgument, unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { EntityHost } from '../context.ts';
 import { UNKNOWN_VERSION } from '../receiver-versions.ts';
@@ -23,7 +24,9 @@ export const NOT_TAKEN = ['EVENT_NOT_TAKEN', 'ENTITY_MESSAGE_IN_DOUBT'];
 /** Whether a receiver has rejected a message for good. It stores the code, so that a late copy is rejected too. */
 export const isFinalRejection = (error: unknown): error is SynodError =>
   isSynodError(error) &&
-  ['ENTITY_NOT_FOUND', 'ENTITY_EXISTS', 'ENTITY_DONE', 'EVENT_REFUSED', ...NOT_TAKEN].includes(error.code);
+  ['ENTITY_NOT_FOUND', 'ENTITY_EXISTS', 'ENTITY_DONE', 'EVENT_REFUSED', 'KEY_REUSED', ...NOT_TAKEN].includes(
+    error.code,
+  );
 
 /** The first and the longest pause between two tries, in milliseconds. */
 const RETRY_MS = 100;
@@ -66,7 +69,10 @@ export const outboxMessagesOf = (
 /** The request that delivers a message in an epoch of its receiver's store. */
 export function operationOfMessage(message: OutboxMessage, epoch: string | undefined): OperationOf<'send' | 'create'> {
   const { name, id, revision, from, isOptional, type = 'send', ...content } = message;
-  return { type, ...content, mustBeTaken: !isOptional, ...(epoch && { epoch }) };
+  const { alias, event, input, version = 0 } = message;
+  const argument = type === 'create' ? input : event;
+  const fingerprint = alias !== undefined && requestFingerprintOf(type, argument && unpackArgument(argument), version);
+  return { type, ...content, mustBeTaken: !isOptional, ...(epoch && { epoch }), ...(fingerprint && { fingerprint }) };
 }
 
 /** Tells the sender's machine of a rejected message. Resolves with false if that must be tried again. */

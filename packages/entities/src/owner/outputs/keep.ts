@@ -15,6 +15,8 @@ export const markedCodeOf = ({ state }: CachedRow, message: OutboxMessage): stri
 function adviceFor({ from, message, code }: KeptRecord): string {
   if (code === 'ENTITY_MESSAGE_IN_DOUBT')
     return 'It may have changed its receiver, or its sender may have refunded it. Look at both before you resend or drop it.';
+  if (code === 'KEY_REUSED')
+    return 'Its key was used for another request. Resend it if it is further work, or drop it.';
   if (!message.version && code === 'EVENT_REFUSED')
     return 'Its version is unknown. If a migration concerns it, convert it and send it by hand. Otherwise resend or drop it.';
   if (from === APP) return 'Remove the cause and resend it, or drop it.';
@@ -43,12 +45,11 @@ export async function keepMessage(
 export async function storeKept(place: RowPlace, kept: KeptRecord): Promise<string> {
   const { name, warn, redact, peers } = place.host.context;
   const { alias: _, ...withoutAlias } = kept.message;
-  // A message in doubt has used the app's key, which would make a resend look like a duplicate.
-  const message = kept.code === 'ENTITY_MESSAGE_IN_DOUBT' ? withoutAlias : kept.message;
+  // After these codes the app's key is used, so a resend with it could have no effect.
+  const message = ['ENTITY_MESSAGE_IN_DOUBT', 'KEY_REUSED'].includes(kept.code) ? withoutAlias : kept.message;
   const names = [...redact, ...(peers.get(message.name)?.redact ?? [])];
   const { id, content } = keptRowOf({ ...kept, message, redact: names.filter((each) => !isExemption(each)) });
   await writeSideRow(place, id, content);
-  place.host.keptSweeper.schedule();
   const sender = kept.from === APP ? 'from SQL' : `of "${name}"`;
   const text = `The entities "${message.name}" have rejected a message "${eventTypeOf(message)}" ${sender} with ${kept.code}, and it is kept.`;
   warn('ENTITY_MESSAGE_KEPT', `${text} ${adviceFor(kept)}`);

@@ -17,7 +17,6 @@ import { HostProgress } from '../host-progress.ts';
 import { EntityQueue } from '../turn/entity-queue.ts';
 import { ActiveEntities } from './active-entities.ts';
 import { finishPromises, unloadEntities } from './hand-over.ts';
-import { KeptSweeper } from './kept-sweeper.ts';
 import { LateEvents } from './late-events.ts';
 import { ShardMoves } from './moves.ts';
 import { StalledSenders } from './stalled-senders.ts';
@@ -43,7 +42,6 @@ export class EntityServer implements ShardServer, EntityHost {
   readonly #active: ActiveEntities;
   readonly changes: ChangeLog;
   readonly waker: EntityWaker;
-  readonly keptSweeper: KeptSweeper;
   readonly lateEvents: LateEvents;
   readonly progress: HostProgress;
   readonly unfit: UnfitTally;
@@ -67,7 +65,6 @@ export class EntityServer implements ShardServer, EntityHost {
     this.moves = new ShardMoves(this, this.#active);
     this.#failures = new StoreFailures(context.clock, (row) => this.wake(row) !== undefined);
     this.#stalled = new StalledSenders(context.clock, (row) => this.wake(row) ?? this.wakeBy(0));
-    this.keptSweeper = new KeptSweeper(context, this.#tokens);
     this.lateEvents = new LateEvents(this, this.#active);
     this.progress = new HostProgress(this);
     this.unfit = new UnfitTally(context);
@@ -156,7 +153,6 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#acquiredAt.set(shard, this.context.wallTime());
     this.changes.addGap();
     this.#leaving.delete(shard);
-    this.keptSweeper.schedule();
     this.#stalled.clear();
     // The store does not show that an undo is owed, so the scan might not load these entities.
     for (const [id, remains] of [...this.#remains]) if (remains.shard === shard) void this.wake({ id, shard });
@@ -196,7 +192,6 @@ export class EntityServer implements ShardServer, EntityHost {
     this.#active.close();
     this.waker.close();
     this.progress.close();
-    this.keptSweeper.cancel();
     this.unfit.cancel();
     this.callLog.flush();
     this.#failures.close();

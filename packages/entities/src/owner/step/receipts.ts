@@ -43,14 +43,16 @@ export const purposeOf = (type: EntityOperation['type'], eventType: string | und
 /** Records the key of a request. */
 export const withKey = (
   receipts: readonly KeyReceipt[],
-  { key, alias, sender }: EntityOperation,
+  { key, alias, sender, fingerprint }: EntityOperation,
   result?: Pick<KeyReceipt, 'code' | 'outcome' | 'use'>,
 ): readonly KeyReceipt[] => {
-  const all = key === undefined ? receipts : [...receipts, { key, ...(sender && { sender }), ...result }];
+  // The key of a message is never compared, because an erasure may change the message between two tries.
+  const ofApp = fingerprint && { fingerprint };
+  const all = key === undefined ? receipts : [...receipts, { key, ...(sender ? { sender } : ofApp), ...result }];
   if (alias === undefined) return all;
   // A message that has surely had no effect leaves the app's key free.
   const { code, ...use } = result ?? {};
-  return code && code !== 'ENTITY_MESSAGE_IN_DOUBT' ? all : [...all, { key: alias, ...use }];
+  return code && code !== 'ENTITY_MESSAGE_IN_DOUBT' ? all : [...all, { key: alias, ...use, ...ofApp }];
 };
 
 /** Records that `draft` is the result of a request. Without `isFirst`, an earlier step has recorded its key. */

@@ -1,4 +1,5 @@
 import type { Message } from '@synod/protocol';
+import { keyReusedError } from '@synod/statechart/internal';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import type { EntityState, KeyReceipt } from '../../row/state.ts';
 import type { EntitySettings } from '../../settings/settings.ts';
@@ -21,7 +22,13 @@ export function isRepetition(state: EntityState, request: NumberedRequest, { use
 export const purposeOfOperation = ({ type, event }: EntityOperation): string =>
   purposeOf(type, event && (unpackArgument(event) as Message).type);
 
-/** Logs a request that is dropped although it differs from the first one with its key. */
+/** Refuses a request that differs from the one in a receipt. A creation or a deletion counts as taken. */
+export function reusedKeyError(label: string, { outcome = true, use }: KeyReceipt) {
+  const isRefused = outcome !== true && !!use?.[0].startsWith('send ');
+  return keyReusedError(`The entity ${label}`, isRefused ? { taken: false, guards: outcome } : { taken: true });
+}
+
+/** Logs a request that is dropped although it has another type than the first one with its key. */
 export function warnOfOtherPurpose({ warn }: EntitySettings, label: string, { use }: KeyReceipt, purpose: string) {
   if (use && use[0] !== purpose)
     warn(

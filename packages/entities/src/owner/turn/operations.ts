@@ -1,4 +1,5 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
+import { isOtherUse } from '../../requests/fingerprints.ts';
 import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
 import { isFromApp } from '../../row/app-messages.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
@@ -16,7 +17,7 @@ import type { LoadedEntity } from '../start/loaded-entity.ts';
 import { migrateEntity, resumeEntity, storeWakeTime } from '../start/versions.ts';
 import { checkRoom } from '../step/limits.ts';
 import { classifyRequest, receiptExpiry, withKey } from '../step/receipts.ts';
-import { isReserved, reservationForRefusal } from '../step/used-keys.ts';
+import { isReserved, reservationForRefusal, reusedKeyError } from '../step/used-keys.ts';
 import { resumeWithEvent } from './correction.ts';
 import type { QueuedWork } from './queued-work.ts';
 import { send } from './send.ts';
@@ -47,6 +48,11 @@ export function performRequest(entity: LoadedEntity, work: QueuedWork, request: 
   if (receipt?.code) throw new SynodError(receipt.code, `The entity ${row.label} has rejected the message.`);
   const kind = classifyRequest(row.state, request, row.now);
   if (kind === 'applied') return type === 'delete' ? undefined : earlierAnswer(entity, request);
+  if (receipt && isOtherUse(receipt.fingerprint, request.operation.fingerprint, row.host.context)) {
+    const error = reusedKeyError(row.label, receipt);
+    if (sender) noteRejection(row, request, error);
+    throw error;
+  }
   if (type !== 'delete' && !(receipt && sender)) entity.checkUsable();
   if (receipt) return undefined;
   if (kind === 'overtaken' && !event && !needsFreeId(request.operation)) return undefined;
@@ -120,6 +126,12 @@ async function earlierAnswer({ row, driver }: LoadedEntity, { caller, sequence }
   return withUnsent(answer, row.outbox);
 }
 
+/** A late copy of a rejected message must be rejected too. */
+function noteRejection(row: CachedRow, { operation }: NumberedRequest, { code }: SynodError): void {
+  const receipts = withKey(row.state.receipts, operation, { code });
+  row.note({ receipts, expiresAt: receiptExpiry(row.host.context, row.now) });
+}
+
 async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {
   const { row } = entity;
   try {
@@ -132,10 +144,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);
     if (!isCreation) await sendRequest(entity, current, isAlone);
   } catch (error) {
-    if (isFinalRejection(error)) {
-      const receipts = withKey(row.state.receipts, request.operation, { code: error.code });
-      row.note({ receipts, expiresAt: receiptExpiry(row.host.context, row.now) });
-    }
+    if (isFinalRejection(error)) noteRejection(row, request, error);
     throw error;
   }
   const code = row.state.receipts.find(({ key }) => key === request.operation.key)?.code;

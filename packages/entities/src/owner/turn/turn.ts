@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import { newestStayingVersion } from '../../hosts/members.ts';
+import { isOtherUse } from '../../requests/fingerprints.ts';
 import type { NumberedRequest, StoredSnapshot } from '../../requests/requests.ts';
 import { isFromInbox } from '../../row/app-messages.ts';
 import type { KeyReceipt } from '../../row/state.ts';
@@ -69,6 +70,7 @@ export async function prepareTurn(entity: LoadedEntity, turn: readonly QueuedWor
 function noteRepetition({ row }: LoadedEntity, request: NumberedRequest, receipt: KeyReceipt): boolean {
   const { sender, alias } = request.operation;
   if (sender ? receipt.key !== alias : !isRepetition(row.state, request, receipt, row.now)) return false;
+  if (isOtherUse(receipt.fingerprint, request.operation.fingerprint, row.host.context)) return false;
   warnOfOtherPurpose(row.host.context, row.label, receipt, purposeOfOperation(request.operation));
   warnOfEarlierEntity(row.host.context, row.label, receipt, row.state);
   return true;

@@ -47,8 +47,16 @@ function problemWith(status: number, { code, message, definite, details, docs }:
   return { type: 'about:blank', title, status, detail: message, code, definite, details, docs };
 }
 
+/** The names of guards stay on the server. */
+function reusedKeyProblem({ code, details }: SynodError): EntityProblem {
+  const text = 'The Idempotency-Key was used for a different request, whose outcome stands; use a new key.';
+  const outcome = { taken: Object(details.outcome).taken === true };
+  return problemWith(422, new SynodError(code, text, { definite: false, details: { outcome } }));
+}
+
 export function publicProblemOf(error: unknown): EntityProblem {
   if (error instanceof HttpRefusal) return error.problem;
+  if (isSynodError(error, 'KEY_REUSED')) return reusedKeyProblem(error);
   const known = isSynodError(error) ? error : undefined;
   const code = known && known.code in ANSWERS ? known.code : 'ENTITY_HANDLER_FAILED';
   const [status, text] = ANSWERS[code] as [number, string];

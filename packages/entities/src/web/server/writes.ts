@@ -4,7 +4,8 @@ import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { SERVED } from '../../client/handle.ts';
 import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import { purposeOf } from '../../owner/step/receipts.ts';
-import { warnOfOtherPurpose } from '../../owner/step/used-keys.ts';
+import { reusedKeyError, warnOfOtherPurpose } from '../../owner/step/used-keys.ts';
+import { isOtherUse, requestFingerprintOf } from '../../requests/fingerprints.ts';
 import { entityLabel, withDefinite } from '../../shared/errors.ts';
 import { packCaller } from '../../values/values.ts';
 import { USER_FIELD, type ViewedEntity } from '../wire.ts';
@@ -35,13 +36,18 @@ export async function readHttpWrite(service: EntityService, incoming: Incoming, 
   const conditions = new Preconditions(request);
   const body = await readJsonBody(request, service.options.maxBodyBytes ?? 100_000);
   const madeBy = new URL(request.url).searchParams.get(USER_FIELD);
-  return { id, by, madeBy, body, conditions, key, alias };
+  const method = request.method === 'PUT' ? 'create' : 'send';
+  const fingerprint = key === undefined ? undefined : requestFingerprintOf(method, body, service.instance.version);
+  return { id, by, madeBy, body, conditions, key, alias, fingerprint };
 }
 
-/** The receipt of an earlier try of a write. */
-async function earlierReceipt({ instance }: EntityService, { id, key, alias }: HttpWrite) {
+/** The receipt of an earlier try of a write. @throws SynodError `KEY_REUSED` if that had another body. */
+async function earlierReceipt({ instance }: EntityService, { id, key, alias, fingerprint }: HttpWrite) {
   const find = async (each: string | undefined) => (each === undefined ? undefined : storedReceipt(instance, id, each));
-  return (await find(key)) ?? (await find(alias));
+  const receipt = (await find(key)) ?? (await find(alias));
+  if (receipt && isOtherUse(receipt.fingerprint, fingerprint, instance))
+    throw reusedKeyError(entityLabel(instance.name, id), receipt);
+  return receipt;
 }
 
 /** @throws if the page has made the write for another user than its caller. */
@@ -52,7 +58,7 @@ export async function refuseOtherUser(service: EntityService, write: HttpWrite):
 }
 
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, alias, body, conditions } = write;
+  const { id, by, key, alias, fingerprint, body, conditions } = write;
   const before = await service.read(id, by);
   let event: EventObject | undefined;
   try {
@@ -72,7 +78,8 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
     return { shown: await service.read(id, by), isRepeated: true };
   }
   // The entity may change between the read and the step, so its owner compares the revision again.
-  const options = { by, key, [SERVED]: { alias, revision: conditions.namesRevisions ? before.revision : undefined } };
+  const revision = conditions.namesRevisions ? before.revision : undefined;
+  const options = { by, key, [SERVED]: { alias, fingerprint, revision } };
   let snapshot: EntitySnapshot;
   try {
     snapshot = await service.entities.get(id).send(event, options);
@@ -122,7 +129,7 @@ async function checkedEvent(service: EntityService, body: unknown): Promise<Even
 }
 
 export async function createForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
-  const { id, by, key, alias, body, conditions } = write;
+  const { id, by, key, alias, fingerprint, body, conditions } = write;
   const { create } = service.options;
   // `create.input` may refuse a second time, for example because of a quota.
   if (await earlierReceipt(service, write)) return { shown: await service.read(id, by), isRepeated: true };
@@ -135,7 +142,7 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   else conditions.checkUntagged();
   // A creation must not follow a deletion that the precondition has not seen.
   if (before) throw new SynodError('ENTITY_EXISTS', 'The entity exists.');
-  const options = { by, key, [SERVED]: { alias } };
+  const options = { by, key, [SERVED]: { alias, fingerprint } };
   try {
     return showWritten(service, write, await service.entities.get(id).create(input, options));
   } catch (error) {

@@ -26,7 +26,7 @@ export const REQUIRED = [
     'a declared drop is erased',
     'a context fits its schema',
   ],
-  ...['a key with another event is logged', 'a joining host aborts no charge', 'a charge gets its whole time'],
+  ...['a key with another event is refused', 'a joining host aborts no charge', 'a charge gets its whole time'],
 ];
 
 /** The number of subscriptions that never end. */

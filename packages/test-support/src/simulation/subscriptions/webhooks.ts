@@ -45,10 +45,15 @@ export class Webhooks {
     const account = oracle.accounts.get(terms.id);
     if (account?.invoices.length === terms.periods) world.count('webhook after the last period');
     return this.#fleet.attempt('subscription', async (subscriptions) => {
-      const isRepeated = await handle(subscriptions, terms, type, key);
-      world.check('a repeated key is marked', !isRepeated && `${key} of ${terms.id} is not`);
-      if (type === 'CREDIT') return;
-      world.check('a key with another event is logged', !world.counts['log: ENTITY_KEY_REUSED'] && `${key} is not`);
+      if (type === 'CREDIT') {
+        const isRepeated = await handle(subscriptions, terms, type, key);
+        return world.check('a repeated key is marked', !isRepeated && `${key} of ${terms.id} is not`);
+      }
+      const isRefused = await handle(subscriptions, terms, type, key).then(
+        () => false,
+        (error) => error.code === 'KEY_REUSED' || Promise.reject(error),
+      );
+      world.check('a key with another event is refused', !isRefused && `${key} of ${terms.id} is not`);
     });
   }
 }
