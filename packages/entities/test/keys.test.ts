@@ -16,7 +16,11 @@ test.each([0, 20])('keys outlive the history and the entity, with %i later keys'
   await t.settle(entity.send({ type: 'CLOSE' }, { key: 'last' }));
   await t.clock.advance(HOUR - 10_000);
   await t.settle(entity.create());
-  for (const [key, event] of Object.entries({ taken: set({}), ignored: { type: 'UNKNOWN' }, last: { type: 'CLOSE' } })) {
+  for (const [key, event] of Object.entries({
+    taken: set({}),
+    ignored: { type: 'UNKNOWN' },
+    last: { type: 'CLOSE' },
+  })) {
     const { value, outcome } = await t.settle(entity.send(event, { key }));
     expect([value, outcome]).toMatchObject(['open', { taken: key !== 'ignored', repeated: true }]);
     await expect(t.settle(entity.send(set({ key }), { key }))).rejects.toMatchObject({ code: 'KEY_REUSED' });

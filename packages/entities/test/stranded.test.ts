@@ -147,6 +147,7 @@ test('a host that is ahead of a receiver reports the messages that it sends late
   const sender = (await t.open('b', shop)).get('s');
   await t.clock.advance(60_000);
   await t.settle(sender.create().then(() => sender.send({ type: 'TELL' })));
-  await t.clock.advance(300_000);
+  // A look has just ended, and the next one begins after five minutes.
+  await t.clock.advance(301_000);
   expect(reportsIn(t)).toEqual(['ENTITY_STRANDED']);
 });
