@@ -1,4 +1,4 @@
-import { inContextOfImport as ofPlatform } from '#platform';
+import { withoutAsyncContext as ofPlatform } from '#platform';
 
 // A re-export would put `#platform` into the declarations, where TypeScript's `node10` resolution cannot find it.
-export const inContextOfImport: <T>(work: () => T) => T = ofPlatform;
+export const withoutAsyncContext: <T>(work: () => T) => T = ofPlatform;

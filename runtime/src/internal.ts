@@ -1,7 +1,7 @@
 // For Synod's other packages. This entry is not published.
 
 export { checkSerialisable } from '@synod/protocol/internal/host';
-export { inContextOfImport } from './async-context.ts';
+export { withoutAsyncContext } from './async-context.ts';
 export type { Skew } from './faults/skewed-clock.ts';
 export type { SpanOfStep, Spans } from './instruments.ts';
 export { withDatesOf } from './msgpack-dates.ts';

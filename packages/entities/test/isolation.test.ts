@@ -49,31 +49,28 @@ describe.each(['local', 'remote'])('a %s entity', (place) => {
     expect(seen).toStrictEqual([create(), create()]);
   });
 
-  it.each([0, 62_000])(
-    'runs only its promises in the async context of their callers, after a pause of %i ms',
-    async (pauseMs) => {
-      const tenant = new AsyncLocalStorage<string>();
-      const seen: unknown[] = [];
-      const seenByPromises: unknown[] = [];
-      const look = () => void seen.push(tenant.getStore());
-      const machine = createMachine({
-        id: 'job',
-        initial: 'idle',
-        states: {
-          idle: { on: { GO: { target: 'busy', actions: [assign(() => look() ?? {}), look] } } },
-          busy: { invoke: { src: fromPromise(async () => seenByPromises.push(tenant.getStore())), onDone: 'idle' } },
-        },
-      });
-      const { test, orders } = await start(machine);
-      const names = ['ann', 'bob'];
-      await test.settle(Promise.all(names.map((name) => orders.get(name).create())));
-      await test.clock.advance(pauseMs);
-      const go = (name: string) => orders.get(name).send({ type: 'GO' });
-      const afterSend = names.map((name) => tenant.run(name, () => go(name).then(() => tenant.getStore())));
-      expect(await test.settle(Promise.all(afterSend))).toEqual(names);
-      tenant.disable();
-      expect(seen).toEqual(Array(4).fill(undefined));
-      expect(seenByPromises.sort()).toEqual(place === 'local' ? names : [undefined, undefined]);
-    },
-  );
+  it.each([0, 62_000])('runs nothing in the async context of a caller, after a pause of %i ms', async (pauseMs) => {
+    const tenant = new AsyncLocalStorage<string>();
+    const seen: unknown[] = [];
+    const seenByPromises: unknown[] = [];
+    const look = () => void seen.push(tenant.getStore());
+    const machine = createMachine({
+      id: 'job',
+      initial: 'idle',
+      states: {
+        idle: { on: { GO: { target: 'busy', actions: [assign(() => look() ?? {}), look] } } },
+        busy: { invoke: { src: fromPromise(async () => seenByPromises.push(tenant.getStore())), onDone: 'idle' } },
+      },
+    });
+    const { test, orders } = await start(machine);
+    const names = ['ann', 'bob'];
+    await test.settle(Promise.all(names.map((name) => orders.get(name).create())));
+    await test.clock.advance(pauseMs);
+    const go = (name: string) => orders.get(name).send({ type: 'GO' });
+    const afterSend = names.map((name) => tenant.run(name, () => go(name).then(() => tenant.getStore())));
+    expect(await test.settle(Promise.all(afterSend))).toEqual(names);
+    tenant.disable();
+    expect(seen).toEqual(Array(4).fill(undefined));
+    expect(seenByPromises).toEqual([undefined, undefined]);
+  });
 });

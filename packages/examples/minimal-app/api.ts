@@ -11,8 +11,6 @@ export function openTickets(instance: Pick<EntitiesOptions, 'system' | 'store' |
     machine: ticketMachine,
     // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.
     finishedChildren: 'drop',
-    // A ticket outlives its requests, so its code must not see their AsyncLocalStorage, such as a transaction.
-    inheritAsyncContext: false,
   });
 }
 

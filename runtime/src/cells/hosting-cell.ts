@@ -8,6 +8,7 @@ import type {
   RestoreResult,
   StepTransaction,
 } from '@synod/statechart/internal/host';
+import { withoutAsyncContext } from '../async-context.ts';
 import { actorCrashedError } from '../system-errors.ts';
 import { ActorCell } from './actor-cell.ts';
 import { ACTOR_FIELD, actorFieldChanges } from './actor-field.ts';
@@ -57,7 +58,7 @@ export class HostingCell extends ActorCell {
   protected begin(seed: number, state: DurableState | undefined): Promise<void> | undefined {
     const record = state?.[ACTOR_FIELD] as ActorRecord | undefined;
     const dropped = state?.[DROPPED_FIELD] as readonly DroppedFields[] | undefined;
-    return this.#start(record, this.instantiate(seed, record, dropped));
+    return this.#start(record, () => this.instantiate(seed, record, dropped));
   }
 
   protected override restored({ contexts }: RestoreResult, before: readonly DroppedFields[] = []): void {
@@ -65,17 +66,25 @@ export class HostingCell extends ActorCell {
   }
 
   protected resume(seed: number, recorded: RecordedActor): Promise<void> | undefined {
-    return this.#start(undefined, this.instantiate(seed, toStoredActor(recorded, this.wallTime()), undefined, true));
+    const record = toStoredActor(recorded, this.wallTime());
+    return this.#start(undefined, () => this.instantiate(seed, record, undefined, true));
   }
 
   /** At the first start, the promise settles when the first step is stored. */
-  #start(record: ActorRecord | undefined, first: () => StepTransaction): Promise<void> | undefined {
+  #start(record: ActorRecord | undefined, create: () => () => StepTransaction): Promise<void> | undefined {
+    const first = this.isDurable ? withoutAsyncContext(create) : create();
     const run = (spawn?: StepCause['spawn']) => void this.run(first, { start: { record }, spawn });
     return this.phase === 'starting' ? new Promise((resolve, reject) => run({ resolve, reject })) : run();
   }
 
-  /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
+  /** A persisted actor outlives the requests that reach it, so it runs in the async context of none. */
   protected run(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
+    if (this.isDurable) withoutAsyncContext(() => this.#step(take, cause, before));
+    else this.#step(take, cause, before);
+  }
+
+  /** Takes a step, and commits or undoes it. If `take` runs the effects of a stored step, `before` is that step. */
+  #step(take: () => StepTransaction, cause: StepCause, before?: Stored): void {
     const { live } = this;
     this.isHeld = true;
     const step = take();

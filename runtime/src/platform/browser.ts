@@ -51,7 +51,7 @@ export const cancelTurn = (turn: unknown): void => {
 
 export const afterMicrotasks = (): Promise<void> => new Promise((resolve) => void nextTurn(resolve));
 
-export const inContextOfImport = <T>(work: () => T): T => work();
+export const withoutAsyncContext = <T>(work: () => T): T => work();
 
 /** Leaves objects out: the console shows them, and code that hides their credentials would add 3 kB to each page. */
 export const describeLogged = (value: unknown): string => (Object(value) === value ? '(object)' : String(value));

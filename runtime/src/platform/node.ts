@@ -39,10 +39,22 @@ export const cancelTurn = (turn: unknown): void => clearImmediate(turn as NodeJS
 export const afterMicrotasks = (): Promise<void> =>
   new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
 
-const contextOfImport = new AsyncResource('synod');
+/**
+ * Node has no call that leaves every `AsyncLocalStorage`, and an app may import Synod within a request. So this resource
+ * drops all that it has inherited. Its ids are its only numbers.
+ */
+const emptyContext = new AsyncResource('synod');
+for (const key of Object.getOwnPropertySymbols(emptyContext))
+  if (typeof Reflect.get(emptyContext, key) !== 'number') Reflect.deleteProperty(emptyContext, key);
 
-/** Runs `work` with the values that each `AsyncLocalStorage` had when the runtime was first imported. */
-export const inContextOfImport = <T>(work: () => T): T => contextOfImport.runInAsyncScope(work);
+const copyOfContext = () => new AsyncResource('synod');
+
+/**
+ * Runs `work` without the value of any `AsyncLocalStorage`.
+ * Each run gets a copy, because before Node 24 `enterWith` changes the current resource.
+ */
+export const withoutAsyncContext = <T>(work: () => T): T =>
+  emptyContext.runInAsyncScope(copyOfContext).runInAsyncScope(work);
 
 const LOG_LIMITS = { depth: 5, items: 20, characters: 1_000, values: 200 };
 

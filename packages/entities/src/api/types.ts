@@ -59,12 +59,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    * Messages between entities are not checked, so a stricter schema never refuses a stored message.
    */
   readonly validate?: boolean | undefined;
-  /**
-   * False: the machine's code sees the `AsyncLocalStorage` of no caller, only the values from Synod's import.
-   * Use it if your app keeps a transaction or a tenant there. Default true: a promise sees that of the request which
-   * started it, if this instance made the request. All other code sees that of the call of `entities`.
-   */
-  readonly inheritAsyncContext?: boolean | undefined;
+  /** It has no effect: the machine's code never sees the `AsyncLocalStorage` of a caller. */
+  readonly inheritAsyncContext?: false | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, PromisePolicy>> | undefined;
   /**

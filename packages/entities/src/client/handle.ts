@@ -11,7 +11,6 @@ import { type RequestFingerprint, requestFingerprintOf } from '../requests/finge
 import { packImport } from '../requests/imports.ts';
 import { type EntityOperation, LONG_POLL_MS, type OperationOf, type StoredSnapshots } from '../requests/requests.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
-import { AsyncContext, requestContexts } from '../shared/async-context.ts';
 import {
   entityDoneError,
   entityLabel,
@@ -204,8 +203,6 @@ export class EntityHandle {
       if (options !== undefined) this.#checkOptions(type, options);
       const operation = this.#operationOf(type, options, argument);
       if (options !== undefined && operation.type !== 'read') this.#addOptions(operation, options, argument);
-      if (this.#settings.inheritAsyncContext && (operation.event ?? operation.input ?? operation.snapshot))
-        requestContexts.set(operation, new AsyncContext());
       return this.#calls.request(this.id, operation, options?.timeoutMs).then((result) => this.#copyOf(type, result));
     } catch (error) {
       return Promise.reject(error);

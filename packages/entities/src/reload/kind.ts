@@ -2,7 +2,6 @@ import { isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
 import { Observable, type ObservedValueOf, type Subscriber } from 'rxjs';
 import type { EntitiesApi } from '../api/types.ts';
-import { AsyncContext } from '../shared/async-context.ts';
 import { entitiesClosedError } from '../shared/errors.ts';
 
 /** The open entities of one call of `entities`. */
@@ -81,10 +80,7 @@ export class ReloadableKind {
    */
   async call<T>(use: (api: EntitiesApi) => T | Promise<T>): Promise<T> {
     const held = this.#held;
-    if (held) {
-      const context = new AsyncContext();
-      return new Promise((resolve) => held.push(() => resolve(context.run(() => this.call(use)))));
-    }
+    if (held) return new Promise((resolve) => held.push(() => resolve(this.call(use))));
     const api = this.current;
     try {
       return await use(api);

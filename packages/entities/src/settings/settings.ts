@@ -1,11 +1,9 @@
 import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
 import { type Clock, randomKey } from '@synod/runtime';
-import { inContextOfImport } from '@synod/runtime/internal';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
 import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
-import { AsyncContext } from '../shared/async-context.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
 import { warnOfUnfitStates } from './machine-warnings.ts';
@@ -50,9 +48,6 @@ export interface EntitySettings
   readonly startUp: StartUp;
   /** What the store adds to an error about instances that cannot reach each other. Empty, or begins with a space. */
   readonly transportAdvice: string;
-  readonly inheritAsyncContext: boolean;
-  /** The context of the call of `entities`, or without `inheritAsyncContext`, that of Synod's import. */
-  readonly asyncContext: AsyncContext;
   readonly isHost: boolean;
   readonly url: string | null;
   /** The id of this instance, which is new at each start. */
@@ -82,9 +77,12 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
-  const { fields, redact = [], validate = false, inheritAsyncContext = true } = options;
-  if (typeof inheritAsyncContext !== 'boolean')
-    throw entityInvalidError('option inheritAsyncContext', 'use true or false');
+  const { fields, redact = [], validate = false } = options;
+  if ((options.inheritAsyncContext ?? false) !== false)
+    throw entityInvalidError(
+      'option inheritAsyncContext',
+      "remove it, because a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
+    );
   if (typeof validate !== 'boolean') throw entityInvalidError('option validate', 'use true or false');
   const schemas = validate ? new ArgumentSchemas(machine) : undefined;
   const { finishedChildren = 'keep' } = options;
@@ -136,8 +134,6 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
     finishedChildren,
     startUp,
     transportAdvice: (store as { transportAdvice?: string } | undefined)?.transportAdvice ?? '',
-    inheritAsyncContext,
-    asyncContext: inheritAsyncContext ? new AsyncContext() : inContextOfImport(() => new AsyncContext()),
     internals: internalsOf(system),
     clock,
     warn,

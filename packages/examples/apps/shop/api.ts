@@ -20,8 +20,6 @@ export function openOrders(instance: Instance, actors: Actors = {}) {
     machine: orderMachine.provide({ actors }),
     // Spawned children leave the snapshot when they have finished. Use 'keep' if the machine looks them up.
     finishedChildren: 'drop',
-    // An order outlives its requests, so its code must not see their AsyncLocalStorage, such as a transaction.
-    inheritAsyncContext: false,
     // Lists filter by these fields. The operator's dashboard shows them and a week of steps, but no card.
     fields: ({ context }) => ({ customer: context.customer, cents: totalOf(context.items) }),
     historyMs: 7 * 86_400_000,

@@ -3,6 +3,7 @@ import {
   type ActivationEvent,
   activationMachine,
 } from '@synod/machines/internal/entity-activation';
+import { withoutAsyncContext } from '@synod/runtime/internal';
 import { compile } from '@synod/statechart';
 import { shareSteps } from '@synod/statechart/internal';
 import type { SnapshotFrom } from 'xstate';
@@ -266,7 +267,7 @@ export class Driver implements WriteListener {
 
   #carryOut(): ActivationEvent {
     // A commit also serves other entities, so it may end in the async context of any caller.
-    const undo = this.row.host.context.asyncContext.run(() => this.#machine.carryOut());
+    const undo = withoutAsyncContext(() => this.#machine.carryOut());
     if (!this.isClosed) this.#current = resolveAll(this.#current);
     if (!undo) return this.#isParked ? { ...ACTED, isParked: true } : ACTED;
     this.#undo = { ...undo, timeline: this.row.timeline };

@@ -1,4 +1,5 @@
 import { address } from '@synod/protocol';
+import { withoutAsyncContext } from '@synod/runtime/internal';
 import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
 import { type HostedTimer, hasEffects, type StepTransaction, type Successor } from '@synod/statechart/internal/host';
 import type { Snapshot } from 'xstate';
@@ -105,6 +106,6 @@ export class EntityCell extends DrivenCell {
   }
 
   protected override run(take: () => StepTransaction, cause: ActorStep['cause']): void {
-    this.#context.asyncContext.run(() => super.run(take, cause));
+    withoutAsyncContext(() => super.run(take, cause));
   }
 }

@@ -14,7 +14,6 @@ import type { HistoryEntry } from '../../history/format.ts';
 import type { EntityOperation, NumberedRequest } from '../../requests/requests.ts';
 import { droppedOf, withDropped } from '../../row/dropped.ts';
 import type { EntityState } from '../../row/state.ts';
-import { requestContexts } from '../../shared/async-context.ts';
 import { idOfRow } from '../../values/ids.ts';
 import { createPatch } from '../../values/patch.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
@@ -265,7 +264,6 @@ export class EntityMachine implements CellDriver {
     const runs = effects.promises?.length ? this.#promises.recordsOf(effects.promises) : undefined;
     const cause: StepCause | undefined = effects.receipt ?? this.starting;
     if (cause?.isCorrection && !cause.state) checkCorrectionStep(row.state, effects, runs);
-    this.#runner?.contexts.noteStep(effects, cause?.request && requestContexts.get(cause.request.operation));
     const outcome = effects.causes[0]?.outcome;
     if (cause && !cause.state) cause.outcome = outcome && (outcome.taken || outcome.guards);
     const messages = effects.outputs.length ? outboxMessagesOf(effects.outputs, row.host, row.state.revision + 1) : [];

@@ -1,3 +1,4 @@
+import { withoutAsyncContext } from '@synod/runtime/internal';
 import type {
   ActorStep,
   DrivenCell,
@@ -17,7 +18,6 @@ import { noteOfRetry } from '../step/failures.ts';
 import type { PromiseCall } from './call.ts';
 import { CallTurn } from './call-turn.ts';
 import { endedCallsOf } from './ended-calls.ts';
-import { PromiseContexts } from './promise-contexts.ts';
 import { mayRetry, pauseAfter, restOfPause } from './retry.ts';
 import { RunMemory } from './runs.ts';
 import { SqlCall, type SqlEntity } from './sql-call.ts';
@@ -34,7 +34,6 @@ type PromiseActor = DrivenPromise['actor'];
 export class EntityPromises {
   readonly memory: RunMemory;
   readonly results: StoredResults;
-  readonly contexts = new PromiseContexts();
   readonly #entity: SqlEntity;
   /** The actors whose next call waits. A hand-over does not wait for them. */
   readonly waiting = new WeakMap<object, CallWait>();
@@ -306,15 +305,14 @@ export class EntityPromises {
     this.#mayHaveCalled.add(start.actor);
     // A call that begins at once cannot wait for this write, because the next event could stop it.
     if (this.#recordOf(id)?.isWaiting) void Promise.resolve().then(() => this.#storeWaiting(start.actor, false));
-    const context = this.contexts.of(start.actor) ?? host.context.asyncContext;
-    if (isSqlActor(start.actor.logic)) return new SqlCall(this.#entity, id, start, context, timeoutMs);
+    if (isSqlActor(start.actor.logic)) return new SqlCall(this.#entity, id, start, timeoutMs);
     if (this.#interrupted.delete(start.actor))
       host.context.warn(
         'ENTITY_PROMISE_REPEATED',
         `The promise "${nameOfPromise(start)}" of ${label} starts again, because no result of its last start was stored.`,
       );
     // A lazy query begins when its `then` is called.
-    const create: typeof start.create = (args) => context.run(() => Promise.resolve(start.create(args)));
+    const create: typeof start.create = (args) => withoutAsyncContext(() => Promise.resolve(start.create(args)));
     return this.memory.call(id, { ...start, create }, timeoutMs);
   }
 

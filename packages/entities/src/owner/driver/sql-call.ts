@@ -1,5 +1,6 @@
 import { isSynodError, SynodError } from '@synod/protocol';
 import type { Timer } from '@synod/runtime';
+import { withoutAsyncContext } from '@synod/runtime/internal';
 import type { CellHold, DrivenPromise } from '@synod/runtime/internal/hosting';
 import { describeError, parentOf, sqlFunctionOf } from '@synod/statechart/internal';
 import { copyData, idPathOf, resolvePromise } from '@synod/statechart/internal/host';
@@ -7,7 +8,6 @@ import type { AnyActorRef } from 'xstate';
 import type { SqlRuns, SqlTransaction } from '../../contract/sql-runs.ts';
 import type { EntityWrite } from '../../contract/store.ts';
 import { packWithSqlResult } from '../../row/results.ts';
-import type { AsyncContext } from '../../shared/async-context.ts';
 import { packResult, unpackArgument } from '../../values/values.ts';
 import type { CachedRow } from '../commit/cached-row.ts';
 import type { WriteCarrier } from '../commit/row-writer.ts';
@@ -77,7 +77,6 @@ export class SqlCall {
   readonly #entity: SqlEntity;
   readonly #id: string;
   readonly #start: DrivenPromise;
-  readonly #context: AsyncContext;
   readonly #limitMs: number;
   #hold: CellHold | undefined;
   #timers: Timer[] = [];
@@ -87,11 +86,10 @@ export class SqlCall {
   #overtaken = { count: 0, ms: 0 };
   #losses = 0;
 
-  constructor(entity: SqlEntity, id: string, start: DrivenPromise, context: AsyncContext, limitMs = DEFAULT_LIMIT_MS) {
+  constructor(entity: SqlEntity, id: string, start: DrivenPromise, limitMs = DEFAULT_LIMIT_MS) {
     this.#entity = entity;
     this.#id = id;
     this.#start = start;
-    this.#context = context;
     this.#limitMs = limitMs;
     const done = this.#repeat();
     this.ended = done.catch(() => {});
@@ -173,7 +171,7 @@ export class SqlCall {
       const source = sqlFunctionOf(actor.logic) as NonNullable<ReturnType<typeof sqlFunctionOf>>;
       // A call may change its input in place.
       const call = (client: unknown) => source({ client, input: copyData(args.input), signal } as never);
-      const running = this.#context.run(() => transaction.run(call, source));
+      const running = withoutAsyncContext(() => transaction.run(call, source));
       const result = packResult(name, await unlessAborted(running, signal));
       this.#cancelTimers();
       await this.#holdMachine(signal);

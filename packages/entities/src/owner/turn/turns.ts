@@ -1,3 +1,4 @@
+import { withoutAsyncContext } from '@synod/runtime/internal';
 import type { EntityResult } from '../../requests/requests.ts';
 import { mustSpillReceipts, spillReceipts } from '../commit/side-rows.ts';
 import type { Watchers } from '../outputs/watchers.ts';
@@ -42,7 +43,7 @@ export class Turns implements WorkListener {
 
   /** No turn begins before `load` has resolved. */
   startAfter(load: () => Promise<void>): void {
-    this.#entity.row.host.context.asyncContext.run(() => this.#continueAfter(load(), () => this.#next()));
+    withoutAsyncContext(() => this.#continueAfter(load(), () => this.#next()));
   }
 
   add(work: QueuedWork): void {
@@ -50,7 +51,7 @@ export class Turns implements WorkListener {
     if (!this.isIdle) return;
     this.isIdle = false;
     // The other requests of the batch join the turn.
-    this.#entity.row.host.context.asyncContext.run(() => void RESOLVED.then(() => this.#next()));
+    withoutAsyncContext(() => void RESOLVED.then(() => this.#next()));
   }
 
   /** Answers all queued work but the first. */
