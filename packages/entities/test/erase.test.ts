@@ -211,6 +211,15 @@ it('reports a text that remains in a key, and changes nothing in a repeat', asyn
   expect(await storedRow(t)).toEqual(row);
 });
 
+it('forgets the hashes of events, but not their keys', async () => {
+  const { t, claims, entity } = await start({});
+  const send = (email: string) => t.settle(entity.send(set({ email }), { key: 'a' }));
+  await send(ADDRESS);
+  await expect(send('a guess')).rejects.toMatchObject({ code: 'KEY_REUSED' });
+  await t.settle(claims.erase('1', EMAIL));
+  for (const guess of ['a guess', ADDRESS]) expect((await send(guess)).context).toEqual({ email: '(erased)' });
+});
+
 it('refuses an unknown entity and bad names', async () => {
   const { t, claims } = await start();
   await expect(t.settle(claims.erase('2', EMAIL))).rejects.toMatchObject({ code: 'ENTITY_NOT_FOUND' });

@@ -40,8 +40,8 @@ export const afterMicrotasks = (): Promise<void> =>
   new Promise((resolve) => void Promise.resolve().then(() => process.nextTick(resolve)));
 
 /**
- * Node has no call that leaves every `AsyncLocalStorage`, and an app may import Synod within a request. So this resource
- * drops all that it has inherited. Its ids are its only numbers.
+ * Node has no call that leaves every `AsyncLocalStorage`, and an app may import Synod within a request. So this
+ * resource drops all that it has inherited. Its ids are its only numbers.
  */
 const emptyContext = new AsyncResource('synod');
 for (const key of Object.getOwnPropertySymbols(emptyContext))

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, expectTypeOf, it } from 'vitest';
+import { serveEntities } from '../../src/web/server/index.ts';
 import { ADD, requestOf, servedClaims } from './served-claims.ts';
 
 it.each([null, undefined])('a caller whose id is %s is not signed in', async (id) => {
@@ -31,6 +32,17 @@ it('an error in a view has only its name and its code', async () => {
     refused: { name: 'TypeError', code: 'ECONNREFUSED' },
     tries: [{ error: { name: 'Error' } }],
   });
+});
+
+it('the type of a view shows what is left of an error', async () => {
+  const { claims } = await servedClaims();
+  const view = () => ({ error: new Error() as Error | null, note: { name: 'a', message: 'b' } });
+  const shown = await serveEntities(claims, { caller: () => 'ann', view }).read('1', 'ann');
+  expect(shown?.view).toEqual({ error: { name: 'Error' }, note: { name: 'a', message: 'b' } });
+  expectTypeOf<NonNullable<typeof shown>['view']>().toEqualTypeOf<{
+    error: { name: string; code?: string | number } | null;
+    note: { name: string; message: string };
+  }>();
 });
 
 it.each([new Set([1]), new Map(), /a/, Uint8Array.of(1), Promise.resolve()])('a view with %o fails', async (cards) => {

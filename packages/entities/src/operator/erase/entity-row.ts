@@ -39,7 +39,9 @@ function withNewRuns({ runs, failures }: Pick<RowContent, 'runs' | 'failures'>) 
 export function erasedRow(row: EntityRow, before: RowContent, eraser: Eraser, now: number, note?: HistoryEntry) {
   const revision = before.revision + 1;
   const { answers, ...erased } = erasedContent(before, eraser);
-  const draft = { ...erased, ...withNewRuns(erased), revision, erasedAt: revision };
+  // The hash of an event would confirm a guess at its values.
+  const receipts = erased.receipts.map(({ fingerprint: _, ...receipt }) => receipt);
+  const draft = { ...erased, ...withNewRuns(erased), receipts, revision, erasedAt: revision };
   stampTimes(draft, before, now, false);
   const { actor, history: mark } = draft;
   const status = entityStatusOf(draft);

@@ -113,6 +113,7 @@ class Erasure implements Source {
 
   async #resultOf(findings: Findings): Promise<EraseResult> {
     const fields = [...this.#rules.names];
+    const row = await this.table.load(this.rowId);
     return {
       erased: fields
         .filter((field) => findings.found.has(field))
@@ -122,13 +123,12 @@ class Erasure implements Source {
           records: [...this.#records.values()].filter((names) => names.has(field)).length,
         })),
       missing: fields.filter((field) => !findings.found.has(field)),
-      unreached: unreachedPlaces(findings, await this.#hasOldFields()),
+      unreached: unreachedPlaces(findings, this.#hasOldFields(row), !!stateIfReadable(row)?.hasSpilled),
     };
   }
 
   /** Whether the stored fields for lists may differ from those of the erased entity. */
-  async #hasOldFields(): Promise<boolean> {
-    const row = await this.table.load(this.rowId);
+  #hasOldFields(row: EntityRow | undefined): boolean {
     const fields = row?.details?.fields;
     return !!fields && !isDeepStrictEqual(fields, this.#hooks.fieldsOf?.(this.rowId, this.#stateOf(row)));
   }

@@ -189,7 +189,13 @@ export interface ServeOptions<
   readonly maxSubscriptions?: number | undefined;
 }
 
-type AsJson<T> = T extends { toJSON(): infer TJson }
+type AsJson<T> = T extends Error
+  ? 'stack' extends keyof T
+    ? { name: string; code?: string | number }
+    : PlainJson<T>
+  : PlainJson<T>;
+
+type PlainJson<T> = T extends { toJSON(): infer TJson }
   ? TJson
   : T extends object
     ? { [TKey in keyof T]: AsJson<T[TKey]> }
