@@ -31,7 +31,6 @@ export default defineConfig({
       },
       { name: 'upgrade', description: 'Files on the data and programs of releases, which each run of CI includes' },
       { name: 'core', description: 'Slow files that each run of CI includes, such as the contracts of stores' },
-      { name: 'older', description: 'Tests that build a release before the last one, and run only in a share' },
       { name: 'isolated', description: 'Files that measure the memory of their process, and cannot share it' },
     ],
     include: ['{packages/*,machines,runtime,inspector}/{test,src/**/test}/**/*.test.ts'],

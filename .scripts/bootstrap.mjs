@@ -40,9 +40,6 @@ export async function bootstrap({ site = true } = {}) {
     await (site ? writeFile(join(root, siteStamp), '') : rm(join(root, siteStamp), { force: true }));
   });
   const folders = await packages();
-  const files = await Promise.all(folders.map((folder) => filesBelow(`${folder}/src`)));
-  // Earlier commits generated these files, which git ignores.
-  for (const file of files.flat()) if (file.endsWith('deprecated.ts')) await rm(join(root, file));
   await whenStale(
     'build',
     await sources(folders.flatMap((folder) => [`${folder}/src`, `${folder}/tsconfig.json`])),

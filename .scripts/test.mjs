@@ -76,7 +76,7 @@ async function runShare() {
 
 const SUITES = {
   '--all': (filters) => vitest([ALL, ...filters]),
-  '--upgrade': () => vitest([ALL, '--tags-filter=!older', ...testFiles((tags) => tags.includes('upgrade'))]),
+  '--upgrade': () => vitest([ALL, ...testFiles((tags) => tags.includes('upgrade'))]),
   '--short': runShort,
   '--changed': runChanged,
   '--share': runShare,

@@ -95,7 +95,7 @@ describe('the line "Manual:"', () => {
   });
 });
 
-describe('released spellings', () => {
+describe('the commands of the last release', () => {
   it('keep their arguments, their flags and their own help', () => {
     const lines = readFileSync(new URL('fixtures/released/commands.txt', import.meta.url), 'utf8')
       .trim()

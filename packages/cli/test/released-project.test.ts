@@ -7,7 +7,7 @@ import { decodeTrace, type TraceRecord } from '@synod/protocol';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
 import { runInOwnProcess, startCommand, synodJson } from '@synod/test-support/command/synod';
 import { decompressEmbedded, replayTest } from '@synod/test-support/internals';
-import { type OldRelease, oldBuild, releasesFrom } from '@synod/test-support/old-build';
+import { LAST_RELEASE, type OldRelease, oldBuild, releasesFrom } from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import { loadRecording } from '@synod/workbench/labs/open-run';
 import { describe, expect, it } from 'vitest';
@@ -131,7 +131,7 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     });
   });
 
-  it('has a generated file that is up to date', async () => {
+  it.runIf(release === LAST_RELEASE)('has a generated file that is up to date', async () => {
     const { directory } = await projectOf(release);
     const command = 'generate ./checkout.mjs --out generated.test.ts --check'.split(' ');
     const { code, out, err } = await startCommand(command, undefined, directory).ended;

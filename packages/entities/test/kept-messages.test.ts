@@ -1,6 +1,6 @@
 /** @module-tag slow */
 import { PassThrough, Readable } from 'node:stream';
-import { createSystem } from '@synod/runtime';
+import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyEventObject, assign, createMachine } from 'xstate';
 import {
@@ -169,7 +169,7 @@ describe('keptMessages', () => {
 
   it('follows a reload, and survives an export', async () => {
     const start = async (node: string) => {
-      const system = await createSystem({ node, reuse: `kept-${node}`, log: false });
+      const system = await createSystem({ node, reuse: `kept-${node}`, log: false, storage: createMemoryStorage() });
       onTestFinished(() => system.shutdown());
       return system;
     };

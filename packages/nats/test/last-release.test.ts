@@ -1,14 +1,14 @@
 /** @module-tag upgrade */
 
 import { startNatsServer } from '@synod/test-support/nats-server';
-import { describeBuilds, importOld, releasesFrom } from '@synod/test-support/old-build';
+import { importOld, LAST_RELEASE, NEEDS_LAST_BUILD } from '@synod/test-support/old-build';
 import { startTransport } from '@synod/test-support/transport/contract';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { eventually, natsNode, numberedEnvelope } from './support/nodes.ts';
 
-describeBuilds('a node of $version, on NATS,', releasesFrom('0.8.0').slice(0, 1), (release) => {
+describe(`a node of ${LAST_RELEASE.version}, on NATS,`, NEEDS_LAST_BUILD, () => {
   async function oldNode(name: string, servers: string) {
-    const old = await importOld(release, 'packages/nats/dist/index.js');
+    const old = await importOld(LAST_RELEASE, 'packages/nats/dist/index.js');
     return startTransport(name, old.createNatsTransport({ cluster: 'test', servers }));
   }
 

@@ -4,7 +4,13 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as runtime from '@synod/runtime';
-import { importOld, needsBuildOf, OLD_RELEASES, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import {
+  importOld,
+  NEEDS_LAST_BUILD,
+  OLD_RELEASES,
+  type OldRelease,
+  releasesFrom,
+} from '@synod/test-support/old-build';
 import { releasedData } from '@synod/test-support/released-data';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -169,7 +175,7 @@ describe.each(releasesFrom('0.8.0').slice(0, 1))('a node that $version stored', 
     expect(await queue.read(namesIn)).toEqual(['bob', 'cy']);
   });
 
-  it('is refused by that release once this one has opened it', needsBuildOf(release.version), async () => {
+  it('is refused by that release once this one has opened it', NEEDS_LAST_BUILD, async () => {
     const { directory } = await stored(false);
     await (await open(NEW_BUILD, directory)).kill();
     await expect(open(await load(release), directory)).rejects.toMatchObject({ code: 'STORAGE_VERSION' });

@@ -1,17 +1,16 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
-import { describe } from 'vitest';
 import { GIT, ROOT, runInCleanShell } from './command/packed.ts';
 
-/** The releases whose nodes must run beside the current ones, oldest first. A new release needs one line here. */
+/** The releases whose data must open, oldest first. A new release needs one line here. */
 export const OLD_RELEASES = [
-  { version: '0.2.0', commit: '9967d19378432754b6d269bed2c62fe80eea8f44', comparesReplicas: false },
-  { version: '0.3.0', commit: 'cc537b1f3f6c3e88f46f302c2d23c51172ebf741', comparesReplicas: true },
-  { version: '0.4.0', commit: '516ba78e733adef08a0b78cfdb9f77709de00276', comparesReplicas: true },
-  { version: '0.5.0', commit: '846355f1aefc881b0cef51ad7fb77d72d47211fc', comparesReplicas: true },
-  { version: '0.6.0', commit: 'eecd946f3bb89679413e76099e64e863404db504', comparesReplicas: true },
-  { version: '0.7.0', commit: '6501acec540b5d35e39ba173940b8119d4813318', comparesReplicas: true },
-  { version: '0.8.0', commit: 'cb7360fda1ee6fda5b9e3492067050b7f38757ac', comparesReplicas: true },
+  { version: '0.2.0', commit: '9967d19378432754b6d269bed2c62fe80eea8f44' },
+  { version: '0.3.0', commit: 'cc537b1f3f6c3e88f46f302c2d23c51172ebf741' },
+  { version: '0.4.0', commit: '516ba78e733adef08a0b78cfdb9f77709de00276' },
+  { version: '0.5.0', commit: '846355f1aefc881b0cef51ad7fb77d72d47211fc' },
+  { version: '0.6.0', commit: 'eecd946f3bb89679413e76099e64e863404db504' },
+  { version: '0.7.0', commit: '6501acec540b5d35e39ba173940b8119d4813318' },
+  { version: '0.8.0', commit: 'cb7360fda1ee6fda5b9e3492067050b7f38757ac' },
 ] as const;
 export type OldRelease = (typeof OLD_RELEASES)[number];
 
@@ -22,25 +21,14 @@ const hasCommit = ({ commit }: OldRelease): boolean =>
   0;
 
 /** For `skipIf`: true in a shallow clone, and in a copy without the history. In CI, a missing commit fails the test. */
-export const lacksOldBuild = !process.env.CI && !OLD_RELEASES.every(hasCommit);
+export const lacksOldBuild = !process.env.CI && !hasCommit(LAST_RELEASE);
 
 /** The old releases from `version` on. */
 export const releasesFrom = (version: OldRelease['version']): OldRelease[] =>
   OLD_RELEASES.slice(OLD_RELEASES.findIndex((release) => release.version === version));
 
-/**
- * The options of a test or suite that runs the build of a release.
- * The core of CI builds only the last release, and leaves the others to the shares.
- */
-export const needsBuildOf = (version: OldRelease['version']) => ({
-  skip: lacksOldBuild,
-  tags: releasesFrom(version).length > 1 ? ['exhaustive', 'older'] : ['exhaustive'],
-});
-
-/** Declares a suite that runs the build of a release, for each of `releases`. `title` may contain `$version`. */
-export function describeBuilds(title: string, releases: readonly OldRelease[], suite: (release: OldRelease) => void) {
-  for (const release of releases) describe.each([release])(title, needsBuildOf(release.version), suite);
-}
+/** The options of a test or suite that runs the build of the last release. CI builds no other. */
+export const NEEDS_LAST_BUILD = { skip: lacksOldBuild, tags: ['exhaustive'] };
 
 /** Writes the files of a release that match `patterns` into `folder`. */
 export function extractFiles({ commit }: OldRelease, patterns: readonly string[], folder: string): void {

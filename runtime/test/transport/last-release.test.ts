@@ -2,10 +2,10 @@
 
 import { createSystem, createWebSocketTransport, type LogEntry } from '@synod/runtime';
 import { VERSION } from '@synod/terminal/version';
-import { describeBuilds, importOld, releasesFrom } from '@synod/test-support/old-build';
+import { importOld, LAST_RELEASE, NEEDS_LAST_BUILD } from '@synod/test-support/old-build';
 import { startTransport } from '@synod/test-support/transport/contract';
 import { afterTest, eventually, numberedEnvelope, startNode } from '@synod/test-support/transport/support';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 
 it('a node says which release it runs', async () => {
   const n1 = await startNode('n1');
@@ -15,9 +15,9 @@ it('a node says which release it runs', async () => {
   await eventually(() => expect(n2.transport.releaseOf?.('n1')).toBe(VERSION));
 });
 
-describeBuilds('a node of $version, on WebSockets,', releasesFrom('0.8.0').slice(0, 1), (release) => {
+describe(`a node of ${LAST_RELEASE.version}, on WebSockets,`, NEEDS_LAST_BUILD, () => {
   async function oldNode(peers = {}) {
-    const old = await importOld(release, 'runtime/dist/index.js');
+    const old = await importOld(LAST_RELEASE, 'runtime/dist/index.js');
     return startTransport('old', old.createWebSocketTransport({ cluster: 'test', peers }));
   }
 

@@ -4,7 +4,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { importOld, LAST_RELEASE, needsBuildOf, oldBuild } from '@synod/test-support/old-build';
+import { importOld, LAST_RELEASE, NEEDS_LAST_BUILD, oldBuild } from '@synod/test-support/old-build';
 import {
   lacksPgbouncer,
   lacksPostgres,
@@ -82,7 +82,7 @@ const inUseBy = (node: string) => ({
   message: expect.stringContaining(`Stop the instance "${node}"`),
 });
 
-describe.skipIf(lacksPostgres)('the last release on the same database', needsBuildOf(LAST_RELEASE.version), () => {
+describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LAST_BUILD, () => {
   it('keeps every way to migrate from doing so while it runs, and is named', async () => {
     const server = await startPostgres({ settings: { default_transaction_isolation: 'serializable' } });
     const pool = postgresPool(server.url);

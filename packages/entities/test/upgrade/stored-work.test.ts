@@ -1,7 +1,13 @@
 /** @module-tag exhaustive */
 /** @module-tag upgrade */
 
-import { importOld, LAST_RELEASE, needsBuildOf, type OldRelease, releasesFrom } from '@synod/test-support/old-build';
+import {
+  importOld,
+  LAST_RELEASE,
+  NEEDS_LAST_BUILD,
+  type OldRelease,
+  releasesFrom,
+} from '@synod/test-support/old-build';
 import { describe, expect, it } from 'vitest';
 import { localAccess, openKind, reportEntity } from '../../src/operator/index.ts';
 import { range } from '../instances.ts';
@@ -139,7 +145,7 @@ async function storeCorrection(release: OldRelease, { system }: Instance): Promi
   });
 }
 
-describe('a host of 0.8.0', needsBuildOf(LAST_RELEASE.version), () => {
+describe('a host of 0.8.0', NEEDS_LAST_BUILD, () => {
   it.for([
     ['local', 'STORAGE_VERSION'],
     ['custom', 'ENTITY_UNREADABLE'],
