@@ -77,21 +77,24 @@ it.for(['--data', '--postgres'])('skips the entities that have had the key, with
   const remark = expect.stringContaining('A new event needs a new key');
   const { system, pads } = await start();
   for (const id of ['3', '4']) await pads.get(id).create();
-  for (const id of ['2', '3']) await pads.get(id).send({ type: 'NOTE' }, { key: 'k' });
+  for (const id of ['2', '3']) await pads.get(id).send(JSON.parse(note('a')), { key: 'k' });
   // Further keys move the receipt to a row of its own.
   for (let at = 0; at < 20; at++) await pads.get('3').send({ type: 'NOTE' }, { key: `other-${at}` });
   await system.shutdown();
 
   expect((await send('1', note('a'))).err).not.toEqual(remark);
-  expect(await send('--all', note('b'))).toMatchObject({
+  expect(await send('--all', note('a'))).toMatchObject({
     code: 0,
     out: 'queued "NOTE" for 1 entity; 3 had the key before\n',
     err: remark,
   });
-  expect(JSON.parse((await send('--all', note('c'), '--json')).out)).toMatchObject({ queued: 0, unchanged: 4 });
-  for (const id of ['1', '2'])
-    expect(await send(id, note('d'))).toMatchObject({ code: 0, out: `queued "NOTE" for pad "${id}"\n`, err: remark });
+  expect(JSON.parse((await send('--all', note('a'), '--json')).out)).toMatchObject({ queued: 0, unchanged: 4 });
+  expect(JSON.parse((await send('--all', note('c'), '--json')).out)).toMatchObject({ queued: 0, failed: 4 });
+  for (const id of ['1', '2']) {
+    expect(await send(id, note('a'))).toMatchObject({ code: 0, out: `queued "NOTE" for pad "${id}"\n`, err: remark });
+    expect(await send(id, note('d'))).toMatchObject({ code: 3, err: expect.stringContaining('KEY_REUSED') });
+  }
   const later = await start();
   const notesOf = async (id: string) => (await later.pads.get(id).getSnapshot())?.context.notes;
-  await expect.poll(() => Promise.all(['1', '4'].map(notesOf)), WITHIN).toEqual([['ada: a'], ['ada: b']]);
+  await expect.poll(() => Promise.all(['1', '4'].map(notesOf)), WITHIN).toEqual([['ada: a'], ['ada: a']]);
 });

@@ -1,39 +1,52 @@
 import { SynodError } from '@synod/protocol';
 import { randomKey } from '@synod/runtime';
+import { isOtherRequest, unlessThrown } from '@synod/statechart/internal';
 import type { EntityListQuery } from '../api/list-types.ts';
-import { APP } from '../row/app-messages.ts';
+import { inboxOf } from '../contract/inbox.ts';
+import { operationOfMessage } from '../owner/outputs/delivery.ts';
+import { reusedKeyError } from '../owner/step/used-keys.ts';
+import { requestFingerprintOf } from '../requests/fingerprints.ts';
+import { APP, messageOfInboxRow } from '../row/app-messages.ts';
 import { resentContent, resentRecordOf } from '../row/kept.ts';
-import { type OutboxMessage, stateIfReadable } from '../row/state.ts';
+import { type KeyReceipt, type OutboxMessage, stateIfReadable } from '../row/state.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';
 import { checkEntityId, checkKey, idOfRow, KEPT_PREFIX, keptRowId, receiptRowId, rowIdOf } from '../values/ids.ts';
-import { packArgument, packBytes, packCaller } from '../values/values.ts';
+import { packArgument, packBytes, packCaller, unpackArgument } from '../values/values.ts';
 import { keptKeysOf } from './kept-messages.ts';
 import { forEachRow, pagesOfQuery, type RepairOptions } from './repair.ts';
 import { rowEditor } from './row-editor.ts';
 import type { QueuedEvent, StoredKind } from './store-access.ts';
 
+type KeyUse = Pick<KeyReceipt, 'fingerprint' | 'outcome' | 'use'>;
+
 interface Queue {
   add(event: QueuedEvent): Promise<void>;
-  /** Whether a message with this idempotency key waits for the entity. */
-  has(id: string, key: string): boolean | Promise<boolean>;
+  /** The message with this idempotency key that waits for the entity. */
+  find(id: string, key: string): Promise<KeyUse | undefined>;
 }
 
 type SendOptions = Pick<QueuedEvent, 'key' | 'version'> & { readonly by: unknown };
+
+function useAmong(messages: readonly OutboxMessage[], key: string): KeyUse | undefined {
+  const message = messages.find(({ alias }) => alias === `k${key}`);
+  const fingerprint = message && operationOfMessage(message, undefined).fingerprint;
+  return message && { ...(fingerprint && { fingerprint }) };
+}
 
 /** Stores events like resent messages. Those arrive in any order, so only one may wait for each entity. */
 async function resentQueueOf(kind: StoredKind): Promise<Queue> {
   const { name, table } = kind;
   const editor = rowEditor(kind);
-  const waiting = new Map<string, OutboxMessage['alias'][]>();
+  const waiting = new Map<string, OutboxMessage[]>();
   for (const key of await keptKeysOf(kind, { resent: true })) {
     const content = stateIfReadable(await table.load(KEPT_PREFIX + key));
     const message = content && resentRecordOf(content)?.message;
-    if (message?.name === name) waiting.set(message.id, [...(waiting.get(message.id) ?? []), message.alias]);
+    if (message?.name === name) waiting.set(message.id, [...(waiting.get(message.id) ?? []), message]);
   }
-  const has = (id: string, key: string) => !!waiting.get(id)?.includes(`k${key}`);
+  const find = async (id: string, key: string) => useAmong(waiting.get(id) ?? [], key);
   const add: Queue['add'] = async ({ id, event, by, key, version = 0 }) => {
     const alias = key && `k${key}`;
-    if (key && has(id, key)) return;
+    if (key && (await find(id, key))) return;
     if (waiting.has(id))
       throw new SynodError(
         'ENTITY_BUSY',
@@ -47,20 +60,28 @@ async function resentQueueOf(kind: StoredKind): Promise<Queue> {
     };
     await editor.change(rowId, plan, { mayCreate: true });
   };
-  return { add, has };
+  return { add, find };
 }
 
 async function queueOf(kind: StoredKind): Promise<Queue> {
   const { addToInbox, isInInbox } = kind.access;
   if (!addToInbox || !isInInbox) return resentQueueOf(kind);
-  return { add: (event) => addToInbox(kind.name, event), has: (id, key) => isInInbox(kind.name, id, key) };
+  async function find(id: string, key: string): Promise<KeyUse | undefined> {
+    if (!(await isInInbox?.(kind.name, id, key))) return undefined;
+    const [page] = (await inboxOf(kind.opened)?.load([id])) ?? [];
+    const messages = page?.rows.flatMap((row) => unlessThrown(() => messageOfInboxRow(kind.name, row)) ?? []) ?? [];
+    // The message may lie beyond the first page.
+    return useAmong(messages, key) ?? {};
+  }
+  return { add: (event) => addToInbox(kind.name, event), find };
 }
 
 /** A receipt only moves from the entity's row to one of its own, so the rows are read in that order. */
-async function hasReceipt({ table }: StoredKind, id: string, key: string): Promise<boolean> {
-  const state = stateIfReadable(await table.load(rowIdOf(id)));
-  if (state?.receipts.some((each) => each.key === `k${key}`)) return true;
-  return !!(await table.load(receiptRowId(rowIdOf(id), `k${key}`)));
+async function receiptOf({ table }: StoredKind, id: string, key: string): Promise<KeyUse | undefined> {
+  const inline = stateIfReadable(await table.load(rowIdOf(id)))?.receipts.find((each) => each.key === `k${key}`);
+  const own = inline ? undefined : await table.load(receiptRowId(rowIdOf(id), `k${key}`));
+  // A damaged receipt still shows that its key was used.
+  return inline ?? (own && (stateIfReadable(own)?.receipts[0] ?? {}));
 }
 
 /** Checks an event, and returns functions that store it for an entity and look for its key there. */
@@ -69,17 +90,24 @@ async function senderOf(kind: StoredKind, event: unknown, { by, key, version }: 
   if (key !== undefined) checkKey(key);
   const values = { event: packArgument(name, 'event', event), by: packCaller(name, by), key, version };
   const queue = await queueOf(kind);
-  return {
-    send: (id: string) => queue.add({ ...values, id }),
+  const [hash] = requestFingerprintOf('send', unpackArgument(values.event), 0) ?? [];
+  /** @throws SynodError `KEY_REUSED`. */
+  async function hasHadKey(id: string): Promise<boolean> {
     // A message waits until its receipt is stored, so this order misses none.
-    hasHadKey: async (id: string) => key !== undefined && ((await queue.has(id, key)) || hasReceipt(kind, id, key)),
-  };
+    const first = key === undefined ? undefined : ((await queue.find(id, key)) ?? (await receiptOf(kind, id, key)));
+    // The command does not know the migrations between two versions.
+    const [firstHash, firstVersion] = first?.fingerprint ?? [];
+    if (first && (version ?? firstVersion) === firstVersion && isOtherRequest(firstHash, hash))
+      throw reusedKeyError(entityLabel(name, id), first);
+    return first !== undefined;
+  }
+  return { send: (id: string) => queue.add({ ...values, id }), hasHadKey };
 }
 
 /**
  * Stores an event for an existing entity. A host delivers it later, and keeps it if the entity does not take it.
  * `version` is that of the machine for which the event is written. Returns whether the entity has had the key.
- * @throws SynodError `ENTITY_INVALID`, `ENTITY_NOT_FOUND`, `ENTITY_BUSY`, `ENTITY_UNSUPPORTED`.
+ * @throws SynodError `ENTITY_INVALID`, `ENTITY_NOT_FOUND`, `ENTITY_BUSY`, `ENTITY_UNSUPPORTED`, `KEY_REUSED`.
  */
 export async function queueEvent(kind: StoredKind, id: string, event: unknown, options: SendOptions): Promise<boolean> {
   checkEntityId(id);

@@ -23,7 +23,7 @@ export const purposeOfOperation = ({ type, event }: EntityOperation): string =>
   purposeOf(type, event && (unpackArgument(event) as Message).type);
 
 /** Refuses a request that differs from the one in a receipt. A creation or a deletion counts as taken. */
-export function reusedKeyError(label: string, { outcome = true, use }: KeyReceipt) {
+export function reusedKeyError(label: string, { outcome = true, use }: Pick<KeyReceipt, 'outcome' | 'use'>) {
   const isRefused = outcome !== true && !!use?.[0].startsWith('send ');
   return keyReusedError(`The entity ${label}`, isRefused ? { taken: false, guards: outcome } : { taken: true });
 }
