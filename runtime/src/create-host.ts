@@ -18,8 +18,7 @@ export interface SystemInternals {
   readonly host: CellHost;
   readonly cells: CellRegistry;
   readonly transport: Transport | undefined;
-  /** The option `rules`, as a function. */
-  readonly allows: MessageRouter['allows'];
+  readonly loaders: MessageRouter['loaders'];
   /** The option `reuse`. */
   readonly reuse: string | undefined;
   /** Whether the system has begun to shut down, or has stopped. */

@@ -36,3 +36,4 @@ export function requireStorage(system: System, what: string, alternative?: strin
   if (internalsOf(system).lacksStorage)
     throw storageMissingError(what, alternative && ` To use PostgreSQL instead, pass the option ${alternative}.`);
 }
+export type { ActorLoader, StrayMessage } from './router.ts';

@@ -121,11 +121,11 @@ export class NodeSystem implements System {
     const own = { clock, storage, seed, incarnation, takesSnapshots: options.snapshots !== undefined, post: this.post };
     this.#host = createHost({ ...parts, ...own, ...lifecycle });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
-    const { allows } = this.post;
+    const { loaders } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
     const lacksStorage = !options.storage && !(VIRTUAL in clock);
     const { reuse } = options;
-    this.internals = { host: this.#host, cells, transport, allows, reuse, isStopping, incarnation, lacksStorage };
+    this.internals = { host: this.#host, cells, transport, loaders, reuse, isStopping, incarnation, lacksStorage };
   }
 
   async spawn<TMachine extends AnyStateMachine>(

@@ -31,6 +31,14 @@ interface RouterParts {
   readonly rules: PeerRules | undefined;
 }
 
+/** A message for an actor that is not in memory. `refuse` fails the request that waits for it, or logs its loss. */
+export interface StrayMessage extends Pick<ArrivedMessage, 'from' | 'message'> {
+  refuse(error: SynodError): void;
+}
+
+/** Takes a message for one of its actors that is not in memory. Returns false for any other actor. */
+export type ActorLoader = (actor: string, stray: StrayMessage) => boolean;
+
 const MAX_CACHED_NAMES = 4_096;
 
 /** Routes all messages of a node: to local actors, to pending requests, or to the transport. */
@@ -41,14 +49,15 @@ export class MessageRouter {
   forbidden = 0;
   /** Whether a node has refused this one as a duplicate, and no connection has opened since. */
   isDuplicate = false;
+  readonly loaders = new Set<ActorLoader>();
   readonly #parts: RouterParts;
   /** The actor names of recent local addresses, so that an address is not split and hashed for each message. */
   readonly #names = new Map<Address, string>();
-  readonly allows: ReturnType<typeof readRules> | undefined;
+  readonly #allows: ReturnType<typeof readRules> | undefined;
 
   constructor(parts: RouterParts) {
     this.#parts = parts;
-    this.allows = parts.rules && readRules(parts.rules);
+    this.#allows = parts.rules && readRules(parts.rules);
   }
 
   /** The callbacks for the transport. */
@@ -100,7 +109,7 @@ export class MessageRouter {
   #receive(envelope: Envelope): void {
     const { tracer, control, asks, reporter } = this.#parts;
     const { id, from, to, message } = envelope;
-    const refusal = this.allows && refuseByRules(this.allows, asks, envelope);
+    const refusal = this.#allows && refuseByRules(this.#allows, asks, envelope);
     if (refusal) {
       this.forbidden++;
       reporter.refused(refusal.code, refusal.message);
@@ -148,12 +157,24 @@ export class MessageRouter {
     const { id, from, to, message } = entry;
     const cell = cells.get(actor);
     if (cell?.isParked) return this.#refuse(entry, 'stopped', actorParkedError(to, cell.failure?.error));
+    if ((!cell || cell.hasEnded) && this.#passToLoader(actor, entry)) return;
     if (cell?.hasEnded && !cell.isProtocol) return this.#refuse(entry, 'stopped', actorUnknownError(to));
     if (cell || (isAskName(actor) && asks.answer(to, message))) {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(entry);
       if (refused) this.#refuse(refused, 'mailbox-full', mailboxFull(to));
     } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknownError(to));
+  }
+
+  /** A loader dispatches its messages with a receipt, so those never return to it. */
+  #passToLoader(actor: string, entry: ArrivedMessage): boolean {
+    const { id, from, to, message, receipt } = entry;
+    if (this.loaders.size === 0 || receipt || isAskName(actor)) return false;
+    const refuse = (error: SynodError) => this.#refuse(entry, 'dead-letter', error);
+    if (![...this.loaders].some((load) => load(actor, { from, message, refuse }))) return false;
+    const { tracer } = this.#parts;
+    if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
+    return true;
   }
 
   /** Rejects the `ask` that has the address `from`, here or on another node. False if `from` is no such request. */

@@ -177,7 +177,6 @@ describe('the address of an entity', () => {
     system.watch(ADDRESS).subscribe(({ actor, reason }) => lines.push(`${actor} ${reason}`));
     await send('ADD');
     await test.settle(end === 'an eviction' ? test.sleep(5_000) : system.stop('job/1'));
-    await expect(test.settle(system.ask(ADDRESS, { type: 'ADD' }))).rejects.toMatchObject({ code: 'ACTOR_UNKNOWN' });
     await send('ADD');
     expect({ lines, answers }).toMatchSnapshot();
   });

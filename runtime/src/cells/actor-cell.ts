@@ -239,7 +239,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const by = receipt?.by;
     const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
-    const received = withSender(entry.message, entry.from, this.host.clock.now(), this.#hostFields);
+    const received = withSender(entry.message, receipt?.from ?? entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
     this.run(() => (this.live as HostedActor).send(event, receipt?.path, true), { type: String(event.type), entry });

@@ -27,6 +27,8 @@ export interface JournalCause {
 /** The waiter for a dispatched event. `callerOf(event)` returns its `by`. */
 export interface JournalReceipt extends DurabilityWaiter {
   readonly by?: unknown;
+  /** The result of `senderOf(event)`. Default: the node's `system` address. */
+  readonly from?: Address | undefined;
   /** The ids from the root actor to the event's receiver. Default: the root. */
   readonly path?: readonly string[] | undefined;
   /** Runs just before the event's step. If it returns an error, the waiter gets that, and the machine gets no event. */

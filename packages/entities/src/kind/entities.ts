@@ -144,6 +144,7 @@ async function startInstance(
   cleanUps.push(await listen().catch(abort));
   const monitor = new StrandedMonitor(server, rows, opened);
   cleanUps.push(addPeer(server, calls, ownership, monitor), () => calls.close());
+  if (settings.isHost) cleanUps.push(receiveAtAddresses(server));
 
   let closing: Promise<void> | undefined;
   const leave = (holdRequests?: () => void) => {
@@ -197,6 +198,13 @@ function startWork(server: EntityServer, { table$ }: Ownership): () => void {
   const { inbox } = server.context;
   server.waker.open();
   return inbox ? new InboxReader(server, inbox).start(table$) : () => {};
+}
+
+/** Lets a message to the address of an entity load it. Returns the function that ends this. */
+function receiveAtAddresses({ context, lateEvents }: EntityServer): () => void {
+  const { loaders } = context.internals;
+  loaders.add(lateEvents.load);
+  return () => loaders.delete(lateEvents.load);
 }
 
 const statusOf = (server: EntityServer, calls: EntityCalls, { table$ }: Ownership) => ({

@@ -1,4 +1,5 @@
 import type { OwnershipTable } from '@synod/machines/internal/shard-ownership';
+import type { StrayMessage } from '@synod/runtime/internal/hosting';
 import type { Successor } from '@synod/statechart/internal/host';
 import type { EventObject } from 'xstate';
 import type { ChangeLog } from '../changes/log.ts';
@@ -78,6 +79,7 @@ export interface EntityHost {
   /** Whether a write of a row that is not stored yet may name a page. */
   mayNamePage(rowId: string, pageId: string): boolean;
   spaceRulesOf(rowId: string): SpaceRules;
+  readonly lateEvents: { holdsBack(rowId: string, stray: StrayMessage): boolean };
   /**
    * Returns the receiver of the events for a machine that leaves memory.
    * `isInterrupted`: it has work in progress, which its next start may repeat.

@@ -1,4 +1,5 @@
-import { SynodError } from '@synod/protocol';
+import { type Address, SynodError } from '@synod/protocol';
+import { isAddress } from '@synod/protocol/internal/define';
 import { isBytes } from '@synod/statechart/internal';
 import type { ValueTraits } from '@synod/statechart/internal/host';
 import * as v from 'valibot';
@@ -81,15 +82,17 @@ const operationSchema = v.variant('type', [
   operationOf('getOrCreate', { ...write, input: bytes }),
   /** `snapshot` is the result of `packImport`. */
   operationOf('createFrom', { ...write, snapshot: bytes }),
-  /** An event that the app's code has sent to an actor of an entity that had left memory. */
+  /** An event that was sent to a reference or to the address of an entity that had left memory. */
   operationOf('late', {
     key: textSchema,
     event: bytes,
     /** Whether the event cannot be stored, so that `event` has only its type. */
     isCut: v.boolean(),
-    /** The result of `identityOf`, and the ids of the actor from the entity's root. */
-    identity: textSchema,
-    path: v.pipe(v.array(textSchema), v.readonly()),
+    /** For a reference: the result of `identityOf`, and the ids of its actor from the entity's root. */
+    identity: v.exactOptional(textSchema),
+    path: v.exactOptional(v.pipe(v.array(textSchema), v.readonly())),
+    /** For the entity's address: that of the sender. */
+    from: v.exactOptional(v.custom<Address>(isAddress)),
   }),
   operationOf('resume', { ...write, event: v.exactOptional(bytes), discardResults: v.exactOptional(v.boolean()) }),
   operationOf('delete', write),

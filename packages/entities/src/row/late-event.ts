@@ -6,7 +6,8 @@ import { entityInvalidError } from '../shared/errors.ts';
 import { packArgument, packBytes, unpackArgument } from '../values/values.ts';
 import type { EntityState } from './state.ts';
 
-// A late event is one that the app's code sends to an actor of an entity that has left memory.
+// A late event is one for an entity that has left memory. The app's code has sent it to a kept reference, or an actor
+// to the entity's address.
 
 /**
  * Tells an entity from the earlier and later ones with its id.
@@ -14,16 +15,16 @@ import type { EntityState } from './state.ts';
  */
 export const identityOf = (state: EntityState): string => `${state.deletedAt ?? 0} ${state.createdAt}`;
 
-type LateReceiver = Pick<OperationOf<'late'>, 'identity' | 'path'>;
+export type LateRoute = Pick<OperationOf<'late'>, 'identity' | 'path' | 'from'>;
 
 /** An owner on the sender's instance gets the event itself, so that it may hold what cannot be stored. */
 const originals = new WeakMap<EntityOperation, EventObject>();
 
-export function lateOperation(name: string, receiver: LateReceiver, event: EventObject, key: string): EntityOperation {
+export function lateOperation(name: string, route: LateRoute, event: EventObject, key: string): EntityOperation {
   const whole = unlessThrown(() => packArgument(name, 'event', event));
   const operation: EntityOperation = {
     type: 'late',
-    ...receiver,
+    ...route,
     event: whole ?? packBytes({ type: String(event.type) }),
     isCut: whole === undefined,
     key,

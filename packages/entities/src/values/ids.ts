@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { SynodError } from '@synod/protocol';
 import { isActorName } from '@synod/protocol/internal/define';
 import { murmur3 } from '@synod/quorum/internal';
+import { unlessThrown } from '@synod/statechart/internal';
 import { entityInvalidError } from '../shared/errors.ts';
 
 // These functions decide where users' data is stored, so no version may change their results.
@@ -56,6 +57,13 @@ export function entityActorName(name: string, id: string): string {
   if (!id.includes('%') && isActorName(`${name}/${id}`)) return `${name}/${id}`;
   const encoded = `${name}/${encodeURIComponent(id)}`;
   return isActorName(encoded) ? encoded : `${name}#${fingerprint(id)}`;
+}
+
+/** The reverse of `entityActorName`. Undefined for the name of another actor, and for a hashed one. */
+export function idOfActorName(name: string, actor: string): string | undefined {
+  if (!actor.startsWith(`${name}/`)) return undefined;
+  const id = unlessThrown(() => decodeURIComponent(actor.slice(name.length + 1)));
+  return isEntityId(id) && entityActorName(name, id) === actor ? id : undefined;
 }
 
 export const isEntityId = (id: unknown): id is string =>

@@ -1,6 +1,6 @@
-import { address } from '@synod/protocol';
+import { address, type SynodError } from '@synod/protocol';
 import { withoutAsyncContext } from '@synod/runtime/internal';
-import { type ActorStep, type CellDriver, DrivenCell } from '@synod/runtime/internal/hosting';
+import { type ActorStep, type CellDriver, DrivenCell, type StrayMessage } from '@synod/runtime/internal/hosting';
 import { type HostedTimer, hasEffects, type StepTransaction, type Successor } from '@synod/statechart/internal/host';
 import type { Snapshot } from 'xstate';
 import { entityActorName, idOfRow } from '../../values/ids.ts';
@@ -76,8 +76,21 @@ export class EntityCell extends DrivenCell {
   }
 
   override post(entry: Posted): ReturnType<DrivenCell['post']> {
+    if (entry.kind === 'message' && !entry.receipt && this.#isHeldBack(entry)) return undefined;
     if (!this.#postponed || (entry.kind === 'message' && entry.receipt)) return super.post(entry);
     return void this.#postponed.entries.push(entry);
+  }
+
+  /** A message must not overtake an earlier one that has loaded the entity. */
+  #isHeldBack({ from, message }: Pick<StrayMessage, 'from' | 'message'>): boolean {
+    const refuse = (error: SynodError) => {
+      if (!this.host.failRequest(from, error))
+        this.#context.warn(
+          'ENTITY_EVENT_LOST',
+          `${error.message} ${message.type.slice(0, 100)} from ${from} was lost.`,
+        );
+    };
+    return this.#row.host.lateEvents.holdsBack(this.#row.id, { from, message, refuse });
   }
 
   override runEffects(step: ActorStep): ActorStep {

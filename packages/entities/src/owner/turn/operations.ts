@@ -157,8 +157,9 @@ function sendRequest(entity: LoadedEntity, request: NumberedRequest, isAlone: bo
   const { row } = entity;
   const { operation } = request;
   if (operation.type === 'late') {
-    if (operation.identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
-    return send(entity, lateEventOf(operation), { request, path: operation.path }, isAlone);
+    const { identity, path, from } = operation;
+    if (identity !== undefined && identity !== identityOf(row.state)) throw entityNotFoundError(row.label);
+    return send(entity, lateEventOf(operation), { request, path, from }, isAlone);
   }
   const { event, ifRevision } = operation;
   // Timers and promises may take steps until the event's turn comes.

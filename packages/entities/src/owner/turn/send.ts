@@ -14,7 +14,7 @@ export function send({ row, machine }: LoadedEntity, event: Message, origin: Par
   return new Promise<StoredSnapshot | null>((answer, fail) => {
     // A running machine may still undo its last step, so the row's status is reliable only while it is stopped.
     if (!machine.isRunning) throw inactiveError(row) ?? new SynodError('ACTOR_UNKNOWN', `${row.label} has stopped.`);
-    const { request, operation, undelivered, path, refusal, isCorrection } = origin;
+    const { request, operation, undelivered, path, from, refusal, isCorrection } = origin;
     const caller = (request?.operation ?? operation)?.by;
     const by = caller && unpackArgument(caller);
     const resolve = () => answer(withUnsent(storedSnapshotOf(cause.state as EntityState, cause.outcome), row.outbox));
@@ -26,6 +26,7 @@ export function send({ row, machine }: LoadedEntity, event: Message, origin: Par
       undelivered,
       by,
       path,
+      from,
       state: undefined,
       outcome: undefined,
       resolve,
