@@ -61,6 +61,7 @@ export class SimulatedApp {
     };
     return {
       sharesReferences: this.has('shared references'),
+      hasChild: this.has('dead letters'),
       kindOf: this.kindOf,
       step: ({ id, pair, notes }, { note, throws }) => {
         called(`the step ${note}`, id);

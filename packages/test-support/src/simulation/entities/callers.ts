@@ -6,7 +6,12 @@ import { isTransient, type Knowledge, type Write } from './oracle.ts';
 
 export interface Outcome<T = EntitySnapshot> {
   readonly value?: T | undefined;
-  readonly error?: { readonly code: string; readonly message: string; readonly definite: boolean };
+  readonly error?: {
+    readonly code: string;
+    readonly message: string;
+    readonly definite: boolean;
+    readonly details?: { readonly outcome?: { readonly taken: boolean } };
+  };
 }
 
 /** Makes a request at an instance. A request with a key may be made again. */
@@ -146,6 +151,23 @@ export class Callers {
     };
   }
 
+  /** Sends a new event with the key of an acknowledged one. */
+  reuseKey(id: string, key: string): Attempt {
+    const { world, app } = this.fleet;
+    const task = { note: this.name('reuse') };
+    // No call counts as open, so the oracle fails if the event takes effect.
+    app.oracle.expectTask(id, task, { open: 0 });
+    return async (instance) => {
+      const send = (entity: Entity) => entity.send(eventOf(task, instance.version), { key });
+      const outcome = await this.#call(instance, id, task.note, send);
+      const { code, definite, details } = outcome.error ?? {};
+      if (code && code !== 'KEY_REUSED') return outcome;
+      const isRefused = definite === false && details?.outcome?.taken === true;
+      world.check('a key with another event is refused', !isRefused && `${key} of ${id} gets ${code ?? 'an answer'}`);
+      return outcome;
+    };
+  }
+
   sendForbidden(id: string, hasKey: boolean): Attempt {
     const note = this.name('refusal');
     const write: Write = { open: 0 };
@@ -180,6 +202,19 @@ export class Callers {
     };
     const attempt = (instance: Instance) => this.call(instance, () => readAll(instance));
     return (await this.succeeds('a list succeeds', attempt, this.fleet.nodes, ms)) ?? [];
+  }
+
+  /** The notes of the steps whose messages are dead letters that their receivers have not taken. */
+  async letters(): Promise<string[]> {
+    const readAll = async ({ kinds }: Instance) => {
+      const notes: string[] = [];
+      for (const kind of kinds.values())
+        for await (const { event, code } of kind.keptMessages.list())
+          if (code === 'EVENT_NOT_TAKEN') notes.push(event.note);
+      return notes;
+    };
+    const attempt = (instance: Instance) => this.call(instance, () => readAll(instance));
+    return (await this.succeeds('a list succeeds', attempt, this.fleet.plan.nodes)) ?? [];
   }
 
   /** Judges a snapshot that an instance got. */
@@ -239,13 +274,15 @@ export class Callers {
     world.note(text);
     world.count(`answer: ${code}`);
     if (!outcome.error) return outcome;
-    const hasThrown = code === 'EVENT_REFUSED' && app.oracle.thrown.has(what);
+    const isRefusedChange = message.includes('CONTEXT_MUTATED') && app.oracle.changesInPlace(what);
+    const hasThrown = code === 'EVENT_REFUSED' && (app.oracle.thrown.has(what) || isRefusedChange);
     if (definite || hasThrown) write.open--;
     const hasReason =
       TEMPORARY.includes(code) ||
       hasThrown ||
       (code === 'EVENT_REFUSED' && message.includes('its reason was lost')) ||
       code === 'ENTITY_NOT_FOUND' ||
+      (code === 'KEY_REUSED' && what.startsWith('reuse')) ||
       (['ENTITY_EXISTS', 'ENTITY_DONE'].includes(code) && isTransient(id));
     if (code === 'ENTITY_PARKED' || code === 'ENTITY_UNREADABLE') this.#checkParked(id, message);
     else world.check('an error has a reason', !hasReason && text);

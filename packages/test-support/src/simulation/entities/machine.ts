@@ -1,5 +1,14 @@
 import { callerOf, type EntityUndelivered, sendToEntity } from '@synod/entities';
-import { type AnyStateMachine, assign, enqueueActions, fromCallback, fromPromise, setup } from 'xstate';
+import {
+  type AnyStateMachine,
+  assign,
+  createMachine,
+  enqueueActions,
+  forwardTo,
+  fromCallback,
+  fromPromise,
+  setup,
+} from 'xstate';
 
 /** The content of an event. The entity appends `note` to its journal, and does what the other fields ask for. */
 export interface Task {
@@ -11,6 +20,10 @@ export interface Task {
   readonly job?: Job;
   /** With `creates`, a missing receiver is created. */
   readonly messages?: readonly { readonly to: string; readonly task: Task; readonly creates?: boolean }[];
+  /** A message that its receiver does not take: it has no transition for it, or forwards it to a child without one. */
+  readonly letter?: { readonly to: string; readonly type: 'UNKNOWN' | 'FORWARD' };
+  /** Whether a custom action pushes the note onto `marks`, in place. */
+  readonly marks?: boolean;
   readonly emits?: boolean;
   readonly listens?: boolean;
   readonly finishes?: boolean;
@@ -35,6 +48,7 @@ export interface JournalInput {
 
 export interface Journal extends JournalInput {
   readonly notes: readonly string[];
+  readonly marks: string[];
   readonly version: number;
   readonly jobs: readonly Job[];
   readonly padding: string;
@@ -46,6 +60,7 @@ export interface Journal extends JournalInput {
 /** The app's own functions, which the machine calls. */
 export interface JournalHooks {
   readonly sharesReferences: boolean;
+  readonly hasChild: boolean;
   kindOf(id: string): string;
   step(context: Journal, task: Task): void;
   action(id: string, task: Task): void;
@@ -83,6 +98,7 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
   return setup({
     types: {} as { context: Journal; input: JournalInput; emitted: { type: 'noted'; note: string } },
     actors: {
+      child: createMachine({}),
       job: fromPromise<void, { id: string; job: Job }>(({ input }) => hooks.promise(input.id, input.job)),
       listener: fromCallback<TaskEvent, [string, string]>(({ input }) => hooks.callback(...input)),
     },
@@ -97,6 +113,11 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
         });
         if (task.emits) enqueue.emit({ type: 'noted', note: task.note });
         if (task.throws === 'action') enqueue(() => hooks.action(context.id, task));
+        if (task.marks) enqueue(({ context }) => void context.marks.push(task.note));
+        if (task.letter) {
+          const { to, type } = task.letter;
+          enqueue(sendToEntity(hooks.kindOf(to), to, { type, note: task.note }) as never);
+        }
         if (task.timer) enqueue.raise(eventOf(task.timer.task, version), { delay: task.timer.ms });
         for (const { to, task: next, creates } of task.messages ?? [])
           enqueue(
@@ -128,11 +149,14 @@ export function journalMachine(version: number, hooks: JournalHooks): AnyStateMa
       ...input,
       version,
       notes: [],
+      marks: [],
       jobs: [],
       padding: '',
       pair: hooks.sharesReferences ? Array(2).fill({ id: input.id }) : [],
     }),
+    invoke: hooks.hasChild ? [{ id: 'child', src: 'child' }] : [],
     on: {
+      FORWARD: { actions: forwardTo('child') },
       TASK_1: { actions: 'perform' },
       ...(version > 1 && { TASK_2: { actions: 'perform' } }),
       'entity.undelivered': { actions: 'bounce' },

@@ -42,6 +42,36 @@ async function runRounds(stage: Stage): Promise<void> {
     callers.mayBeParked = () => false;
     timer.cancel();
   }
+  if (!fleet.app.has('dead letters')) return;
+  fleet.skipDays(100);
+  await world.sleep(WORK_MS);
+  await checkLetters(stage, 'a dead letter stays');
+}
+
+/** Waits until each stored step that has sent a message in vain has one dead letter. Nobody drops any. */
+async function checkLetters({ world, fleet, callers }: Stage, property: string): Promise<void> {
+  const expected = fleet.app.oracle.letters;
+  for (const end = world.time.now() + WORK_MS; ; await world.sleep(1_000)) {
+    const kept = await callers.letters();
+    // The dead letter shows that its step is stored, so the oracle fails if that step is refused or lost.
+    for (const note of kept) fleet.app.oracle.hadEffect(note);
+    const wrong = expected.find((note) => kept.filter((each) => each === note).length !== 1);
+    if (!wrong) return void (expected.length > 0 && world.count(property));
+    if (world.time.now() > end) world.fail(property, `${wrong} does not have exactly one`);
+  }
+}
+
+/** During faults, a crash may skip the action that makes the change. */
+async function checkChangesInPlace({ world, callers }: Stage): Promise<void> {
+  for (const id of LASTING) {
+    const note = callers.name();
+    const { value } = await callers.send(id, { note, marks: true })(await callers.fleet.pick(callers.fleet.plan.nodes));
+    if (value)
+      world.check(
+        'a change in place is stored before the answer',
+        !value.context.marks.includes(note) && `${id} lacks ${note}`,
+      );
+  }
 }
 
 async function checkRecovery(stage: Stage): Promise<void> {
@@ -53,6 +83,7 @@ async function checkRecovery(stage: Stage): Promise<void> {
     fleet.nodes.filter((node) => node !== READER),
   );
   await checkWork(stage);
+  if (fleet.app.has('changes in place')) await checkChangesInPlace(stage);
   await traffic.watchers.finish();
   const statuses = (node: string) =>
     [...(fleet.instances.get(node)?.kinds.values() ?? [])].map((kind) => kind.status());
@@ -77,6 +108,7 @@ async function checkRecovery(stage: Stage): Promise<void> {
       world.check('a list agrees with reads', shown !== read && `${id} is ${read}, and listed as ${shown}`);
   }
   if (fleet.app.has('history')) await Promise.all(TRAFFIC_IDS.map((id) => checkStoredHistory(callers, id)));
+  if (fleet.app.has('dead letters')) await checkLetters(stage, 'a message that is not taken becomes a dead letter');
   fleet.app.oracle.checkHistory();
 }
 

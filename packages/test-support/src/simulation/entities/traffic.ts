@@ -75,7 +75,15 @@ export class Traffic {
     if (isTransient(id) && random.chance(0.3))
       return random.chance(0.7) ? callers.create(id, key) : callers.getOrCreate(id);
     if (this.#uses('refusals', 0.15)) return callers.sendForbidden(id, key !== undefined);
-    return callers.send(id, this.#task(id, 'n', 3), key !== undefined);
+    const isMark = !isTransient(id) && this.#uses('changes in place', 0.2);
+    const task = isMark ? { note: callers.name(), marks: true } : this.#task(id, 'n', 3);
+    const send = callers.send(id, task, key !== undefined);
+    if (!key || isTransient(id) || !this.#uses('reused keys', 0.3)) return send;
+    return async (instance) => {
+      const outcome = await send(instance);
+      if (!outcome.error) await callers.reuseKey(id, task.note)(await callers.fleet.pick(this.#writers));
+      return outcome;
+    };
   }
 
   /** Draws a task, whose timers and messages lead to further tasks up to `depth`. */
@@ -86,7 +94,7 @@ export class Traffic {
       const to = random.pick(TRAFFIC_IDS);
       return { to, task: this.#task(to, 'message', depth - 1) };
     };
-    return {
+    const task: Task = {
       note: callers.name(prefix),
       emits: random.chance(0.5),
       ...(this.#uses('throwing actions', 0.2) && {
@@ -108,5 +116,7 @@ export class Traffic {
       ...(depth > 0 &&
         this.#uses('messages', 0.2) && { messages: Array.from({ length: random.pick([1, 1, 3]) }, message) }),
     };
+    if (isTransient(id) || !this.#uses('dead letters', 0.1)) return task;
+    return { ...task, letter: { to: random.pick(LASTING), type: random.pick(['UNKNOWN', 'FORWARD'] as const) } };
   }
 }
