@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { nodeOf } from '@synod/protocol';
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { sendToEntity } from '../src/index.ts';
@@ -46,6 +47,20 @@ describe('a repeated key', () => {
     await t.settle(entity.send(set({ a: 1, at: new Date(5) }), { key: 'k', by: 'ann' }));
     const again = entity.send(set({ at: new Date(5), a: 1, b: undefined }), { key: 'k', by: 'job' });
     expect((await t.settle(again)).outcome).toEqual({ taken: true, repeated: true });
+  });
+
+  test('is refused with the first outcome after a try without an answer', async () => {
+    const world = new JournalInstances();
+    const a = await world.join('a');
+    await world.join('b');
+    await world.forAll(a, (each) => each.create());
+    await world.forAll(a, (each) => each.send({ type: 'NOTE', note: 'x' }, { key: 'k' }));
+    const healsAt = world.clock.now() + 100;
+    world.deliveries = ({ from }) => (nodeOf(from) === 'b' && world.clock.now() < healsAt ? [] : [1]);
+    const errors = await world.forAll(a, (each) =>
+      each.send({ type: 'NOTE', note: 'y' }, { key: 'k' }).catch((e) => e),
+    );
+    expect(errors).toMatchObject(world.journalIds.map(() => refusal({ taken: true })));
   });
 
   test('is refused on each instance, with the first outcome', async () => {

@@ -66,8 +66,8 @@ export const storeUnavailableError = (cause: unknown, definite = true) =>
 export const entitiesClosedError = () =>
   new SynodError('SYSTEM_STOPPED', 'The entities of this instance are closed; send the request to another instance.');
 
-export const withDefinite = ({ code, message, cause }: SynodError, definite: boolean) =>
-  new SynodError(code, message, { cause, definite });
+export const withDefinite = ({ code, message, cause, details }: SynodError, definite: boolean) =>
+  new SynodError(code, message, { cause, definite, details });
 
 export const historyUnsupportedError = () =>
   new SynodError(
