@@ -2,10 +2,9 @@ import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
 import { SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
-  checkMigratesOnce,
   type DeferredEffect,
   type DroppedFields,
-  fromPersistedSnapshot,
+  fromRow,
   HostedActor,
   type HostedTimer,
   hasEffects,
@@ -80,8 +79,7 @@ export class Draft implements ActorHost {
       return;
     }
     const origin = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
-    const { record, dropped = [], work } = fromPersistedSnapshot<WorkRecord>(name, row.snapshot, origin);
-    checkMigratesOnce(name, row.snapshot, record, settings);
+    const { record, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, origin);
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);

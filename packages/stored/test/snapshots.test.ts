@@ -80,6 +80,39 @@ describe('a row of plain XState', () => {
     expect(table.codes).toEqual(['SNAPSHOT_INCOMPLETE']);
   });
 
+  it('that was stored after stop() goes on, with its eventless transitions and its timers', async () => {
+    const machine = orderOf({ always: '.waiting', initial: 'new', states: { new: {}, waiting: {} } });
+    const timed = orderOf({ after: { [HOUR]: 'expired' } });
+    const table = new Table();
+    const actor = createActor(machine).start().stop();
+    for (const id of ['1', '2']) table.put(id, actor.getPersistedSnapshot());
+    expect(table.snapshotOf('1').status).toBe('stopped');
+    const { snapshot } = await table.open(machine).send('1', { type: 'ORDER' });
+    expect(snapshot).toMatchObject({ status: 'active', value: { unpaid: 'waiting' } });
+    await table.open(timed).send('2', { type: 'ORDER' });
+    expect(table.wakesIn('2')).toBe(HOUR);
+  });
+
+  it('that is the JSON of getSnapshot() goes on without its children, and keeps its history', async () => {
+    const machine = setup({ actors: { remind: fromPromise(() => new Promise(() => {})) } }).createMachine({
+      initial: 'open',
+      states: {
+        open: {
+          initial: 'a',
+          states: { a: { on: { NEXT: 'b' } }, b: {}, h: { type: 'history' } },
+          on: { PAUSE: 'paused' },
+        },
+        paused: { invoke: { id: 'remind', src: 'remind' }, on: { RESUME: 'open.h' } },
+      },
+    });
+    const actor = createActor(machine).start();
+    for (const type of ['NEXT', 'PAUSE']) actor.send({ type });
+    const table = new Table();
+    table.put('1', actor.getSnapshot());
+    expect((await table.open(machine).send('1', { type: 'RESUME' })).snapshot.value).toEqual({ open: 'b' });
+    expect(table.errors).toMatchObject([{ code: 'SNAPSHOT_INCOMPLETE', message: expect.stringContaining('"remind"') }]);
+  });
+
   it('whose machine has failed takes no event, as under XState', async () => {
     const table = new Table();
     table.put('1', { status: 'error', error: {}, value: 'cart', context: {} });
@@ -179,6 +212,42 @@ describe('the values of a context', () => {
     expect((await table.open(machine).wake('1')).snapshot.context.value).toEqual({ absent: 'set' });
   });
 
+  it.each([new Date(START), undefined, new Error('down'), new Map(), 1n])(
+    'stay null if load clears %s',
+    async (value) => {
+      const table = new Table();
+      await table.open(machine).create('1', value);
+      table.put('1', { ...table.snapshotOf('1'), context: { value: null } });
+      expect((await table.open(machine).wake('1')).snapshot.context.value).toBeNull();
+    },
+  );
+
+  it('have the fields of an error where plain XState stores them, and come back whole', async () => {
+    const cause = Object.assign(new TypeError('reset'), { name: 'SocketError', at: new Date(START) });
+    const error = Object.assign(new Error('busy', { cause }), { status: 429, ids: new Set([cause]) });
+    const value = { list: [error], named: cause };
+    const table = new Table();
+    await table.open(machine).create('1', value);
+    const plain = JSON.parse(JSON.stringify(value, (_, part) => (part instanceof Set ? [...part] : part)));
+    expect(table.snapshotOf('1').context.value).toEqual(plain);
+    const [restored] = (await table.open(machine).wake('1')).snapshot.context.value.list;
+    expect(restored).toMatchObject({ message: 'busy', stack: error.stack, status: 429 });
+    for (const each of [restored.cause, ...restored.ids]) {
+      expect(each).toBeInstanceOf(Error);
+      expect([each.message, { ...each }]).toEqual(['reset', { name: 'SocketError', at: new Date(START) }]);
+    }
+  });
+
+  it('are stored without NUL, which jsonb refuses', async () => {
+    const value = { 'a\0': [new Date(START), 'b\0'], error: new Error('c\0'), likeAnEscape: '\ufdd0\ufdef0000' };
+    const table = new Table();
+    await table.open(machine).create('1', value);
+    const texts: unknown[] = [];
+    JSON.stringify(table.snapshotOf('1'), (key, part) => texts.push(key, part) && part);
+    expect(texts.filter((text) => typeof text === 'string' && text.includes('\0'))).toEqual([]);
+    expect((await table.open(machine).wake('1')).snapshot.context.value).toEqual(value);
+  });
+
   it.each([() => {}, new URL('https://example.com'), new Uint8Array(1)])(
     'are refused if JSON loses them: %s',
     async (value) => {
@@ -193,7 +262,7 @@ describe('the values of a context', () => {
     ['JSON.parse', '{"value":"a"}'],
     ['"value"', { state: 'a' }],
     ['damaged', { value: {}, synod: '{"form' }],
-    ['upgrade Synod', { value: {}, synod: '{"format":2,"version":1}' }],
+    ['upgrade Synod', { value: {}, synod: '{"format":3,"version":1}' }],
     ['context.url is an instance of URL', { value: {}, context: { url: new URL('https://example.com') } }],
   ])('are not read from an unfit snapshot: %s', async (reason, snapshot) => {
     const stored = new Table().open(machine, { load: () => ({ snapshot, revision: 1 }) });

@@ -30,8 +30,8 @@ export {
   settleChild,
 } from './internals.ts';
 export {
-  checkMigratesOnce,
   fromPersistedSnapshot,
+  fromRow,
   type PersistedSnapshot,
   type PlainOrigin,
   type SnapshotContent,

@@ -8,8 +8,11 @@ import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotReco
 // A record in the form of XState's persisted snapshot. The text field `synod` has all that XState does not store.
 // It is text because some document stores refuse arrays within arrays.
 
-/** The format of the field `synod`. It may gain optional fields. */
-const FORMAT = 1;
+/**
+ * The format of the field `synod`. It may gain optional fields.
+ * Format 1 needs no conversion: its errors are whole in the snapshot, as the decoder takes them.
+ */
+const FORMAT = 2;
 
 /** XState's persisted snapshot, with its timers and its version in the field `synod`. */
 export type PersistedSnapshot = Snapshot<unknown> & {
@@ -92,11 +95,22 @@ export function fromPersistedSnapshot<Work>(
 }
 
 /**
+ * Reads the snapshot of an app's row. Some apps stop their actor before they store it, and XState goes on from there.
+ * @throws SynodError `SNAPSHOT_INVALID`, `SNAPSHOT_VERSION_UNKNOWN`.
+ */
+export function fromRow<Work>(...[name, given, options]: Parameters<typeof fromPersistedSnapshot>) {
+  const content = fromPersistedSnapshot<Work>(name, given, options);
+  const { record } = content;
+  checkMigratesOnce(name, given, record, options);
+  if (record.snapshot.status === 'stopped') record.snapshot.status = 'active';
+  return content;
+}
+
+/**
  * Refuses to migrate a row's snapshot that XState has not written. The app may build it from columns at each load, and
  * never store its version.
- * @throws SynodError `SNAPSHOT_VERSION_UNKNOWN`.
  */
-export function checkMigratesOnce(name: string, given: unknown, record: ActorRecord, versions: Versions): void {
+function checkMigratesOnce(name: string, given: unknown, record: ActorRecord, versions: Versions): void {
   const { version = 1, migrate } = versions;
   if (!migrate || !record.plain || record.machineVersion === version || 'status' in Object(given)) return;
   throw new SynodError(
@@ -112,8 +126,11 @@ function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotR
   const resolved = () => machine?.resolveState({ value, context }).status;
   const status = stored.status ?? unlessThrown(resolved) ?? 'active';
   const snapshot = { status, value, output, error, context: context ?? {}, children: { ...children } };
-  for (const [id, child] of Object.entries(snapshot.children))
-    snapshot.children[id] = { ...child, snapshot: completed(child.snapshot) };
+  for (const [id, child] of Object.entries(snapshot.children)) {
+    // The JSON of `getSnapshot()` has only the id of a child. XState goes on without such a child.
+    if (child?.src === undefined) delete snapshot.children[id];
+    else snapshot.children[id] = { ...child, snapshot: completed(child.snapshot) };
+  }
   return { ...snapshot, historyValue: historyValue ?? {}, ...(ended && { ended }) };
 }
 

@@ -1,14 +1,17 @@
 import { isDate } from '../dates.ts';
 import { isBytes, isMap, isPlainObject, isSet } from '../realms.ts';
-import { ACTOR, CHILD, type Fields } from './storable.ts';
+import { ACTOR, CHILD, ERROR, escapeNul, type Fields, type StoredError } from './storable.ts';
 
 // Converts encoded values to a form that survives JSON, and back. The values that JSON would change are listed beside
 // it, so the form itself is what XState would have stored.
 
-type Kind = 'undefined' | 'NaN' | 'Infinity' | '-Infinity' | 'bigint' | 'Date' | 'Map' | 'Set';
+type Kind = 'undefined' | 'NaN' | 'Infinity' | '-Infinity' | 'bigint' | 'Date' | 'Invalid Date' | 'Map' | 'Set';
 
-/** A value that JSON changes, with its path. The entry of a container follows those of its parts. */
-export type TypedPlace = readonly [kind: Kind, ...path: string[]];
+/**
+ * A value that JSON changes, with its path. The entry of a Map or a Set follows those of its parts.
+ * The entry of an error goes before those of its parts, and holds all that JSON leaves out of the error.
+ */
+export type TypedPlace = readonly [kind: Kind | StoredError, ...path: string[]];
 
 /** The fields and indexes that lead to a value. */
 type Path = (string | number)[];
@@ -18,7 +21,7 @@ const placeOf = (path: Path): string => path.join('.').replace(/^snapshot\./, ''
 /** Copies a result of `StorageEncoder`. A Date stays one, for the databases that have that type. */
 export function toJsonValue(value: unknown, types: TypedPlace[], path: Path = []): unknown {
   if (Array.isArray(value)) return itemsToJson(value, types, path);
-  if (isPlainObject(value)) return fieldsToJson(value as Fields, types, path);
+  if (isPlainObject(value)) return (ERROR in value ? errorToJson : fieldsToJson)(value as Fields, types, path);
   const [kind, form] = typedForm(value, types, path) ?? [];
   if (!kind) return value;
   types.push([kind, ...path.map(String)]);
@@ -29,7 +32,7 @@ function typedForm(value: unknown, types: TypedPlace[], path: Path): [kind: Kind
   if (value === undefined) return ['undefined', undefined];
   if (typeof value === 'number' && !Number.isFinite(value)) return [String(value) as Kind, null];
   if (typeof value === 'bigint') return ['bigint', String(value)];
-  if (isDate(value)) return ['Date', Number.isNaN(value.getTime()) ? null : value];
+  if (isDate(value)) return Number.isNaN(value.getTime()) ? ['Invalid Date', null] : ['Date', value];
   if (isMap(value)) return ['Map', itemsToJson([...value], types, path)];
   if (isSet(value)) return ['Set', itemsToJson([...value], types, path)];
   if (isBytes(value)) throw new Error(`${placeOf(path)} holds bytes, which JSON lacks; use text`);
@@ -44,10 +47,14 @@ function itemsToJson(items: readonly unknown[], types: TypedPlace[], path: Path)
 
 function fieldsToJson(fields: Fields, types: TypedPlace[], path: Path): Fields {
   // XState finds a child by this mark and its id.
-  if (ACTOR in fields) return { ...fields, [CHILD]: 1, id: (fields[ACTOR] as string[]).at(-1) };
+  if (ACTOR in fields) {
+    const ids = (fields[ACTOR] as string[]).map((id) => textToJson(id, path));
+    return { ...fields, [ACTOR]: ids, [CHILD]: 1, id: ids.at(-1) };
+  }
   const copy: Fields = {};
-  for (const key of Object.keys(fields)) {
-    const part = fields[key];
+  for (const name of Object.keys(fields)) {
+    const part = fields[name];
+    const key = textToJson(name, path);
     // The record's own optional fields need no entry.
     if (part === undefined && !isWithinValue(path)) continue;
     const converted = partToJson(part, key, types, path);
@@ -56,12 +63,30 @@ function fieldsToJson(fields: Fields, types: TypedPlace[], path: Path): Fields {
   return copy;
 }
 
+const ERROR_TEXTS = ['name', 'message', 'stack'];
+
+/** Only the enumerable fields of an error stay in its place. */
+function errorToJson(stored: Fields, types: TypedPlace[], path: Path): Fields {
+  const at = types.length;
+  const { [ERROR]: fields, ...rest } = fieldsToJson(stored, types, path) as unknown as StoredError;
+  const form: Fields = {};
+  const texts: Fields = {};
+  for (const [key, part] of Object.entries(fields))
+    (ERROR_TEXTS.includes(key) && !rest.listed?.includes(key) ? texts : form)[key] = part;
+  types.splice(at, 0, [{ ...rest, [ERROR]: texts }, ...path.map(String)]);
+  return form;
+}
+
+/** What lies outside the snapshot becomes JSON text, which has an escape for NUL. */
+const textToJson = (text: string, path: Path): string => (path[0] === 'snapshot' ? escapeNul(text) : text);
+
 const VALUE_FIELDS = new Set<Path[number]>(['context', 'input', 'output', 'error', 'event', 'fields']);
 
 const isWithinValue = (path: Path): boolean => path.some((key) => VALUE_FIELDS.has(key));
 
 function partToJson(part: unknown, key: Path[number], types: TypedPlace[], path: Path): unknown {
-  if (typeof part === 'string' || typeof part === 'boolean' || Number.isFinite(part)) return part;
+  if (typeof part === 'string') return textToJson(part, path);
+  if (typeof part === 'boolean' || Number.isFinite(part)) return part;
   path.push(key);
   const converted = toJsonValue(part, types, path);
   path.pop();
@@ -91,9 +116,11 @@ function checkPart(part: unknown, key: Path[number], path: Path): void {
 }
 
 /** The app may have edited its row, so a value that no longer has the listed form stays as it is. */
-function revived(kind: Kind, form: unknown): unknown {
-  if (kind === 'undefined') return form ?? undefined;
-  if (kind === 'Date') return typeof form === 'string' || form === null ? new Date(form ?? Number.NaN) : form;
+function revived(kind: TypedPlace[0], form: unknown, isItem: boolean): unknown {
+  if (typeof kind === 'object') return isPlainObject(form) ? { ...kind, [ERROR]: { ...form, ...kind[ERROR] } } : form;
+  if (kind === 'undefined') return isItem && form === null ? undefined : form;
+  if (kind === 'Date') return typeof form === 'string' && !Number.isNaN(Date.parse(form)) ? new Date(form) : form;
+  if (kind === 'Invalid Date') return form === null ? new Date(Number.NaN) : form;
   if (kind === 'bigint') return typeof form === 'string' && /^-?\d+$/.test(form) ? BigInt(form) : form;
   if (kind === 'Map') return Array.isArray(form) && form.every(Array.isArray) ? new Map(form as never) : form;
   if (kind === 'Set') return Array.isArray(form) ? new Set(form) : form;
@@ -108,7 +135,7 @@ export function reviveTypes(root: object, types: readonly TypedPlace[]): void {
     let owner = root as Fields | undefined;
     for (const part of path) owner &&= copiedPart(owner, part, copies);
     if (!owner || key === '__proto__') continue;
-    if (kind === 'undefined' || Object.hasOwn(owner, key)) owner[key] = revived(kind, owner[key]);
+    if (kind === 'undefined' || Object.hasOwn(owner, key)) owner[key] = revived(kind, owner[key], Array.isArray(owner));
   }
 }
 

@@ -1,11 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { redactWithCopies, secretsIn } from '@synod/protocol/internal/secrets';
-import {
-  type ActorRecord,
-  checkMigratesOnce,
-  checkVersions,
-  fromPersistedSnapshot,
-} from '@synod/statechart/internal/host';
+import { type ActorRecord, checkVersions, fromRow } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { EntityCheck, type EntityUpgradeOptions, type EntityUpgradeReport } from './entities.ts';
 import { IDLE_HOST } from './restore.ts';
@@ -65,8 +60,7 @@ function entityOf(row: UpgradeRow, machine: AnyStateMachine, options: RowUpgrade
   if (snapshot === undefined || snapshot === null) return { ...entity, actor: () => null };
   try {
     // With the machine's id for a name, equal errors of several rows become one finding.
-    const { record, dropped } = fromPersistedSnapshot(machine.id, snapshot, { ...options, machine, enteredAt });
-    checkMigratesOnce(machine.id, snapshot, record, options);
+    const { record, dropped } = fromRow(machine.id, snapshot, { ...options, machine, enteredAt });
     return { ...entity, dropped, actor: () => record };
   } catch (error) {
     const actor = () => {
