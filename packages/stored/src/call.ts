@@ -1,33 +1,48 @@
-import { SynodError } from '@synod/statechart/internal';
-import { fromPersistedSnapshot, type InternalActor, type PromiseStart } from '@synod/statechart/internal/host';
-import type { EventObject } from 'xstate';
+import { fromPersistedSnapshot, type PromiseStart } from '@synod/statechart/internal/host';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { Conflicts } from './conflicts.ts';
-import type { EffectListener } from './draft.ts';
-import { busyError, invalidError, notCommittedError } from './errors.ts';
-import { callPromise } from './promise-call.ts';
-import type { AnyRows, Settings } from './settings.ts';
+import type { Draft, EffectListener } from './draft.ts';
+import { busyError, falseAfterWriteError, lostChangeError, notCommittedError } from './errors.ts';
+import { keyOf, nameOf, randomId } from './ids.ts';
+import type { FieldChange } from './in-place.ts';
+import { callPromise, callWithoutResult } from './promise-call.ts';
+import { storeResult } from './result-saves.ts';
+import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
+import type { Settings } from './settings.ts';
 import { nextStep, type Step, type Task } from './step.ts';
-import type { StoredResult, StoredRow } from './types.ts';
+import type { Turns } from './turns.ts';
+import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
 
-/**
- * After this many stored steps, a call leaves the timers and promises that are due to `wake`. The timers that must go
- * before an event or a result have the same limit, but a count of their own.
- */
-const MAX_STEPS = 100;
+// Three limits end the loops of a machine. `#steps` counts all saves of a call, and leaves further work to `wake`.
+// `#dueSteps` counts only the timers that must go before an event or a result, which cannot be left to `wake`.
+// `#sentEvents` counts the events that actions send.
 
-/** The most events of actions that a call takes without a break. More are a loop. */
+const MAX_STEPS = 100;
 const MAX_SENT_EVENTS = 1_000;
+
+export type CallOptions = StoredCallOptions<AnyStateMachine, unknown, unknown>;
+
+/** What the calls of one `storedMachine` share. */
+export interface Shared {
+  readonly settings: Settings;
+  readonly turns: Turns;
+  /** Names them in the marks of their writes. It is drawn at the first call, because a worker cannot do so earlier. */
+  writer?: string | undefined;
+}
 
 /** One call of the app to a row, with all steps that follow from it. */
 export class Call implements EffectListener {
-  /** The state after the call's latest step. */
-  latest: Omit<StoredResult, 'isRepeat'> | undefined;
+  readonly #shared: Shared;
   readonly #settings: Settings;
   readonly #id: unknown;
   readonly #name: string;
+  /** The draft of the call's latest step. */
+  #latest: Draft | undefined;
+  /** Whether the caller waits for the effects, and so can learn of a `#failure`. */
+  #isAwaited = false;
+  #failure: unknown;
   #steps = 0;
-  /** The stored steps that went before a task. */
   #dueSteps = 0;
   #sentEvents = 0;
   /** The `wakeAt` of the latest step, if that was saved. */
@@ -36,82 +51,45 @@ export class Call implements EffectListener {
   readonly #stored: Step[] = [];
   /** The saved steps whose effects wait for the commit of the app's transaction. */
   readonly #uncommitted: Step[] = [];
+  /** The steps whose save has thrown or returned false. The next load shows whether they were written all the same. */
+  #unconfirmed: { readonly step: Step; readonly task: Task; hasThrown: boolean }[] = [];
+  /** The changes in place that are not stored yet. */
+  #changes: FieldChange[] = [];
   /** The async actions, promises and further steps that have not ended. None of them rejects. */
   readonly #pending = new Set<Promise<unknown>>();
-  /** The latest further step. Each waits for the one before, so that they keep their order and have no conflicts. */
-  #queue: Promise<unknown> | undefined;
+  /** The draft of each async action and promise that has not ended. */
+  readonly #running = new Map<Promise<unknown>, Draft>();
+  /** While the call has tasks: its turn at the row, and the end of its last task. */
+  #queue: { readonly turn: Promise<() => void>; last: Promise<unknown> } | undefined;
 
-  constructor(settings: Settings, id: unknown) {
-    this.#settings = settings;
+  constructor(shared: Shared, id: unknown) {
+    this.#shared = shared;
+    this.#settings = shared.settings;
     this.#id = id;
-    this.#name = String(id);
+    this.#name = nameOf(id);
   }
 
-  /** Loads, computes and saves, until the task's own step is stored or has nothing to store. */
-  async commit(task: Task, transaction?: AnyRows): Promise<Step> {
-    const settings = this.#settings;
-    const rows = transaction ?? settings.rows;
-    const isInTransaction = transaction !== undefined;
-    const name = this.#name;
-    let conflicts: Conflicts | undefined;
-    for (;;) {
-      const loaded = checkLoaded(name, await rows.load(this.#id));
-      const row = loaded?.snapshot === undefined || loaded.snapshot === null ? undefined : loaded;
-      const claimsCalls = this.#steps < MAX_STEPS;
-      const firesTimers = task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS;
-      const step = nextStep({
-        settings,
-        name,
-        row,
-        task,
-        now: settings.now(),
-        claimsCalls,
-        firesTimers,
-        isInTransaction,
-      });
-      if (step.change && !checkSaved(await rows.save(this.#id, step.change, loaded?.revision))) {
-        conflicts ??= new Conflicts(name);
-        await conflicts.pause(loaded?.revision);
-        continue;
-      }
-      if (step.change) this.#steps++;
-      this.#wakeAt = step.change?.wakeAt;
-      this.latest = { snapshot: step.draft.live.snapshot, error: step.draft.work.error };
-      (step.mark ? this.#uncommitted : this.#stored).push(step);
-      if (step.isOfTask) return step;
-      this.#dueSteps++;
-    }
-  }
-
-  /** Runs the effects of the stored steps, and waits for all that follows from them. It never rejects. */
-  async runEffects(): Promise<void> {
-    this.#beginEffects();
-    while (this.#pending.size > 0) await Promise.all(this.#pending);
-  }
-
-  /**
-   * As `runEffects`, for steps that were saved in a transaction. The app cannot always tell which of them have
-   * committed: PostgreSQL accepts a COMMIT after a failed statement, and rolls back. So the row decides.
-   */
-  async runCommittedEffects(): Promise<void> {
-    let work: WorkRecord | undefined;
+  /** Takes the caller's step, and runs or defers its effects. */
+  async perform(task: Task, { rows, defer }: CallOptions): Promise<StoredResult> {
+    this.#isAwaited = !defer;
+    let step: Step;
     try {
-      if (this.#uncommitted.length > 0) work = await this.#loadWork();
+      step = await (defer ? this.#commitAndDefer(task, rows, defer) : this.#enqueue(() => this.#take(task)));
     } catch (error) {
-      return this.report(notCommittedError(this.#name, error));
+      if (this.#failure) this.report(this.#failure);
+      this.#isAwaited = false;
+      // The steps of overdue timers stay stored if the task fails, so their effects must end in either case.
+      if (!defer) await this.#runEffects();
+      throw error;
     }
-    for (const step of this.#uncommitted.splice(0)) {
-      if (!work?.marks?.includes(step.mark as string)) {
-        this.#uncommitted.push(step);
-        continue;
-      }
-      // A later step of the transaction may have left the state of a promise.
-      const isRunning = (actor: InternalActor) =>
-        work?.runs?.some(({ id }) => id === step.draft.work.runs.get(actor)?.id);
-      this.#stored.push({ ...step, claimed: step.claimed.filter(isRunning) });
-    }
-    if (this.#uncommitted.length > 0) this.report(notCommittedError(this.#name));
-    return this.runEffects();
+    if (!defer && this.#pending.size > 0) await this.#runEffects();
+    this.#isAwaited = false;
+    if (this.#failure) throw this.#failure;
+    const { isRepeat = false, outcome } = step;
+    const { live, work } = this.#latest as Draft;
+    // Actions that have not run yet must still see the values as XState would show them.
+    if (!defer) live.keeper?.takeStoredForm();
+    return { snapshot: live.snapshot, error: work.error, isRepeat, ...(outcome && { outcome }) };
   }
 
   send(path: readonly string[], event: EventObject): void {
@@ -121,63 +99,205 @@ export class Call implements EffectListener {
     else this.report(busyError(this.#name, `its actions have sent over ${MAX_SENT_EVENTS} events; look for a loop`));
   }
 
-  waitFor(work: Promise<unknown>): void {
-    const forget = () => this.#pending.delete(ended);
-    const ended: Promise<unknown> = work.then(forget, forget);
-    this.#pending.add(ended);
+  call(draft: Draft, start: PromiseStart, run: Run | undefined): void {
+    const settings = this.#settings;
+    const report = (error: unknown) => this.report(error);
+    if (!run) return this.waitFor(draft, callWithoutResult(settings, start));
+    // After a slow save or a late `defer`, the claim may have ended, and another process may be making the call.
+    if (run.dueAt <= settings.now()) return;
+    const called = callPromise(settings, start, run, report);
+    const store = (task: Task) => this.#enqueue(() => this.#take(task));
+    this.waitFor(draft, called);
+    this.#track(called.then((result) => storeResult(settings, { kind: 'result', run, result }, store, report)));
+  }
+
+  waitFor(draft: Draft, work: Promise<unknown>): void {
+    this.#running.set(work, draft);
+    const end = () => {
+      this.#running.delete(work);
+      draft.findChanges();
+    };
+    this.#track(work.then(end, end));
+  }
+
+  store(changes: readonly FieldChange[]): void {
+    if (this.#changes.length === 0) this.#follow({ kind: 'wake' });
+    this.#changes.push(...changes);
+  }
+
+  fail(error: unknown): void {
+    if (this.#isAwaited && !this.#failure) this.#failure = error;
+    else this.report(error);
   }
 
   report(error: unknown): void {
     this.#settings.report(error, this.#id);
   }
 
-  async #loadWork(): Promise<WorkRecord | undefined> {
-    const { rows, machine } = this.#settings;
-    const snapshot = checkLoaded(this.#name, await rows.load(this.#id))?.snapshot;
-    return snapshot ? fromPersistedSnapshot<WorkRecord>(this.#name, snapshot, { machine }).work : undefined;
-  }
-
-  #beginEffects(): void {
-    const steps = this.#stored.splice(0);
-    for (const { draft, claimed } of steps) {
-      draft.runEffects(this);
-      for (const actor of claimed)
-        this.#call(draft.starts.get(actor) as PromiseStart, draft.work.runs.get(actor) as Run);
-    }
-    const isDue = (this.#wakeAt ?? Infinity) <= this.#settings.now();
-    if (isDue && steps.length > 0 && this.#steps < MAX_STEPS) this.#follow({ kind: 'wake' });
-  }
-
-  #call(start: PromiseStart, run: Run): void {
-    // After a slow save or a late `defer`, the claim may have ended, and another process may be making the call.
-    if (run.dueAt <= this.#settings.now()) return;
-    const called = callPromise(this.#settings, start, run, (error) => this.report(error));
-    this.waitFor(called.then((result) => this.#follow({ kind: 'result', run, result })));
+  /**
+   * Runs `work` after the call's earlier tasks, so that they keep their order. The call keeps its turn until it has no
+   * task left, so no other call of this process comes between an action and the step of its event.
+   */
+  #enqueue<T>(work: () => Promise<T>): Promise<T> {
+    const turn = this.#queue?.turn ?? this.#shared.turns.take(keyOf(this.#id));
+    const done = (this.#queue?.last ?? turn).then(work);
+    const leave = () => {
+      if (this.#queue?.last !== last) return;
+      this.#queue = undefined;
+      void turn.then((end) => end());
+    };
+    const last: Promise<unknown> = done.then(leave, leave);
+    this.#queue = { turn, last };
+    return done;
   }
 
   /** Takes a step that follows from an effect. Its error does not reach the caller, whose own step is stored. */
   #follow(task: Task): void {
-    const commit = () =>
-      this.commit(task)
-        .catch((error: unknown) => this.report(error))
-        .then(() => this.#beginEffects());
-    // The first one waits too, so that all actions of a step have run before their events are taken.
-    this.#queue = Promise.resolve(this.#queue).then(commit);
-    this.waitFor(this.#queue);
+    this.#track(this.#enqueue(() => this.#take(task)).catch((error: unknown) => this.report(error)));
   }
-}
 
-function checkLoaded(name: string, loaded: StoredRow | null | undefined): StoredRow | undefined {
-  if (loaded === undefined || loaded === null) return undefined;
-  // Taking a misshapen row for an empty one would let `create` overwrite it.
-  const lacking = !('snapshot' in Object(loaded)) ? 'snapshot' : loaded.revision === undefined && 'revision';
-  if (!lacking) return loaded;
-  const what = `result of load for "${name}": it has no field "${lacking}"`;
-  throw invalidError(what, 'return { snapshot, revision }, or undefined if there is no row');
-}
+  #track(work: Promise<unknown>): void {
+    const forget = () => this.#pending.delete(ended);
+    const ended: Promise<unknown> = work.then(forget, forget);
+    this.#pending.add(ended);
+  }
 
-function checkSaved(isSaved: unknown): boolean {
-  if (typeof isSaved === 'boolean') return isSaved;
-  const text = 'Invalid result of save; return true if it has written the row, and false if the revision has changed.';
-  throw new SynodError('STORED_INVALID', text, { definite: false });
+  #commitAndDefer(task: Task, rows: AnyRows | undefined, defer: NonNullable<CallOptions['defer']>): Promise<Step> {
+    const effects = () => (rows ? this.#runCommittedEffects() : this.#runEffects());
+    const commit = () => this.#commit(task, rows ?? undefined).finally(() => void defer(effects));
+    // A transaction may hold the row's lock, for which the call that has the turn waits.
+    return rows ? commit() : this.#enqueue(commit);
+  }
+
+  /** As `#commit`, and begins the effects of each step as soon as it is stored. */
+  async #take(task: Task): Promise<Step> {
+    try {
+      return await this.#commit(task, undefined, true);
+    } finally {
+      this.#wakeIfDue();
+    }
+  }
+
+  /** Loads, computes and saves, until the task's own step is stored or has nothing to store. */
+  async #commit(task: Task, transaction?: AnyRows, beginsEffects = false): Promise<Step> {
+    const rows = transaction ?? this.#settings.rows;
+    let conflicts: Conflicts | undefined;
+    for (;;) {
+      const loaded = checkLoaded(this.#name, await rows.load(this.#id));
+      const written = this.#writtenIn(loaded, task);
+      const step = written ?? this.#nextStep(task, withSnapshot(loaded), transaction !== undefined);
+      if (!written && step.change && !(await this.#save(rows, step, task, loaded?.revision))) {
+        conflicts ??= new Conflicts(this.#name);
+        await conflicts.pause(loaded?.revision);
+        continue;
+      }
+      this.#accept(step);
+      if (beginsEffects) this.#beginEffects();
+      if (step.isOfTask) return step;
+    }
+  }
+
+  #nextStep(task: Task, row: StoredRow | undefined, isInTransaction: boolean): Step {
+    const settings = this.#settings;
+    for (const draft of this.#running.values()) draft.findChanges();
+    this.#shared.writer ??= randomId();
+    const claimsCalls = this.#steps < MAX_STEPS;
+    return nextStep({
+      settings,
+      name: this.#name,
+      row,
+      task,
+      changes: [...this.#changes],
+      now: settings.now(),
+      claimsCalls,
+      firesTimers: task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS,
+      isInTransaction,
+      // A writer's mark replaces its last one, so a writer must make one save at a time.
+      writer: isInTransaction ? randomId() : this.#shared.writer,
+    });
+  }
+
+  async #save(rows: AnyRows, step: Step, task: Task, revision: unknown): Promise<boolean> {
+    const change = step.change as NonNullable<Step['change']>;
+    try {
+      if (checkSaved(await rows.save(this.#id, change, revision))) return true;
+      this.#unconfirmed.push({ step, task, hasThrown: false });
+      return false;
+    } catch (error) {
+      // The next write must leave this one's mark in the row.
+      this.#shared.writer = undefined;
+      this.#unconfirmed.push({ step, task, hasThrown: true });
+      throw error;
+    }
+  }
+
+  /** An unconfirmed step that the row has. A save that has thrown may still write, so its step stays on the list. */
+  #writtenIn(loaded: StoredRow | undefined, current: Task): Step | undefined {
+    if (this.#unconfirmed.length === 0) return undefined;
+    const writes = this.#workIn(loaded)?.writes ?? [];
+    const own = this.#unconfirmed.find(({ step }) => writes.includes(step.write as string));
+    this.#unconfirmed = this.#unconfirmed.filter((each) => each !== own && each.hasThrown);
+    if (own && !own.hasThrown) this.report(falseAfterWriteError(this.#name));
+    return own && { ...own.step, isOfTask: own.step.isOfTask && own.task === current };
+  }
+
+  #workIn(loaded: StoredRow | undefined): WorkRecord | undefined {
+    const snapshot = withSnapshot(loaded)?.snapshot;
+    const { machine } = this.#settings;
+    return snapshot ? fromPersistedSnapshot<WorkRecord>(this.#name, snapshot, { machine }).work : undefined;
+  }
+
+  #accept(step: Step): void {
+    const { change, draft, isOfTask, mark, inPlace } = step;
+    if (change) this.#steps++;
+    if (inPlace) this.#changes = this.#changes.filter((each) => !inPlace.includes(each));
+    else if (!isOfTask) this.#dueSteps++;
+    this.#wakeAt = change?.wakeAt;
+    this.#latest = draft;
+    (mark ? this.#uncommitted : this.#stored).push(step);
+  }
+
+  /** Runs the effects of the stored steps, and waits for all that follows from them. It never rejects. */
+  async #runEffects(): Promise<void> {
+    if (this.#stored.length > 0) {
+      this.#beginEffects();
+      this.#wakeIfDue();
+    }
+    while (this.#pending.size > 0) await Promise.all(this.#pending);
+    if (this.#changes.splice(0).length > 0) this.fail(lostChangeError(this.#name, 'its step was not saved'));
+  }
+
+  /**
+   * As `#runEffects`, for steps that were saved in a transaction. The app cannot always tell which of them have
+   * committed: PostgreSQL accepts a COMMIT after a failed statement, and rolls back. So the row decides.
+   */
+  async #runCommittedEffects(): Promise<void> {
+    let work: WorkRecord | undefined;
+    try {
+      if (this.#uncommitted.length > 0)
+        work = this.#workIn(checkLoaded(this.#name, await this.#settings.rows.load(this.#id)));
+    } catch (error) {
+      return this.report(notCommittedError(this.#name, error));
+    }
+    for (const step of this.#uncommitted.splice(0))
+      (work?.marks?.includes(step.mark as string) ? this.#stored : this.#uncommitted).push(step);
+    if (this.#uncommitted.length > 0) this.report(notCommittedError(this.#name));
+    return this.#runEffects();
+  }
+
+  #beginEffects(): void {
+    const { onCommit } = this.#settings;
+    for (const { draft, change } of this.#stored.splice(0)) {
+      // The hook goes first, because an action may change the objects of `change` in place.
+      if (change && onCommit)
+        this.#track((async () => onCommit(this.#id, change))().catch((error) => this.report(error)));
+      draft.runEffects(this);
+    }
+  }
+
+  #wakeIfDue(): void {
+    const isDue = (this.#wakeAt ?? Infinity) <= this.#settings.now();
+    this.#wakeAt = undefined;
+    if (isDue && this.#steps < MAX_STEPS) this.#follow({ kind: 'wake' });
+  }
 }

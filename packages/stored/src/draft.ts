@@ -1,17 +1,20 @@
 import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import { SynodError } from '@synod/statechart/internal';
+import { describeError, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type DeferredEffect,
   type DroppedFields,
+  fromPersistedSnapshot,
   fromRow,
   HostedActor,
   type HostedTimer,
   hasEffects,
   type InternalActor,
   idPathOf,
+  inRealTime,
   isInterceptedBy,
   isNewWarning,
+  type PersistedSnapshot,
   type PromiseStart,
   type RestoreResult,
   restoreActor,
@@ -23,18 +26,32 @@ import {
   warnOfRestore,
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject, InspectionEvent } from 'xstate';
-import { needsEntitiesError } from './errors.ts';
+import { lostChangeError, needsEntitiesError, refusedActionError } from './errors.ts';
+import { changesBetween, type FieldChange, withChange } from './in-place.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
-import { Work, type WorkRecord } from './work.ts';
+import { type Run, Work, type WorkRecord } from './work.ts';
 
 /** Gets what the code of a stored step does. */
 export interface EffectListener {
   /** An event for the actor that has these ids from the root. */
   send(path: readonly string[], event: EventObject): void;
-  waitFor(action: Promise<unknown>): void;
+  /** Without `run`, the state of the promise has been left. */
+  call(draft: Draft, start: PromiseStart, run: Run | undefined): void;
+  waitFor(draft: Draft, action: Promise<unknown>): void;
+  store(changes: readonly FieldChange[]): void;
+  /** Unlike `report`, it fails the call if that has not been answered. */
+  fail(error: unknown): void;
   report(error: unknown): void;
 }
+
+/** A new machine, or a row with the changes in place that it lacks. */
+type Origin =
+  | { readonly input: unknown }
+  | { readonly row: StoredRow; readonly changes?: readonly FieldChange[] | undefined };
+
+/** The faults of an action for which its step has not done what it does under XState. */
+const REFUSED_ACTION = ['CONTEXT_MUTATED', 'ACTION_RETURNED'];
 
 const NO_TIMER = { cancel() {} };
 
@@ -55,8 +72,13 @@ export class Draft implements ActorHost {
   readonly isOutdated: boolean = false;
   /** Whether the row must be saved. */
   hasChanged = false;
-  /** The arguments of each running promise. */
-  readonly starts = new Map<InternalActor, PromiseStart>();
+  /** The arguments of the promises that were called before this step. */
+  readonly #restarts = new Map<InternalActor, PromiseStart>();
+  readonly #claimed = new Set<InternalActor>();
+  #isRestoring = false;
+  #isClosed = false;
+  /** The latest snapshot that is stored, or on its way to the row. */
+  #saved: PersistedSnapshot | undefined;
   readonly #settings: Settings;
   readonly #now: number;
   readonly #restored: RestoreResult | undefined;
@@ -67,24 +89,27 @@ export class Draft implements ActorHost {
   readonly #effects: ((listener: EffectListener) => void)[] = [];
   #listener: EffectListener | undefined;
 
-  /** Without `row`, it creates the machine from `input`. @throws SynodError `SNAPSHOT_MISMATCH`, `SNAPSHOT_INVALID`. */
-  constructor(settings: Settings, name: string, now: number, row: StoredRow | undefined, input?: unknown) {
+  /** @throws SynodError `SNAPSHOT_MISMATCH`, `SNAPSHOT_INVALID`, `CONTEXT_MUTATED`. */
+  constructor(settings: Settings, name: string, now: number, origin: Origin) {
     this.#settings = settings;
     this.name = name;
     this.#now = now;
     const { machine, version, migrate, plainVersion } = settings;
-    if (!row) {
-      this.live = new HostedActor(machine, name, { input }, this);
-      this.work = new Work();
+    if (!('row' in origin)) {
+      this.live = new HostedActor(machine, name, origin, this);
+      this.work = new Work(now);
       return;
     }
-    const origin = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
-    const { record, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, origin);
+    const { row, changes = [] } = origin;
+    const options = { machine, version, migrate, plainVersion, enteredAt: row.enteredAt };
+    const { record: loaded, dropped = [], work } = fromRow<WorkRecord>(name, row.snapshot, options);
+    const record = { ...loaded };
+    for (const change of changes) record.snapshot = withChange(name, record.snapshot, change);
     const restored = restoreActor(name, machine, record, settings, this, dropped);
     this.#restored = restored;
     this.#dropped = restored.contexts?.kept ?? unexpired(dropped, now);
     this.live = restored.actor;
-    this.work = new Work(work, restored);
+    this.work = new Work(now, work, restored);
     this.before = this.live.snapshot;
     this.isOutdated = !!record.plain || record.machineVersion !== version;
     // A restore that may have started, moved or ended a timer has changed `wakeAt`.
@@ -112,7 +137,9 @@ export class Draft implements ActorHost {
   start(): void {
     // XState would throw the stored error of a machine that has failed.
     if (this.before?.status === 'error') return;
+    this.#isRestoring = !!this.#restored;
     const step = this.#restored?.start() ?? this.live.start();
+    this.#isRestoring = false;
     this.#add(step);
     // A restore takes a step only for an eventless transition that the machine has gained.
     this.hasChanged ||= !this.#restored || step.triggers.some(({ selected }) => selected) || step.deliveries > 0;
@@ -125,15 +152,26 @@ export class Draft implements ActorHost {
     this.hasChanged ||= step.hasChanged || step.effects.length + step.emitted.length > 0;
   }
 
+  /** Whether a promise waits for its first call. */
+  isUncalled(actor: InternalActor): boolean {
+    return !this.#restarts.has(actor);
+  }
+
+  /** Calls the promise after the save. */
+  claim(actor: InternalActor): void {
+    this.#claimed.add(actor);
+    const start = this.#restarts.get(actor);
+    if (start) this.afterSave((listener) => listener.call(this, this.#watchingInput(start), this.work.runs.get(actor)));
+  }
+
   /** @throws SynodError `NOT_SERIALISABLE`. */
   toChange(): StoredChange {
-    const { name, live, work } = this;
-    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings.version, { omitsTraits: true });
-    const content = { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) };
+    const { live, work } = this;
+    this.#saved = this.#toSnapshot();
     const waiting = [...this.timers, ...[...work.runs.values()].filter(({ error }) => !error)];
     const dueAt = waiting.reduce((first, each) => Math.min(first, each.dueAt), Infinity);
     return {
-      snapshot: toPersistedSnapshot(name, content),
+      snapshot: this.#saved,
       wakeAt: live.snapshot.status === 'active' && dueAt < Infinity ? Math.ceil(dueAt) : null,
       state: live.snapshot,
       before: this.before,
@@ -145,6 +183,8 @@ export class Draft implements ActorHost {
 
   /** Ends the steps. Its actors are outdated after the save, so the events for them become steps of the row. */
   close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     this.live.forwardTo((target, event) => this.afterSave((listener) => listener.send(idPathOf(target), event)));
     // An inspector would list the actors of each draft as running, and give the row a new name for each step.
     this.live.reportEnd();
@@ -154,6 +194,13 @@ export class Draft implements ActorHost {
   runEffects(listener: EffectListener): void {
     this.#listener = listener;
     for (const effect of this.#effects.splice(0)) effect(listener);
+  }
+
+  /** Passes on what an async action or a promise has changed in place since the last look. Returns whether it has. */
+  findChanges(): boolean {
+    const { hasChanged } = this.live.transact(() => {});
+    if (hasChanged) this.#storeChanges();
+    return hasChanged;
   }
 
   afterSave(effect: (listener: EffectListener) => void): void {
@@ -172,14 +219,20 @@ export class Draft implements ActorHost {
   /** Only a promise that emits or stops itself gets here, and nothing listens to it. */
   request(): void {}
 
-  /** Starting a promise's actor calls nothing. The call follows the save, if that has claimed it. */
+  /**
+   * Starting a promise's actor calls nothing. Its first call follows the save, in its place among the actions: if the
+   * step has claimed it, or has already left its state.
+   */
   runPromise(start: PromiseStart): PromiseLike<unknown> {
-    this.starts.set(start.actor, start);
+    const { actor } = start;
+    const { calls, result } = this.work.runs.get(actor) ?? {};
+    if (this.#isRestoring && (calls !== 0 || result)) this.#restarts.set(actor, start);
+    else this.#deferFirstCall(start);
     return new Promise(() => {});
   }
 
   actionPending(action: Promise<unknown>): void {
-    this.#listener?.waitFor(action);
+    this.#listener?.waitFor(this, action);
   }
 
   effectFailed(error: unknown): void {
@@ -187,6 +240,12 @@ export class Draft implements ActorHost {
   }
 
   warn(code: string, text: string, { once = false } = {}): void {
+    // The change of an async action needs no warning if the row gets it.
+    if (code === 'CONTEXT_MUTATED' && this.#listener && this.findChanges()) return;
+    this.#report(code, text, once);
+  }
+
+  #report(code: string, text: string, once: boolean): void {
     const settings = this.#settings;
     this.afterSave((listener) => {
       if (!once || isNewWarning(settings, settings.machine, text)) listener.report(new SynodError(code, text));
@@ -225,8 +284,55 @@ export class Draft implements ActorHost {
 
   #defer({ run }: DeferredEffect): void {
     this.afterSave((listener) => {
-      const { failure } = this.live.transact(run);
-      if (failure) listener.report(failure.error);
+      const { failure, hasChanged } = this.live.transact(run);
+      const error = failure?.error;
+      if (isSynodError(error) && REFUSED_ACTION.includes(error.code))
+        return listener.fail(refusedActionError(this.name, error));
+      if (failure) listener.report(error);
+      if (hasChanged) this.#storeChanges();
     });
+  }
+
+  /** Like an action, the call sees its parent's context as it is at this place of the step. */
+  #deferFirstCall(start: PromiseStart): void {
+    const { actor } = start;
+    const { live } = this;
+    const keeper = live.keeper as NonNullable<HostedActor['keeper']>;
+    const parent = live.actorAt(idPathOf(actor).slice(0, -1)) ?? live.root;
+    const place = keeper.placeOf(parent, Object(parent.getSnapshot()).context, { type: 'xstate.init' });
+    const call = () => {
+      const run = this.work.runs.get(actor);
+      if (!run || this.#claimed.has(actor)) inRealTime(() => this.#listener?.call(this, start, run));
+    };
+    live.onAction(actor, () => keeper.run(place, () => actor.id, call));
+  }
+
+  #toSnapshot(): PersistedSnapshot {
+    const { name, live, work } = this;
+    const { record, pathOf } = saveActorWithPaths(name, live, this.#settings.version, { omitsTraits: true });
+    return toPersistedSnapshot(name, { record, dropped: this.#dropped, work: work.toRecord(name, pathOf) });
+  }
+
+  #storeChanges(): void {
+    const { name } = this;
+    const { machine } = this.#settings;
+    const read = (snapshot: unknown) => fromPersistedSnapshot(name, snapshot, { machine }).record.snapshot;
+    try {
+      const old = read(this.#saved);
+      this.#saved = this.#toSnapshot();
+      const changes = changesBetween(old, read(this.#saved));
+      if (changes.length > 0) this.#listener?.store(changes);
+    } catch (cause) {
+      this.#listener?.fail(lostChangeError(name, `it cannot be stored (${describeError(cause)})`, cause));
+    }
+  }
+
+  /** As after a restore by XState, the input of a repeated call is a copy, and shares nothing with the context. */
+  #watchingInput(start: PromiseStart): PromiseStart {
+    const { actor, args } = start;
+    const before = fingerprintOf(args.input);
+    const text = `A repeated call of the promise "${actor.id}" has changed its input in place, which does not reach the context; return the new value, and assign() it.`;
+    const check = () => fingerprintOf(args.input) === before || this.#report('CONTEXT_MUTATED', text, true);
+    return { ...start, create: async (given) => Promise.resolve(start.create(given)).finally(check) };
   }
 }

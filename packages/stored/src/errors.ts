@@ -25,8 +25,34 @@ export const needsEntitiesError = (name: string, what: string): SynodError =>
     `"${name}" ${what}, which a stored machine cannot do; use entities from synod/entities.`,
   );
 
+export const keysFullError = (name: string, count: number): SynodError =>
+  new SynodError(
+    'STORED_KEYS_FULL',
+    `"${name}" has not taken the event, because it remembers ${count} keys of the last day, and has no room for another. Try again later, or use entities from synod/entities.`,
+  );
+
+export const falseAfterWriteError = (name: string): SynodError =>
+  new SynodError(
+    'STORED_INVALID',
+    `save has written the row "${name}", but returned false. The step counts as stored; check how save reads the number of changed rows.`,
+    { definite: false },
+  );
+
+export const lostChangeError = (name: string, why: string, cause?: unknown): SynodError =>
+  new SynodError(
+    'CONTEXT_MUTATED',
+    `An action or a promise of "${name}" has changed the context in place, and that change is lost, because ${why}. The step itself is stored; return a new value from assign() instead.`,
+    { definite: false, cause },
+  );
+
+/** Actions run after the save, so the error of one that Synod refuses is not definite. */
+export const refusedActionError = (name: string, { code, message }: SynodError): SynodError =>
+  new SynodError(code, `The step of "${name}" is stored, but an action has had no effect on it. ${message}`, {
+    definite: false,
+  });
+
 /** The errors of a step that already say what to do. */
-const EXPLAINED = ['NOT_SERIALISABLE', 'ENTITY_REQUIRED'];
+const EXPLAINED = ['NOT_SERIALISABLE', 'ENTITY_REQUIRED', 'KEY_REUSED', 'STORED_KEYS_FULL', 'STORED_INVALID'];
 
 /** `what` names the cause of the step, such as `the event PAY`. */
 export const refusedError = (name: string, what: string, cause: unknown): SynodError =>

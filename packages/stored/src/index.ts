@@ -7,4 +7,5 @@ export type {
   StoredResult,
   StoredRow,
   StoredRows,
+  StoredSendOptions,
 } from './types.ts';

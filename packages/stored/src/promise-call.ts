@@ -27,6 +27,10 @@ export async function callPromise(
   }
 }
 
+/** Calls a promise whose state was left within its step. As under XState, nothing gets its result. */
+export const callWithoutResult = (settings: Settings, start: PromiseStart): Promise<unknown> =>
+  withinTime(start, settings.policyOf(start.actor).timeoutMs).catch(() => {});
+
 function withinTime({ actor, args, create, guard }: PromiseStart, timeoutMs: number): Promise<unknown> {
   const controller = new AbortController();
   guard(controller.signal);

@@ -1,4 +1,4 @@
-import { checkOptions, checkSupported, describeError, isMachine, SynodError } from '@synod/statechart/internal';
+import { checkOptions, checkSupported, isMachine, SynodError } from '@synod/statechart/internal';
 import {
   checkVersions,
   type InternalActor,
@@ -8,19 +8,19 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, InspectionEvent } from 'xstate';
 import { invalidError } from './errors.ts';
-import type { StoredMachineOptions, StoredPromisePolicy, StoredRows } from './types.ts';
+import { logError } from './log.ts';
+import { type AnyRows, checkRows } from './rows.ts';
+import type { StoredMachineOptions, StoredPromisePolicy } from './types.ts';
 
 const TIMEOUT_MS = 60_000;
 
 /** `setTimeout` fires at once for a longer time. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-export type AnyRows = StoredRows<AnyStateMachine, unknown, unknown>;
-
 type AnyOptions = StoredMachineOptions<AnyStateMachine, unknown, unknown>;
 
 /** The checked options of `storedMachine`. */
-export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plainVersion'> {
+export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plainVersion' | 'onCommit'> {
   readonly version: number;
   readonly rows: AnyRows;
   /** The option `now`, if it is given. */
@@ -40,29 +40,22 @@ function checkPolicyNames(path: string, policy: StoredPromisePolicy): void {
   });
 }
 
-export function checkRows(what: string, rows: AnyRows): void {
-  if (typeof rows?.load !== 'function' || typeof rows.save !== 'function')
-    throw invalidError(what, 'give the functions load and save');
-}
-
-function logError(error: unknown, id?: unknown): void {
-  const cause = error instanceof SynodError ? error.cause : error;
-  // biome-ignore lint/suspicious/noConsole: without onError, there is no other log
-  console.error(`synod: ${id === undefined ? '' : `${id}: `}${describeError(error)}`, ...(cause ? [cause] : []));
-}
-
 /** @throws SynodError `STORED_INVALID`, `MIGRATION_INVALID`. */
 export function readSettings(options: AnyOptions): Settings {
-  checkOptions('storedMachine', options, 'machine load save version migrate plainVersion actors onError inspect now');
+  checkOptions(
+    'storedMachine',
+    options,
+    'machine load save version migrate plainVersion actors onCommit onError inspect now',
+  );
   checkRows('options', options);
-  const { machine, version = 1, migrate, plainVersion, onError = logError, inspect, now } = options;
+  const { machine, version = 1, migrate, plainVersion, onCommit, onError = logError, inspect, now } = options;
   checkSupported(machine);
   if (!isMachine(machine)) throw invalidOption('machine', 'use the result of createMachine');
   checkVersions(options);
   if (plainVersion !== undefined && !(Number.isInteger(plainVersion) && plainVersion >= 1 && plainVersion <= version))
     throw invalidOption('plainVersion', `use a whole number from 1 to ${version}`);
   const observe = typeof inspect === 'object' ? inspect?.next?.bind(inspect) : inspect;
-  for (const [name, value] of Object.entries({ onError, inspect: observe, now }))
+  for (const [name, value] of Object.entries({ onCommit, onError, inspect: observe, now }))
     if (value !== undefined && typeof value !== 'function') throw invalidOption(name, 'use a function');
   const policies = readRetryPolicies(machine, options.actors, invalidOption, checkPolicyNames);
   // `onError` expects the id of a row.
@@ -72,6 +65,7 @@ export function readSettings(options: AnyOptions): Settings {
     version,
     migrate,
     plainVersion,
+    onCommit,
     rows: options,
     testClock: now,
     inspect: observe ?? (() => {}),

@@ -1,4 +1,4 @@
-import { describeError, unlessThrown } from '@synod/statechart/internal';
+import { describeError, isPromise, isSynodError, unlessThrown } from '@synod/statechart/internal';
 import {
   type EventOutcome,
   type InternalActor,
@@ -8,33 +8,50 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Draft } from './draft.ts';
-import { busyError, notFoundError, refusedError, workFailedError } from './errors.ts';
+import { busyError, invalidError, lostChangeError, notFoundError, refusedError, workFailedError } from './errors.ts';
+import type { FieldChange } from './in-place.ts';
+import { withoutCredentials } from './log.ts';
 import type { CallResult } from './promise-call.ts';
 import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { newRun, type Run } from './work.ts';
 
-// Computes the next step of a row, without any effect. The order is: a kept result, the first timer that is due, and
-// then the caller's task. Each step also claims the calls of the promises that are due.
+// Computes the next step of a row, without any effect. The order is: the changes in place, a kept result, the first
+// timer that is due, and then the caller's task. Each step also claims the calls of the promises that are due.
 
 /** A claim outlasts the call's time limit by this many milliseconds, in which its result can be stored. */
-const GRACE_MS = 1_000;
+export const GRACE_MS = 1_000;
 
 /** A promise fails after this many calls without a result, because it may be what ends their processes. */
 const MAX_INTERRUPTIONS = 20;
 
 const MAX_ERROR_LENGTH = 1_000;
 
-/** The work that a call asks of a row. `path` names a child, and `run` is the run as its call has claimed it. */
+interface EventTask {
+  readonly kind: 'event';
+  readonly event: EventObject;
+  /** The ids of a child. */
+  readonly path?: readonly string[];
+  readonly key?: string | undefined;
+  /** Of the event, if it has a key. */
+  readonly fingerprint?: string | undefined;
+  readonly condition?: ((snapshot: AnyMachineSnapshot) => unknown) | undefined;
+}
+
+export interface ResultTask {
+  readonly kind: 'result';
+  /** The run as its call has claimed it. */
+  readonly run: Run;
+  readonly result: CallResult;
+  /** Set once the saves of the result have failed for good. The row then stores a failure. */
+  readonly unsaved?: { readonly cause: unknown; readonly keepsOutput: boolean };
+}
+
+/** The work that a call asks of a row. */
 export type Task =
   | { readonly kind: 'create'; readonly input: unknown }
-  | {
-      readonly kind: 'event';
-      readonly event: EventObject;
-      readonly key?: string | undefined;
-      readonly path?: readonly string[];
-    }
-  | { readonly kind: 'result'; readonly run: Run; readonly result: CallResult }
+  | EventTask
+  | ResultTask
   | { readonly kind: 'retry'; readonly discardResults: boolean }
   | { readonly kind: 'wake' };
 
@@ -44,34 +61,41 @@ export interface StepInput {
   /** Undefined if there is no snapshot. */
   readonly row: StoredRow | undefined;
   readonly task: Task;
+  /** What the call's actions and promises have changed in place. */
+  readonly changes: readonly FieldChange[];
   readonly now: number;
   /** Each is false once the call has taken its share of steps. That work is then left to `wake`. */
   readonly claimsCalls: boolean;
   readonly firesTimers: boolean;
   /** Whether the save may still be rolled back after it has returned. */
   readonly isInTransaction: boolean;
+  readonly writer: string;
 }
 
 export interface Step {
   readonly draft: Draft;
   /** Undefined if there is nothing to save. */
   readonly change: StoredChange | undefined;
-  /** The promises to call after the save. */
-  readonly claimed: readonly InternalActor[];
+  /** The mark that the row has once `change` is written. */
+  readonly write: string | undefined;
   /** Set if its effects must wait for a commit. The row has this mark once that has happened. */
   readonly mark: string | undefined;
   /** False if the step has done work that goes before the task. */
   readonly isOfTask: boolean;
+  /** The changes in place that the step has dealt with. */
+  readonly inPlace?: readonly FieldChange[];
   readonly isRepeat?: boolean;
   readonly outcome?: EventOutcome;
 }
 
 const NOT_TAKEN: EventOutcome = { taken: false, guards: [] };
+const CONDITION_FAILED: EventOutcome = { taken: false, guards: ['(if)'] };
 
-/** @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft`. */
+/** @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft` and `Keys`. */
 export function nextStep(input: StepInput): Step {
   const { name, row, task, now, firesTimers } = input;
   if (!row && task.kind !== 'create') throw notFoundError(name);
+  if (input.changes.length > 0) return { ...stepOfChanges(input), isOfTask: false, inPlace: input.changes };
   const draft = open(input);
   const kept = [...draft.work.runs.values()].find(({ result, error }) => result && !error);
   const isTimerDue = !!row && (draft.timers[0]?.dueAt ?? Infinity) <= now;
@@ -84,27 +108,44 @@ export function nextStep(input: StepInput): Step {
   return { ...step, isOfTask: false };
 }
 
-function open({ settings, name, now, row, task }: StepInput): Draft {
-  const draft = new Draft(settings, name, now, row, task.kind === 'create' ? task.input : undefined);
-  refusing(name, row ? 'its restored state' : 'its input', () => draft.start());
+function open({ settings, name, now, row, task }: StepInput, changes?: readonly FieldChange[]): Draft {
+  const input = task.kind === 'create' ? task.input : undefined;
+  const draft = new Draft(settings, name, now, row ? { row, changes } : { input });
+  refusing(draft, row ? 'its restored state' : 'its input', () => draft.start());
   return draft;
 }
 
-function refusing<T>(name: string, what: string, work: () => T): T {
+function refusing<T>(draft: Draft, what: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw refusedError(name, what, error);
+    draft.close();
+    throw refusedError(draft.name, what, error);
+  }
+}
+
+function stepOfChanges(input: StepInput): Step {
+  try {
+    const draft = open(input, input.changes);
+    draft.hasChanged = true;
+    return finish(input, draft);
+  } catch (cause) {
+    const error = isSynodError(cause, 'CONTEXT_MUTATED')
+      ? cause
+      : lostChangeError(input.name, describeError(cause), cause);
+    const unchanged = open(input);
+    unchanged.afterSave((listener) => listener.fail(error));
+    return finish(input, unchanged);
   }
 }
 
 function stepOfTask(input: StepInput, draft: Draft): Step {
-  const { name, row, task } = input;
+  const { row, task } = input;
   switch (task.kind) {
     case 'create':
       return { ...finish(input, draft), isRepeat: !!row };
     case 'event':
-      return refusing(name, `the event ${task.event.type}`, () => stepOfEvent(input, draft, task));
+      return refusing(draft, `the event ${task.event.type}`, () => stepOfEvent(input, draft, task));
     case 'result':
       return stepOfCall(input, draft, task);
     case 'retry':
@@ -116,10 +157,11 @@ function stepOfTask(input: StepInput, draft: Draft): Step {
   }
 }
 
-function stepOfEvent(input: StepInput, draft: Draft, { event, key, path }: Task & { kind: 'event' }): Step {
-  const { live, work } = draft;
-  if (key !== undefined && work.keys.includes(key))
-    return { ...finish(input, draft), isRepeat: true, outcome: { taken: true } };
+function stepOfEvent(input: StepInput, draft: Draft, { event, path, key, fingerprint, condition }: EventTask): Step {
+  const { live, work, name } = draft;
+  const first = key === undefined ? undefined : work.keys.outcomeOf(name, key, fingerprint);
+  if (first) return { ...finish(input, draft), isRepeat: true, outcome: first };
+  if (condition && !holds(condition, live.snapshot)) return { ...finish(input, draft), outcome: CONDITION_FAILED };
   if (live.snapshot.status !== 'active') return { ...finish(input, draft), outcome: NOT_TAKEN };
   const step = live.send(event, path);
   draft.take(step);
@@ -128,10 +170,17 @@ function stepOfEvent(input: StepInput, draft: Draft, { event, key, path }: Task 
   const outcome = trigger?.selected ? outcomeOfEvent(before, event, trigger.selected) : NOT_TAKEN;
   // An eventless transition may act on an event that no transition has taken.
   if (key !== undefined && (outcome.taken || step.hasChanged)) {
-    work.addKey(key);
+    work.keys.add(name, key, fingerprint, outcome);
     draft.hasChanged = true;
   }
   return { ...finish(input, draft), outcome };
+}
+
+function holds(condition: NonNullable<EventTask['condition']>, snapshot: AnyMachineSnapshot): boolean {
+  const result = condition(snapshot);
+  if (!isPromise(result)) return !!result;
+  result.catch(() => {});
+  throw invalidError('option if', 'return a boolean, not a promise');
 }
 
 function stepOfTimer(input: StepInput, draft: Draft): Step {
@@ -151,10 +200,15 @@ const actorOf = ({ work }: Draft, id: string): InternalActor | undefined =>
   [...work.runs].find(([, run]) => run.id === id)?.[0];
 
 /** The success of any call counts, but only the latest call may fail: a later one could still succeed. */
-function stepOfCall(input: StepInput, draft: Draft, { run: claim, result }: Task & { kind: 'result' }): Step {
+function stepOfCall(input: StepInput, draft: Draft, { run: claim, result, unsaved }: ResultTask): Step {
   const actor = actorOf(draft, claim.id);
   const run = actor && draft.work.runs.get(actor);
-  if (!actor || !run || run.result || ('error' in result && run.calls !== claim.calls)) return finish(input, draft);
+  const isFailure = 'error' in result || !!unsaved;
+  if (!actor || !run || run.result || (isFailure && run.calls !== claim.calls)) return finish(input, draft);
+  if (unsaved) {
+    draft.close();
+    return failedRun(input, run.id, unsaved.cause, result, unsaved.keepsOutput);
+  }
   if ('output' in result || result.pauseMs === undefined) return stepOfResult(input, draft, run.id, result);
   draft.work.runs.set(actor, { ...run, failures: run.failures + 1, dueAt: input.now + result.pauseMs });
   draft.hasChanged = true;
@@ -168,25 +222,27 @@ function stepOfResult(input: StepInput, draft: Draft, id: string, result: CallRe
     draft.take(draft.live.transact(settle));
     return finish(input, draft);
   } catch (error) {
-    // The output is kept, so that `retry` does not call the promise again. That fails if it cannot be stored.
-    const keeping = 'output' in result ? unlessThrown(() => failedRun(input, id, error, result)) : undefined;
-    return keeping ?? failedRun(input, id, error, 'output' in result ? 'unstorable' : undefined);
+    return failedRun(input, id, error, result);
   }
 }
 
-function failedRun(input: StepInput, id: string, cause: unknown, kept?: Run['result'] | 'unstorable'): Step {
-  const draft = open(input);
-  const actor = actorOf(draft, id) as InternalActor;
-  const remark = kept === 'unstorable' ? ', whose result cannot be stored, so that retry calls it again,' : '';
-  const error = noteFailure(draft, `The promise "${actor.id}"${remark}`, cause);
-  const result = kept === 'unstorable' ? undefined : kept;
-  draft.work.runs.set(actor, { ...(draft.work.runs.get(actor) as Run), error, result });
-  return finish(input, draft);
+/** Keeps the output if that can be stored, so that `retry` does not call the promise again. */
+function failedRun(input: StepInput, id: string, cause: unknown, result: CallResult, keepsOutput = true): Step {
+  const stepWith = (kept: Run['result'], remark: string) => {
+    const draft = open(input);
+    const actor = actorOf(draft, id) as InternalActor;
+    const error = noteFailure(draft, `The promise "${actor.id}"${remark}`, cause);
+    draft.work.runs.set(actor, { ...(draft.work.runs.get(actor) as Run), error, result: kept });
+    return finish(input, draft);
+  };
+  if (!('output' in result)) return stepWith(undefined, '');
+  const keeping = keepsOutput ? unlessThrown(() => stepWith(result, '')) : undefined;
+  return keeping ?? stepWith(undefined, ', whose result cannot be stored, so that retry calls it again,');
 }
 
 /** Returns the text to store, in a form that each database takes. */
 function noteFailure(draft: Draft, subject: string, cause: unknown): string {
-  const text = `${subject} has failed: ${describeError(cause)}`;
+  const text = `${subject} has failed: ${withoutCredentials(cause).text}`;
   const failure = text.slice(0, MAX_ERROR_LENGTH).toWellFormed().replaceAll('\0', '');
   draft.effectFailed(workFailedError(draft.name, failure, cause));
   draft.hasChanged = true;
@@ -202,21 +258,23 @@ function clearFailures(draft: Draft, discardResults: boolean, now: number): void
 }
 
 function finish(input: StepInput, draft: Draft): Step {
-  const claimed = input.claimsCalls ? claimCalls(input, draft) : [];
+  if (input.claimsCalls) claimCalls(input, draft);
   draft.close();
-  const mustWait = input.isInTransaction && draft.hasChanged && (draft.hasEffects || claimed.length > 0);
+  if (!draft.hasChanged) return { draft, change: undefined, write: undefined, mark: undefined, isOfTask: true };
+  const mustWait = input.isInTransaction && (draft.hasEffects || !!input.settings.onCommit);
   const mark = mustWait ? draft.work.addMark() : undefined;
-  return { draft, change: draft.hasChanged ? draft.toChange() : undefined, claimed, mark, isOfTask: true };
+  const write = draft.work.addWrite(input.writer);
+  return { draft, change: draft.toChange(), write, mark, isOfTask: true };
 }
 
 /** The save stores the claims. Only one of several saves of a revision succeeds, so only one process makes a call. */
-function claimCalls({ settings, now }: StepInput, draft: Draft): InternalActor[] {
+function claimCalls({ settings, now }: StepInput, draft: Draft): void {
   const { runs } = draft.work;
-  const claimed: InternalActor[] = [];
-  // An overdue timer may leave the state of a promise, which must then not start.
-  if (runs.size === 0 || draft.timers.some(({ dueAt, delayMs }) => delayMs > 0 && dueAt <= now)) return claimed;
+  if (runs.size === 0) return;
+  // An overdue timer may leave the state of a promise, which must then not be called again.
+  const isTimerOverdue = draft.timers.some(({ dueAt, delayMs }) => delayMs > 0 && dueAt <= now);
   for (const [actor, run] of runs) {
-    if (run.error || run.result || run.dueAt > now) continue;
+    if (run.error || run.result || run.dueAt > now || (isTimerOverdue && !draft.isUncalled(actor))) continue;
     draft.hasChanged = true;
     if (run.calls - run.failures >= MAX_INTERRUPTIONS) {
       const cause = new Error(`${MAX_INTERRUPTIONS} calls have ended without a stored result`);
@@ -224,7 +282,6 @@ function claimCalls({ settings, now }: StepInput, draft: Draft): InternalActor[]
       continue;
     }
     runs.set(actor, { ...run, calls: run.calls + 1, dueAt: now + settings.policyOf(actor).timeoutMs + GRACE_MS });
-    claimed.push(actor);
+    draft.claim(actor);
   }
-  return claimed;
 }

@@ -73,6 +73,11 @@ export interface StoredMachineOptions<
   readonly plainVersion?: number | undefined;
   /** Retries and time limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, StoredPromisePolicy>> | undefined;
+  /**
+   * Called once for each write that has committed, with what `save` has got, also for timers and the results of promises.
+   * It runs before the step's actions, and like them: a crash can skip it, and its error goes to `onError`.
+   */
+  readonly onCommit?: ((id: TId, change: StoredChange<TMachine>) => unknown) | undefined;
   /** Receives warnings, and the errors that come after a save, such as those of actions. Default: the console. */
   readonly onError?: ((error: unknown, id: TId) => void) | undefined;
   /** XState's option of this name, as from `createSynodInspector`. It also sees a step whose save has a conflict. */
@@ -108,7 +113,28 @@ export interface StoredResult<TMachine extends AnyStateMachine = AnyStateMachine
   readonly error: string | null;
 }
 
-/** Takes the steps of a machine in the app's rows. Each call first does the row's work that is due. */
+/** The options of `send`. */
+export interface StoredSendOptions<
+  TMachine extends AnyStateMachine = AnyStateMachine,
+  TRevision = unknown,
+  TId = string,
+> extends StoredCallOptions<TMachine, TRevision, TId> {
+  /**
+   * Makes the call safe to repeat. The row remembers the key of an event that it has taken for a day, and its last 20
+   * keys beyond that. The same key with another event fails with `KEY_REUSED`.
+   */
+  readonly key?: string | undefined;
+  /**
+   * The machine gets the event only if this holds for the snapshot that the step would replace. Otherwise the outcome
+   * is `{ taken: false, guards: ['(if)'] }`. It is asked again after each conflict.
+   */
+  readonly if?: ((snapshot: SnapshotFrom<TMachine>) => boolean) | undefined;
+}
+
+/**
+ * Takes the steps of a machine in the app's rows. Each call but `get` first does the row's work that is due.
+ * The calls for one id are stored in the order in which they are made, except those with `rows`.
+ */
 export interface StoredMachine<TMachine extends AnyStateMachine = AnyStateMachine, TRevision = unknown, TId = string> {
   /** Starts the machine, unless the row has a snapshot. @throws SynodError `EVENT_REFUSED`, `NOT_SERIALISABLE`. */
   create(
@@ -117,14 +143,23 @@ export interface StoredMachine<TMachine extends AnyStateMachine = AnyStateMachin
     options?: StoredCallOptions<TMachine, TRevision, TId>,
   ): Promise<StoredResult<TMachine>>;
   /**
-   * Gives the machine an event. A call with one of the row's last 20 keys does not give it again.
-   * @throws SynodError `STORED_NOT_FOUND`, `EVENT_REFUSED`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`.
+   * Gives the machine an event.
+   * @throws SynodError `STORED_NOT_FOUND`, `EVENT_REFUSED`, `NOT_SERIALISABLE`, `SNAPSHOT_MISMATCH`, `KEY_REUSED`,
+   * `STORED_KEYS_FULL`.
    */
   send(
     id: TId,
     event: EventFrom<TMachine>,
-    options?: StoredCallOptions<TMachine, TRevision, TId> & { readonly key?: string | undefined },
+    options?: StoredSendOptions<TMachine, TRevision, TId>,
   ): Promise<StoredResult<TMachine> & { readonly outcome: EventOutcome }>;
+  /**
+   * Reads the row as it is, and does not wait for other calls. It fires no timer, calls no promise and saves nothing.
+   * The result is undefined if there is no snapshot.
+   */
+  get(
+    id: TId,
+    options?: Pick<StoredCallOptions<TMachine, TRevision, TId>, 'rows'>,
+  ): Promise<Omit<StoredResult<TMachine>, 'isRepeat'> | undefined>;
   /**
    * Fires the timers and calls the promises that are due. It also stores a row of plain XState or of an earlier
    * version in the current form. Otherwise it only reads.

@@ -7,12 +7,14 @@ import {
   StorageDecoder,
   StorageEncoder,
 } from '@synod/statechart/internal/host';
+import { randomId } from './ids.ts';
+import { Keys, type KeysRecord } from './keys.ts';
 
 // The part of a row's field `synod` that only a stored machine needs: its promises, its failed timers, its keys, and
-// the marks of its steps in transactions.
+// the marks by which a call recognises its own steps.
 
-const MAX_KEYS = 20;
 const MAX_MARKS = 100;
+const MAX_WRITERS = 20;
 
 /** A promise whose result the machine has not taken. */
 export interface Run {
@@ -35,21 +37,19 @@ interface FailedTimer {
   readonly error: string;
 }
 
-export interface WorkRecord {
+export interface WorkRecord extends KeysRecord {
   readonly runs?: readonly (Run & { readonly path: readonly string[] })[] | undefined;
   readonly failedTimers?: readonly FailedTimer[] | undefined;
-  readonly keys?: readonly string[] | undefined;
   /** A random mark for each of the latest steps that had effects, and was saved in a transaction of the app. */
   readonly marks?: readonly string[] | undefined;
+  /** For each of the latest writers, its name and a random mark of its last write. */
+  readonly writes?: readonly string[] | undefined;
 }
 
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
   JSON.stringify([idPathOf(source), id, event.type, dueAt]);
 
 const orUndefined = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
-
-const randomId = (): string =>
-  Array.from(crypto.getRandomValues(new Uint32Array(2)), (part) => part.toString(36)).join('');
 
 export const newRun = (now: number): Run => ({
   id: randomId(),
@@ -62,13 +62,16 @@ export const newRun = (now: number): Run => ({
 export class Work {
   readonly runs = new Map<InternalActor, Run>();
   failedTimers: readonly FailedTimer[];
-  keys: readonly string[];
+  readonly keys: Keys;
   #marks: readonly string[];
+  #writes: readonly string[];
 
-  constructor({ runs = [], failedTimers = [], keys = [], marks = [] }: WorkRecord = {}, restored?: RestoreResult) {
+  constructor(now: number, record: WorkRecord = {}, restored?: RestoreResult) {
+    const { runs = [], failedTimers = [], marks = [], writes = [] } = record;
     this.failedTimers = failedTimers;
-    this.keys = keys;
+    this.keys = new Keys(record, now);
     this.#marks = marks;
+    this.#writes = writes;
     for (const { path, result: stored, ...run } of runs) {
       const actor = restored?.actorAt(path);
       if (!restored || !actor) continue;
@@ -97,8 +100,10 @@ export class Work {
     this.failedTimers = [...this.failedTimers, { timer: keyOf(timer), error }];
   }
 
-  addKey(key: string): void {
-    this.keys = [...this.keys, key].slice(-MAX_KEYS);
+  addWrite(writer: string): string {
+    const write = `${writer}.${randomId()}`;
+    this.#writes = [...this.#writes.filter((each) => !each.startsWith(`${writer}.`)), write].slice(-MAX_WRITERS);
+    return write;
   }
 
   addMark(): string {
@@ -115,8 +120,7 @@ export class Work {
   }
 
   /** `pathOf` gives the path of an actor in the record. @throws SynodError `NOT_SERIALISABLE`. */
-  toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord | undefined {
-    if (this.runs.size + this.failedTimers.length + this.keys.length + this.#marks.length === 0) return undefined;
+  toRecord(name: string, pathOf: (actor: InternalActor) => readonly string[] | undefined): WorkRecord {
     const runs = Array.from(this.runs, ([actor, { result, ...run }]) => ({
       ...run,
       path: pathOf(actor) ?? [],
@@ -125,8 +129,9 @@ export class Work {
     return {
       runs: orUndefined(runs),
       failedTimers: orUndefined(this.failedTimers),
-      keys: orUndefined(this.keys),
+      ...this.keys.toRecord(),
       marks: orUndefined(this.#marks),
+      writes: this.#writes,
     };
   }
 }

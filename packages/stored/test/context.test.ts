@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
-import { expect, it } from 'vitest';
-import { type AnyStateMachine, assign, createMachine } from 'xstate';
+import { describe, expect, it } from 'vitest';
+import { type AnyStateMachine, assign, createMachine, fromPromise, raise } from 'xstate';
 import { Table } from './rows.ts';
 
 type Args = { context: { notes: unknown[] }; event: { type: string; text?: unknown } };
@@ -16,16 +16,123 @@ it('gives each row its own initial context', async () => {
   expect(table.snapshotOf('bob').context.notes).toHaveLength(1);
 });
 
-it.each([
-  ['an action', push],
-  ['an async action', async (args: Args) => push(await Promise.resolve(args))],
-])('reports once that %s changes the context in place', async (_, join) => {
-  const table = new Table();
-  const rooms = table.open(chart({ on: { JOIN: { actions: 'join' } } }, { actions: { join } }));
+it('shows an action the context of its own place in the step', async () => {
+  const shipped: unknown[] = [];
+  const ship = ({ context }: Args) => shipped.push([...context.notes]);
+  const empty = assign(({ context }: Args) => Object.assign(context, { notes: [] }));
+  const rooms = new Table().open(chart({ context: { notes: ['tea'] }, on: { BUY: { actions: [ship, empty, ship] } } }));
   await rooms.create('ann');
-  for (const text of ['a', 'b']) await rooms.send('ann', { type: 'JOIN', text });
-  expect(table.errors).toMatchObject([{ code: 'CONTEXT_MUTATED', message: expect.stringContaining('field "notes"') }]);
-  expect(String(table.errors[0])).toContain('action "join"');
+  await rooms.send('ann', { type: 'BUY' });
+  expect(shipped).toEqual([['tea'], []]);
+});
+
+describe('a change of the context in place', () => {
+  const JOIN = { type: 'JOIN', text: 'ann' };
+  const later = async (args: Args) => push(await new Promise((resolve) => setImmediate(resolve, args)));
+  const promising = (src: (args: Args) => unknown) => ({
+    initial: 'idle',
+    states: {
+      idle: { on: { JOIN: 'joining' } },
+      joining: {
+        invoke: {
+          src: fromPromise(async ({ input }) => src(input as Args)),
+          input: ({ context, event }: Args) => ({ context, event }),
+          onDone: [{ guard: ({ context }: Args) => context.notes.length > 0, target: 'idle' }, { target: 'missed' }],
+        },
+      },
+      missed: {},
+    },
+  });
+
+  async function room(config: object, options: Parameters<Table['open']>[1] = {}) {
+    const table = new Table();
+    const rooms = table.open(chart(config), options);
+    await rooms.create('1');
+    return { table, rooms, notes: () => table.snapshotOf('1').context.notes };
+  }
+
+  it.each([
+    ['an action', { on: { JOIN: { actions: push } } }],
+    ['an async action', { on: { JOIN: { actions: later } } }],
+    ['a guard that refuses', { on: { JOIN: { guard: push, actions: () => {} } } }],
+    ['a promise', promising(push)],
+    ['a promise that has waited', promising(later)],
+  ])('by %s is stored before the answer', async (_, config) => {
+    const { table, rooms, notes } = await room(config);
+    for (const expected of [['ann'], ['ann', 'ann']]) {
+      expect((await rooms.send('1', JOIN)).snapshot.context.notes).toEqual(expected);
+      expect(notes()).toEqual(expected);
+    }
+    expect(table.errors).toEqual([]);
+  });
+
+  it('is stored before the next call of the process', async () => {
+    const { rooms, notes } = await room({ on: { JOIN: { actions: push } } });
+    await Promise.all([1, 2, 3].map((text) => rooms.send('1', { type: 'JOIN', text })));
+    expect(notes()).toEqual([1, 2, 3]);
+  });
+
+  it('by the action of an overdue timer is stored before the event', async () => {
+    const count = assign({ count: ({ context }: Args) => context.notes.length });
+    const { table, rooms } = await room({ after: { 5: { actions: push } }, on: { COUNT: { actions: count } } });
+    table.now += 5;
+    expect((await rooms.send('1', { type: 'COUNT' })).snapshot.context.count).toBe(1);
+  });
+
+  it("by a child's action is stored in that child", async () => {
+    const child = chart({ entry: ({ context }: Args) => void context.notes.push('child') });
+    const { table } = await room({ invoke: { id: 'child', src: child } });
+    expect(table.snapshotOf('1').children.child.snapshot.context.notes).toEqual(['child']);
+  });
+
+  it.each([
+    ['another field', 'other', ['ann']],
+    ['the same field', 'notes', ['bob']],
+  ])('meets a step that has changed %s', async (_, field, expected) => {
+    const { rooms, notes } = await room({
+      on: { JOIN: { actions: later }, SET: { actions: assign({ [field]: ['bob'] }) } },
+    });
+    const [joined] = await Promise.allSettled([rooms.send('1', JOIN), rooms.send('1', { type: 'SET' })]);
+    const refused = { status: 'rejected', reason: { code: 'CONTEXT_MUTATED', definite: false } };
+    expect(joined).toMatchObject(field === 'notes' ? refused : { status: 'fulfilled' });
+    expect(notes()).toEqual(expected);
+  });
+
+  it.each([
+    ['the rest of the step has missed it', [push, assign({ count: ({ context }: Args) => context.notes.length })]],
+    ['it cannot be stored', ({ context }: Args) => void context.notes.push(() => {})],
+    ['its save throws', push],
+  ])('fails the call if %s', async (why, actions) => {
+    const { table, rooms, notes } = await room({ on: { JOIN: { actions } } });
+    table.fault = ({ event }) => (why === 'its save throws' && !event ? 'refused' : undefined);
+    await expect(rooms.send('1', JOIN)).rejects.toMatchObject({ code: 'CONTEXT_MUTATED', definite: false });
+    expect(notes()).toEqual([]);
+  });
+
+  it('by a deferred action is stored after the answer, or reported', async () => {
+    const { table, rooms, notes } = await room({ on: { JOIN: { actions: push } } });
+    const deferred: (() => Promise<void>)[] = [];
+    for (const _ of [1, 2]) await rooms.send('1', JOIN, { defer: (effects) => deferred.push(effects) });
+    for (const effects of deferred) await effects();
+    expect(notes()).toEqual(['ann']);
+    expect(table.codes).toEqual(['CONTEXT_MUTATED']);
+  });
+
+  it('by a repeated call of a promise is reported, because its input is a copy', async () => {
+    const { table, rooms } = await room(promising(push));
+    await rooms.send('1', JOIN, { defer() {} });
+    table.now += 61_000;
+    await rooms.wake('1');
+    expect(table.errors).toMatchObject([
+      { code: 'CONTEXT_MUTATED', message: expect.stringContaining('repeated call') },
+    ]);
+  });
+});
+
+it('fails the call if an action returns an action', async () => {
+  const rooms = new Table().open(chart({ on: { GO: { actions: () => raise({ type: 'NEXT' }) } } }));
+  await rooms.create('ann');
+  await expect(rooms.send('ann', { type: 'GO' })).rejects.toMatchObject({ code: 'ACTION_RETURNED', definite: false });
 });
 
 it('stores values of another realm', async () => {

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { streamOf } from '@synod/protocol';
+import { isSynodError, streamOf } from '@synod/protocol';
 import { activeStates, VirtualTimers } from '@synod/statechart/internal';
 import { few, SEED } from '@synod/test-support/few';
 import { EVENTS, type Outside, randomMachine } from '@synod/test-support/random-machine';
@@ -14,6 +14,7 @@ import {
   sendParent,
 } from 'xstate';
 import { type StoredMachine, storedMachine } from '../src/index.ts';
+import { eagerMachine } from './eager-machine.ts';
 
 // Random machines run under `createActor` and under `storedMachine`, and must agree after each step.
 // SEEDS=1000 runs more of them, and prints what they have covered.
@@ -46,8 +47,9 @@ const echo = createMachine({
   },
 });
 
-const machineOf = (seed: number, outside: Outside): AnyStateMachine =>
-  randomMachine(seed, outside).provide({ actors: { echo } });
+type Generate = (seed: number, outside: Outside) => AnyStateMachine;
+
+const nestedMachine: Generate = (seed, outside) => randomMachine(seed, outside).provide({ actors: { echo } });
 
 function viewOf(snapshot: AnyMachineSnapshot): unknown {
   const { status, value, output, context = {}, children = {}, historyValue = {} } = snapshot;
@@ -71,11 +73,11 @@ function viewOf(snapshot: AnyMachineSnapshot): unknown {
 const isIllegal = (snapshot: AnyMachineSnapshot): boolean =>
   activeStates(snapshot).length !== activeStates(snapshot.machine.resolveState(snapshot)).length;
 
-/** A stored machine aborts no promise, and calls one after the step's actions. So promises are compared apart. */
-const actionsIn = (log: readonly string[]) => log.filter((line) => !/^(call|abort) /.test(line));
+/** The actions and the calls of promises, in their order. A stored machine aborts no promise. */
+const actionsIn = (log: readonly string[]) => log.filter((line) => !line.startsWith('abort '));
 
 /** The results of each step under XState, up to its first error. `skipped`: the events that it does not get. */
-async function underXState(seed: number, skipped: readonly number[]) {
+async function underXState(machineOf: Generate, seed: number, skipped: readonly number[]) {
   const outside: Outside = { log: [], calls: new Map() };
   const clock = new VirtualTimers();
   const actor = createActor(machineOf(seed, outside), { input, clock: clock as never });
@@ -87,7 +89,8 @@ async function underXState(seed: number, skipped: readonly number[]) {
   for (const [index, step] of stepsOf(seed).entries()) {
     const [settled = ''] = [...outside.calls.keys()].sort();
     if ('send' in step && !skipped.includes(index)) actor.send(step.send);
-    if ('send' in step && actor.getSnapshot().status === 'error') return underXState(seed, [...skipped, index]);
+    if ('send' in step && actor.getSnapshot().status === 'error')
+      return underXState(machineOf, seed, [...skipped, index]);
     if ('settle' in step) settle(outside, settled, step.settle);
     await new Promise(setImmediate);
     clock.advance('wait' in step ? step.wait : 0);
@@ -95,7 +98,8 @@ async function underXState(seed: number, skipped: readonly number[]) {
     if (snapshot.status === 'error' || isIllegal(snapshot)) break;
     const outcome = {
       isRefused: skipped.includes(index),
-      view: viewOf(snapshot),
+      // A later step may change the context in place.
+      view: structuredClone(viewOf(snapshot)),
       emitted: emitted.splice(0),
       actions: actionsIn(outside.log.splice(0)),
     };
@@ -161,7 +165,7 @@ class App {
 }
 
 /** Restores a row with plain XState. It is not started, so it has no effects. */
-const plainActorOf = (seed: number, json: string) =>
+const plainActorOf = (machineOf: Generate, seed: number, json: string) =>
   createActor(machineOf(seed, { log: [], calls: new Map() }), { snapshot: JSON.parse(json), clock: NO_CLOCK });
 
 /** A random machine may set a timer that it ignores. A row of plain XState does not say which timers have fired. */
@@ -172,6 +176,12 @@ const newCoverage = () => ({
   steps: 0,
   refusals: 0,
   actions: 0,
+  // The lines of the log that begin with these words.
+  call: 0,
+  changes: 0,
+  snapshot: 0,
+  answer: 0,
+  refusedChanges: 0,
   emitted: 0,
   timers: 0,
   results: 0,
@@ -182,15 +192,15 @@ const newCoverage = () => ({
   plainWrites: 0,
 });
 
-async function compare(seed: number, covered: ReturnType<typeof newCoverage>): Promise<void> {
+async function compare(machineOf: Generate, seed: number, covered: ReturnType<typeof newCoverage>): Promise<void> {
   const random = streamOf(seed, 'rows');
   const outside: Outside = { log: [], calls: new Map() };
   const reordersKeys = random.chance(0.5);
   const app = new App(machineOf(seed, outside), reordersKeys);
   const { stored, options } = app;
   let isPlain = false;
-  for (const [index, { step, settled, running, outcome }] of (await underXState(seed, [])).entries()) {
-    const place = `seed ${seed}, step ${index}`;
+  for (const [index, { step, settled, running, outcome }] of (await underXState(machineOf, seed, [])).entries()) {
+    const place = `${machineOf.name}, seed ${seed}, step ${index}`;
     let isRefused = false;
     if (index === 0) await stored.create('1', input, options);
     if ('send' in step)
@@ -200,7 +210,18 @@ async function compare(seed: number, covered: ReturnType<typeof newCoverage>): P
       });
     if ('settle' in step) settle(outside, settled, step.settle);
     await app.wait('wait' in step ? step.wait : 0);
+    // The only difference that is allowed is one that Synod reports.
+    if (app.errors.some((each) => isSynodError(each, 'CONTEXT_MUTATED'))) {
+      expect(
+        outside.log.some((line) => line.startsWith('changes ')),
+        place,
+      ).toBe(true);
+      covered.refusedChanges++;
+      return;
+    }
+    const { json } = app;
     const { snapshot, error } = await stored.wake('1', options);
+    if (!isPlain) expect(app.json, `${place}, a wake without work saves nothing`).toBe(json);
     const actions = actionsIn(outside.log.splice(0));
     expect({ isRefused, view: viewOf(snapshot), emitted: app.emitted.splice(0), actions }, place).toEqual(outcome);
     expect([...outside.calls.keys()], place).toEqual(expect.arrayContaining(running));
@@ -214,6 +235,8 @@ async function compare(seed: number, covered: ReturnType<typeof newCoverage>): P
     covered.steps++;
     covered.refusals += Number(isRefused);
     covered.actions += actions.length;
+    for (const kind of ['call', 'changes', 'snapshot', 'answer'] as const)
+      covered[kind] += actions.filter((line) => line.startsWith(`${kind} `)).length;
     covered.emitted += outcome.emitted.length;
     covered.results += Number('settle' in step && settled !== '');
     covered.withChildren += Number(sources.some((src) => src !== 'call'));
@@ -222,7 +245,7 @@ async function compare(seed: number, covered: ReturnType<typeof newCoverage>): P
 
     // XState loses track of a running child if it invokes its id again. Such a child is stored under another id.
     if (!random.chance(0.4) || app.json.includes('"unlisted"')) continue;
-    const plain = plainActorOf(seed, app.json);
+    const plain = plainActorOf(machineOf, seed, app.json);
     expect(viewOf(plain.getSnapshot()), `${place}, read by XState`).toEqual(outcome.view);
     covered.plainReads++;
     // Plain XState stores no timers, no claims, and not the reference to its parent that `child` has.
@@ -243,9 +266,9 @@ it('random machines behave as under createActor', async () => {
   onTestFinished(() => void vi.useRealTimers());
   const covered = newCoverage();
   for (let seed = SEED; seed < SEED + SEEDS; seed++) {
-    await compare(seed, covered);
+    for (const machineOf of [nestedMachine, eagerMachine]) await compare(machineOf, seed, covered);
     vi.clearAllTimers();
   }
-  if (process.env.SEEDS) process.stdout.write(`${SEEDS} machines: ${JSON.stringify(covered)}\n`);
+  if (process.env.SEEDS) process.stdout.write(`${2 * SEEDS} machines: ${JSON.stringify(covered)}\n`);
   for (const count of Object.values(covered)) expect(count, JSON.stringify(covered)).toBeGreaterThan(0);
 });

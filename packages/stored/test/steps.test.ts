@@ -223,7 +223,7 @@ it("runs a step in the app's transaction, and its effects only once that has com
 
 describe('the effects of steps in a transaction', () => {
   async function site() {
-    const charge = vi.fn(async (_: { input: number }) => 'R-1');
+    const charge = vi.fn(async ({ input }: { input: number }) => input);
     const mail = vi.fn();
     const machine = setup({ actors: { charge: fromPromise(charge) } }).createMachine({
       initial: 'cart',
@@ -261,10 +261,11 @@ describe('the effects of steps in a transaction', () => {
     expect(table.snapshotOf('1').value).toBe('paid');
   });
 
-  it('call no promise whose state a later step has left', async () => {
+  it('call a promise whose state a later step has left, as XState does, and drop its result', async () => {
     const { table, transact, runEffects } = await site();
     await transact('commit', { type: 'PAY', cents: 100 }, { type: 'CANCEL' }, { type: 'PAY', cents: 5 });
-    expect(await runEffects()).toEqual({ mails: [], charges: [5] });
+    expect(await runEffects()).toEqual({ mails: [], charges: [100, 5] });
+    expect(table.changes.at(-1)?.event).toMatchObject({ output: 5 });
     expect(table.errors).toEqual([]);
   });
 });
@@ -279,6 +280,7 @@ describe('a refusal', () => {
     ['machine', { machine: {}, load, save }],
     ['plainVersion', { machine, load, save, plainVersion: 2 }],
     ['actors.pay', { machine, load, save, actors: { pay: {} } }],
+    ['onCommit', { machine, load, save, onCommit: true }],
     ['onError', { machine, load, save, onError: true }],
   ])('names the invalid option %s', (name, options) => {
     expect(() => storedMachine(options as never)).toThrow(
@@ -296,6 +298,20 @@ describe('a refusal', () => {
       code: 'STORED_INVALID',
       message: expect.stringContaining(name),
     });
+  });
+
+  it.each(['xstate.stop', 'xstate.done.actor.charge'])("meets XState's own event %s", async (type) => {
+    const { table, stored } = await created(createMachine({ on: { '*': { actions: assign({ isTaken: true }) } } }));
+    await expect(stored.send('1', { type })).rejects.toMatchObject({ code: 'STORED_INVALID', definite: true });
+    expect(table.changes).toHaveLength(1);
+  });
+
+  it.each([
+    [{ tenant: 'north', user: 7n }, '{"tenant":"north","user":"7"}'],
+    [[{ day: 3 }], '[{"day":3}]'],
+    [new URL('urn:order:7'), 'urn:order:7'],
+  ])('names a row whose id is an object', async (id, name) => {
+    await expect(table.open(machine).wake(id as never)).rejects.toThrow(name);
   });
 
   it('points to entities for a callback, which it does not start', async () => {

@@ -1,6 +1,7 @@
+import { inspect } from 'node:util';
 import { deadline, dueAt } from '@synod/protocol';
-import { describe, expect, it, vi } from 'vitest';
-import { assign, createMachine, fromPromise, raise, setup } from 'xstate';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { assign, createMachine, fromPromise, raise, sendParent, sendTo, setup } from 'xstate';
 import { START, Table } from './rows.ts';
 
 const HOUR = 3_600_000;
@@ -289,15 +290,125 @@ describe('a promise', () => {
     expect(charge).toHaveBeenCalledTimes(1);
   });
 
-  it('is called again if the save of its result fails', async () => {
-    const charge = vi.fn(async () => 'R-1');
+  describe('whose result meets a failing save', () => {
+    /** The table's clock stands still, while the pauses between the tries pass. */
+    async function pay(fault: Table['fault'], onDone: object = {}) {
+      vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+      onTestFinished(() => void vi.useRealTimers());
+      const charge = vi.fn(async () => 'R-1');
+      const table = new Table();
+      const payments = table.open(paymentOf(charge, onDone));
+      table.fault = fault;
+      const created = payments.create('1');
+      await vi.advanceTimersByTimeAsync(61_000);
+      const result = await created;
+      table.fault = () => undefined;
+      table.now += HOUR;
+      await payments.wake('1');
+      return { result, table, payments, charge };
+    }
+
+    it.each(['refused', 'lost'] as const)('is called once, and its action runs once (%s)', async (fault) => {
+      const mail = vi.fn();
+      let failures = 0;
+      const { result, table, charge } = await pay(
+        ({ state }) => (state.value === 'paid' && failures++ < 30 ? fault : undefined),
+        { onDone: { target: 'paid', actions: mail } },
+      );
+      expect(result).toMatchObject({ snapshot: { value: 'paid' }, error: null });
+      expect([charge.mock.calls.length, mail.mock.calls.length]).toEqual([1, 1]);
+      expect(table.codes).toEqual([`connection ${fault}`]);
+    });
+
+    it('is stored as failed at the end of its claim, with the result for retry', async () => {
+      const { result, payments, charge } = await pay(({ state }) => (state.value === 'paid' ? 'refused' : undefined));
+      expect(result.error).toBe('The promise "charge" has failed: connection refused');
+      expect((await payments.retry('1')).snapshot.context).toEqual({ receipt: 'R-1' });
+      expect(charge).toHaveBeenCalledTimes(1);
+    });
+
+    it('is stored as failed without a result that the database refuses', async () => {
+      const { result, charge } = await pay(({ snapshot }) =>
+        JSON.stringify(snapshot).includes('R-1') ? 'refused' : undefined,
+      );
+      expect(result.error).toContain('whose result cannot be stored');
+      expect(charge).toHaveBeenCalledTimes(1);
+    });
+
+    it('is called again if the database takes nothing during the whole claim', async () => {
+      const { table, charge } = await pay(({ before }) => before && 'refused');
+      expect(table.snapshotOf('1').value).toBe('paid');
+      expect(charge).toHaveBeenCalledTimes(2);
+    });
+  });
+
+  it("is called, in its place among the actions, if a child's answer leaves its state within the step", async () => {
+    const log: string[] = [];
+    const stock = createMachine({ on: { RESERVE: { actions: sendParent({ type: 'RESERVED' }) } } });
+    const mail = fromPromise(() => Promise.reject(log.push('mail')));
+    const machine = setup({ actors: { stock, mail } }).createMachine({
+      invoke: { id: 'stock', src: 'stock' },
+      initial: 'cart',
+      states: {
+        cart: { on: { ORDER: 'ordered' } },
+        ordered: {
+          entry: [() => log.push('ordered'), sendTo('stock', { type: 'RESERVE' })],
+          invoke: { src: 'mail' },
+          on: { RESERVED: 'packing' },
+        },
+        packing: { entry: () => log.push('packing') },
+      },
+    });
     const table = new Table();
-    const payments = table.open(paymentOf(charge));
-    table.fault = ({ state }) => (state.value === 'paid' ? 'refused' : undefined);
-    expect((await payments.create('1')).snapshot.value).toBe('paying');
-    expect(table.codes).toEqual(['connection refused']);
-    table.fault = () => undefined;
-    table.now += table.wakesIn('1') as number;
-    expect((await payments.wake('1')).snapshot.value).toBe('paid');
+    await table.open(machine).create('1');
+    expect((await table.open(machine).send('1', { type: 'ORDER' })).snapshot.value).toBe('packing');
+    expect(log).toEqual(['ordered', 'mail', 'packing']);
+    expect([table.wakesIn('1'), table.errors]).toEqual([null, []]);
+  });
+
+  it('is called if one overdue timer enters its state, and the next one leaves it', async () => {
+    const remind = vi.fn(() => new Promise(() => {}));
+    const machine = setup({ actors: { remind: fromPromise(remind) } }).createMachine({
+      after: { [2 * HOUR]: '.expired' },
+      initial: 'unpaid',
+      states: { unpaid: { after: { [HOUR]: 'reminding' } }, reminding: { invoke: { src: 'remind' } }, expired: {} },
+    });
+    const table = new Table();
+    const orders = table.open(machine, { actors: { remind: { timeoutMs: 1 } } });
+    await orders.create('1');
+    table.now += 3 * HOUR;
+    expect((await orders.wake('1')).snapshot.value).toBe('expired');
+    expect(remind).toHaveBeenCalledTimes(1);
+  });
+
+  it('sends its onSnapshot event when it starts, and not with each call to the row', async () => {
+    const actions = vi.fn();
+    const table = new Table();
+    const payments = table.open(paymentOf(async () => 'R-1', { onSnapshot: { actions } }));
+    const deferred: (() => Promise<void>)[] = [];
+    await payments.create('1', undefined, { defer: (effects) => deferred.push(effects) });
+    await payments.wake('1');
+    expect(table.changes).toHaveLength(1);
+    await deferred[0]?.();
+    expect(actions).toHaveBeenCalledTimes(1);
+  });
+
+  it('prints and stores no credentials of its error', async () => {
+    const print = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => print.mockRestore());
+    const error = Object.assign(new Error('postgres://app:made-up-password@db/shop is down'), {
+      config: { headers: { Authorization: 'Bearer made-up-token' } },
+    });
+    const table = new Table();
+    await table
+      .open(
+        paymentOf(() => Promise.reject(error), { onError: undefined }),
+        { onError: undefined },
+      )
+      .create('1');
+    await vi.waitFor(() => expect(print).toHaveBeenCalled());
+    const shown = inspect([print.mock.calls, table.rows], { depth: 12 });
+    expect(shown).toContain('is down');
+    expect(shown).not.toContain('made-up');
   });
 });

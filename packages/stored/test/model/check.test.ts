@@ -28,13 +28,19 @@ const resultsIn = (steps: readonly string[]) =>
 
 const properties: readonly Property[] = [
   property('No Lost Event', ({ seen }, steps) => seen.acknowledged.every((name) => steps.includes(name))),
-  property('Event Once', (_, steps) => areDistinct(steps.filter((name) => /^(create|again|(un)?keyed)$/.test(name)))),
+  property('Event Once', (_, steps) =>
+    areDistinct(steps.filter((name) => /^(create|again|once|(un)?keyed)$/.test(name))),
+  ),
   property('Action At Most Once', ({ seen }) => areDistinct(seen.actions)),
   property('Action After Save', ({ seen }, steps) => seen.actions.every((name) => steps.includes(name))),
   property('Timer Once', (_, steps) => areDistinct(steps.filter((name) => name === 'timer'))),
   property('Timer First', ({ seen }) => !seen.hasOvertakenTimer),
   property('Result At Most Once', (_, steps) => areDistinct(resultsIn(steps).map(({ to }) => to))),
   property('Own Result', (_, steps) => resultsIn(steps).every(({ from, to }) => from === to)),
+  property('No Lost Result', ({ seen }) => !seen.hasDroppedResult),
+  property('Call Order', ({ seen }) => !seen.hasOvertakenCall),
+  property('No Own Conflict', ({ seen }) => !seen.hasOwnConflict),
+  property('Turn Without Promise', ({ line, processes }) => line.every((id) => !!processes[id].call?.tasks.length)),
   property('Exclusive Claim', ({ seen }) => !seen.hasCalledDuringClaim),
   property('Work Has wakeAt', ({ row }) =>
     [row?.timerAt, row?.run?.dueAt].every((dueAt) => (row?.wakeAt ?? Infinity) <= (dueAt ?? Infinity)),

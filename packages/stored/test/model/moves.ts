@@ -17,6 +17,8 @@ interface Kind {
   apply(acting: Acting): void;
 }
 
+export const hasTurn = ({ line }: World, id: ProcessId): boolean => line.indexOf(id) <= 0;
+
 const isAnyoneBusy = ({ processes }: World) => PROCESSES.some((id) => processes[id].call);
 const waits = ({ row, now }: World) => (row?.wakeAt ?? now) > now;
 const endsClaim = ({ row, seen }: World) =>
@@ -40,7 +42,10 @@ const PROCESS_MOVES = {
     isPossible: ({ row, now }, call) => !call && (row?.wakeAt ?? Infinity) <= now,
     apply: (acting) => begin(acting, { kind: 'wake' }),
   },
-  load: { isPossible: (_, call) => !!call && call.tasks.length > 0 && !call.saving, apply: load },
+  load: {
+    isPossible: (world, call, id) => !!call && call.tasks.length > 0 && !call.saving && hasTurn(world, id),
+    apply: load,
+  },
   /** The database writes the row, or `save` returns false. */
   write: { isPossible: (_, call) => call?.saving?.isWritten === false, apply: write },
   /** `save` returns true. */
@@ -48,20 +53,18 @@ const PROCESS_MOVES = {
     isPossible: (_, call) => call?.saving?.isWritten === true,
     apply: (acting) => endStep(acting, acting.call.saving?.step as Step),
   },
+  /** `save` returns false, although it has written the row. */
+  deny: { isFault: true, isPossible: (_, call) => call?.saving?.isWritten === true, apply: leaveUnconfirmed },
   /** `save` throws, before or after the write. */
-  throw: {
-    isFault: true,
-    isPossible: (_, call) => !!call?.saving,
-    apply(acting) {
-      const outcome = acting.rules.afterFailedSave();
-      acting.call.saving = null;
-      if (outcome !== 'repeat') endTask(acting, outcome);
-    },
-  },
+  throw: { isFault: true, isPossible: (_, call) => !!call?.saving, apply: failSave },
   /** The oldest running promise of the process ends. */
   resolve: { isPossible: (_, call) => !!call?.running.length, apply: (acting) => settle(acting, true) },
   reject: { isFault: true, isPossible: (_, call) => !!call?.running.length, apply: (acting) => settle(acting, false) },
-  crash: { isFault: true, isPossible: (_, call) => !!call, apply: (acting) => endCall(acting, 'failed') },
+  crash: {
+    isFault: true,
+    isPossible: (world, call) => !!call && !world.isOneProcess,
+    apply: (acting) => endCall(acting, 'failed'),
+  },
 } satisfies Record<string, Kind>;
 
 const CLOCK_MOVES = {
@@ -101,28 +104,75 @@ export function afterMove(model: Model, before: World, { id, isFault, apply }: M
   return world;
 }
 
+const otherCall = ({ world, id }: Acting) => world.processes[id === 'a' ? 'b' : 'a'].call;
+
 function begin(acting: Acting, request: Task): void {
-  const call: Call = { tasks: [request], saving: null, stored: [], wakeAt: null, running: [], request, answer: 'open' };
-  acting.world.processes[acting.id].call = call;
-  load({ ...acting, call });
+  const { world, id } = acting;
+  const isBehind = world.isOneProcess && otherCall(acting)?.answer === 'open';
+  const call: Call = {
+    tasks: [],
+    saving: null,
+    unconfirmed: null,
+    stored: [],
+    wakeAt: null,
+    running: [],
+    request,
+    answer: 'open',
+    isBehind,
+  };
+  world.processes[id].call = call;
+  addTask({ ...acting, call }, request);
+  if (hasTurn(world, id)) load({ ...acting, call });
+}
+
+function addTask({ world, call, id, rules }: Acting, task: Task): void {
+  call.tasks.push(task);
+  if (world.isOneProcess && rules.waitsForTurn(task) && !world.line.includes(id)) world.line.push(id);
 }
 
 function load(acting: Acting): void {
   const { world, call, rules } = acting;
-  const step = nextStep(acting, world.row, call.tasks[0] as Task, world.now);
+  const { unconfirmed } = call;
+  const task = call.tasks[0] as Task;
+  call.unconfirmed = null;
+  if (unconfirmed && rules.isOwnWrite(unconfirmed, world.row)) {
+    const isOfTask = unconfirmed.step.isOfTask && JSON.stringify(unconfirmed.task) === JSON.stringify(task);
+    return endStep(acting, { ...unconfirmed.step, isOfTask });
+  }
+  const step = nextStep(acting, world.row, task, world.now, !!unconfirmed);
   world.seen.actions.push(...rules.actionsBeforeSave(step));
   if (step.row) call.saving = { step, isWritten: false };
   else endStep(acting, step);
 }
 
-function write({ world, call, id, rules }: Acting): void {
+function leaveUnconfirmed({ call }: Acting): void {
+  call.unconfirmed = call.saving && { ...call.saving, task: call.tasks[0] as Task };
+  call.saving = null;
+}
+
+function failSave(acting: Acting): void {
+  const { call, rules } = acting;
+  const task = call.tasks[0] as Task;
+  const outcome = rules.afterFailedSave(task);
+  leaveUnconfirmed(acting);
+  if (outcome === 'repeat') return;
+  if (outcome === 'later') {
+    leaveTask(acting);
+    return addTask(acting, task);
+  }
+  call.unconfirmed &&= { ...call.unconfirmed, task: null };
+  endTask(acting, outcome);
+}
+
+function write(acting: Acting): void {
+  const { world, call, id, rules } = acting;
   const { seen } = world;
   const saving = call.saving as NonNullable<Call['saving']>;
   const { name, claim, isOfTask, wasTimerDue } = saving.step;
   const row = saving.step.row as Row;
   if (!rules.maySave(world.row, row)) {
-    call.saving = null;
-    return;
+    seen.hasOwnConflict ||= world.isOneProcess;
+    return leaveUnconfirmed(acting);
   }
   world.row = { ...row, revision: (world.row?.revision ?? 0) + 1 };
   saving.isWritten = true;
@@ -131,6 +181,7 @@ function write({ world, call, id, rules }: Acting): void {
   seen.claims = seen.claims.filter(({ run }) => run.invocation !== ended?.invocation || run.calls !== ended.calls);
   if (claim && claim.dueAt > world.now) seen.claims.push({ by: id, run: claim });
   seen.hasOvertakenTimer ||= wasTimerDue && name !== 'timer';
+  seen.hasOvertakenCall ||= call.isBehind;
 }
 
 function endStep(acting: Acting, { name, claim, row, isOfTask }: Step): void {
@@ -138,15 +189,13 @@ function endStep(acting: Acting, { name, claim, row, isOfTask }: Step): void {
   call.saving = null;
   if (name || claim) call.stored.push({ name, claim });
   call.wakeAt = row?.wakeAt ?? null;
+  runEffects(acting);
   if (isOfTask) endTask(acting, 'done');
 }
 
-/** Runs the effects of the stored steps, also if the task has failed. */
-function endTask(acting: Acting, answer: Call['answer']): void {
+function runEffects(acting: Acting): void {
   const { world, call, id, rules } = acting;
   const { seen, now } = world;
-  call.tasks.shift();
-  if (call.answer === 'open') call.answer = answer;
   for (const { name, claim } of call.stored) {
     if (name) seen.actions.push(name);
     if (!claim || !rules.mayCall(claim, now)) continue;
@@ -155,13 +204,31 @@ function endTask(acting: Acting, answer: Call['answer']): void {
     seen.hasCalledDuringClaim ||= seen.claims.some(({ by, run }) => by !== id && run.invocation === claim.invocation);
   }
   call.stored = rules.storedAfterEffects(call);
-  if ((call.wakeAt ?? Infinity) <= now) call.tasks.push({ kind: 'wake' });
+}
+
+function leaveTask(acting: Acting): void {
+  const { world, call, id, rules } = acting;
+  call.tasks.shift();
+  if ((call.wakeAt ?? Infinity) <= world.now) addTask(acting, { kind: 'wake' });
   call.wakeAt = null;
+  if (!rules.keepsTurn(call)) world.line = world.line.filter((each) => each !== id);
+}
+
+function endTask(acting: Acting, answer: Call['answer']): void {
+  const { world, call } = acting;
+  const [task] = call.tasks;
+  world.seen.hasDroppedResult ||=
+    task?.kind === 'result' && task.isSuccess && task.claim.invocation === world.row?.run?.invocation;
+  leaveTask(acting);
+  if (call.answer === 'open') {
+    call.answer = answer;
+    Object.assign(otherCall(acting) ?? {}, { isBehind: false });
+  }
   if (call.tasks.length + call.running.length === 0) endCall(acting, call.answer);
 }
 
-function settle({ call }: Acting, isSuccess: boolean): void {
-  call.tasks.push({ kind: 'result', claim: call.running.shift() as Run, isSuccess });
+function settle(acting: Acting, isSuccess: boolean): void {
+  addTask(acting, { kind: 'result', claim: acting.call.running.shift() as Run, isSuccess });
 }
 
 /** After a failure, the app repeats the calls that are safe to repeat. */

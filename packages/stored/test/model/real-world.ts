@@ -1,7 +1,16 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { vi } from 'vitest';
-import { type AnyEventObject, type AnyStateMachine, assign, enqueueActions, fromPromise, setup } from 'xstate';
+import {
+  type AnyEventObject,
+  type AnyMachineSnapshot,
+  type AnyStateMachine,
+  assign,
+  enqueueActions,
+  fromPromise,
+  setup,
+} from 'xstate';
 import { type StoredChange, type StoredMachine, storedMachine } from '../../src/index.ts';
-import type { Move } from './moves.ts';
+import { hasTurn, type Move } from './moves.ts';
 import { ATTEMPTS, BACKOFF, CLAIM, PROCESSES, type ProcessId, type Scenario, TIMER_AT, type World } from './world.ts';
 
 // Makes the model's moves with the real `storedMachine`. Each `load`, `save` and promise waits for its move.
@@ -9,11 +18,12 @@ import { ATTEMPTS, BACKOFF, CLAIM, PROCESSES, type ProcessId, type Scenario, TIM
 const SECOND = 1_000;
 
 /** The parts of a world that the model and the real code must agree on after each move. */
-export function viewOfModel({ row, processes, seen }: World) {
+export function viewOfModel(world: World) {
+  const { row, processes, seen } = world;
   const waitsFor = PROCESSES.map((id) => {
     const { call } = processes[id];
     if (!call) return null;
-    const io = call.saving ? 'save' : call.tasks.length > 0 ? 'load' : null;
+    const io = call.saving ? 'save' : call.tasks.length > 0 && hasTurn(world, id) ? 'load' : null;
     return { io, promises: call.running.map(({ invocation }) => invocation) };
   });
   const { acknowledged, actions, calls } = seen;
@@ -39,10 +49,21 @@ export class RealWorld {
   #row: { json: string; revision: number; wakeAt: number | null } | undefined;
   #calls: Partial<Record<ProcessId, RealCall | undefined>> = {};
   #seen = { acknowledged: [] as string[], actions: [] as string[], calls: [] as number[], errors: [] as unknown[] };
-  readonly #stored: Record<ProcessId, StoredMachine>;
+  /** Each process opens its own with its first call, because the abandoned calls of an old one keep their turn. */
+  #stored: Partial<Record<ProcessId, StoredMachine | undefined>> = {};
+  readonly #scenario: Scenario;
+  readonly #machine: AnyStateMachine;
+  /** Tells `load`, `save` and the promise whose call they belong to, so each must run in its caller's context. */
+  readonly #caller = new AsyncLocalStorage<RealCall>();
 
   constructor(scenario: Scenario) {
-    this.#stored = { a: this.#open(scenario, 'a'), b: this.#open(scenario, 'b') };
+    const promise = (invocation: number) =>
+      new Promise((resolve, reject) => {
+        this.#seen.calls.push(invocation);
+        this.#call.promises.push({ invocation, resolve, reject });
+      });
+    this.#scenario = scenario;
+    this.#machine = machineOf(scenario, (name) => this.#seen.actions.push(name), promise);
   }
 
   /** Deletes the row, and abandons all calls. */
@@ -50,8 +71,17 @@ export class RealWorld {
     this.#now = 0;
     this.#row = undefined;
     this.#calls = {};
+    this.#stored = {};
     this.#seen = { acknowledged: [], actions: [], calls: [], errors: [] };
     vi.clearAllTimers();
+  }
+
+  close(): void {
+    this.#caller.disable();
+  }
+
+  get #call(): RealCall {
+    return this.#caller.getStore() as RealCall;
   }
 
   get view() {
@@ -71,13 +101,14 @@ export class RealWorld {
 
   /** The model's world before the move supplies only the app's next request. */
   async make({ kind, id }: Move, before: World): Promise<void> {
-    if (kind === 'request' || kind === 'wake') this.#begin(id, kind === 'wake' ? undefined : before);
+    if (kind === 'request' || kind === 'wake') await this.#begin(id, kind === 'wake' ? undefined : before);
     const call = this.#calls[id] as RealCall;
     if (kind === 'request' || kind === 'wake' || kind === 'load') call.load?.();
     else if (kind === 'write') await this.#write(call);
     else if (kind === 'confirm') this.#takeSave(call).resolve(true as never);
-    else if (kind === 'throw') this.#takeSave(call).reject(LOST);
-    else if (kind === 'crash') this.#calls[id] = undefined;
+    else if (kind === 'deny') await this.#failSave(call);
+    else if (kind === 'throw') await this.#failSave(call, LOST);
+    else if (kind === 'crash') this.#calls[id] = this.#stored[id] = undefined;
     else if (kind === 'tick' || kind === 'stall') this.#now = this.#row?.wakeAt as number;
     else {
       const promise = call.promises.shift();
@@ -86,19 +117,29 @@ export class RealWorld {
     await new Promise(setImmediate);
   }
 
-  #begin(id: ProcessId, before: World | undefined): void {
-    const stored = this.#stored[id];
+  async #begin(id: ProcessId, before: World | undefined): Promise<void> {
+    const process = this.#scenario.isOneProcess ? 'a' : id;
+    const stored = this.#stored[process] ?? this.#open();
     const request = before?.processes[id].requests[0];
+    const call = { promises: [] };
     const end = () => {
       this.#calls[id] = undefined;
     };
-    this.#calls[id] = { promises: [] };
-    let answer: Promise<unknown>;
-    if (request?.kind === 'event') {
-      const { name, key } = request;
-      answer = stored.send('1', { type: name }, { key }).then(() => this.#seen.acknowledged.push(name));
-    } else answer = request ? stored.create('1') : stored.wake('1');
-    answer.catch((error) => this.#report(error)).then(end);
+    const ask = (): Promise<unknown> => {
+      if (request?.kind !== 'event') return request ? stored.create('1') : stored.wake('1');
+      const { name, key, isConditional } = request;
+      const isNew = ({ context }: AnyMachineSnapshot) => !context.steps.includes(name);
+      return stored
+        .send('1', { type: name }, { key, if: isConditional && isNew })
+        .then(() => this.#seen.acknowledged.push(name));
+    };
+    this.#stored[process] = stored;
+    this.#calls[id] = call;
+    this.#caller
+      .run(call, ask)
+      .catch((error) => this.#report(error))
+      .then(end);
+    await new Promise(setImmediate);
   }
 
   async #write(call: RealCall): Promise<void> {
@@ -107,9 +148,14 @@ export class RealWorld {
       this.#row = { json: JSON.stringify(change.snapshot), revision: Number(revision ?? 0) + 1, wakeAt: change.wakeAt };
       return;
     }
-    this.#takeSave(call).resolve(false as never);
+    await this.#failSave(call);
+  }
+
+  /** `save` returns false, or throws `error`. The pause before the next try passes. */
+  async #failSave(call: RealCall, error?: Error): Promise<void> {
+    if (error) this.#takeSave(call).reject(error);
+    else this.#takeSave(call).resolve(false as never);
     await new Promise(setImmediate);
-    // The pause after a conflict passes.
     vi.advanceTimersByTime(500);
   }
 
@@ -120,32 +166,27 @@ export class RealWorld {
   }
 
   #report(error: unknown): void {
-    if (error !== LOST) this.#seen.errors.push(String(error));
+    if (error !== LOST && !String(error).includes('but returned false')) this.#seen.errors.push(String(error));
   }
 
-  #open(scenario: Scenario, id: ProcessId): StoredMachine {
-    const callOf = () => this.#calls[id] as RealCall;
-    const promise = (invocation: number) =>
-      new Promise((resolve, reject) => {
-        this.#seen.calls.push(invocation);
-        callOf().promises.push({ invocation, resolve, reject });
-      });
+  #open(): StoredMachine {
     return storedMachine({
-      machine: machineOf(scenario, (name) => this.#seen.actions.push(name), promise),
+      machine: this.#machine,
       // A claim lasts a second longer than the time limit.
       actors: { work: { attempts: ATTEMPTS, backoffMs: BACKOFF * SECOND, timeoutMs: (CLAIM - 1) * SECOND } },
       now: () => this.#now,
       onError: (error) => this.#report(error),
       load: () =>
         new Promise((resolve) => {
-          callOf().load = () => {
-            callOf().load = undefined;
+          const call = this.#call;
+          call.load = () => {
+            call.load = undefined;
             resolve(this.#row && { snapshot: JSON.parse(this.#row.json), revision: this.#row.revision });
           };
         }),
       save: (_, change, revision) =>
         new Promise((resolve, reject) => {
-          callOf().save = { change, revision, end: { resolve, reject } };
+          this.#call.save = { change, revision, end: { resolve, reject } };
         }),
     }) as StoredMachine;
   }
@@ -170,7 +211,12 @@ function machineOf(scenario: Scenario, act: (name: string) => void, call: (invoc
     context: { steps: [], invocation: 0 },
     entry: step(() => 'create'),
     after: scenario.hasTimer ? { [TIMER_AT * SECOND]: { target: '.working', actions: step(() => 'timer') } } : {},
-    on: { again: { target: '.working', actions: named }, keyed: { actions: named }, unkeyed: { actions: named } },
+    on: {
+      again: { target: '.working', actions: named },
+      keyed: { actions: named },
+      unkeyed: { actions: named },
+      once: { actions: named },
+    },
     initial: 'working',
     states: {
       working: {

@@ -55,6 +55,7 @@ it.each(scenarios)(
     const states = statesOf(scenario);
     expect(states.length).toBe(scenario.states);
     const real = new RealWorld(scenario);
+    onTestFinished(() => real.close());
     for (const run of runsThrough(states)) {
       real.reset();
       for (const [index, { from, move, to }] of run.entries()) {

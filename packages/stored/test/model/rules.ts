@@ -1,4 +1,4 @@
-import type { Call, Row, Run, Step, Task } from './world.ts';
+import type { Call, Row, Run, Step, Task, Unconfirmed } from './world.ts';
 
 /** The decisions of the loop that its guarantees rest on. A mutant replaces one. */
 export const rules = {
@@ -15,8 +15,13 @@ export const rules = {
   dueTimes: ({ timerAt, run }: Row): (number | null)[] => [timerAt, run?.dueAt ?? null],
   actionsBeforeSave: (_: Step): string[] => [],
   storedAfterEffects: (_: Call): Call['stored'] => [],
-  /** A save that throws may have written the row. */
-  afterFailedSave: (): 'failed' | 'done' | 'repeat' => 'failed',
+  /** A save that throws may have written the row. Only that of a result is tried again, after the call's other tasks. */
+  afterFailedSave: ({ kind }: Task): 'failed' | 'done' | 'repeat' | 'later' => (kind === 'result' ? 'later' : 'failed'),
+  /** The real row tells this by the mark of the write. */
+  isOwnWrite: ({ isWritten }: Unconfirmed, _: Row | null): boolean => isWritten,
+  judgesCondition: (_hadConflict: boolean): boolean => true,
+  waitsForTurn: (_: Task): boolean => true,
+  keepsTurn: ({ tasks }: Call): boolean => tasks.length > 0,
   claimsIn: (_: Task): boolean => true,
 };
 
@@ -35,7 +40,49 @@ export const mutants: readonly { name: string; scenario: string; violates: strin
     name: 'a save that throws counts as a conflict',
     scenario: 'events',
     violates: 'Event Once',
-    rules: { afterFailedSave: () => 'repeat' },
+    rules: { afterFailedSave: () => 'repeat', isOwnWrite: () => false },
+  },
+  {
+    name: 'a call does not know its own write',
+    scenario: 'events',
+    violates: 'Event Once',
+    rules: { isOwnWrite: () => false },
+  },
+  {
+    name: 'a call takes any newer revision for its own write',
+    scenario: 'events',
+    violates: 'No Lost Event',
+    rules: { isOwnWrite: ({ step }, row) => (row?.revision ?? 0) > (step.row?.revision ?? 0) },
+  },
+  {
+    name: 'a condition is judged only once',
+    scenario: 'condition',
+    violates: 'Event Once',
+    rules: { judgesCondition: (hadConflict) => !hadConflict },
+  },
+  {
+    name: 'the save of a result is tried only once',
+    scenario: 'promise',
+    violates: 'No Lost Result',
+    rules: { afterFailedSave: () => 'failed' },
+  },
+  {
+    name: 'the calls of a process do not wait',
+    scenario: 'one process',
+    violates: 'Call Order',
+    rules: { waitsForTurn: () => false },
+  },
+  {
+    name: 'results do not wait for their turn',
+    scenario: 'one process',
+    violates: 'No Own Conflict',
+    rules: { waitsForTurn: ({ kind }) => kind !== 'result' },
+  },
+  {
+    name: 'a call keeps its turn while its promise runs',
+    scenario: 'one process',
+    violates: 'Turn Without Promise',
+    rules: { keepsTurn: ({ tasks, running }) => tasks.length + running.length > 0 },
   },
   { name: 'keys are forgotten', scenario: 'events', violates: 'Event Once', rules: { isRepeat: () => false } },
   {

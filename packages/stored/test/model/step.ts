@@ -7,7 +7,13 @@ export interface Model {
 }
 
 /** The model of `src/step.ts`: computes the next step of a loaded row. */
-export function nextStep({ scenario, rules }: Model, loaded: Row | null, task: Task, now: number): Step {
+export function nextStep(
+  { scenario, rules }: Model,
+  loaded: Row | null,
+  task: Task,
+  now: number,
+  hadConflict: boolean,
+): Step {
   const timerAt = scenario.hasTimer ? now + TIMER_AT : null;
   const empty: Row = { revision: 0, steps: [], keys: [], invocation: 0, timerAt, run: null, wakeAt: null };
   const row = structuredClone(loaded) ?? empty;
@@ -20,6 +26,10 @@ export function nextStep({ scenario, rules }: Model, loaded: Row | null, task: T
     if (scenario.hasPromise) row.run = { invocation: row.invocation, dueAt: now, calls: 0, failures: 0 };
   };
 
+  const isAllowed = ({ name, key, isConditional }: Task & { kind: 'event' }) =>
+    !(key && rules.isRepeat(row, key)) &&
+    !(isConditional && rules.judgesCondition(hadConflict) && row.steps.includes(name));
+
   if (!loaded) {
     name = 'create';
     enter();
@@ -27,7 +37,7 @@ export function nextStep({ scenario, rules }: Model, loaded: Row | null, task: T
     name = 'timer';
     row.timerAt = rules.timerAfterFiring(row);
     enter();
-  } else if (task.kind === 'event' && !(task.key && rules.isRepeat(row, task.key))) {
+  } else if (task.kind === 'event' && isAllowed(task)) {
     name = task.name;
     if (task.key) row.keys.push(task.key);
     if (name === 'again') enter();

@@ -1,4 +1,5 @@
 // The state of the model: one row, two processes, a clock, and what an observer has seen. Times are in seconds.
+// In a scenario with `isOneProcess`, the two are callers of the same `storedMachine`.
 //
 // The row's machine has one state, which invokes a promise. The event `again` and the timer enter that state anew, and
 // so begin the next invocation. Each transition appends its name to `steps`, and has an action of that name.
@@ -29,9 +30,10 @@ export interface Row {
   wakeAt: number | null;
 }
 
+/** A conditional event is sent only if the row does not have its step yet. */
 export type Task =
   | { readonly kind: 'create' | 'wake' }
-  | { readonly kind: 'event'; readonly name: string; readonly key?: string }
+  | { readonly kind: 'event'; readonly name: string; readonly key?: string; readonly isConditional?: true }
   | { readonly kind: 'result'; readonly claim: Run; readonly isSuccess: boolean };
 
 /** The result of computing a step. */
@@ -47,12 +49,21 @@ export interface Step {
   readonly wasTimerDue: boolean;
 }
 
+export interface Unconfirmed {
+  readonly step: Step;
+  readonly isWritten: boolean;
+  /** Null if its task has ended. */
+  readonly task: Task | null;
+}
+
 /** The call of a process. A crash loses all of it. */
 export interface Call {
   /** The task in progress, and those that wait for it. */
   tasks: Task[];
   /** The step for which `save` was called, and whether that has written it. */
   saving: { readonly step: Step; isWritten: boolean } | null;
+  /** The step whose save has thrown or returned false, until the next load. */
+  unconfirmed: Unconfirmed | null;
   /** The stored steps whose effects have not begun. */
   stored: Pick<Step, 'name' | 'claim'>[];
   /** The `wakeAt` that the latest of those steps has stored. */
@@ -62,12 +73,17 @@ export interface Call {
   /** The app's request, and the answer that it gets once all effects have ended. */
   readonly request: Task;
   answer: 'open' | 'done' | 'failed';
+  /** In one process: whether the step of an earlier request is still open. */
+  isBehind: boolean;
 }
 
 export interface World {
   now: number;
   row: Row | null;
   readonly processes: Record<ProcessId, { call: Call | null; requests: Task[] }>;
+  readonly isOneProcess: boolean;
+  /** In one process: the caller that has the turn, and the one that waits for it. */
+  line: ProcessId[];
   /** How many faults may still occur. */
   faults: number;
   /** Only properties read this. Its lists are sorted, so that the order of past moves makes no new state. */
@@ -80,6 +96,9 @@ export interface World {
     claims: { readonly by: ProcessId; readonly run: Run }[];
     hasCalledDuringClaim: boolean;
     hasOvertakenTimer: boolean;
+    hasOvertakenCall: boolean;
+    hasOwnConflict: boolean;
+    hasDroppedResult: boolean;
   };
 }
 
@@ -89,23 +108,37 @@ export interface Scenario {
   readonly requests: Readonly<Record<ProcessId, readonly Task[]>>;
   readonly hasTimer: boolean;
   readonly hasPromise: boolean;
+  readonly isOneProcess?: true;
   readonly faults: number;
   /** The number of distinct states. */
   readonly states: number;
 }
 
-export const initialWorld = ({ requests, faults }: Scenario): World => ({
+export const initialWorld = ({ requests, faults, isOneProcess }: Scenario): World => ({
   now: 0,
   row: null,
   processes: { a: { call: null, requests: [...requests.a] }, b: { call: null, requests: [...requests.b] } },
+  isOneProcess: !!isOneProcess,
+  line: [],
   faults,
-  seen: { acknowledged: [], actions: [], calls: [], claims: [], hasCalledDuringClaim: false, hasOvertakenTimer: false },
+  seen: {
+    acknowledged: [],
+    actions: [],
+    calls: [],
+    claims: [],
+    hasCalledDuringClaim: false,
+    hasOvertakenTimer: false,
+    hasOvertakenCall: false,
+    hasOwnConflict: false,
+    hasDroppedResult: false,
+  },
 });
 
 const CREATE: Task = { kind: 'create' };
 const AGAIN: Task = { kind: 'event', name: 'again' };
 const UNKEYED: Task = { kind: 'event', name: 'unkeyed' };
 const KEYED: Task = { kind: 'event', name: 'keyed', key: 'k' };
+const ONCE: Task = { kind: 'event', name: 'once', isConditional: true };
 
 export const scenarios: readonly Scenario[] = [
   {
@@ -114,7 +147,7 @@ export const scenarios: readonly Scenario[] = [
     hasTimer: false,
     hasPromise: false,
     faults: 2,
-    states: 895,
+    states: 1_113,
   },
   {
     name: 'timer',
@@ -122,16 +155,33 @@ export const scenarios: readonly Scenario[] = [
     hasTimer: true,
     hasPromise: false,
     faults: 1,
-    states: 4_611,
+    states: 5_330,
   },
-  { name: 'promise', requests: { a: [CREATE], b: [] }, hasTimer: false, hasPromise: true, faults: 2, states: 4_793 },
+  { name: 'promise', requests: { a: [CREATE], b: [] }, hasTimer: false, hasPromise: true, faults: 2, states: 5_817 },
   {
     name: 'invocations',
     requests: { a: [CREATE], b: [AGAIN] },
     hasTimer: false,
     hasPromise: true,
     faults: 1,
-    states: 2_576,
+    states: 2_874,
   },
-  { name: 'all', requests: { a: [CREATE], b: [KEYED] }, hasTimer: true, hasPromise: true, faults: 0, states: 701 },
+  { name: 'all', requests: { a: [CREATE], b: [KEYED] }, hasTimer: true, hasPromise: true, faults: 0, states: 936 },
+  {
+    name: 'condition',
+    requests: { a: [CREATE, ONCE], b: [ONCE] },
+    hasTimer: false,
+    hasPromise: false,
+    faults: 1,
+    states: 102,
+  },
+  {
+    name: 'one process',
+    requests: { a: [CREATE, KEYED], b: [UNKEYED] },
+    hasTimer: false,
+    hasPromise: true,
+    isOneProcess: true,
+    faults: 1,
+    states: 1_318,
+  },
 ];

@@ -21,17 +21,21 @@ class Shop {
   conflicts = 0;
   readonly errors: string[] = [];
   readonly rows: Rows;
-  readonly orders;
   readonly #findDue: FindDue;
 
   constructor(rows: Rows, findDue: FindDue) {
     this.rows = rows;
     this.#findDue = findDue;
+  }
+
+  /** A new one each time, as if each call came from another process. */
+  get orders() {
+    const { rows } = this;
     const charge = fromPromise(async (): Promise<string> => {
       if (++this.charges === 1) throw new Error('the service is busy');
       return `receipt ${this.charges}`;
     });
-    this.orders = storedMachine<typeof order, number>({
+    return storedMachine<typeof order, number>({
       machine: order.provide({ actors: { charge }, actions: { notify: () => void this.notices++ } }),
       load: rows.load,
       save: async (id, change, revision) => {
@@ -60,9 +64,8 @@ class Shop {
 }
 
 async function concurrentEvents(shop: Shop) {
-  const { orders } = shop;
-  const created = await Promise.all([1, 2, 3].map(() => orders.create('busy')));
-  await Promise.all(Array.from({ length: 20 }, () => orders.send('busy', { type: 'ADD' })));
+  const created = await Promise.all([1, 2, 3].map(() => shop.orders.create('busy')));
+  await Promise.all(Array.from({ length: 20 }, () => shop.orders.send('busy', { type: 'ADD' })));
   return {
     creations: created.filter(({ isRepeat }) => !isRepeat).length,
     count: (await shop.read('busy')).context.count,
