@@ -1,6 +1,9 @@
 /** The address of an actor: `actor@node`, for example `raft@n1`. */
 export type Address = `${string}@${string}`;
 
+/** The address that `sendToEntity` uses. An entity's owner stores these messages, so they never reach a transport. */
+export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
+
 /**
  * A message: a `type`, in PascalCase as in the papers, and fields. The names `from` and `at` are reserved for the
  * runtime.

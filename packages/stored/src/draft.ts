@@ -1,5 +1,4 @@
-import { ENTITY_OUTBOX } from '@synod/protocol/internal/define';
-import { describeError, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
+import { describeError, ENTITY_OUTBOX, fingerprintOf, isSynodError, SynodError } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type DeferredEffect,

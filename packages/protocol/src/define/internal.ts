@@ -1,6 +1,7 @@
 // The definition of a protocol, its addresses and its messages.
 // This entry is for Synod's other packages, and is not published.
 
+export { ENTITY_OUTBOX } from '@synod/statechart/internal';
 export { isActorName, isAddress, isName } from './address.ts';
 export { toReceivedEvent, toTimedEvent, type VectorTimestamp } from './envelope.ts';
 export {
@@ -12,5 +13,4 @@ export {
   viewOf,
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
-export { ENTITY_OUTBOX } from './send-to-actor.ts';
 export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';

@@ -4,9 +4,6 @@ import * as xstate from 'xstate';
 import { parseAddress } from './address.ts';
 import type { Received } from './envelope.ts';
 
-/** The address that `sendToEntity` uses. An entity's owner stores these messages, so they never reach a transport. */
-export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
-
 interface Arguments<TContext, TEvent extends EventObject> {
   readonly context: TContext;
   /** The event, with its sender if it came from another actor. */
