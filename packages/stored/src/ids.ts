@@ -1,6 +1,7 @@
 import { fingerprintOf, unlessThrown } from '@synod/statechart/internal';
 
 // The id of a row is the app's own value. It may be an object, as for a key of several columns.
+// The ids of runs, writers and writes are Synod's.
 
 const withBigints = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? String(value) : value);
 
@@ -20,3 +21,11 @@ export function randomId(): string {
   const [high = 0, low = 0] = crypto.getRandomValues(new Uint32Array(2));
   return high.toString(36) + low.toString(36);
 }
+
+let writes = 0;
+
+/**
+ * Differs for each write of a process, at a fraction of the cost of `randomId`.
+ * The time tells apart the processes that were resumed from one image of their memory.
+ */
+export const writeId = (): string => `${(++writes).toString(36)}.${Math.floor(performance.now() * 1_000).toString(36)}`;

@@ -10,7 +10,8 @@ const LASTING = /^(SNAPSHOT_\w+|STORED_INVALID|STORED_NOT_FOUND|EVENT_REFUSED)$/
 
 /**
  * Stores the result of a promise, so that the promise need not be called again. If `store` throws, it tries again while
- * the claim lasts. The database may be refusing the result itself, so it then stores a failure, with the result if it can.
+ * the claim lasts. The database may be refusing the result itself, so it then stores a failure, with the result if it
+ * can.
  */
 export async function storeResult(
   { now }: Settings,

@@ -74,7 +74,7 @@ export interface StoredMachineOptions<
   /** Retries and time limits for promises, by their names in `setup({ actors })`. */
   readonly actors?: Readonly<Record<string, StoredPromisePolicy>> | undefined;
   /**
-   * Called once for each write that has committed, with what `save` has got, also for timers and the results of promises.
+   * Called once for each committed write, with what `save` has got, also for timers and the results of promises.
    * It runs before the step's actions, and like them: a crash can skip it, and its error goes to `onError`.
    */
   readonly onCommit?: ((id: TId, change: StoredChange<TMachine>) => unknown) | undefined;

@@ -7,7 +7,7 @@ import {
   StorageDecoder,
   StorageEncoder,
 } from '@synod/statechart/internal/host';
-import { randomId } from './ids.ts';
+import { randomId, writeId } from './ids.ts';
 import { Keys, type KeysRecord } from './keys.ts';
 
 // The part of a row's field `synod` that only a stored machine needs: its promises, its failed timers, its keys, and
@@ -42,7 +42,7 @@ export interface WorkRecord extends KeysRecord {
   readonly failedTimers?: readonly FailedTimer[] | undefined;
   /** A random mark for each of the latest steps that had effects, and was saved in a transaction of the app. */
   readonly marks?: readonly string[] | undefined;
-  /** For each of the latest writers, its name and a random mark of its last write. */
+  /** For each of the latest writers, its name and the id of its last write. */
   readonly writes?: readonly string[] | undefined;
 }
 
@@ -101,7 +101,7 @@ export class Work {
   }
 
   addWrite(writer: string): string {
-    const write = `${writer}.${randomId()}`;
+    const write = `${writer}.${writeId()}`;
     this.#writes = [...this.#writes.filter((each) => !each.startsWith(`${writer}.`)), write].slice(-MAX_WRITERS);
     return write;
   }

@@ -15,7 +15,7 @@ export const rules = {
   dueTimes: ({ timerAt, run }: Row): (number | null)[] => [timerAt, run?.dueAt ?? null],
   actionsBeforeSave: (_: Step): string[] => [],
   storedAfterEffects: (_: Call): Call['stored'] => [],
-  /** A save that throws may have written the row. Only that of a result is tried again, after the call's other tasks. */
+  /** A save that throws may have written the row. Only that of a result is repeated, after the call's other tasks. */
   afterFailedSave: ({ kind }: Task): 'failed' | 'done' | 'repeat' | 'later' => (kind === 'result' ? 'later' : 'failed'),
   /** The real row tells this by the mark of the write. */
   isOwnWrite: ({ isWritten }: Unconfirmed, _: Row | null): boolean => isWritten,
