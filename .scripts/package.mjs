@@ -145,7 +145,7 @@ export async function mergedManifest() {
   // A peer would conflict with a project's XState 6. As a dependency, XState is shared with a project on 5, and nested
   // beside a 6.
   const { xstate, ...peers } = merged('peerDependencies');
-  // ws stays a dependency although it is bundled, because the types of `synod/runtime/wire/node` import it.
+  // ws stays a dependency although it is bundled, because the declarations of the servers import it.
   const needed = Object.entries({ ...merged('dependencies'), xstate }).filter(
     ([name]) => !name.startsWith('@synod/') && (name === 'ws' || !BUNDLED_LIBRARIES.includes(name)),
   );

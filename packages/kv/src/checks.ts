@@ -1,5 +1,7 @@
+import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { KvLifetime, KvTransaction } from './api.ts';
+import type { KvFilter } from './changes.ts';
 import { type OperationRefusal, type Transaction, transaction } from './commands.ts';
 import { leaseFull, leaseNotFound, requestInvalid, transactionTooLarge } from './errors.ts';
 import { MAX_DELETED_KEYS, MAX_OPERATIONS, MAX_TRANSACTION_BYTES, prefixProblem, utf8Length } from './limits.ts';
@@ -54,4 +56,13 @@ export function checkedTransaction({ compare = [], success = [], failure = [], .
 export function errorOfRefusal(refusal: OperationRefusal) {
   if (refusal.type === 'readsTooMuch') return transactionTooLarge('reads more than 1.5 MiB of values');
   return refusal.type === 'noLease' ? leaseNotFound(refusal.id) : leaseFull(refusal.id, MAX_DELETED_KEYS);
+}
+
+/** @throws SynodError `OPTION_UNKNOWN`, `KV_REQUEST_INVALID`. */
+export function checkedFilter(filter: KvFilter): KvFilter {
+  checkOptions('watch', filter, 'key prefix');
+  const { key, prefix } = Object(filter);
+  if (typeof key === 'string' && prefix === undefined) return { key };
+  if (typeof prefix === 'string' && key === undefined) return { prefix };
+  throw requestInvalid('a watch has either a key or a prefix, as text');
 }

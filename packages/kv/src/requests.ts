@@ -20,7 +20,14 @@ import type {
   OnWatchStart,
 } from './api.ts';
 import type { KvChange, KvFilter } from './changes.ts';
-import { checkedLifetime, checkedTransaction, checkPrefix, errorOfRefusal, validateInput } from './checks.ts';
+import {
+  checkedFilter,
+  checkedLifetime,
+  checkedTransaction,
+  checkPrefix,
+  errorOfRefusal,
+  validateInput,
+} from './checks.ts';
 import {
   type KvCommand,
   type KvResponse,
@@ -195,7 +202,7 @@ export class KvRequests implements KvApi {
   }
 
   watch(filter: KvFilter, after?: KvPosition, onStart?: OnWatchStart): Observable<KvChange> {
-    return watchShards(this.#router, filter, after, onStart);
+    return watchShards(this.#router, checkedFilter(filter), after, onStart);
   }
 
   locate(key: string) {

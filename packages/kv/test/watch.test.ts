@@ -3,6 +3,7 @@
 import { VirtualCluster } from '@synod/test-support/kv/cluster';
 import { describe, expect, it } from 'vitest';
 import type { KvChange, KvFilter } from '../src/changes.ts';
+import { createKvClient } from '../src/client/client.ts';
 import type { KvNode } from '../src/index.ts';
 
 /** Collects the changes of a watch, and its error or completion. */
@@ -21,6 +22,17 @@ function watching(node: KvNode, filter: KvFilter, after?: number) {
 }
 
 describe('watch', () => {
+  it.each([
+    ['a/', 'OPTION_UNKNOWN'],
+    [{ prefx: 'a/' }, 'OPTION_UNKNOWN'],
+    [{}, 'KV_REQUEST_INVALID'],
+    [{ key: 'a', prefix: 'b' }, 'KV_REQUEST_INVALID'],
+  ])('refuses the filter %j', async (filter, code) => {
+    const { cluster } = await VirtualCluster.create();
+    for (const store of [cluster.node('n1'), createKvClient({ endpoints: ['http://127.0.0.1'] })])
+      expect(() => store.watch(filter as never)).toThrow(expect.objectContaining({ code }));
+  });
+
   it('shows writes of a key or a prefix as this node applies them, in order', async () => {
     const virtual = await VirtualCluster.create();
     const { cluster } = virtual;

@@ -81,14 +81,14 @@ function word(bytes: Buffer, offset: number): number {
 }
 
 /** Reads `pages` pages from `page` on. */
-function readPages(fd: number, page: number, pages = 1): Buffer {
+function bytesOfPages(fd: number, page: number, pages = 1): Buffer {
   const bytes = Buffer.allocUnsafe(pages * PAGE_SIZE);
   assertIntact(readSync(fd, bytes, 0, bytes.length, page * PAGE_SIZE) === bytes.length, `page ${page} is cut off`);
   return bytes;
 }
 
 export function readMeta(fd: number, page: number): LmdbMeta {
-  const bytes = readPages(fd, page);
+  const bytes = bytesOfPages(fd, page);
   const body = bytes.subarray(META_BODY);
   assertIntact(
     body.readUInt32LE(0) === MAGIC && body.readUInt32LE(4) === DATA_VERSION_OF_LMDB,
@@ -119,7 +119,7 @@ function readTree(bytes: Buffer): LmdbTree {
 
 /** Reads a branch or leaf page, and checks that its nodes stay within it and account for all used bytes. */
 export function readLmdbPage(fd: number, number: number): LmdbPage {
-  const bytes = readPages(fd, number);
+  const bytes = bytesOfPages(fd, number);
   const flags = bytes.readUInt16LE(18);
   const lower = bytes.readUInt16LE(20);
   const upper = bytes.readUInt16LE(22);
@@ -163,7 +163,7 @@ function readNode(bytes: Buffer, start: number, isLeaf: boolean): [LmdbNode, siz
 
 /** Reads a value stored in overflow pages. With fewer `pages`, it checks their header and returns only the start. */
 export function readOverflowValue(fd: number, node: LargeNode, { transaction }: LmdbMeta, pages = node.pages): Buffer {
-  const bytes = readPages(fd, node.page, pages);
+  const bytes = bytesOfPages(fd, node.page, pages);
   assertIntact(
     word(bytes, 0) === node.page && bytes.readUInt16LE(18) === OVERFLOW && bytes.readUInt32LE(20) === node.pages,
     `page ${node.page} is of the wrong kind`,

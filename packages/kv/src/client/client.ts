@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { checkedLifetime, checkedTransaction, checkPrefix } from '../checks.ts';
+import { checkedFilter, checkedLifetime, checkedTransaction, checkPrefix } from '../checks.ts';
 import { partlyDeletedError } from '../errors.ts';
 import { checkKey, checkValue } from '../limits.ts';
 import { withPosition } from '../position.ts';
@@ -65,7 +65,8 @@ export function createKvClient(options: KvClientOptions): KvClient {
         : calls.write(call, responseSchemas.transaction));
       return withPosition(result, position());
     },
-    watch: (filter, after) => watchEndpoints(endpoints, { timeoutMs, reconnectMs, idleTimeoutMs, filter, after }),
+    watch: (filter, after) =>
+      watchEndpoints(endpoints, { timeoutMs, reconnectMs, idleTimeoutMs, filter: checkedFilter(filter), after }),
     async *backup(given = {}) {
       checkOptions('backup', given, 'prefix');
       const { prefix } = given;

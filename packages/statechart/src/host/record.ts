@@ -19,9 +19,7 @@ export interface ActorRecord {
   readonly machineVersion?: number;
   readonly snapshot: SnapshotRecord;
   readonly timers: readonly TimerRecord[];
-  /** Releases up to 0.5.0 ignore this field. */
   readonly fired?: FiredTimes;
-  /** Releases up to 0.6.0 drop this field with their first step, so it is never outdated. */
   readonly schedules?: readonly ScheduleRecord[];
   /** The fields of each machine's initial context: the root's under '', and a child's under its `logicKeyOf`. */
   readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
@@ -29,7 +27,7 @@ export interface ActorRecord {
   readonly gained?: GainedTimers | undefined;
   /** How many children without an id were spawned so far. */
   readonly unnamed: number;
-  /** The traits of this record, such as its shared references. Releases up to 0.3.0 ignore them. */
+  /** The traits of this record, such as its shared references. */
   readonly traits?: ValueTraits;
   /**
    * Set for a snapshot of plain XState, which lists neither its timers nor those that have fired. Such a record is
@@ -117,11 +115,11 @@ export interface TimerRecord {
   readonly replaced?: true;
   /** Set for the event of a delayed `raise` or `sendTo` if its receiver has a transition for it in any state. */
   readonly isHandled?: true;
-  /** Set if the timer follows the time of day. Releases up to 0.5.0 ignore this field. */
+  /** Set if the timer follows the time of day. */
   readonly isDeadline?: true;
   /** The time that a `deadline` has returned. A schedule has none. */
   readonly time?: number;
-  /** The name of the delay, if it is a schedule. Releases up to 0.6.0 drop this field. */
+  /** The name of the delay, if it is a schedule. */
   readonly schedule?: string;
 }
 

@@ -34,7 +34,7 @@ const ERROR_CLASSES = [TypeError, RangeError, SyntaxError, ReferenceError, URIEr
 /** The class with which an error of this name is restored. */
 export const errorClassOf = (name: unknown) => ERROR_CLASSES.find((each) => each.name === name) ?? Error;
 
-/** A stored error. Releases up to 0.3.0 ignore `hidden` and `listed`. */
+/** A stored error. */
 export interface StoredError {
   /** The name, the message, the stack and the enumerable fields. */
   [ERROR]: Fields;
@@ -65,7 +65,7 @@ export const isLink = (value: unknown): value is ActorLink => typeof value === '
 export const isActor = (value: object): value is InternalActor =>
   'sessionId' in value && typeof (value as Partial<InternalActor>)._send === 'function';
 
-/** Two noncharacters that begin an escape. Releases up to 0.4.0 read and keep an escape as ordinary text. */
+/** Two noncharacters that begin an escape. */
 const ESCAPE = '\ufdd0\ufdef';
 
 /** UTF-8 has no form for half a surrogate pair, so its code is stored in hexadecimal. */
