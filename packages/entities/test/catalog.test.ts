@@ -1,12 +1,10 @@
-import { expect, expectTypeOf, test } from 'vitest';
+import { describe, expect, expectTypeOf, test, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { groupRows } from '../src/catalog/rows.ts';
-import { partsOfEntities } from '../src/client/parts.ts';
-import type { EntityStore } from '../src/contract/store.ts';
 import { type EntitiesOptions, type EntityTable, entities } from '../src/index.ts';
-import { localStore } from '../src/stores/local/index.ts';
 import { range, TestInstances } from './instances.ts';
 import { startStoreSystem } from './stores/support.ts';
+import { CustomStore } from './upgrade/custom-store.ts';
 
 type Claim = { country: string; due?: Date };
 
@@ -82,43 +80,86 @@ test('wrong and unknown conditions are refused', async () => {
   }
 });
 
-test('a query reports the entities that lack a new field, until migrateAll has filled it', async () => {
+test('a query computes a new field, wakes no entity, and loads none after migrateAll', async () => {
   const { world, deploy } = await threeClaims({});
   const claims = await deploy({ fields });
   const query = { where: { country: 'UK' } };
-  await expect(world.ids(claims.list(query))).rejects.toThrow('migrateAll');
-  await world.settle(claims.get('0').send({ type: 'PASS' }));
-  expect(await world.ids(claims.list(query))).toEqual(['0']);
-  expect(world.logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE' }]);
-  expect(await world.settle(claims.count(query))).toMatchObject({ total: 1, unknown: 2 });
+  expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+  expect(await world.ids(claims.list({ ...query, after: '0' }))).toEqual(['1']);
+  expect(claims.status().active).toBe(0);
+  await world.settle(claims.get('1').send({ type: 'PASS' }));
+  expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+  expect(await world.settle(claims.count(query))).toMatchObject({ total: 2, states: { 'review.second': 1 } });
   expect(await world.settle(claims.migrateAll())).toEqual({ checked: 3, migrated: 2, failed: 0 });
-  expect(await world.settle(claims.migrateAll())).toEqual({ checked: 3, migrated: 0, failed: 0 });
-  const { total, unknown } = await world.settle(claims.count(query));
-  expect([total, unknown]).toEqual([2, undefined]);
+  const load = vi.spyOn(world.tables.get('claim') as EntityTable, 'load');
+  expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+  expect([load.mock.calls, world.logs]).toEqual([[], []]);
 });
 
-test('a served list does not wait for the count of entities that lack its field, but fails if it is misspelt', async () => {
-  const { world, deploy } = await threeClaims({ store: localStore() });
-  let counting = Promise.resolve();
-  let release = () => {};
-  const store: EntityStore = {
-    ...localStore(),
-    async open(options) {
-      const { index: _, ...table } = await localStore().open(options);
-      return { ...table, groups: (filter) => counting.then(() => groupRows(table, filter)) };
-    },
-  };
-  const claims = await deploy({ fields, store });
+test('a query finds what a host without its field has stored since the last one', async () => {
+  const { world, claims } = await threeClaims({ fields });
+  const query = { where: { country: 'UK' } };
+  const client = await world.open('c', machine, { fields, host: false });
+  for (const each of [claims, client]) expect(await world.ids(each.list(query))).toEqual(['0', '1']);
+  const old = await world.open('b', machine, {});
+  await world.until(() => old.status().shards > 0);
+  const ids = range(10).map((at) => `new${at}`);
+  await world.settle(Promise.all(ids.map((id) => old.get(id).create({ country: 'UK' }))));
+  for (const each of [claims, client]) expect(await world.ids(each.list(query))).toEqual(['0', '1', ...ids]);
+});
+
+test('a query that cannot compute a field fails, and names the entity', async () => {
+  const { world, deploy } = await threeClaims({});
+  const query = { where: { country: 'UK' } };
+  const failing: Options['fields'] = ({ context }) => (context.country === 'FR' ? JSON.parse('') : fields({ context }));
+  const claims = await deploy({ fields: failing });
+  const error = { code: 'ENTITY_QUERY_INCOMPLETE', message: expect.stringMatching(/"?2"?, .*"country".*JSON/) };
+  await expect(world.settle(claims.list(query).next())).rejects.toMatchObject(error);
+  await expect(world.settle(claims.count(query))).rejects.toMatchObject(error);
+  expect(await world.ids(claims.list({ state: 'review' }))).toHaveLength(3);
+  await world.settle(claims.get('2').send({ type: 'MOVE' }));
   await world.settle(claims.get('0').send({ type: 'PASS' }));
-  partsOfEntities.get(claims)?.indexList({ where: { country: '', contry: '' } });
-  await expect(world.ids(claims.list({ where: { contry: 'UK' } }))).rejects.toThrow('no entity has this field');
-  counting = new Promise((resolve) => (release = resolve));
-  expect(await world.ids(claims.list({ where: { country: 'DE' } }))).toEqual([]);
-  expect(await world.ids(claims.list({ where: { country: 'UK' } }))).toEqual(['0']);
-  expect(world.logs).toEqual([]);
-  release();
-  await world.settle(world.sleep(100));
-  expect(world.logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE' }]);
+  expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+  const script = await world.open('c', machine, { host: false });
+  await expect(world.ids(script.list(query))).rejects.toThrow('migrateAll');
+});
+
+test('a step for which fields throws fails, and stores nothing', async () => {
+  const failing: Options['fields'] = ({ context }) => (context.country === 'DE' ? JSON.parse('') : fields({ context }));
+  const { world, claims } = await threeClaims({ fields: failing });
+  const refused = { definite: true, message: expect.stringContaining('The option fields has failed') };
+  await expect(world.settle(claims.get('new').create({ country: 'DE' }))).rejects.toMatchObject(refused);
+  await expect(world.settle(claims.get('0').send({ type: 'MOVE' }))).rejects.toMatchObject(refused);
+  await world.settle(claims.get('0').send({ type: 'PASS' }));
+  expect(await world.ids(claims.list({ where: { country: 'UK' } }))).toEqual(['0', '1']);
+  expect(await world.ids(claims.list())).toHaveLength(3);
+});
+
+describe('a changed field', () => {
+  const lowerCase: Options['fields'] = ({ context }) => ({ country: context.country.toLowerCase(), due: null });
+  const query = { where: { country: 'uk' } };
+
+  test('asks for a new version, until another instance has renewed the last row', async () => {
+    const { world, deploy } = await threeClaims({ fields });
+    const claims = await deploy({ fields: lowerCase });
+    const error = { code: 'ENTITY_QUERY_INCOMPLETE', message: expect.stringContaining('version: 2') };
+    await world.clock.advance(100);
+    expect(world.logs).toMatchObject([{ code: error.code, text: error.message }]);
+    await world.settle(claims.get('0').send({ type: 'PASS' }));
+    await expect(world.ids(claims.list(query))).rejects.toMatchObject(error);
+    await expect(world.ids(claims.list({ orderBy: { field: 'country' } }))).rejects.toMatchObject(error);
+    expect(await world.ids(claims.list({ where: { due: null } }))).toHaveLength(3);
+    await world.settle((await world.open('c', machine, { fields: lowerCase, host: false })).migrateAll());
+    expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+  });
+
+  test('is computed under a new version', async () => {
+    const { world, deploy } = await threeClaims({ fields });
+    const claims = await deploy({ fields: lowerCase, version: 2, migrate: { 1: {} } });
+    expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
+    expect(await world.ids(claims.list({ where: { country: 'UK' } }))).toEqual([]);
+    expect([(await world.settle(claims.count(query))).total, world.logs]).toEqual([2, []]);
+  });
 });
 
 test('migrateAll records its caller, and counts the entities whose fields fail', async () => {
@@ -143,10 +184,7 @@ test('after a rollback, stranded entities count as parked, with the reason', asy
 });
 
 test('a store without details lists and counts, and names them when a condition needs them', async () => {
-  const { world, claims } = await threeClaims({});
-  const table = world.tables.get('claim') as EntityTable;
-  const list = table.list.bind(table);
-  table.list = async (query) => (await list(query)).map(({ id, status, states }) => ({ id, status, states }));
+  const { world, claims } = await threeClaims({ store: new CustomStore() });
   expect(await world.settle(claims.count({ state: 'review' }))).toMatchObject({ total: 3, versions: { unknown: 3 } });
   await expect(world.ids(claims.list({ updatedAfter: 0 }))).rejects.toMatchObject({
     code: 'ENTITY_UNSUPPORTED',
@@ -170,7 +208,8 @@ test.for(['x'.repeat(5_000), {}])('a field that cannot be stored leaves the othe
   });
   expect(await world.ids(claims.list({ where: { country: 'FR' } }))).toEqual(['2']);
   expect(world.logs).toMatchObject([{ code: 'ENTITY_INVALID', text: expect.stringContaining('"title"') }]);
-  expect(await world.settle(claims.count({ where: { title: 'a' } }))).toMatchObject({ total: 2, unknown: 1 });
+  expect(await world.settle(claims.count({ where: { title: 'a' } }))).toMatchObject({ total: 2 });
+  if (typeof bad === 'string') expect(await world.ids(claims.list({ where: { title: bad } }))).toEqual(['2']);
 });
 
 test.for(['list', 'count'])('an empty %s warns of a state that the machine lacks', async (method) => {

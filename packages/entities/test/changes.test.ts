@@ -69,16 +69,14 @@ it('a followed kind counts the rows that lack a field again only after such a ro
     await world.settle(change);
     await world.clock.advance(61_000);
     reads = 0;
-    const list = lamps.list({ where: { room: 'hall' } });
-    await world.ids(list);
-    return { reads, incomplete: list.incomplete };
+    await world.ids(lamps.list({ where: { room: 'hall' } }));
+    return reads;
   };
-  expect((await listAfter(lamps.get('1').create())).reads).toBeGreaterThan(1);
-  expect(await listAfter(lamps.get('2').create())).toEqual({ reads: 1, incomplete: undefined });
-  expect((await listAfter(lamps.get('2').send({ type: 'PRESS' }))).incomplete).toBe(true);
-  // A list counts at its end, so only the next one knows the result.
+  expect(await listAfter(lamps.get('1').create())).toBeGreaterThan(1);
+  expect(await listAfter(lamps.get('2').create())).toBe(1);
+  expect(await listAfter(lamps.get('2').send({ type: 'PRESS' }))).toBeGreaterThan(1);
   await listAfter(lamps.get('2').send({ type: 'PRESS' }));
-  expect(await listAfter(Promise.resolve())).toEqual({ reads: 1, incomplete: undefined });
+  expect(await listAfter(Promise.resolve())).toBe(1);
 });
 
 it('a follower hears of a write although a virtual clock stands still', async () => {

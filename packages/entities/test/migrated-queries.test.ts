@@ -138,7 +138,7 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     await expectAgreement(orders, machine);
   });
 
-  test('says that it is incomplete until a context is migrated, also over HTTP', async () => {
+  test('computes the fields of a context that is not migrated yet, also over HTTP', async () => {
     const { deploy, logs } = await deployments(kind);
     await put(await deploy(flat('cart'), { fields }), { 1: 'cart', 2: 'cart', 3: 'cart' });
     const migrate = { 1: { context: () => ({ cents: 5 }) } };
@@ -151,10 +151,9 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     const page = async () => (await api(new Request('http://localhost/orders/-?list=old&limit=1'))).json();
     const where = { cents: 5 };
     expect([(await read(orders, { state: 'cart' })).incomplete, logs]).toEqual([undefined, []]);
-    expect(await read(orders, { where })).toMatchObject({ ids: [], incomplete: true });
-    expect(await orders.count({ where })).toMatchObject({ total: 0, incomplete: true });
-    expect(await page()).toMatchObject({ next: '1', incomplete: true });
-    expect(logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE', text: expect.stringContaining('3 of') }]);
+    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'], incomplete: undefined });
+    expect(await orders.count({ where })).toMatchObject({ total: 3, versions: { 1: 3 } });
+    expect([await page(), logs]).toEqual([{ items: [] }, []]);
     await orders.migrateAll();
     expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'], incomplete: undefined });
     expect(await page()).toEqual({ items: [] });
@@ -177,10 +176,42 @@ const SPLIT = machineOf({
   states: { cart: { always: { guard: () => true, target: 'bag' } }, bag: {} },
 });
 
+test('a query runs the guard that decides the new state', async () => {
+  const { deploy } = await deployments('local');
+  await put(await deploy(flat('cart')), { 1: 'cart' });
+  const orders = await deploy(SPLIT, { version: 2, migrate: { 1: {} } });
+  expect(await read(orders, { state: 'bag' })).toMatchObject({ ids: ['1'], incomplete: undefined });
+  expect(await read(orders, { state: 'cart' })).toMatchObject({ ids: [], incomplete: undefined });
+  expect((await orders.count()).states).toEqual({ bag: 1 });
+});
+
+test('beyond 1,000 unmigrated entities, only a field that has changed is computed, and not for a page', async () => {
+  const { deploy } = await deployments('local');
+  const first = await deploy(flat('cart'), { fields: (snapshot) => ({ ...fields(snapshot), shop: 'a' }) });
+  await Promise.all(Array.from({ length: 1_001 }, (_, id) => first.get(`${id}`).create()));
+  const orders = await deploy(flat('cart'), {
+    version: 2,
+    migrate: { 1: { context: () => ({ cents: 5 }) } },
+    fields: (snapshot) => ({ ...fields(snapshot), shop: 'a' }),
+  });
+  expect(await orders.count({ where: { shop: 'a' } })).toMatchObject({ total: 1_001, incomplete: true });
+  expect(await orders.count({ where: { cents: 5 } })).toSatisfy(
+    ({ total, incomplete }) => total === 1_001 && !incomplete,
+  );
+  const api = serveEntities(orders, {
+    caller: () => 'ann',
+    view: () => ({}),
+    lists: { new: () => ({ where: { cents: 5 } }) },
+  });
+  const status = async () => (await api(new Request('http://localhost/orders/-?list=new'))).status;
+  expect(await status()).toBe(500);
+  await orders.migrateAll();
+  expect(await status()).toBe(200);
+});
+
 test.each<[string, AnyStateMachine, Partial<EntitiesOptions>]>([
   ['an entry is missing', flat('bag', 'cart'), { version: 3, migrate: { 2: { states: { basket: 'bag' } } } }],
   ['a rename is missing', flat('bag'), { version: 2, migrate: { 1: {} } }],
-  ['a guard decides the new state', SPLIT, { version: 2, migrate: { 1: {} } }],
 ])('a query says that it is incomplete if %s', async (_, machine, options) => {
   const { deploy } = await deployments('local');
   await put(await deploy(flat('cart')), { 1: 'cart' });

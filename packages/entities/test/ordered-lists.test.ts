@@ -99,7 +99,7 @@ test.for(['local', 'custom'] as const)('pages follow a renamed state and a rollb
   expect(await read({ state: 'review', ...newest })).toMatchObject({ ids: ids.toReversed(), incomplete: undefined });
   expect(await read({ state: 'review', orderBy: { field: 'total' } })).toMatchObject({
     ids: [...moved.toSorted(), ...ids.filter((id) => !moved.includes(id)).reverse()],
-    incomplete: true,
+    incomplete: undefined,
   });
   await deploy('open', {});
   expect((await read({ status: 'parked', ...newest })).ids).toEqual(moved.toReversed());
@@ -132,15 +132,16 @@ test('a wrong order, field or cursor is refused, and builds no index', async () 
   expect(calls).toMatchObject([{ limit: 25, mayIndex: true }]);
 });
 
-test('a list by a new field is incomplete until migrateAll has filled it', async () => {
+test('a list by a new field has the same order and cursors before and after migrateAll', async () => {
   const { world, later, read, deploy } = await createRuns(['a', 'b', 'c'], { fields: () => ({}) });
   const runs = await deploy('open', { fields });
   await later(() => runs.get('b').send({ type: 'CLEAR' }));
   const query = { orderBy: { field: 'total' }, descending: true };
-  expect(await read(query)).toMatchObject({ ids: ['b', 'c', 'a'], incomplete: true });
-  expect(world.logs).toMatchObject([{ code: 'ENTITY_QUERY_INCOMPLETE' }]);
+  const before = await read(query);
+  expect([before.ids, before.incomplete, world.logs]).toEqual([['a', 'c', 'b'], undefined, []]);
+  expect((await read({ ...query, after: before.items[0]?.cursor })).ids).toEqual(['c', 'b']);
   await later(() => runs.migrateAll());
-  expect(await read(query)).toMatchObject({ ids: ['a', 'c', 'b'], incomplete: undefined });
+  expect(await read(query)).toEqual(before);
 });
 
 test('a list without an index continues over several scans', async () => {

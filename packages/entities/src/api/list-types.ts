@@ -53,7 +53,7 @@ export interface ListedEntity<TFields = EntityFields> {
   readonly status: EntityStatus;
   /** The paths of its active states and their ancestors, with the names that its migrations give them. */
   readonly states: readonly string[];
-  /** The result of the option `fields`, as last stored. A field that was added since is missing. */
+  /** The result of the option `fields`, as last stored. A field that was added since may be missing. */
   readonly fields: { readonly [Name in keyof TFields]?: StoredField<TFields[Name]> };
   /**
    * When it was created, in milliseconds since 1970. For a creation from SQL, that is the time of the statement.
@@ -80,9 +80,8 @@ export interface ListedEntity<TFields = EntityFields> {
 /** The result of `list`. */
 export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
   /**
-   * Set if the list may lack entities, or have wrong ones, until `migrateAll` has run. Read it after the loop.
-   * It may stay set for a minute or more after another instance has migrated the entities.
-   * A list by state or field also has it on an old instance, if a later version may have migrated them.
+   * Set if some entities were judged by their stored states and fields: those that are stranded, or over 1,000 that wait
+   * for `migrateAll`. In all other cases, a list is exact or fails. Read it after the loop.
    */
   readonly incomplete?: true | undefined;
 }
@@ -95,8 +94,6 @@ export interface EntityCounts {
   readonly statuses: Readonly<Record<EntityStatus, number>>;
   /** By the version of the machine. Rows of an early release count as `unknown`. */
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
-  /** The entities left out because they lack a field or time that a condition needs. Missing if there are none. */
-  readonly unknown?: number;
-  /** Set if the numbers may be wrong until `migrateAll` has run, or on an old instance. The log has the reason. */
+  /** As in `EntityList`. The log has the reason. */
   readonly incomplete?: true;
 }

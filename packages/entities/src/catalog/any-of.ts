@@ -6,7 +6,7 @@ import { groupPages, type QueriedTable } from './rows.ts';
 // A query with several values has one filter for each combination of them. A store reads each filter from its index,
 // and these functions join the results. The filters differ only in `state` and in the values of `where`.
 
-type Pages = AsyncGenerator<readonly EntitySummary[], void>;
+export type Pages = AsyncGenerator<readonly EntitySummary[], void>;
 type Compare = (a: EntitySummary, b: EntitySummary) => number;
 
 export interface FilterReader extends Pick<QueriedTable, 'isInByteOrder'> {
@@ -37,7 +37,7 @@ async function nextRows(pages: Pages): Promise<readonly EntitySummary[]> {
 }
 
 /** Each page goes up to the first row at which a source must be read again. A row of several sources comes once. */
-async function* mergedPages(all: readonly Pages[], compare: Compare): Pages {
+export async function* mergedPages(all: readonly Pages[], compare: Compare): Pages {
   let sources = all.map((pages) => ({ pages, rows: [] as EntitySummary[] }));
   for (;;) {
     // The sources take turns, so that one list cannot occupy all connections of a pool.

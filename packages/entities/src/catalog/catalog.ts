@@ -5,7 +5,6 @@ import type { EntitiesApi } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
 import { OwnerDirectory } from '../client/directory.ts';
 import type { EntitiesParts } from '../client/parts.ts';
-import { predicateOf } from '../contract/filter.ts';
 import type { EntitySummary, EntityTable, RowFilter } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
@@ -13,26 +12,15 @@ import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, storeUnavailableError } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { rowIdOf } from '../values/ids.ts';
-import { groupsOfAny, onePerState, pagesOfAny } from './any-of.ts';
+import { groupsOfAny, mergedPages, onePerState, type Pages, pagesOfAny, predicateOfAny } from './any-of.ts';
 import { CONDITIONS, filtersOfQuery, hasStatePath, orderOfQuery } from './conditions.ts';
-import { QueryGaps } from './gaps.ts';
+import { type Gaps, QueryGaps } from './gaps.ts';
 import type { KindRows } from './kind-rows.ts';
-import { LaterVersions } from './later-versions.ts';
 import { ListPlanner } from './list-planner.ts';
 import { migrateEntities } from './migrate.ts';
 import { countsOfGroups } from './results.ts';
 import { correctedPages, type Rollback } from './rollback.ts';
-import {
-  FOR_PAGE,
-  groupPages,
-  groupRows,
-  isMissingField,
-  pagesOfRows,
-  type QueriedTable,
-  totalOf,
-  unknownRowsOf,
-} from './rows.ts';
-import { servedFields } from './served-fields.ts';
+import { FOR_PAGE, groupPages, groupRows, LOAD_PAGE, pagesOfRows, type QueriedTable } from './rows.ts';
 import { runningVersionOf } from './stranded.ts';
 import { summarize } from './summary.ts';
 import type { TroubleSource } from './trouble-source.ts';
@@ -56,13 +44,6 @@ async function checkState({ machine, name, warn }: EntitySettings, rows: Queried
   );
 }
 
-interface Counted {
-  readonly settings: EntitySettings;
-  readonly kindRows: KindRows;
-  readonly gaps: QueryGaps;
-  readonly later: LaterVersions;
-}
-
 function groupAll({ rows, map }: KindRows, filters: readonly RowFilter[], rollback?: Rollback) {
   const pagesOf = (filter: RowFilter) => (rollback ? correctedPages(rollback, filter) : pagesOfRows(rows, filter));
   const groupsOf = (filter: RowFilter) => (rollback ? groupPages(pagesOf(filter)) : groupRows(rows, filter));
@@ -71,28 +52,34 @@ function groupAll({ rows, map }: KindRows, filters: readonly RowFilter[], rollba
   return groupsOfAny({ isInByteOrder, pagesOf, groupsOf, isForeign }, filters);
 }
 
-async function countRows(
-  { settings, kindRows, gaps, later }: Counted,
+/** Replaces the gaps in pages of stored rows, in an unknown order. The pages must have all of them. */
+async function* withGapsInPlace(pages: Pages, { ids, matches }: Gaps, passes: (row: EntitySummary) => boolean): Pages {
+  for await (const page of pages)
+    yield page.flatMap((row) => {
+      const computed = matches.get(row.id);
+      if (ids.has(row.id)) return computed ? { ...row, ...computed } : [];
+      return passes(row) ? row : [];
+    });
+}
+
+async function* withoutGaps(pages: Pages, { ids }: Gaps): Pages {
+  for await (const page of pages) yield page.filter(({ id }) => !ids.has(id));
+}
+
+async function* inPages(rows: readonly EntitySummary[]): Pages {
+  for (let start = 0; start < rows.length; start += LOAD_PAGE) yield rows.slice(start, start + LOAD_PAGE);
+}
+
+/** A group does not tell which of its rows are gaps, so this reads the rows. */
+async function* pagesToCount(
+  { rows }: KindRows,
   filters: readonly RowFilter[],
-  rollback: Rollback | undefined,
-): Promise<EntityCounts> {
-  const byState = onePerState(filters);
-  let hasUnmigrated = false;
-  let unknown = 0;
-  for (const filter of byState) hasUnmigrated ||= await gaps.hasUnmigrated(filter, true);
-  const mayMiss = !!filters[0] && (await later.mayHide(filters[0], false));
-  const groups = await groupAll(kindRows, filters, rollback);
-  for (const filter of byState) {
-    await checkState(settings, kindRows.rows, filter);
-    unknown += await gaps.countUnknown(filter, true);
-  }
-  // The sum has counted an entity once for each of its states.
-  if (unknown > 0 && byState.length > 1) unknown = totalOf(await groupAll(kindRows, byState.map(unknownRowsOf)));
-  return {
-    ...countsOfGroups(groups),
-    ...(unknown > 0 && { unknown }),
-    ...((unknown > 0 || hasUnmigrated || mayMiss) && { incomplete: true }),
-  };
+  gaps: Gaps,
+  rollback?: Rollback,
+): Pages {
+  const pagesOf = (filter: RowFilter) => (rollback ? correctedPages(rollback, filter) : pagesOfRows(rows, filter));
+  yield* withoutGaps(pagesOfAny({ isInByteOrder: rows.isInByteOrder ?? false, pagesOf }, filters), gaps);
+  yield [...gaps.matches.values()];
 }
 
 /** The operations on all entities of a name. */
@@ -106,8 +93,10 @@ export function catalogOf(
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
   const { isInByteOrder = false } = rows;
-  const gaps = new QueryGaps(settings, kindRows);
-  const later = new LaterVersions(settings, ownership, table, kindRows);
+  const gaps = new QueryGaps(settings, table, ownership, kindRows);
+  const planner = new ListPlanner(settings, rows, table, opened);
+  // The first query by a field tries again, and reports a failure of the store.
+  if (settings.isHost) gaps.sample.take().catch(() => {});
 
   async function findRollback(needsParked: boolean): Promise<Rollback | undefined> {
     // A client writes to the ownership table in order to read it, which its other queries avoid.
@@ -127,14 +116,14 @@ export function catalogOf(
     return { name, table, stored, now: settings.wallTime(), hostVersions, shards };
   }
 
-  async function* pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[], after?: string) {
-    const predicates = filters.map(predicateOf);
+  async function* troubled(trouble: EntityTrouble, after?: string): Pages {
     for await (const page of troubledPages(await troubleSource(), trouble, after && rowIdOf(after)))
-      yield page.map((row) => kindRows.map.migrated(row)).filter((row) => predicates.some((passes) => passes(row)));
+      yield page.map((row) => kindRows.map.migrated(row));
   }
 
-  const served = servedFields(opened, rows, (filter) => gaps.countUnknown(filter, false));
-  const planner = new ListPlanner(settings, rows, table, served.index);
+  async function* pagesInTrouble(trouble: EntityTrouble, filters: readonly RowFilter[]) {
+    for await (const page of troubled(trouble)) yield page.filter(predicateOfAny(filters));
+  }
 
   async function* listRows(given: EntityListQuery = {}, markIncomplete: () => void) {
     checkOptions('list', given, `${KEYS} after` as const, { countsUndefined: true });
@@ -143,36 +132,43 @@ export function catalogOf(
     const order = orderOfQuery(query);
     if (order && trouble !== undefined) throw entityInvalidError('condition trouble', 'use it without orderBy');
     if (!filters[0]) return;
-    const tolerate = (error: unknown) => {
-      if (!(FOR_PAGE in query && isMissingField(error))) throw error;
-      settings.warn('ENTITY_QUERY_INCOMPLETE', `A list of the entities "${name}" is incomplete. ${error.message}`);
-      markIncomplete();
-    };
-    const plan = order ? await planner.inOrder(filters, order, after, tolerate) : planner.byId(after);
+    const asker = { use: FOR_PAGE in query ? 'page' : 'list', markIncomplete } as const;
+    const plan = order
+      ? await planner.inOrder(filters, order, after, (names) => gaps.prove(names, asker))
+      : planner.byId(after);
     const rollback = await findRollback(query.status === 'parked');
-    const byState = onePerState(filters);
-    // A caller may leave the list early.
-    for (const filter of byState)
-      if ((await gaps.hasUnmigrated(plan.dependsOn(filter), false)) || gaps.hadUnknown(filter) || plan.hasMisplaced)
-        markIncomplete();
-    if (await later.mayHide(plan.dependsOn(filters[0]), FOR_PAGE in query)) markIncomplete();
+    // A caller may leave the list early, so it fails before its first item.
+    const found = await gaps.find({ ...asker, filters, orderField: plan.orderField, hasMisplaced: plan.hasMisplaced });
     const pagesOf = (filter: RowFilter) =>
       rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter);
+    const pages = (): Pages => {
+      if (trouble !== undefined) return withGapsInPlace(troubled(trouble, after), found, predicateOfAny(filters));
+      const byColumns = pagesOfAny({ isInByteOrder, pagesOf }, filters, order);
+      if (found.ids.size === 0) return byColumns;
+      // The pages of a custom store have an unknown order, and cannot be merged.
+      if (!order && !isInByteOrder) return withGapsInPlace(pagesOf({}), found, predicateOfAny(filters));
+      const computed = [...found.matches.values()].filter(plan.isAhead).sort(plan.compare);
+      return mergedPages([withoutGaps(byColumns, found), inPages(computed)], plan.compare);
+    };
+    const byState = onePerState(filters);
     const stateOf = ({ states }: EntitySummary) => byState.find(({ state }) => states.includes(state as string))?.state;
-    let hasFound = false;
-    const pages =
-      trouble === undefined
-        ? pagesOfAny({ isInByteOrder, pagesOf }, filters, order)
-        : pagesInTrouble(trouble, filters, after);
-    for await (const page of pages) {
-      hasFound ||= page.length > 0;
-      for (const row of page) yield plan.itemOf(row, stateOf(row));
-    }
-    for (const filter of byState) {
-      await checkState(settings, rows, filter);
-      await served.reportUnknown(filter, hasFound).catch(tolerate);
-      if (gaps.hadUnknown(filter)) markIncomplete();
-    }
+    for await (const page of pages()) for (const row of page) yield plan.itemOf(row, stateOf(row));
+    for (const filter of byState) await checkState(settings, rows, filter);
+  }
+
+  async function countRows(filters: readonly RowFilter[]): Promise<EntityCounts> {
+    const flags: { incomplete?: true } = {};
+    const rollback = await findRollback(true);
+    const found = await gaps.find({
+      filters,
+      use: 'count',
+      markIncomplete: () => Object.assign(flags, { incomplete: true }),
+    });
+    const groups = await (found.ids.size === 0
+      ? groupAll(kindRows, filters, rollback)
+      : groupPages(pagesToCount(kindRows, filters, found, rollback)));
+    for (const filter of onePerState(filters)) await checkState(settings, rows, filter);
+    return { ...countsOfGroups(groups), ...flags };
   }
 
   return {
@@ -184,13 +180,13 @@ export function catalogOf(
     async count(query = {}) {
       if (!query) throw entityInvalidError('query', "use an object such as { state: 'paid' }");
       checkOptions('count', query as Omit<EntityListQuery, 'after'>, KEYS, { countsUndefined: true });
-      return countRows({ settings, kindRows, gaps, later }, filtersOfQuery(query), await findRollback(true));
+      return countRows(filtersOfQuery(query));
     },
     pagesInTrouble,
     summary: async () => summarize(await troubleSource()),
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal');
-      return migrateEntities(settings, parts, stored, options).finally(() => gaps.forget());
+      return migrateEntities(settings, parts, stored, options).finally(() => kindRows.census.forget());
     },
   };
 }

@@ -5,7 +5,7 @@ import type { Ownership } from '../hosts/ownership.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { pauseAfter } from '../shared/pace.ts';
 import { groupRows, type QueriedTable, totalOf } from './rows.ts';
-import type { StateMap } from './state-map.ts';
+import type { Columns, StateMap } from './state-map.ts';
 
 /** The pause between two counts that nobody waits for. */
 const PACE = { factor: 100, minMs: 60_000 };
@@ -78,35 +78,45 @@ export class VersionCensus {
     }
   }
 
-  /**
-   * The number of rows that a query may judge wrongly until they are migrated. A count also depends on the states
-   * of all its rows. It looks again unless there were none, whereas a list waits only for the first look.
-   */
+  /** The number of rows that a query would judge wrongly by their stored columns. */
   async doubtsOf(filter: RowFilter, isCount: boolean): Promise<number> {
+    return totalOf((await this.doubtful(filter, isCount)).groups);
+  }
+
+  /**
+   * The rows that a query may judge wrongly until they are migrated. A count also depends on the states of all its
+   * rows. It looks again unless there were none, whereas a list waits only for the first look.
+   * With `haveChanged`, the fields of the filter differ between the versions, whatever the migrations say.
+   */
+  async doubtful(filter: RowFilter, isCount: boolean, haveChanged = false) {
     const needsStates = isCount || filter.state !== undefined;
     const needsFields = Object.keys(filter.where ?? {}).length > 0;
-    if (!needsStates && !needsFields) return 0;
-    const doubtsIn = (groups: readonly RowGroup[]) =>
-      totalOf(groups.filter((group) => this.#isDoubtful(group, filter, needsStates, needsFields)));
+    const has = (row: Columns) => this.#isDoubtful(row, filter, needsStates, needsFields, haveChanged);
+    return { has, groups: needsStates || needsFields ? await this.#groupsWith(has, isCount) : [] };
+  }
+
+  async #groupsWith(has: (group: RowGroup) => boolean, isCount: boolean): Promise<readonly RowGroup[]> {
     const { hasMigrations } = this.#map;
-    if (!this.#latest) return hasMigrations ? doubtsIn(await this.take()) : 0;
-    const doubts = doubtsIn(this.#latest.groups);
-    if (doubts > 0 && isCount && hasMigrations) return doubtsIn(await this.take());
+    if (!this.#latest) return hasMigrations ? (await this.take()).filter(has) : [];
+    const doubts = this.#latest.groups.filter(has);
+    if (doubts.length > 0 && isCount && hasMigrations) return (await this.take()).filter(has);
     const mayChange =
-      (doubts > 0 || (hasMigrations && !this.#isClosed)) &&
+      (doubts.length > 0 || (hasMigrations && !this.#isClosed)) &&
       this.#shapes.mayHaveChanged(this.#latest.began, ({ version }) => version !== this.#settings.version);
     // The query itself reports a failure of the store.
     if (mayChange && this.#settings.clock.now() >= this.#latest.renewAt) this.take().catch(() => {});
     return doubts;
   }
 
-  #isDoubtful(group: RowGroup, { state, status, version }: RowFilter, needsStates: boolean, needsFields: boolean) {
+  #isDoubtful(group: Columns, filter: RowFilter, needsStates: boolean, needsFields: boolean, haveChanged: boolean) {
+    const { state, status, version } = filter;
     const isDone = group.status === 'done';
     if (version !== undefined && version !== group.details?.version) return false;
     const { states, doubt, changesFields } = this.#map.fateOf(group);
     // A restore may finish an entity, and may park or resume it.
     if (status !== undefined && isDone !== (status === 'done') && (isDone || doubt !== 'open')) return false;
-    if (needsFields && (changesFields || doubt) && (state === undefined || states.includes(state))) return true;
+    if (needsFields && (changesFields || doubt || haveChanged) && (state === undefined || states.includes(state)))
+      return true;
     if (!needsStates || !doubt) return false;
     return state === undefined ? doubt === 'open' || !isDone : !isDone || this.#map.mayBeFinal(state);
   }

@@ -41,22 +41,17 @@ export class LaterVersions {
     this.#rows = rows;
   }
 
-  /** Whether a query may miss such rows. That is also logged. */
+  /** Whether a query may miss such rows. */
   async mayHide({ state, where = {} }: RowFilter, isForPage: boolean): Promise<boolean> {
     if (state === undefined && Object.keys(where).length === 0) return false;
-    const { clock, name, version, warn } = this.#settings;
+    const { clock, version } = this.#settings;
     if (isForPage && this.#ownership instanceof OwnerDirectory && clock.now() >= this.#refreshAt) {
       await this.#ownership.refresh();
       this.#refreshAt = clock.now() + REFRESH_MS;
     }
     const running = runningVersionOf(this.#ownership.table$.value, version);
     const newest = running > version ? running : await this.#newestStored();
-    if (newest <= version || pathsAddedAfter(this.#settings, await this.#readersOf(newest))) return false;
-    warn(
-      'ENTITY_QUERY_INCOMPLETE',
-      `A query of version ${version} may misjudge the entities "${name}", because version ${newest} may have changed their states or fields; query on that version.`,
-    );
-    return true;
+    return newest > version && !pathsAddedAfter(this.#settings, await this.#readersOf(newest));
   }
 
   /** The highest version that has left rows behind after a rollback, or else this instance's own. */

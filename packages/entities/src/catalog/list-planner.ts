@@ -1,24 +1,25 @@
 import type { EntityListQuery, ListedEntity } from '../api/list-types.ts';
-import { placeOf, shapeOf } from '../contract/order.ts';
-import type { EntitySummary, OrderedQuery, RowFilter, RowOrder } from '../contract/store.ts';
+import { compareIds, comparePlaces, placeOf, shapeOf } from '../contract/order.ts';
+import type { EntitySummary, EntityTable, OrderedQuery, RowFilter, RowOrder } from '../contract/store.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { checkEntityId, rowIdOf } from '../values/ids.ts';
+import { storableText } from '../values/values.ts';
 import { cursorOf, placeOfCursor } from './cursors.ts';
+import type { GapQuery } from './gaps.ts';
 import { orderedPages } from './ordered-rows.ts';
 import { listedEntityOf } from './results.ts';
-import { checkFieldsExist, pagesOfRows, type QueriedTable, SAMPLE_ROWS } from './rows.ts';
+import { pagesOfRows, type QueriedTable } from './rows.ts';
 
-/** Each index costs memory and slows writes, so lists of further shapes scan. */
+/** Each index costs memory and slows writes, so lists of further shapes, or by further fields, scan. */
 const MAX_SHAPES = 16;
+const MAX_FIELDS = 16;
 
-const hasField = ({ details }: EntitySummary, name: string): boolean => Object.hasOwn(details?.fields ?? {}, name);
-
-interface ListPlan {
-  readonly hasMisplaced?: boolean;
-  /** A filter of the list, with a condition on each further field that decides its result. */
-  dependsOn(filter: RowFilter): RowFilter;
+interface ListPlan extends Pick<GapQuery, 'orderField' | 'hasMisplaced'> {
   pagesOf(filter: RowFilter): AsyncGenerator<readonly EntitySummary[], void>;
+  /** The order of its rows, and whether a row follows its cursor. */
+  compare(a: EntitySummary, b: EntitySummary): number;
+  isAhead(row: EntitySummary): boolean;
   itemOf(row: EntitySummary, state: string | undefined): ListedEntity;
 }
 
@@ -27,23 +28,17 @@ export class ListPlanner {
   readonly #settings: EntitySettings;
   readonly #rows: QueriedTable;
   readonly #table: BatchedTable;
-  readonly #indexFields: (names: readonly string[]) => void;
+  readonly #opened: EntityTable;
   /** The shapes of the ordered lists that get an index. */
   readonly #indexed = new Set<string>();
-  /** The fields that some entity is known to have, and that are thus not misspelt. */
-  readonly #proven = new Set<string>();
+  readonly #indexedFields = new Set<string>();
   #isServing = false;
 
-  constructor(
-    settings: EntitySettings,
-    rows: QueriedTable,
-    table: BatchedTable,
-    indexFields: (names: readonly string[]) => void,
-  ) {
+  constructor(settings: EntitySettings, rows: QueriedTable, table: BatchedTable, opened: EntityTable) {
     this.#settings = settings;
     this.#rows = rows;
     this.#table = table;
-    this.#indexFields = indexFields;
+    this.#opened = opened;
   }
 
   /** The index of an order is built when its list is first read. */
@@ -55,18 +50,19 @@ export class ListPlanner {
   byId(after: string | undefined): ListPlan {
     if (after !== undefined) checkEntityId(after);
     return {
-      dependsOn: (filter) => filter,
+      compare: (a, b) => compareIds(a.id, b.id),
+      isAhead: ({ id }) => after === undefined || compareIds(id, rowIdOf(after)) > 0,
       pagesOf: (stored) => pagesOfRows(this.#rows, stored, after && rowIdOf(after)),
       itemOf: listedEntityOf,
     };
   }
 
-  /** `tolerate` gets the error of a missing field. If it returns, the list is read without an index. */
+  /** `prove` checks the spelling of fields. Unless it confirms them, the list is read without an index. */
   async inOrder(
     filters: readonly RowFilter[],
     order: RowOrder,
     cursor: string | undefined,
-    tolerate: (error: unknown) => void,
+    prove: (names: readonly string[]) => Promise<boolean>,
   ): Promise<ListPlan> {
     const { name, isHost } = this.#settings;
     const { by } = order;
@@ -74,30 +70,32 @@ export class ListPlanner {
     const [filter = {}] = filters;
     const after = cursor === undefined ? undefined : placeOfCursor(name, order, cursor);
     // Neither a misspelt field nor a script may leave an index that slows all writes.
-    const areFieldsKnown = await this.#proveFields(filter, order).catch(tolerate);
-    const mayIndex = areFieldsKnown === true && (isHost || this.#isServing) && this.#admit(filter, order);
+    const orderField = typeof by === 'string' ? undefined : by.field;
+    const areFieldsKnown = await prove(Object.keys(filter.where ?? {}).concat(orderField ?? []));
+    const mayIndex = areFieldsKnown && (isHost || this.#isServing) && this.#admit(filter, order);
     // The look for entities that lack these fields needs their own indexes, and so does a count.
     if (mayIndex) this.#indexFields(Object.keys(filter.where ?? {}));
     let hasMisplaced = false;
     for (const each of filters) hasMisplaced ||= await this.#hasMisplaced({ filter: each, order, mayIndex });
     return {
       hasMisplaced,
-      dependsOn: (each) => (typeof by === 'string' ? each : { ...each, where: { [by.field]: null, ...each.where } }),
+      orderField,
+      compare: (a, b) => comparePlaces(order, placeOf(a, by), placeOf(b, by)),
+      isAhead: (row) => !after || comparePlaces(order, placeOf(row, by), after) > 0,
       pagesOf: (stored) => orderedPages(this.#rows, this.#table, { filter: stored, order, after, mayIndex }),
       itemOf: (row, state) => ({ ...listedEntityOf(row, state), cursor: cursorOf(name, order, placeOf(row, by)) }),
     };
   }
 
-  /** Returns false if there is no entity to tell. @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`. */
-  async #proveFields({ where = {} }: RowFilter, { by }: RowOrder): Promise<boolean> {
-    const used = typeof by === 'string' ? Object.keys(where) : [...Object.keys(where), by.field];
-    if (used.every((field) => this.#proven.has(field))) return true;
-    const sample = await this.#rows.list({ limit: SAMPLE_ROWS });
-    if (sample.length === 0) return false;
-    const unseen = used.filter((field) => !sample.some((row) => hasField(row, field)));
-    if (unseen.length > 0) await checkFieldsExist(this.#rows, unseen, 'order or condition');
-    for (const field of used) this.#proven.add(field);
-    return true;
+  #indexFields(names: readonly string[]): void {
+    for (const name of names.map(storableText)) {
+      if (this.#indexedFields.size < MAX_FIELDS) this.#indexedFields.add(name);
+      try {
+        if (this.#indexedFields.has(name)) this.#opened.index?.(name);
+      } catch {
+        // A list is right without an index.
+      }
+    }
   }
 
   /** Whether the list is among those that get an index. */
@@ -117,11 +115,6 @@ export class ListPlanner {
     if (typeof by === 'string') return false;
     const ascending = { filter, order: { by, isDescending: false }, mayIndex };
     const lowest = (await orderedPages(this.#rows, this.#table, ascending, 1).next()).value?.[0];
-    if (!lowest || placeOf(lowest, by).value !== undefined) return false;
-    this.#settings.warn(
-      'ENTITY_QUERY_INCOMPLETE',
-      `A list treats some of the entities "${this.#settings.name}" as the lowest, because they were stored without the field ${JSON.stringify(by.field)}; call migrateAll().`,
-    );
-    return true;
+    return !!lowest && placeOf(lowest, by).value === undefined;
   }
 }

@@ -2,7 +2,6 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { longestStays, needsDetails, predicateOf, RowGroups } from '../contract/filter.ts';
 import type { EntitySummary, EntityTable, RowFilter, RowGroup, SearchQuery } from '../contract/store.ts';
-import { MISSING_DETAILS_ADVICE } from '../releases/queries.ts';
 
 // Queries on any store. They need no machine, and their ids are those of rows.
 
@@ -60,6 +59,22 @@ export async function searchRows(table: QueriedTable, query: SearchQuery): Promi
   return rows.slice(0, limit);
 }
 
+/** All rows that pass a filter, in pages that are small enough to be loaded. Only the last page is not full. */
+export async function* searchPages(
+  table: QueriedTable,
+  filter: RowFilter,
+): AsyncGenerator<readonly EntitySummary[], void> {
+  for (let after: EntitySummary | undefined; ; ) {
+    const page = await searchRows(table, { ...filter, after: after && { id: after.id }, limit: LOAD_PAGE });
+    yield page;
+    after = page[LOAD_PAGE - 1];
+    if (!after) return;
+  }
+}
+
+export const hasField = ({ details }: EntitySummary, name: string): boolean =>
+  Object.hasOwn(details?.fields ?? {}, name);
+
 export async function groupPages(pages: AsyncIterable<readonly EntitySummary[]>): Promise<RowGroup[]> {
   const groups = new RowGroups();
   for await (const page of pages) for (const row of page) groups.add(row);
@@ -74,7 +89,7 @@ export async function groupRows(table: QueriedTable, filter: RowFilter): Promise
 export const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
 
 /** Selects the rows in the filter's state and status that lack a column for its other conditions. */
-export const unknownRowsOf = ({ state, status, where = {} }: RowFilter) => ({
+const unknownRowsOf = ({ state, status, where = {} }: RowFilter) => ({
   state,
   status,
   lacks: Object.keys(where),
@@ -103,13 +118,13 @@ export async function checkFieldsExist(table: QueriedTable, names: readonly stri
   const all = await groupRows(table, {});
   if (!all.some(({ details }) => details))
     throw unsupported(
-      `no row has these details. ${MISSING_DETAILS_ADVICE} A custom store must keep "details" in commit, and return them from load and list.`,
+      `no row has these details. Call migrateAll() if an early release has stored the rows. A custom store must keep "details" in commit, and return them from load and list.`,
     );
   for (const name of names)
     if (totalOf(await groupRows(table, { lacks: [name] })) >= totalOf(all))
       throw new SynodError(
         'ENTITY_INVALID',
-        `Invalid ${use} on ${JSON.stringify(name)}, because no entity has this field; check its spelling, or add it to the option fields and call migrateAll().`,
+        `Invalid ${use} on ${JSON.stringify(name)}, because no entity has this field; check its spelling, or add it to the option fields.`,
         { details: { missingField: name } },
       );
 }

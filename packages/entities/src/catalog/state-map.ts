@@ -14,7 +14,7 @@ import type { EntitySettings } from '../settings/settings.ts';
 import { hasStatePath } from './conditions.ts';
 
 /** A row, or a group of rows. */
-type Columns = Pick<RowGroup, 'states' | 'details'> & { readonly status: RowGroup['status'] | null };
+export type Columns = Pick<RowGroup, 'states' | 'details'> & { readonly status: RowGroup['status'] | null };
 
 /** The states of a row after its migrations, and whether they are certain. */
 interface StateFate {

@@ -1,3 +1,4 @@
+import { SynodError } from '@synod/protocol';
 import type { HistoryRecord } from '../api/history-types.ts';
 import type { EntityListQuery, ListedEntity } from '../api/list-types.ts';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
@@ -87,14 +88,18 @@ export async function* listStored(kind: StoredKind, { trouble, ...query }: Entit
     if (page.length > 0) yield page.map((row) => listedEntityOf(row, filter.state));
 }
 
-/** Says where the rows that a query selects may mislead. @throws SynodError `ENTITY_INVALID` for an unknown field. */
+/**
+ * Says where the rows that a query selects may mislead.
+ * @throws SynodError `ENTITY_INVALID` for an unknown field, `ENTITY_QUERY_INCOMPLETE` if a row lacks one.
+ */
 export async function warningsOf(kind: StoredKind, query: EntityListQuery): Promise<string[]> {
   const { name, opened } = kind;
   const warnings: string[] = [];
   const unknown = await countUnknownRows(opened, filterOfQuery({ ...query, trouble: undefined }));
   if (unknown > 0)
-    warnings.push(
-      `The filter leaves out ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,
+    throw new SynodError(
+      'ENTITY_QUERY_INCOMPLETE',
+      `The filter cannot judge ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,
     );
   const rollback = await rollbackOf(kind);
   const isByContent = (query.state ?? query.where) !== undefined && query.version === undefined;

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import { type ActorRecord, migratedStatePath, traitsByKey, type Versions } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow } from '../contract/store.ts';
@@ -62,17 +63,42 @@ export function computedFieldsOf(
   if (!stored || (!settings.fields && versionOf(stored) <= settings.version)) return null;
   const { actor } = viewOf(settings, idOfRow(rowId), stored, dropped);
   if (!settings.fields || versionOf(actor) !== settings.version) return undefined;
-  const { value, context } = actor.snapshot;
+  const checked = checkedFields.get(actor);
+  if (checked && checkedFields.delete(actor)) return checked;
   try {
-    const copy = decodeStored({ value, context }, traitsByKey(actor.traits)?.get('snapshot'));
-    return storedFieldsOf(settings.fields(copy as never), (field, why) => {
-      const label = entityLabel(settings.name, idOfRow(rowId));
-      settings.warn('ENTITY_INVALID', `The entity ${label} lacks the field ${JSON.stringify(field)}, because ${why}.`);
-    });
+    return fieldsToStore(settings, rowId, actor);
   } catch (error) {
     const text = `The entity ${entityLabel(settings.name, idOfRow(rowId))} has no fields, because the option fields failed: ${describeError(error)}`;
     settings.warn('ENTITY_INVALID', text, error);
     return null;
+  }
+}
+
+/** The unchecked result of the option `fields` for a copy of a record. */
+export function callFields({ fields }: EntitySettings, { snapshot: { value, context }, traits }: ActorRecord): unknown {
+  return fields?.(decodeStored({ value, context }, traitsByKey(traits)?.get('snapshot')) as never);
+}
+
+const fieldsToStore = (settings: EntitySettings, rowId: string, actor: ActorRecord): EntityFields =>
+  storedFieldsOf(callFields(settings, actor), (field, why) => {
+    const label = entityLabel(settings.name, idOfRow(rowId));
+    settings.warn('ENTITY_INVALID', `The entity ${label} lacks the field ${JSON.stringify(field)}, because ${why}.`);
+  });
+
+/** The results of `checkFields` that no write has used yet. */
+const checkedFields = new WeakMap<ActorRecord, EntityFields>();
+
+/** Refuses a step after which no list could select its entity. @throws SynodError `ENTITY_INVALID`. */
+export function checkFields(settings: EntitySettings, rowId: string, actor: ActorRecord): void {
+  if (!settings.fields) return;
+  try {
+    checkedFields.set(actor, fieldsToStore(settings, rowId, actor));
+  } catch (cause) {
+    throw new SynodError(
+      'ENTITY_INVALID',
+      `The option fields has failed for the next state of ${entityLabel(settings.name, idOfRow(rowId))} (${describeError(cause)}); let it return an object in every state, with null for a missing value.`,
+      { cause },
+    );
   }
 }
 

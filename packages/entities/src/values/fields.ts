@@ -22,7 +22,11 @@ const bytesOf = (name: string, value: unknown): number =>
   Buffer.byteLength(name) + 8 + (typeof value === 'string' ? Buffer.byteLength(value) : 0);
 
 /** Converts the result of the option `fields`, and reports each omitted field. Throws unless it is an object. */
-export function storedFieldsOf(values: unknown, onOmit: (name: string, why: string) => void): EntityFields {
+export function storedFieldsOf(
+  values: unknown,
+  onOmit: (name: string, why: string) => void,
+  maxBytes = MAX_FIELDS_BYTES,
+): EntityFields {
   if (isPromise(values)) values.catch(() => {});
   if (typeof values !== 'object' || !values || Symbol.iterator in values || isPromise(values))
     throw new Error('it must return a plain object');
@@ -37,12 +41,12 @@ export function storedFieldsOf(values: unknown, onOmit: (name: string, why: stri
       bytes += bytesOf(storedName, value);
     }
   }
-  if (bytes <= MAX_FIELDS_BYTES) return fields;
+  if (bytes <= maxBytes) return fields;
   for (const [name, value] of Object.entries(fields).sort((a, b) => bytesOf(...b) - bytesOf(...a))) {
-    onOmit(name, `the fields have ${bytes} bytes with it, and ${MAX_FIELDS_BYTES} are allowed`);
+    onOmit(name, `the fields have ${bytes} bytes with it, and ${maxBytes} are allowed`);
     delete fields[name];
     bytes -= bytesOf(name, value);
-    if (bytes <= MAX_FIELDS_BYTES) break;
+    if (bytes <= maxBytes) break;
   }
   return fields;
 }

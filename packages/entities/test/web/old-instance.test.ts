@@ -61,11 +61,11 @@ describe.each([true, false])('an old instance with host: %s', (host) => {
     expect(world.logs).toContainEqual(expect.objectContaining({ ...TOO_NEW, node: 'old' }));
   });
 
-  it('marks its lists and counts as incomplete', async () => {
+  it('marks its served lists as incomplete, and refuses its own queries by state', async () => {
     const { world, old, call } = await deployment(host);
     for (const list of ['toReview', 'all'])
       expect(await call(`GET -?list=${list}`)).toEqual({ status: 200, items: [], incomplete: true });
-    expect(await world.settle(old.count({ state: 'review' }))).toMatchObject({ incomplete: true });
+    await expect(world.settle(old.count({ state: 'review' }))).rejects.toMatchObject(TOO_NEW);
   });
 
   it('returns the data of a migrated entity, but applies no code to it', async () => {

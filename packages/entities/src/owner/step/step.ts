@@ -5,7 +5,7 @@ import type { HistoryEntry } from '../../history/format.ts';
 import type { ImportedSnapshot } from '../../requests/imports.ts';
 import type { EntityOperation, NumberedRequest, StoredOutcome } from '../../requests/requests.ts';
 import { answersAfter, type KeptAnswer, NO_ANSWERS } from '../../row/answers.ts';
-import { stampTimes } from '../../row/details.ts';
+import { checkFields, stampTimes } from '../../row/details.ts';
 import { leastBytesOf, withDropped } from '../../row/dropped.ts';
 import { readableRangeOf } from '../../row/readable.ts';
 import { type MarkedRecord, type RecordedChange, recordChange } from '../../row/recording.ts';
@@ -142,7 +142,7 @@ function markImport(draft: EntityDraft, { enteredAt, keys }: ImportedSnapshot, i
   draft.receipts = [...draft.receipts, ...keys.map((key) => ({ key: `k${key}`, outcome: true as const }))];
 }
 
-/** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`. */
+/** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`, `ENTITY_INVALID`. */
 export function machineStep(row: RowView, input: MachineInput, now: number): RowStep {
   const { effects, cause, messages, migrated } = input;
   const before = row.state;
@@ -187,6 +187,7 @@ export function machineStep(row: RowView, input: MachineInput, now: number): Row
   const step = stepTo(row, state, now, reason, effects);
   step.packed = packTransient(state);
   checkSize(row, state, leastBytesOf(state, step.packed.length), messages);
+  if (!before.actor || (isChange && !effects.isRestore)) checkFields(row.host.context, row.id, effects.record);
   step.messages = messages;
   if (isFirst) step.answers = answersAfter(row.answers, before, row.host, now);
   if (undelivered) step.removed = [undelivered];

@@ -55,7 +55,7 @@ async function readOnce(fleet: BillingFleet, kind: Entities, shape: Shape, id: s
   // Each version takes a credit in each state.
   const can = await unlessTooNew(fleet, () => snapshot.can({ type: 'CREDIT' }));
   world.check('an old guard is right or says so', can === false && `${id} refuses a credit in ${snapshot.value}`);
-  await checkQuery(fleet, kind, shape, id, snapshot);
+  await unlessTooNew(fleet, () => checkQuery(fleet, kind, shape, id, snapshot));
 }
 
 /** Reads random subscriptions that never end, on the instances below the fleet's version. */
