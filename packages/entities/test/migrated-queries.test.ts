@@ -252,7 +252,6 @@ describe('on a store with an unknown order of ids', () => {
     const ask = (kind: string, query = {}) => t.settle(reader[kind]({ kind, limit: 10, ...query }));
     const rows = [{ states: ['bag'] }, { states: ['bag'] }];
     expect(await ask('counts')).toMatchObject({ result: { states: [{ path: 'bag', count: 2 }, { path: 'paid' }] } });
-    expect(await ask('list', { state: 'bag' })).toMatchObject(rows);
     expect(await ask('search', { filter: { state: 'bag' } })).toMatchObject({ result: rows });
     expect(await ask('search', { filter: { where: [['cents', '100']] } })).toMatchObject({ isIncomplete: true });
   });

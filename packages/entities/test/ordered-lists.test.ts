@@ -119,7 +119,7 @@ test('a wrong order, field or cursor is refused, and builds no index', async () 
   const queries = [
     ...['total', null, {}, { field: 'totl' }, { field: 'total', descending: true }].map((orderBy) => ({ orderBy })),
     ...['a', '', 1, null, cursor.slice(0, -1), ...forged].map((after) => ({ orderBy: 'createdAt', after })),
-    ...[{ descending: 'yes' }, { desc: true }, { where: { totl: 1 } }].map((more) => ({
+    ...[{ descending: 'yes' }, { where: { totl: 1 } }].map((more) => ({
       orderBy: 'createdAt',
       ...more,
     })),
@@ -129,6 +129,7 @@ test('a wrong order, field or cursor is refused, and builds no index', async () 
   ];
   for (const query of queries)
     await expect(read(query as never), JSON.stringify(query)).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+  await expect(read({ orderBy: 'createdAt', desc: true } as never)).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
   expect(calls).toMatchObject([{ limit: 25, mayIndex: true }]);
 });
 

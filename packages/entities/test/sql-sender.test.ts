@@ -34,6 +34,7 @@ import {
 import { observeEntities } from '../src/observe/index.ts';
 import { openKind, reportEntity } from '../src/operator/index.ts';
 import { postgresStore } from '../src/stores/postgres/index.ts';
+import { SCHEMA_VERSION } from '../src/stores/postgres/version.ts';
 import type { BatchedInbox } from '../src/table/batched-inbox.ts';
 
 const machine = setup({
@@ -280,7 +281,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     for (const key of ['a', 'a', 'b']) await sender.create(admin, '1', [key], { key });
     expect(() => sender.send(admin, '1', add('text'))).toThrow(expect.objectContaining({ code: 'ENTITY_INVALID' }));
     await send(`'list', '1', '{"type": "ADD", "item": "text"}'`);
-    await send(`'list', '1', '{"type": "ADD"}', packed => '\\x81'`);
+    await send(`'list', '1', '{"type": "ADD"}', packed => '\\x81', packed_for => ${SCHEMA_VERSION}`);
     for (const type of ['CRASH', 'UNLOCK'] as const) await sender.send(admin, '1', { type });
     await sender.send(admin, '1', { type: 'UNLOCK' }, { optional: true });
     await delivered();

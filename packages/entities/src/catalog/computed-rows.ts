@@ -14,7 +14,7 @@ export interface ComputedRow {
   readonly row: EntitySummary;
   /** Whether its fields are those of this instance's option `fields`. */
   readonly hasFields: boolean;
-  /** `later`: a later version has stored it. `unfit`: it does not fit the machine. `threw`: `fields` has thrown `error`. */
+  /** `later`: a later version has stored it. `unfit`: it does not fit the machine. `threw`: `fields` has thrown. */
   readonly obstacle?: 'unreadable' | 'later' | 'unfit' | 'threw';
   readonly error?: unknown;
 }

@@ -6,6 +6,7 @@ import type { EntityStore, StorePart } from '../../contract/store.ts';
 import { isHostMember } from '../../hosts/members.ts';
 import { fillMarks } from '../../old-data/postgres-marks.ts';
 import { attached } from '../../shared/attached.ts';
+import { checkSchemaName } from '../../values/ids.ts';
 import { warnOfHiddenEntities } from '../sorted/node-data.ts';
 import { type PostgresDatabase, postgresDatabase } from './database.ts';
 import { dumpPostgres } from './dump.ts';
@@ -70,6 +71,7 @@ export function postgresStore(pool: PostgresPool, options: PostgresStoreOptions 
   checkNodeOptions('postgresStore', options, 'schema timeoutMs otherPools');
   const { schema = 'synod', timeoutMs = 5_000 } = options;
   checkPoolOptions('postgresStore', pool, timeoutMs);
+  checkSchemaName(schema);
   watchPools(options.otherPools ?? []);
   const stores = storesOfPool(pool);
   const key = `${schema} ${timeoutMs}`;
