@@ -276,7 +276,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
   });
 
   it('is kept if it is rejected, and a resend respects its key', async () => {
-    const { sender, lists, itemsOf, kept } = await start({ validate: true });
+    const { sender, lists, itemsOf, kept } = await start();
     for (const _ of range(2)) await sender.send(admin, '1', add(1), { key: 'once' });
     for (const key of ['a', 'a', 'b']) await sender.create(admin, '1', [key], { key });
     expect(() => sender.send(admin, '1', add('text'))).toThrow(expect.objectContaining({ code: 'ENTITY_INVALID' }));

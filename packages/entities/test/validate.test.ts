@@ -10,12 +10,12 @@ const machineWith = (schemas: unknown) =>
     id: 'till',
     context: { seen: [] as unknown[] },
     on: {
-      PASS: { actions: sendToEntity('till', '2', { type: 'PAY' }, { input: 'unchecked' }) },
+      PASS: { actions: sendToEntity('till', '2', { type: 'PAY' }, { input: { owner: 'bob' } }) },
       '*': { actions: assign({ seen: ({ context, event }) => [...context.seen, event] }) },
     },
   });
 
-async function open(schemas: unknown, options: object = { validate: true }) {
+async function open(schemas: unknown, options: object = {}) {
   const test = new TestInstances();
   const tills = await test.open('a', machineWith(schemas), options);
   const seen = async (id = '1') => (await test.settle(tills.get(id).getSnapshot()))?.context.seen;
@@ -45,7 +45,7 @@ it.each([
 
 it.each(['create', 'getOrCreate'] as const)('%s checks its input, also on a client', async (method) => {
   const { test, tills, seen } = await open(SCHEMAS);
-  const client = await test.open('b', machineWith(SCHEMAS).provide({}), { validate: true, host: false });
+  const client = await test.open('b', machineWith(SCHEMAS).provide({}), { host: false });
   for (const each of [tills, client]) {
     await expect(each.get('2')[method]({ owner: 1 })).rejects.toMatchObject(invalid('owner'));
     await expect(each.get('1')[method]()).rejects.toMatchObject(invalid(''));
@@ -53,16 +53,31 @@ it.each(['create', 'getOrCreate'] as const)('%s checks its input, also on a clie
   expect(await seen('2')).toBeUndefined();
 });
 
-it('checks nothing by default', async () => {
-  const { test, till } = await open(SCHEMAS, {});
-  expect((await test.settle(till.send(pay('1')))).context.seen).toEqual([pay('1')]);
-});
-
-it('does not check messages between entities', async () => {
-  const { test, till, seen } = await open(SCHEMAS);
+it('a message of another entity that does not fit becomes a dead letter, and creates no entity', async () => {
+  const { test, tills, till, seen } = await open(SCHEMAS);
   await test.settle(till.send({ type: 'PASS' }));
   await test.clock.advance(100);
-  expect(await seen('2')).toEqual([{ type: 'PAY' }]);
+  const letters: string[] = [];
+  const listLetters = async () => {
+    for await (const { code } of tills.keptMessages.list()) letters.push(code);
+  };
+  await test.settle(listLetters());
+  // The sender's wildcard has taken the report of the refusal.
+  expect([await seen('2'), letters]).toEqual([undefined, ['ENTITY_MESSAGE_IN_DOUBT']]);
+});
+
+it.each([
+  ['a wildcard', { 'pay.*': SCHEMAS.events.PAY, '*': v.never() }],
+  ['all events', SCHEMAS.events.PAY],
+])('a schema for %s applies', async (_, events) => {
+  const { test, till } = await open({ events });
+  await expect(till.send({ ...pay('1'), type: 'pay.by.card' })).rejects.toMatchObject(invalid('items.0.cents'));
+  expect((await test.settle(till.send({ ...pay(1), type: 'pay.by.card' }))).context.seen).toHaveLength(1);
+});
+
+it('runs a machine whose schemas are only descriptions', async () => {
+  const { test, till } = await open({ input: null, events: { PAY: { type: 'object', properties: {} } } });
+  expect((await test.settle(till.send(pay('1')))).context.seen).toEqual([pay('1')]);
 });
 
 it('gives the machine the event as it was sent', async () => {
@@ -87,15 +102,8 @@ it.each([
   expect(await seen()).toEqual([]);
 });
 
-it.each([
-  ['give the machine schemas', undefined, true],
-  ['give the machine schemas', { event: SCHEMAS.events }, true],
-  ['schemas.events.PAY;', { events: { PAY: { type: 'object' } } }, true],
-  ['schemas.input;', { input: null }, true],
-  ['a schema for each type', { events: SCHEMAS.events.PAY }, true],
-  ['each type in full', { events: { 'pay.*': SCHEMAS.events.PAY } }, true],
-  ['true or false', SCHEMAS, 'yes'],
-])('does not open with schemas that it cannot enforce: %s (%#)', async (text, schemas, validate) => {
-  const error = { code: 'ENTITY_INVALID', message: expect.stringContaining(text) };
-  await expect(open(schemas, { validate })).rejects.toMatchObject(error);
+it('takes validate: true, and says what to do about validate: false', async () => {
+  await open(undefined, { validate: true });
+  const error = { code: 'ENTITY_INVALID', message: expect.stringContaining('schemas always apply') };
+  await expect(open(SCHEMAS, { validate: false })).rejects.toMatchObject(error);
 });

@@ -152,6 +152,7 @@ export {
 export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
 export { type Effects, type RuleSet, rulesFor } from './rules.ts';
+export { describeIssues, fieldOfIssue } from './schema-issues.ts';
 export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export { shareSteps } from './shared-steps.ts';
 export { isSqlActor, sqlFunctionOf, withSqlFunction } from './sql-actor.ts';

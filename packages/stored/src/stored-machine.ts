@@ -1,4 +1,5 @@
 import { checkOptions, fingerprintOf } from '@synod/statechart/internal';
+import { ArgumentSchemas } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { Call, type CallOptions, type Shared } from './call.ts';
 import { Draft } from './draft.ts';
@@ -22,9 +23,11 @@ export function storedMachine<TMachine extends AnyStateMachine, TRevision = unkn
 ): StoredMachine<TMachine, TRevision, TId> {
   const settings = readSettings(options as never);
   const shared: Shared = { settings, turns: new Turns() };
+  const schemas = ArgumentSchemas.of(settings.machine, { code: 'STORED_INVALID' });
   const stored: StoredMachine<AnyStateMachine, unknown, unknown> = {
     async create(id, input, given) {
       checkOptions('create', given, 'rows defer');
+      schemas?.checkInput(`"${nameOf(id)}"`, input);
       return perform(shared, id, { kind: 'create', input }, given);
     },
     async send(id, event: EventObject, given) {
@@ -36,6 +39,7 @@ export function storedMachine<TMachine extends AnyStateMachine, TRevision = unkn
       if (key !== undefined && (typeof key !== 'string' || key === '' || key.length > MAX_KEY_LENGTH))
         throw invalidError('option key', `use text of 1 to ${MAX_KEY_LENGTH} characters`);
       if (condition !== undefined && typeof condition !== 'function') throw invalidError('option if', 'use a function');
+      schemas?.checkEvent(`"${nameOf(id)}"`, event);
       const fingerprint = key && fingerprintOf(event);
       return perform(shared, id, { kind: 'event', event, key, fingerprint, condition }, given) as never;
     },

@@ -16,6 +16,25 @@ it('gives each row its own initial context', async () => {
   expect(table.snapshotOf('bob').context.notes).toHaveLength(1);
 });
 
+it('gives each row its own copy of a constant or a part of an event that it assigns', async () => {
+  const empty: unknown[] = [];
+  const add = assign((args: Args) => push(args) ?? args.context);
+  const on = {
+    CONSTANT: { actions: [assign({ notes: empty }), add] },
+    EVENT: { actions: [assign({ notes: ({ event }) => event.notes }), add] },
+  };
+  const rooms = new Table().open(chart({ on }));
+  for (const event of [
+    { type: 'CONSTANT', text: 'own' },
+    { type: 'EVENT', text: 'own', notes: empty },
+  ])
+    for (const id of ['ann', 'bob']) {
+      await rooms.create(id);
+      expect((await rooms.send(id, event)).snapshot.context).toEqual({ notes: ['own'] });
+    }
+  expect(empty).toEqual([]);
+});
+
 it('shows an action the context of its own place in the step', async () => {
   const shipped: unknown[] = [];
   const ship = ({ context }: Args) => shipped.push([...context.notes]);

@@ -5,6 +5,7 @@ import { describeError, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
+  ArgumentSchemas,
   type DroppedFields,
   HostedActor,
   type HostedTimer,
@@ -34,6 +35,9 @@ import type { CellOptions, StepCause } from './types.ts';
 
 const MANY_FINISHED = 200;
 
+/** The refusal of an event that nobody waits for is logged. */
+const SCHEMA_REPORTING = { code: 'MESSAGE_INVALID', hidesValues: true };
+
 /** Runs any machine as XState's own actor, and feeds it messages, timers and the events of its effects. */
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
@@ -47,6 +51,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   readonly #options: CellOptions;
   readonly #hostFields: boolean;
   readonly #policy: SavePolicy;
+  /** Set for a persisted actor. An entity's driver applies the schemas itself. */
+  readonly #schemas: ArgumentSchemas | undefined;
   #isAudited = true;
   /** The number of events from effects that wait in the mailbox. Later ones must not overtake them. */
   #queued = 0;
@@ -56,6 +62,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.#options = options;
     this.#hostFields = options.hostFields !== false;
     this.#policy = SavePolicy.of(host, machine);
+    this.#schemas = options.persist ? ArgumentSchemas.of(machine, SCHEMA_REPORTING) : undefined;
   }
 
   /** XState's system of the machine, while it runs. */
@@ -239,6 +246,11 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const by = receipt?.by;
     const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
+    try {
+      this.#schemas?.checkEvent(this.address, entry.message);
+    } catch (error) {
+      return this.refuse(entry.message.type, error, entry, false)();
+    }
     const received = withSender(entry.message, receipt?.from ?? entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
@@ -282,7 +294,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   #create(seed: number): () => StepTransaction {
     const { machine } = this.protocol;
     const fields = this.#hostFields && { self: this.address, seed };
-    for (const input of candidateInputs(machine, this.#options.input, fields)) {
+    this.#schemas?.checkInput(this.address, this.#options.input);
+    for (const input of candidateInputs(machine, this.#options.input, fields, this.defersEffects)) {
       this.live = new HostedActor(machine, this.name, { input }, this);
       if (this.live.snapshot.status !== 'error') break;
     }

@@ -206,7 +206,7 @@ export class DrivenCell extends ActorCell {
     // A restarted callback may send the same event again, so its restarts are delayed and counted.
     if (type === undefined || !isRefusable || (restart && !entry)) return void this.fail(error, entry);
     step.answer = this.refuse(type, error, entry, transaction.hasActed);
-    // An undo cannot take back changes in place, so the actor is restored then.
+    // An undo cannot take back each change in place, such as one within an error. The actor is restored then.
     if (!this.#matchesStored()) return entry ? this.#restart() : void this.fail(error);
     this.retrace(transaction, undone !== undefined);
     this.isHeld = restart !== undefined;

@@ -14,17 +14,18 @@ export function candidateInputs(
   machine: AnyStateMachine,
   given: unknown,
   host: { self: Address; seed: number } | false,
+  isStored = false,
 ): readonly unknown[] {
   const isLiteral = isObject(given) && localPrototypeOf(given) === Object.prototype;
   if (!host || (given !== undefined && !isLiteral)) return [given];
   const input = { ...(given as object) };
   for (const [field, value] of Object.entries(host)) if (!(field in input)) defineHidden(input, field, value);
+  if (given) return [input];
   // If no input was given, pass none unless the machine reads the host's fields. `input?.self` reads one without
-  // throwing.
+  // throwing. What is stored must not depend on the text of a function.
   const { context } = machine.config;
-  return given || (typeof context === 'function' && /\.self\b|\bseed\b/.test(String(context)))
-    ? [input]
-    : [undefined, input];
+  const mayRead = !isStored && typeof context === 'function' && /\.self\b|\bseed\b/.test(String(context));
+  return mayRead ? [input] : [undefined, input];
 }
 
 const invalid = (text: string): MessageValidation => ({ error: new SynodError('MESSAGE_INVALID', text) });

@@ -52,13 +52,8 @@ export interface EntitiesOptions<TMachine extends AnyStateMachine = AnyStateMach
    * the hosts' `fields`, `redact`, `historyMs` and `keepDoneMs`. Default true.
    */
   readonly host?: boolean | undefined;
-  /**
-   * True: this instance's `send`, `create` and `getOrCreate` reject with `ENTITY_INVALID` if a value does not fit the
-   * machine's `schemas`. Default false. The error is definite, leaves the key unused, and may quote the value.
-   * Every call is checked, even one with a repeated key. A value without a schema passes. Schemas must be synchronous.
-   * Messages between entities are not checked, so a stricter schema never refuses a stored message.
-   */
-  readonly validate?: boolean | undefined;
+  /** It has no effect, because the machine's `schemas` always apply. */
+  readonly validate?: true | undefined;
   /** It has no effect: the machine's code never sees the `AsyncLocalStorage` of a caller. */
   readonly inheritAsyncContext?: false | undefined;
   /** Retries and limits for promises, by their names in `setup({ actors })`. */

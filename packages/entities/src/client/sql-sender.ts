@@ -1,10 +1,11 @@
 import { SynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
+import type { ArgumentSchemas } from '@synod/statechart/internal/host';
 import { checkVersions } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventFrom, EventObject, InputFrom } from 'xstate';
 import type { CreateArguments, Entities, EntitiesOptions, EntityWriteOptions } from '../api/types.ts';
 import { packMessageValues } from '../row/app-messages.ts';
-import { ArgumentSchemas } from '../settings/schemas.ts';
+import { readSchemas } from '../settings/schemas.ts';
 import { entityInvalidError, entityLabel, entityTooLargeError } from '../shared/errors.ts';
 import { SCHEMA_VERSION } from '../stores/postgres/version.ts';
 import { checkEntitiesName, checkEntityId, checkKey, checkSchemaName } from '../values/ids.ts';
@@ -71,7 +72,7 @@ function receiverOf(kind: object): Receiver {
       `The entities "${owner.name}" are not stored in PostgreSQL, so no SQL transaction can send to them; use postgresStore.`,
     );
   const options: SqlSenderOptions<AnyStateMachine> = Object(kind);
-  const { name, machine, version, validate, schema = 'synod' } = options;
+  const { name, machine, version, schema = 'synod' } = options;
   if (!machine || version === undefined)
     throw entityInvalidError(
       'argument of sqlSender',
@@ -81,7 +82,7 @@ function receiverOf(kind: object): Receiver {
   checkEntitiesName(name);
   checkSchemaName(schema);
   checkVersions({ version });
-  return { name, version, schema, schemas: validate ? new ArgumentSchemas(machine) : undefined };
+  return { name, version, schema, schemas: readSchemas(options) };
 }
 
 /** All parameters are text, because drivers and ORMs convert other types in different ways. */

@@ -37,12 +37,12 @@ export function currentMessage<T extends PackedMessage>(message: T, name: string
   }
 }
 
-/** Checks a message in its current form with the option `validate`. @throws SynodError `EVENT_REFUSED`. */
+/** Checks a message in its current form against the machine's schemas. @throws SynodError `EVENT_REFUSED`. */
 export function checkMessage(message: PackedMessage & { type?: string }, label: string, { schemas }: EntitySettings) {
   if (!schemas) return;
   try {
     const { event, input } = valuesOfMessage(message);
-    schemas.checkEvent(label, event);
+    if (message.type !== 'create') schemas.checkEvent(label, event);
     if (message.input || message.type === 'create') schemas.checkInput(label, input);
   } catch (cause) {
     throw new SynodError('EVENT_REFUSED', describeError(cause), { cause });

@@ -2,13 +2,18 @@ import { redactThrown, SecretCopies, SecretPolicy } from '@synod/protocol/intern
 import { type Clock, randomKey } from '@synod/runtime';
 import { internalsOf, wallTime } from '@synod/runtime/internal/hosting';
 import { checkSupported } from '@synod/statechart/internal';
-import { checkVersions, compileHostedSteps, warnOfUnknownNames } from '@synod/statechart/internal/host';
+import {
+  type ArgumentSchemas,
+  checkVersions,
+  compileHostedSteps,
+  warnOfUnknownNames,
+} from '@synod/statechart/internal/host';
 import type { EntitiesOptions, PromisePolicy } from '../api/types.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { checkEntitiesName, instanceIdOf } from '../values/ids.ts';
 import { warnOfUnfitStates } from './machine-warnings.ts';
 import { readPromisePolicies } from './promise-policies.ts';
-import { ArgumentSchemas } from './schemas.ts';
+import { readSchemas } from './schemas.ts';
 import { StartUp } from './start-up.ts';
 
 const YEAR_MS = 31_536_000_000;
@@ -41,7 +46,7 @@ export interface EntitySettings
   /** False for a client without the option `version`, whose machine may well be the latest. */
   readonly knowsVersion: boolean;
   readonly redact: readonly string[];
-  /** Undefined without the option `validate`. */
+  /** Undefined if the machine has none for events and input. */
   readonly schemas: ArgumentSchemas | undefined;
   readonly actors: ReadonlyMap<unknown, PromisePolicy>;
   readonly finishedChildren: 'keep' | 'drop';
@@ -77,14 +82,13 @@ export function readEntitySettings(options: EntitiesOptions): EntitySettings {
   if (typeof machine?.resolveState !== 'function')
     throw entityInvalidError('option machine', 'use the result of createMachine');
   if (typeof isHost !== 'boolean') throw entityInvalidError('option host', 'use true or false');
-  const { fields, redact = [], validate = false } = options;
+  const { fields, redact = [] } = options;
   if ((options.inheritAsyncContext ?? false) !== false)
     throw entityInvalidError(
       'option inheritAsyncContext',
       "remove it, because a machine sees no caller's AsyncLocalStorage; pass such values in the event, or as the option by",
     );
-  if (typeof validate !== 'boolean') throw entityInvalidError('option validate', 'use true or false');
-  const schemas = validate ? new ArgumentSchemas(machine) : undefined;
+  const schemas = readSchemas(options);
   const { finishedChildren = 'keep' } = options;
   if (finishedChildren !== 'keep' && finishedChildren !== 'drop')
     throw entityInvalidError('option finishedChildren', "use 'keep' or 'drop'");

@@ -5,14 +5,14 @@ import { serveEntities } from '../../src/web/server/index.ts';
 import { TestInstances } from '../instances.ts';
 import { requestOf } from './served-claims.ts';
 
-it("with validate: true, a request gets 400 with the field, but not the text of the machine's schema", async () => {
+it("a request gets 400 with the field, but not the text of the machine's schema", async () => {
   const schema = v.object({ price: v.object({ cents: v.number('secret') }) });
   const machine = setup({ schemas: { input: schema, events: { SET: schema } } }).createMachine({
     id: 'offer',
     on: { SET: { actions: () => {} } },
   });
   const world = new TestInstances();
-  const api = serveEntities(await world.open('a', machine, { validate: true }), {
+  const api = serveEntities(await world.open('a', machine), {
     caller: () => 'ann',
     view: () => ({}),
     events: { SET: v.any() },

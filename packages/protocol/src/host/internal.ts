@@ -1,6 +1,7 @@
 // The parts that every host needs to run a protocol.
 // This entry is for Synod's other packages, and is not published.
 
+export { describeIssues } from '@synod/statechart/internal';
 export { checkNodeOptions } from './check-node-options.ts';
 export { applyDurable, type DurableChange, type DurableState, durableChanges, durableState } from './durable.ts';
 export { impureProtocol, refuseImpure } from './impure.ts';
@@ -18,7 +19,7 @@ export type {
   Metadata,
   ServiceRecipe,
 } from './membership.ts';
-export { describeIssues, type MessageValidation, validateMessage } from './messages.ts';
+export { type MessageValidation, validateMessage } from './messages.ts';
 export {
   addLinkFault,
   affectsLink,

@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
-import { assert, isPromise, type Message, SynodError } from '@synod/statechart/internal';
+import { assert, describeIssues, isPromise, type Message, SynodError } from '@synod/statechart/internal';
 import type { Protocol } from '../define/protocol.ts';
 
 /** A valid message, or the error that explains why it is invalid. */
@@ -44,13 +44,4 @@ const nameOf = (part: PropertyKey | StandardSchemaV1.PathSegment): string =>
 function withoutValue({ path = [] }: StandardSchemaV1.Issue, secrets: readonly string[]): StandardSchemaV1.Issue {
   const at = path.findIndex((part) => secrets.includes(nameOf(part)));
   return { message: 'does not fit the schema', path: at < 0 ? path : path.slice(0, at + 1) };
-}
-
-/** Formats the first three validation issues, with their paths, on one line. */
-export function describeIssues(issues: readonly StandardSchemaV1.Issue[]): string {
-  const lines = issues.slice(0, 3).map(({ message, path }) => {
-    const place = (path ?? []).map(nameOf).join('.');
-    return place ? `${place}: ${message}` : message;
-  });
-  return lines.join('; ') + (issues.length > 3 ? `; and ${issues.length - 3} more` : '');
 }

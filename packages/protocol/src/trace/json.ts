@@ -1,6 +1,5 @@
-import { assert, checkOptions, isPromise, SynodError } from '@synod/statechart/internal';
+import { assert, checkOptions, describeIssues, isPromise, SynodError } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { describeIssues } from '../host/messages.ts';
 import { SecretPolicy } from '../secrets/policy.ts';
 import { type TypeNote, typeNotes } from './exact.ts';
 import { faultEventSchema } from './fault.ts';

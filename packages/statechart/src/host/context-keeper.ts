@@ -14,7 +14,7 @@ import type { Contents, WatchedObject } from './watched-object.ts';
 /** The place of a custom action in its step. The action runs later, once the whole step is stored. */
 export interface ActionPlace {
   readonly actor: InternalActor;
-  readonly context: object;
+  readonly context: WatchedObject;
   /** What the objects held at this place that the rest of the step has changed in place. */
   earlier: Map<WatchedObject, Contents> | undefined;
   /** Whether the rest of the step may have read the context, and so would have missed a change by the action. */
@@ -48,8 +48,8 @@ export class ContextKeeper {
   /** Whether the app's code has not run since the last search for changes. */
   #isChecked = false;
   #step: StepTransaction | undefined;
-  /** The contexts that the step may have replaced. It may have changed them in place before. */
-  #replaced: object[] = [];
+  /** The contexts that have occurred in the step. It may have changed one in place, and then replaced it. */
+  #seen: object[] = [];
   /** The actions that the step has deferred. */
   #places: ActionPlace[] = [];
   /** The event that is being handled, if the step may change it. */
@@ -74,8 +74,9 @@ export class ContextKeeper {
   }
 
   beginStep(step: StepTransaction): void {
+    const wasKnown = this.#objects !== undefined;
     // Nothing may change a restored context before its objects are known.
-    const wasKnown = this.#objects === this.#own;
+    this.#objects = this.#own;
     // What a promise or an async action has changed meanwhile must outlast an undo of this step.
     if (wasKnown && (this.#tree.living.size > 1 || this.#hasRunAsyncAction)) this.#findChanges([]);
     this.#isChecked = this.#isRestored && !wasKnown;
@@ -95,8 +96,8 @@ export class ContextKeeper {
       if (output !== undefined || _nodes?.some(({ always }) => always?.length)) this.noteRead(actor);
     }
     if (!this.#isChecked || step.failure) {
-      for (const actor of step.touched) if (!this.#tree.living.has(actor)) this.#noteReplaced(contextOf(actor));
-      this.#findChanges(this.#replaced);
+      for (const actor of step.touched) if (!this.#tree.living.has(actor)) this.#noteContext(contextOf(actor));
+      this.#findChanges(this.#seen);
     }
     if (this.#isUnsaved) {
       step.isDirty = true;
@@ -110,7 +111,7 @@ export class ContextKeeper {
       for (const { kind, actor } of step.effects) if (kind === 'start') own.referToCopies(actor._snapshot, ['input']);
     }
     own.forgetCopies();
-    if (this.#replaced.length > 0) this.#replaced = [];
+    if (this.#seen.length > 0) this.#seen = [];
     if (this.#places.length > 0) this.#places = [];
     this.#step = this.#event = undefined;
   }
@@ -122,13 +123,15 @@ export class ContextKeeper {
 
   /** Returns a copy of an initial context, or of the result of a reducer. The machine's own objects stay. */
   adopt<T>(value: T): T {
-    return this.#copying(() => this.#own.adopt(value));
+    const own = this.#copying(() => this.#own.adopt(value));
+    this.#noteContext(own);
+    return own;
   }
 
   /** Receives the new context of an `assign`, and replaces the foreign objects within it. */
   assigned(actor: InternalActor, before: object, context: object): void {
     this.#copying(() => this.#own.watch(context));
-    this.#replaced.push(before);
+    this.#seen.push(before, context);
     this.noteRead(actor);
   }
 
@@ -136,7 +139,7 @@ export class ContextKeeper {
   reduced<T extends object>(actor: InternalActor, snapshot: T): T {
     this.#isChecked = false;
     if (!keepsContext(actor)) return snapshot;
-    if (snapshot !== actor._snapshot) this.#noteReplaced(contextOf(actor));
+    if (snapshot !== actor._snapshot) this.#noteContext(contextOf(actor));
     const { context } = snapshot as Fields;
     const own = this.adopt(context);
     return Object.is(own, context) ? snapshot : { ...snapshot, context: own };
@@ -159,12 +162,12 @@ export class ContextKeeper {
 
   /** Call it when XState would run a custom action. */
   placeOf(actor: InternalActor, context: object, event: EventObject): ActionPlace {
-    this.#noteReplaced(context);
-    this.#findChanges(this.#replaced);
+    this.#noteContext(context);
+    this.#findChanges(this.#seen);
     // XState does not report the first microstep of an actor.
     const place = {
       actor,
-      context,
+      context: this.#own.watch(context),
       earlier: undefined,
       isFollowed: false,
       isInMicrostep: event.type !== 'xstate.init',
@@ -179,13 +182,13 @@ export class ContextKeeper {
    */
   run<T>(place: ActionPlace, nameOf: () => string, action: () => T): T {
     const { actor, context, earlier = [], isFollowed } = place;
-    this.#noteReplaced(context);
+    this.#noteContext(context.object);
     // An earlier effect may have changed the context.
-    if (isFollowed && !this.#isChecked) this.#findChanges(this.#replaced);
+    if (isFollowed && !this.#isChecked) this.#findChanges(this.#seen);
     this.#isChecked = false;
     if (!isFollowed) {
       const result = action();
-      this.#findChanges(this.#replaced);
+      this.#findChanges(this.#seen);
       return result;
     }
     const swapped = Array.from(earlier, ([watched, contents]) => ({ watched, contents, latest: watched.read() }));
@@ -217,6 +220,19 @@ export class ContextKeeper {
     this.#objects?.takeStoredForm(this.#onChange);
   }
 
+  /** Call it before the first event of a step that follows from no other. */
+  settle(): void {
+    // The first actions of a new machine still wait.
+    if (this.#places.length > 0) return;
+    this.takeStoredForm();
+    this.#objects?.forgetUnused();
+  }
+
+  /** Call it after an undo. */
+  undone(): void {
+    this.#objects?.keepAll();
+  }
+
   /** Gives the fields of a delayed event the form that a restore would give them. */
   takeStoredFormOf(event: EventObject): void {
     for (const [key, value] of Object.entries(event)) {
@@ -239,8 +255,8 @@ export class ContextKeeper {
     }
   };
 
-  #noteReplaced(context: unknown): void {
-    if (isObject(context)) this.#replaced.push(context);
+  #noteContext(context: unknown): void {
+    if (isObject(context)) this.#seen.push(context);
   }
 
   #contexts(): object[] {
@@ -270,7 +286,7 @@ export class ContextKeeper {
 }
 
 /** The field of a context that holds a changed object, or that differs if that object is the context. */
-function fieldOf({ object, contents }: WatchedObject, context: object): string {
+function fieldOf({ object, contents }: WatchedObject, { object: context }: WatchedObject): string {
   const fields = context as Fields;
   if (object !== context) return Object.keys(fields).find((key) => objectsIn(fields[key]).has(object)) ?? '';
   const before = addItems(new Map<unknown, unknown>(), contents);

@@ -170,6 +170,7 @@ export class HostedActor implements Interceptor, ActorTree {
     this.isMuted = true;
     const stopped = steps.flatMap((step) => step.undo(this.living)).filter((actor) => this.living.has(actor));
     this.isMuted = false;
+    this.keeper?.undone();
     for (const actor of this.living)
       if (actor.options.systemId && actor._processingStatus === RUNNING)
         actor.system._set(actor.options.systemId, actor);
@@ -330,7 +331,7 @@ export class HostedActor implements Interceptor, ActorTree {
   #deliver({ source, target, event }: ActorDelivery): void {
     const step = this.#step as StepTransaction;
     // The actions of the step before have run. They have seen its values as XState would show them.
-    if (step.deliveries === 0 && !step.hasActed) this.keeper?.takeStoredForm();
+    if (step.deliveries === 0 && !step.hasActed) this.keeper?.settle();
     if (source && event.type.startsWith('xstate.done.actor.')) this.keeper?.handles(event);
     this.keeper?.noteCode();
     step.microsteps = 0;

@@ -4,6 +4,7 @@ export { builtInStartOf } from '../built-in-start.ts';
 export { isMadeOfRules } from '../live/needs-actor.ts';
 export { defineHidden } from '../sender.ts';
 export type { ActorHost } from './actor-host.ts';
+export { ArgumentSchemas } from './argument-schemas.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
 export { without as withoutPaths } from './context-parts.ts';

@@ -16,12 +16,15 @@ export type ChangeListener = (watched: WatchedObject, before: Contents) => void;
  * replaced by a copy. It remembers what each one holds, and so finds the changes that are made in place.
  */
 export class OwnObjects {
-  readonly #watched = new WeakMap<object, WatchedObject>();
+  /** With a WeakMap, the garbage collector would move each replaced object to the old generation. */
+  readonly #watched = new Map<object, WatchedObject>();
   /** The copies since `forgetCopies`, by their originals. An object that enters twice gets one copy. */
   #copies: Map<object, WatchedObject> | undefined;
   /** The objects that differ from their stored form, or hold an instance that does. */
   #unfinished: Set<WatchedObject> | undefined;
   #searches = 0;
+  /** The number of the latest search of `findChanges`, or 0 if the machine may have objects that it has not reached. */
+  #fullSearch = 0;
 
   get copyCount(): number {
     return this.#copies?.size ?? 0;
@@ -49,14 +52,16 @@ export class OwnObjects {
 
   /** Reports each object within `roots` that has changed since it was last looked at. */
   findChanges(roots: readonly object[], onChange: ChangeListener): void {
-    this.#search(roots, (watched) => {
+    const watchedRoots = roots.map((root) => this.watch(root));
+    this.#search(watchedRoots, (watched) => {
       const before = watched.contents;
       onChange(this.#read(watched), before);
     });
+    this.#fullSearch = this.#searches;
   }
 
   /** The first object that `findChanges` would report. It stays unreported. */
-  firstChangeIn(root: object): WatchedObject | undefined {
+  firstChangeIn(root: WatchedObject): WatchedObject | undefined {
     let first: WatchedObject | undefined;
     this.#search([root], (watched) => {
       first ??= watched;
@@ -116,12 +121,24 @@ export class OwnObjects {
     }
   }
 
+  /** Forgets the objects that the latest `findChanges` has not reached. Call it once no step can be undone. */
+  forgetUnused(): void {
+    const oldest = this.#fullSearch;
+    for (const watched of this.#watched.values()) if (watched.search < oldest) this.#watched.delete(watched.object);
+  }
+
+  /** Call it after an undo, which brings back objects that the latest search has not reached. */
+  keepAll(): void {
+    this.#fullSearch = 0;
+  }
+
   forgetCopies(): void {
     this.#copies = undefined;
   }
 
   #add(watched: WatchedObject): WatchedObject {
     this.#watched.set(watched.object, watched);
+    watched.search = this.#fullSearch;
     if (watched.isIrregular) this.#noteUnfinished(watched);
     return watched;
   }
@@ -131,9 +148,9 @@ export class OwnObjects {
     this.#unfinished.add(watched);
   }
 
-  #search(roots: readonly object[], onChanged: (watched: WatchedObject) => void): void {
+  #search(roots: readonly WatchedObject[], onChanged: (watched: WatchedObject) => void): void {
     const search = ++this.#searches;
-    const pending: (readonly WatchedObject[])[] = [roots.map((root) => this.watch(root))];
+    const pending: (readonly WatchedObject[])[] = [roots];
     for (let parts = pending.pop(); parts; parts = pending.pop()) {
       for (let at = 0; at < parts.length; at++) {
         const watched = parts[at] as WatchedObject;

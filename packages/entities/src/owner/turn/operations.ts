@@ -1,7 +1,6 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { isOtherUse } from '../../requests/fingerprints.ts';
 import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
-import { isFromApp } from '../../row/app-messages.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
 import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
@@ -138,7 +137,7 @@ async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: 
     const operation = currentMessage(request.operation, row.host.context.name, row.host.context);
     const current = operation === request.operation ? request : { ...request, operation };
     const isCreation = operation.type === 'create';
-    if (isFromApp(operation)) checkMessage(operation, row.label, row.host.context);
+    checkMessage(operation, row.label, row.host.context);
     if (operation.sentAt !== undefined) entity.heldTimers?.release(operation.sentAt);
     if (isCreation) checkAbsent(row);
     if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);

@@ -2,8 +2,8 @@
 
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { isPlainObject } from '@synod/protocol/internal/values';
+import { fieldOfIssue } from '@synod/statechart/internal';
 import { RESERVED } from '@synod/statechart/internal/host';
-import { fieldOfIssue } from '../../settings/schemas.ts';
 import { isEntityId } from '../../values/ids.ts';
 import { KEY_PREFIX, NO_ID } from '../wire.ts';
 import { HttpRefusal, invalidField, invalidFields } from './problems.ts';

@@ -1,0 +1,101 @@
+import type { AnyStateMachine, EventObject } from 'xstate';
+import { describeError, SynodError } from '../errors.ts';
+import { isPlainObject } from '../realms.ts';
+import { describeIssues, fieldOfIssue, type SchemaIssue } from '../schema-issues.ts';
+
+type Issues = readonly SchemaIssue[];
+
+type Result = { readonly issues?: Issues | undefined };
+
+interface Schema {
+  readonly '~standard': { validate(value: unknown): Result | Promise<Result> };
+}
+
+/** How a host reports a value that does not fit. */
+interface Reporting {
+  readonly code: string;
+  /** Set if the error may reach a log. The text of an issue, which may quote a secret, is then left out. */
+  readonly hidesValues?: boolean;
+}
+
+/** The text of an issue may quote a large value. */
+const MAX_ISSUES_LENGTH = 500;
+
+/**
+ * The Standard Schemas for events and input in a machine's `setup({ schemas })`.
+ * They run synchronously, so requests keep the order of their calls.
+ */
+export class ArgumentSchemas {
+  readonly #input: Schema | undefined;
+  /** By the type of an event, or by a wildcard such as `pay.*` or `*`. */
+  readonly #events: ReadonlyMap<string, Schema>;
+  readonly #reporting: Reporting;
+
+  /** Undefined if the machine has none. XState lets `schemas` hold anything, such as the JSON Schemas of an editor. */
+  static of({ schemas }: AnyStateMachine, reporting: Reporting): ArgumentSchemas | undefined {
+    const { input, events } = Object(schemas);
+    const entries = isSchema(events) ? [['*', events]] : Object.entries(events ?? {});
+    const own = new Map(entries.filter(([, schema]) => isSchema(schema)) as [string, Schema][]);
+    if (own.size === 0 && !isSchema(input)) return undefined;
+    return new ArgumentSchemas(isSchema(input) ? input : undefined, own, reporting);
+  }
+
+  private constructor(input: Schema | undefined, events: ReadonlyMap<string, Schema>, reporting: Reporting) {
+    this.#input = input;
+    this.#events = events;
+    this.#reporting = reporting;
+  }
+
+  /** `label` names the receiver. @throws SynodError with the host's code, `SCHEMA_ASYNC` or `SCHEMA_FAILED`. */
+  checkInput(label: string, input: unknown): void {
+    const what = `input for ${label}`;
+    const issues = this.#input && issuesOf(this.#input, input, what);
+    if (issues) throw this.#mismatch(what, issues);
+  }
+
+  /** A schema may describe the event with or without its `type`. It throws like `checkInput`. */
+  checkEvent(label: string, event: EventObject): void {
+    const schema = this.#schemaOf(event.type);
+    if (!schema) return;
+    const { type, ...payload } = event;
+    const what = `event "${type}" for ${label}`;
+    // The copy lacks the hidden fields that a host has added.
+    const ofEvent = issuesOf(schema, isPlainObject(event) ? { ...event } : event, what);
+    const ofPayload = ofEvent && issuesOf(schema, payload, what);
+    if (!ofEvent || !ofPayload) return;
+    const needsType = ofPayload.some((issue) => fieldOfIssue(issue) === 'type');
+    throw this.#mismatch(what, needsType ? ofEvent : ofPayload);
+  }
+
+  /** The schema of the type itself, or else that of the longest wildcard which matches it. */
+  #schemaOf(type: string): Schema | undefined {
+    let schema = this.#events.get(type);
+    for (let end = type.length; !schema && end > 0; end = type.lastIndexOf('.', end - 1))
+      schema = this.#events.get(`${type.slice(0, end)}.*`);
+    return schema ?? this.#events.get('*');
+  }
+
+  #mismatch(what: string, issues: Issues): SynodError {
+    const { code, hidesValues } = this.#reporting;
+    const shown = hidesValues ? issues.map(({ path }) => ({ path, message: 'does not fit its schema' })) : issues;
+    return new SynodError(code, `Invalid ${what}: ${describeIssues(shown).slice(0, MAX_ISSUES_LENGTH)}.`, {
+      details: { field: fieldOfIssue(issues[0]) },
+    });
+  }
+}
+
+const isSchema = (value: unknown): value is Schema => typeof Object(value)['~standard']?.validate === 'function';
+
+function issuesOf(schema: Schema, value: unknown, what: string): Issues | undefined {
+  let result: Result | Promise<Result>;
+  try {
+    result = schema['~standard'].validate(value);
+  } catch (cause) {
+    const text = `The schema of the ${what} threw "${describeError(cause)}"; make it return issues.`;
+    throw new SynodError('SCHEMA_FAILED', text, { cause });
+  }
+  // `instanceof` would miss a promise of another realm, which would then pass as a result without issues.
+  if (!('then' in result)) return result.issues;
+  result.then(undefined, () => {});
+  throw new SynodError('SCHEMA_ASYNC', `The schema of the ${what} returned a promise; use a synchronous schema.`);
+}
