@@ -13,7 +13,7 @@ const COMMON = /^(xstate|valibot|#platform)$/;
 /** Modules that count as entries, so that `synod check` or a page loads them without the rest of their packages. */
 const LOADED_ALONE = [
   'inspector/src/record/predicate-reads',
-  'statechart/src/check-options',
+  'statechart/src/option-names',
   'statechart/src/realms',
   'testgen/src/findings/findings',
   'testgen/src/saved/file',

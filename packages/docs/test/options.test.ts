@@ -168,7 +168,9 @@ async function refusalOf(parameter: OptionsParameter, mistake: (valid: object) =
     await (result.next && !result.subscribe ? result.next() : result);
     return 'no error';
   } catch (error) {
-    return describeError(error);
+    // The errors of a page's client have the fields of a `SynodError`, but not its class.
+    const { code, message, definite } = Object(error);
+    return definite === undefined ? describeError(error) : `${code}: ${message}`;
   }
 }
 

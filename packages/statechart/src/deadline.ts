@@ -1,7 +1,7 @@
 import type { EventObject, MachineContext } from 'xstate';
-import { warnOnce } from './check-options.ts';
 import { isDate } from './dates.ts';
 import { SynodError } from './errors.ts';
+import { warnOnce } from './option-names.ts';
 import { correctTimers } from './plain-timers.ts';
 
 /** The context and the event from which a delay is computed. */

@@ -45,15 +45,7 @@ export {
   type TransitionRef,
   transitionRefs,
 } from './chart.ts';
-export {
-  adviceFor,
-  checkOptions,
-  misspeltName,
-  type OptionLog,
-  type Places,
-  warnOfMisspeltKeys,
-  warnOnce,
-} from './check-options.ts';
+export { checkOptions } from './check-options.ts';
 export type { Compiled } from './compile/compile.ts';
 export { processWide, recogniseAcrossCopies } from './copies.ts';
 export { DATE_PROTOTYPE, isDate, isPlainDate } from './dates.ts';
@@ -125,6 +117,16 @@ export {
   titleOfError,
 } from './open/titles.ts';
 export { guardOperatorOf } from './operator-of.ts';
+export {
+  adviceFor,
+  misspeltName,
+  type OptionCheck,
+  type OptionLog,
+  optionCheckWith,
+  type Places,
+  warnOfMisspeltKeys,
+  warnOnce,
+} from './option-names.ts';
 export { packageOfStandIn, packageStandIn } from './package-stand-in.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';
 export * from './play/player.ts';

@@ -860,7 +860,7 @@ it.each([
   const source = `export { ${name} } from '@synod/entities/${entry}';`;
   const plugins = [{ name: 'app', load: (id: string) => (id.endsWith('app.ts') ? source : null) }];
   const { code, moduleIds, imports } = await bundle('app.ts', { minify: true, external: ['react'], plugins });
-  const forPages = /web\/(client\/|[^/]+$)|progress\/(logs|shown)\.|check-options|realms|app.ts/;
+  const forPages = /web\/(client\/|[^/]+$)|progress\/(logs|shown)\.|option-names|realms|app.ts/;
   expect(moduleIds.filter((id) => !forPages.test(id))).toEqual([]);
   expect([...(code.includes('loadMore') ? ['lists'] : []), ...imports]).toEqual(parts);
 });

@@ -1,4 +1,4 @@
-import type { OptionLog } from '../check-options.ts';
+import type { OptionLog } from '../option-names.ts';
 import { type ContextPath, KEEP_DROPPED_DAYS } from './dropped.ts';
 import { describeNaN } from './fit-numbers.ts';
 import { describeUnhandled } from './fit-timers.ts';

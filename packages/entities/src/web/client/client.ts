@@ -1,6 +1,7 @@
-import { checkOptions, isPlainObject } from '@synod/statechart/internal';
+import { isPlainObject } from '@synod/statechart/internal';
 import type { ServedApi, ViewedEntity } from '../wire.ts';
 import { callListeners, createEntry, type Entry, firstState } from './entry.ts';
+import { checkOptions } from './errors.ts';
 import type { Endpoint } from './http.ts';
 import { senderOf } from './sender.ts';
 import { createStream, type Watcher } from './stream.ts';

@@ -1,10 +1,12 @@
-import { isError } from '@synod/statechart/internal';
+import { isError, type OptionCheck, optionCheckWith } from '@synod/statechart/internal';
 import type { EntityProblem } from '../wire.ts';
 import type { EntityClientError } from './types.ts';
 
 /** Has the fields of a `SynodError`. The package of that class is too large for a page. */
 export const clientError = (code: string, message: string, fields?: Partial<EntityClientError>): EntityClientError =>
   Object.assign(new Error(message), { code, definite: true, details: {} }, fields);
+
+export const checkOptions: OptionCheck = /* @__PURE__ */ optionCheckWith(clientError);
 
 export const problemError = (problem: EntityProblem) => clientError(problem.code, problem.detail, problem);
 

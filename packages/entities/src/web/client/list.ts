@@ -1,8 +1,7 @@
-import { checkOptions } from '@synod/statechart/internal';
 import type { ServedTypes } from '../wire.ts';
 import type { Client } from './client.ts';
 import { callListeners } from './entry.ts';
-import { clientError } from './errors.ts';
+import { checkOptions, clientError } from './errors.ts';
 import { ListFollower } from './list-follower.ts';
 import { hasSameFields } from './list-items.ts';
 import type {

@@ -1,9 +1,9 @@
-import { checkOptions } from '@synod/statechart/internal';
 import { useEffect, useInsertionEffect, useMemo, useRef, useSyncExternalStore } from 'react';
 import type { ServedApi, ServedTypes } from '../wire.ts';
 import { CLIENT_OPTIONS, type Client, clientOf } from './client.ts';
 import { creatorOf } from './creator.ts';
 import { firstState } from './entry.ts';
+import { checkOptions } from './errors.ts';
 import { browser } from './http.ts';
 import { createEntityList, jsonOfParams, LIST_OPTIONS } from './list.ts';
 import type {
