@@ -74,6 +74,11 @@ const APPS: Record<string, (folder: string) => Promise<unknown>> = {
 async function appWithExamples(): Promise<string> {
   const folder = await installedApp();
   await cp(checkout, folder, { recursive: true });
+  // The minimal app has only the files in which it differs from the shop.
+  await cp(join(checkout, EXAMPLES, 'apps/shop'), join(folder, EXAMPLES, 'minimal-app'), {
+    recursive: true,
+    force: false,
+  });
   await symlink(join(ROOT, EXAMPLES, 'node_modules'), join(folder, EXAMPLES, 'node_modules'));
   await symlink(join(ROOT, DOCS, 'node_modules'), join(folder, DOCS, 'node_modules'));
   return folder;
