@@ -57,6 +57,8 @@ export class StorageEncoder {
   #hasTraits = false;
   /** True within an object that was copied before. */
   #isRepeat = false;
+  /** Whether a repeated object is neither stored as such nor reported. */
+  readonly #ignoresRepeats: boolean;
   /** Set within an error. */
   #salvage: ErrorSalvage | undefined;
 
@@ -64,6 +66,7 @@ export class StorageEncoder {
     this.#actor = actor;
     this.#linkTo = linkTo;
     this.#options = options;
+    this.#ignoresRepeats = !!options?.omitsTraits && !options.onLoss;
   }
 
   /** @throws SynodError `NOT_SERIALISABLE` with the place of the value, for example `context.cart.items[2]`. */
@@ -100,7 +103,7 @@ export class StorageEncoder {
 
   #once(value: object, depth: number): unknown {
     if (depth > MAX_DEPTH) this.#refuse(depth, `a value that contains itself or has more than ${MAX_DEPTH} levels`);
-    if (this.#isRepeat) return this.#object(value, depth);
+    if (this.#isRepeat || this.#ignoresRepeats) return this.#object(value, depth);
     const known = this.#copies.get(value) as Fields | undefined;
     // A repeated object is walked again, because it may exceed the depth limit in this place.
     this.#isRepeat = known !== undefined;

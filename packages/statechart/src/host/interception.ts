@@ -1,7 +1,7 @@
 import type { AnyActorScope, AnyStateMachine, EventObject, InspectionEvent, Snapshot } from 'xstate';
 import { nameOfAction } from '../changed-in-place.ts';
 import { isMachine } from '../open/functions.ts';
-import { isPromise } from '../realms.ts';
+import { isPlainObject, isPromise } from '../realms.ts';
 import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { refuseXState6 } from '../supported.ts';
 import { hookAssigns, KEEPER } from './assign-hook.ts';
@@ -9,7 +9,7 @@ import { type Container, catchRejection, containedLogic } from './contained-logi
 import type { ContextKeeper } from './context-keeper.ts';
 import { hookDelays } from './delays.ts';
 import { initWithOwnContext } from './initial-context.ts';
-import { type InternalActor, originalMethodsOf, type SystemInternals } from './internals.ts';
+import { type InternalActor, isMachineSnapshot, originalMethodsOf, type SystemInternals } from './internals.ts';
 import type { ActorDelivery, UndoableScheduler } from './scheduler.ts';
 
 // Redirects methods of XState's actors and of their system to an interceptor.
@@ -37,7 +37,7 @@ export interface Interceptor extends Container {
 
 const INTERCEPTOR = Symbol('interceptor');
 
-type Intercepted = SystemInternals & { [INTERCEPTOR]: Interceptor };
+type Intercepted = SystemInternals & { [INTERCEPTOR]: Interceptor; [KEEPER]?: ContextKeeper };
 
 const of = (actor: InternalActor): Interceptor => (actor.system as Intercepted)[INTERCEPTOR];
 
@@ -60,7 +60,7 @@ function sendInspectionEvent(this: Intercepted, event: InspectionEvent): void {
 
 export function interceptSystem(system: SystemInternals, interceptor: Interceptor): void {
   (system as Intercepted)[INTERCEPTOR] = interceptor;
-  if (interceptor.keeper) Object.assign(system, { [KEEPER]: interceptor.keeper });
+  if (interceptor.keeper) (system as Intercepted)[KEEPER] = interceptor.keeper;
   system.scheduler = interceptor.scheduler;
   system.getSnapshot = getSnapshot;
   system._relay = relay;
@@ -94,9 +94,13 @@ const ACTOR_METHODS = {
   },
 };
 
-function initState(this: InternalActor, persisted?: unknown): void {
-  if (persisted) originalMethodsOf(this)._initState.call(this, persisted);
-  else initWithOwnContext(this, of(this).keeper as ContextKeeper);
+function initState(this: InternalActor, persisted?: object): void {
+  if (!persisted) return initWithOwnContext(this, of(this).keeper as ContextKeeper);
+  const init = (snapshot: unknown) => originalMethodsOf(this)._initState.call(this, snapshot);
+  if (!isMachine(this.logic) || isPlainObject(this.logic)) return init(persisted);
+  // XState would search the whole context for references to children, which a host resolves itself.
+  init({ ...persisted, context: {} });
+  if (isMachineSnapshot(this._snapshot)) this._snapshot.context = Object(persisted).context;
 }
 
 /** Call this while XState constructs the actor. */

@@ -177,7 +177,8 @@ export class OwnObjects {
           if (!isActor(item)) this.#noteUnfinished(watched);
           continue;
         }
-        parts ??= [];
+        // A literal would soon be allocated in the old generation, and keep the parts alive.
+        parts ??= Array.of();
         parts.push(part);
         holdsOriginals ||= part.object !== item;
         contents[at] = part.object;

@@ -48,17 +48,21 @@ function holdsFields(object: Fields, contents: Contents): boolean {
   return at === contents.length;
 }
 
+/**
+ * The contents of an object are cut from this list. After a burst, V8 would allocate a list of their own in the old
+ * generation, where it keeps a whole context alive.
+ */
+const SCRATCH: unknown[] = [];
+
 const FIELDS: Kind<Fields> = {
   read(object) {
     let at = 0;
-    for (const _ in object) at += 2;
-    // A list that grows has spare room, which each object of each context would keep.
-    const contents = new Array(at);
-    at = 0;
     for (const key in object) {
-      contents[at++] = key;
-      contents[at++] = object[key];
+      SCRATCH[at++] = key;
+      SCRATCH[at++] = object[key];
     }
+    const contents = SCRATCH.slice(0, at);
+    while (at > 0) SCRATCH[--at] = undefined;
     return contents;
   },
   holds: holdsFields,
