@@ -15,7 +15,8 @@ type Text<TContext, TEvent> = string | ((args: DelayArguments<TContext, TEvent>)
 
 /**
  * A delay that ends at the next time of a cron expression: `delays: { nightly: cron('0 3 * * *', { timeZone:
- * 'Europe/Berlin' }) }`. Like any delay, it starts when its state is entered, and fires once.
+ * 'Europe/Berlin' }) }`. Like any delay, it starts when its state is entered. In `after` of an entity, a stored machine
+ * or a spawned actor, it starts again as long as that state stays active.
  * The expression has five fields, or six with the seconds first.
  * @throws SynodError `DELAY_INVALID`.
  */
