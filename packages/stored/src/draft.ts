@@ -76,7 +76,7 @@ export class Draft implements ActorHost {
   readonly #claimed = new Set<InternalActor>();
   #isRestoring = false;
   #isClosed = false;
-  /** The latest snapshot that is stored, or on its way to the row. */
+  /** The latest snapshot that is stored, or on its way to the row. Only effects can change a context after that. */
   #saved: PersistedSnapshot | undefined;
   readonly #settings: Settings;
   readonly #now: number;
@@ -166,11 +166,13 @@ export class Draft implements ActorHost {
   /** @throws SynodError `NOT_SERIALISABLE`. */
   toChange(): StoredChange {
     const { live, work } = this;
-    this.#saved = this.#toSnapshot();
+    const snapshot = this.#toSnapshot();
+    // V8 keeps XState's actors, and all that they reach, until a full collection. So a draft holds only what it needs.
+    if (this.hasEffects) this.#saved = snapshot;
     const waiting = [...this.timers, ...[...work.runs.values()].filter(({ error }) => !error)];
     const dueAt = waiting.reduce((first, each) => Math.min(first, each.dueAt), Infinity);
     return {
-      snapshot: this.#saved,
+      snapshot,
       wakeAt: live.snapshot.status === 'active' && dueAt < Infinity ? Math.ceil(dueAt) : null,
       state: live.snapshot,
       before: this.before,
