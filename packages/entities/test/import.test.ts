@@ -138,6 +138,22 @@ describe('createFrom', () => {
     expect(typed.context).toMatchObject(context);
   });
 
+  it('takes as many keys as a stored row holds, and refuses one of them with another event', async () => {
+    const { test, order } = await begin();
+    const { row, api } = storedRow(test, orderOf());
+    await api.create('1');
+    await api.send('1', ORDER);
+    await api.send('1', { type: 'TIP' }, { key: 'tip' });
+    const field = JSON.parse(Object(row.snapshot).synod);
+    const keys = Array.from({ length: 3_500 }, (_, at) => String(at).padEnd(36, '-'));
+    Object.assign(field.work, { keys, uses: keys.map(() => field.work.uses[0]) });
+    await test.settle(order.createFrom({ ...Object(row.snapshot), synod: JSON.stringify(field) }));
+    for (const key of [keys[0], keys.at(-1)]) {
+      expect((await test.settle(order.send({ type: 'TIP' }, { key }))).outcome).toMatchObject({ repeated: true });
+      await expect(test.settle(order.send(PAY, { key }))).rejects.toMatchObject({ code: 'KEY_REUSED' });
+    }
+  });
+
   it('migrates a row, and keeps what a stored row has dropped, also on the way out', async () => {
     const machine = createMachine({ id: 'note', context: {} });
     const drop = { context: ({ text: _, ...rest }: { text: string }) => rest };

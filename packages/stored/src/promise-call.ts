@@ -27,12 +27,19 @@ export async function callPromise(
   }
 }
 
-/** Calls a promise whose state was left within its step. As under XState, nothing gets its result. */
-export const callWithoutResult = (settings: Settings, start: PromiseStart): Promise<unknown> =>
-  withinTime(start, settings.policyOf(start.actor).timeoutMs).catch(() => {});
-
-function withinTime({ actor, args, create, guard }: PromiseStart, timeoutMs: number): Promise<unknown> {
+/** Calls a promise whose step has left its state. As under XState, it is aborted, and its result is dropped. */
+export function callWithoutResult(settings: Settings, start: PromiseStart): Promise<unknown> {
   const controller = new AbortController();
+  const called = withinTime(start, settings.policyOf(start.actor).timeoutMs, controller);
+  controller.abort();
+  return called.catch(() => {});
+}
+
+function withinTime(
+  { actor, args, create, guard }: PromiseStart,
+  timeoutMs: number,
+  controller = new AbortController(),
+): Promise<unknown> {
   guard(controller.signal);
   let timer: ReturnType<typeof setTimeout>;
   return new Promise((resolve, reject) => {

@@ -73,7 +73,7 @@ function viewOf(snapshot: AnyMachineSnapshot): unknown {
 const isIllegal = (snapshot: AnyMachineSnapshot): boolean =>
   activeStates(snapshot).length !== activeStates(snapshot.machine.resolveState(snapshot)).length;
 
-/** The actions and the calls of promises, in their order. A stored machine aborts no promise. */
+/** The actions and the calls of promises, in their order. A later step aborts no promise. */
 const actionsIn = (log: readonly string[]) => log.filter((line) => !line.startsWith('abort '));
 
 /** The results of each step under XState, up to its first error. `skipped`: the events that it does not get. */

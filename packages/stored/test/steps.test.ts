@@ -10,6 +10,7 @@ import {
   sendParent,
   sendTo,
   setup,
+  spawnChild,
 } from 'xstate';
 import { storedMachine } from '../src/index.ts';
 import { Table } from './rows.ts';
@@ -137,6 +138,17 @@ it('a keyed event that only an eventless transition reads takes effect once', as
   await stored.create('1');
   await stored.send('1', ADD, { key: 'a' });
   expect(await stored.send('1', ADD, { key: 'a' })).toMatchObject({ isRepeat: true, snapshot: { context: { n: 1 } } });
+});
+
+it('finished children stay, as under XState', async () => {
+  const job = createMachine({ initial: 'done', states: { done: { type: 'final' } } });
+  const machine = setup({ actors: { job } }).createMachine({
+    on: { RUN: { actions: spawnChild('job', { id: ({ event }) => event.id }) } },
+  });
+  const { table, stored } = await created(machine);
+  const ids = Array.from({ length: 20 }, (_, at) => `job-${at}`);
+  for (const id of ids) await stored.send('1', { type: 'RUN', id });
+  expect(Object.keys(table.snapshotOf('1').children)).toEqual(ids);
 });
 
 describe('actions', () => {

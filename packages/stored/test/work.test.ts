@@ -50,6 +50,17 @@ describe('a timer', () => {
     expect((await table.open(machine).wake('1')).snapshot.context).toEqual({ due: START + HOUR });
   });
 
+  it.each([
+    ['a delay that is undefined', () => undefined],
+    ['a deadline in seconds', deadline(() => START / 1_000 + 60)],
+  ])('with %s fails the call, and nothing is stored', async (_, end) => {
+    const table = new Table();
+    const machine = setup({ delays: { end: end as never } }).createMachine({ after: { end: { actions: assign({}) } } });
+    const refusal = { code: 'EVENT_REFUSED', definite: true, cause: { code: 'DELAY_INVALID' } };
+    await expect(table.open(machine).create('1')).rejects.toMatchObject(refusal);
+    expect(table.changes).toEqual([]);
+  });
+
   it('whose step throws waits for retry, and events can correct the row', async () => {
     const check = vi.fn(({ context }) => (context.isBroken ? JSON.parse('{') : {}));
     const table = new Table();
@@ -345,7 +356,10 @@ describe('a promise', () => {
   it("is called, in its place among the actions, if a child's answer leaves its state within the step", async () => {
     const log: string[] = [];
     const stock = createMachine({ on: { RESERVE: { actions: sendParent({ type: 'RESERVED' }) } } });
-    const mail = fromPromise(() => Promise.reject(log.push('mail')));
+    const mail = fromPromise(({ signal }) => {
+      log.push('mail');
+      return new Promise((_, reject) => signal.addEventListener('abort', reject));
+    });
     const machine = setup({ actors: { stock, mail } }).createMachine({
       invoke: { id: 'stock', src: 'stock' },
       initial: 'cart',

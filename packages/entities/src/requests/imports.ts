@@ -11,6 +11,7 @@ import type { CreateFromOptions } from '../api/types.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityInvalidError, entityTooLargeError } from '../shared/errors.ts';
 import { MAX_VALUE_BYTES } from '../values/values.ts';
+import type { RequestFingerprint } from './fingerprints.ts';
 
 // The snapshot of a `createFrom` on its way to the owner. It travels as JSON, which keeps all text as it is.
 
@@ -19,8 +20,8 @@ export interface ImportedSnapshot {
   readonly record: ActorRecord;
   readonly dropped: readonly DroppedFields[] | undefined;
   readonly enteredAt: number | undefined;
-  /** The keys of the last events that a stored machine has taken. */
-  readonly keys: readonly string[];
+  /** The keys that a stored machine remembers. */
+  readonly keys: readonly { readonly key: string; readonly fingerprint?: RequestFingerprint }[];
 }
 
 interface PackedImport {
@@ -36,6 +37,7 @@ interface StoredWork {
   readonly runs?: readonly { readonly error?: string; readonly result?: unknown }[];
   readonly failedTimers?: readonly unknown[];
   readonly keys?: readonly string[];
+  readonly uses?: readonly (readonly [second: number, fingerprint: string | null])[];
 }
 
 function timeOf(enteredAt: CreateFromOptions['enteredAt']): number | undefined {
@@ -98,5 +100,9 @@ export function unpackImport({ name, machine, version }: EntitySettings, label: 
       `The snapshot of ${label} has no field "synod", and its host has version ${version} of the machine; pass the version that has written it as plainVersion.`,
     );
   const restorable = isPlain ? { ...record, plain: { enteredAt } } : record;
-  return { record: restorable, dropped, enteredAt, keys: work?.keys ?? [] } satisfies ImportedSnapshot;
+  const keys = (work?.keys ?? []).map((key, at) => {
+    const hash = work?.uses?.[at]?.[1];
+    return hash ? { key, fingerprint: [hash, record.machineVersion ?? 1] as const } : { key };
+  });
+  return { record: restorable, dropped, enteredAt, keys } satisfies ImportedSnapshot;
 }

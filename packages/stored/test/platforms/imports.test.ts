@@ -25,6 +25,11 @@ async function importsOf(file: string, platform: 'node' | 'browser'): Promise<st
   return [...found];
 }
 
+it('synod/stored loads no library but XState', async () => {
+  const imports = await importsOf('../../src/index.ts', 'node');
+  expect(imports.filter((each) => !/^(\.|\/|@synod\/)/.test(each))).toEqual(['xstate']);
+});
+
 it.each(['node', 'browser'] as const)(
   'synod/stored, synod and synod/cron import no Node module in a build for %s',
   async (platform) => {

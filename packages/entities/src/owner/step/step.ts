@@ -139,7 +139,7 @@ function markImport(draft: EntityDraft, { enteredAt, keys }: ImportedSnapshot, i
   if (enteredAt !== undefined && isUnmoved)
     draft.enteredAt = draft.enteredAt?.map(() => Math.floor(Math.min(enteredAt, now)));
   // A stored machine remembers only the keys of events that it has taken.
-  draft.receipts = [...draft.receipts, ...keys.map((key) => ({ key: `k${key}`, outcome: true as const }))];
+  draft.receipts = [...draft.receipts, ...keys.map((use) => ({ ...use, key: `k${use.key}`, outcome: true as const }))];
 }
 
 /** A transition of the machine. @throws SynodError `ENTITY_TOO_LARGE`, `ENTITY_BUSY`, `ENTITY_INVALID`. */
