@@ -4,7 +4,7 @@ import { DOCS } from '../paths.ts';
 /** The names of each import path that has some, from the API report. */
 export function namesByImport(): Map<string, string[]> {
   const found = new Map<string, string[]>();
-  const lines = read(`${DOCS}/api-report/names.txt`).matchAll(/^(synod[\w/-]*) \w+ (\w+)\S*(?: # \w+\$\w+)?$/gm);
+  const lines = read(`${DOCS}/api-report/names.txt`).matchAll(/^(synod[\w/-]*) \w+ (\w+)\S*(?: # \w*[A-Z$][\w$]*)?$/gm);
   for (const [, path = '', name = ''] of lines) found.set(path, [...new Set([...(found.get(path) ?? []), name])]);
   return found;
 }
