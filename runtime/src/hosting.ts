@@ -16,7 +16,7 @@ export { wallTime } from './clock.ts';
 export { storeHalt } from './halt.ts';
 export { logOf } from './log-of.ts';
 export type { LagCheck } from './storage/replica-lags.ts';
-export { changePages, keysBefore, readPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
+export { changePages, keysBefore, readerOfPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';
 export { storageFullError } from './storage/storage-errors.ts';
 export { checkSpawnOptions } from './system-options.ts';
 

@@ -149,7 +149,7 @@ export function changePages(before: SortedPages, changes: readonly TableChange[]
   return groups;
 }
 
-export const readPages = (groups: SortedPages): TableReader => ({
+export const readerOfPages = (groups: SortedPages): TableReader => ({
   get(text) {
     const key = sortableKey(text);
     const { page } = locate(groups, key);

@@ -2,7 +2,7 @@
 // layers.
 
 import type { TableChange, TableReader } from '@synod/runtime/internal';
-import { changePages, readPages, type SortedPages, sortableKey } from '@synod/runtime/internal/hosting';
+import { changePages, readerOfPages, type SortedPages, sortableKey } from '@synod/runtime/internal/hosting';
 import { successor } from '../sorted/keys.ts';
 
 /**
@@ -59,7 +59,7 @@ export const dropLayersBefore = (rows: RowLayers, first: number): RowLayers =>
   first === rows.first ? rows : { ...rows, first, layers: rows.layers.slice(first - rows.first) };
 
 export function changesOfLayer({ first, layers }: RowLayers, number: number): TableChange[] {
-  const layer = readPages(layers[number - first] as SortedPages);
+  const layer = readerOfPages(layers[number - first] as SortedPages);
   return layer.keys('', '', Number.POSITIVE_INFINITY).map((key) => [key, unlessDeleted(layer.get(key))]);
 }
 
@@ -78,7 +78,7 @@ function* scan(source: TableReader, prefix: string, from: string, count: number)
 
 /** Reads the layers and the table below them as one sorted map. */
 export function readLayers({ layers }: RowLayers, table: TableReader): TableReader {
-  const newestFirst = [table, ...layers.map(readPages)].reverse();
+  const newestFirst = [table, ...layers.map(readerOfPages)].reverse();
   return {
     estimate: (prefix) => table.estimate?.(prefix),
     get(key) {

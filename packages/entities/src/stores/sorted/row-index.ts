@@ -6,7 +6,7 @@
 
 import { murmur3 } from '@synod/quorum/internal';
 import type { TableChange } from '@synod/runtime/internal';
-import { changePages, keysBefore, readPages, type SortedPages } from '@synod/runtime/internal/hosting';
+import { changePages, keysBefore, readerOfPages, type SortedPages } from '@synod/runtime/internal/hosting';
 import type { EntityWrite } from '../../contract/store.ts';
 import { bufferOf, NO_BYTES } from './keys.ts';
 
@@ -28,7 +28,7 @@ export class RowIndex {
 
   /** The rows must have distinct ids. */
   update(rows: readonly IndexedRow[]): void {
-    const reader = readPages(this.#pages);
+    const reader = readerOfPages(this.#pages);
     const changes: TableChange[] = [];
     for (const row of rows) {
       const prefixes = row.status && row.data ? this.#prefixesOf(row) : [];
@@ -46,7 +46,7 @@ export class RowIndex {
   /** The first `count` keys of a tag, starting at `from`. Neither the results nor `from` include the tag. */
   keysFrom(tag: string, from: string, count: number): string[] {
     const start = `v${tag}`;
-    const keys = readPages(this.#pages).keys(start, start + from, count);
+    const keys = readerOfPages(this.#pages).keys(start, start + from, count);
     return keys.map((key) => key.slice(start.length));
   }
 
