@@ -276,6 +276,7 @@ export interface KeptMessage {
     | (EntityUndelivered | EntityNotTaken)['code']
     | 'ENTITY_EXISTS'
     | 'ENTITY_MESSAGE_IN_DOUBT'
+    | 'KEY_REUSED'
     | 'ENTITY_UNDELIVERED';
   /** In milliseconds since 1970. */
   readonly keptAt: number;

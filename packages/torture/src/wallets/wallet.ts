@@ -104,6 +104,8 @@ export async function readWallets(kind: Entities): Promise<WalletHoldings> {
   const wallets: WalletHoldings['wallets'][number][] = [];
   const kept: WalletEvent[] = [];
   for await (const { id } of kind.list()) wallets.push({ id, ...(await kind.get(id).getSnapshot())?.context });
-  for await (const { event } of kind.keptMessages.list()) kept.push(event as WalletEvent);
+  // A repeated deposit names its own transaction, so it is refused as another event. The first one has the money.
+  for await (const { event, code } of kind.keptMessages.list())
+    if (code !== 'KEY_REUSED') kept.push(event as WalletEvent);
   return { wallets, kept };
 }

@@ -61,11 +61,13 @@ async function checkLetters({ world, fleet, callers }: Stage, property: string):
   }
 }
 
-/** During faults, a crash may skip the action that makes the change. */
+/** During faults, a crash may skip the action. While a job runs, no guard follows it, which would fail its step. */
 async function checkChangesInPlace({ world, callers }: Stage): Promise<void> {
   for (const id of LASTING) {
+    const instance = await callers.fleet.pick(callers.fleet.plan.nodes);
+    await callers.send(id, { note: callers.name(), job: { note: callers.name('job'), ms: 1_000 } })(instance);
     const note = callers.name();
-    const { value } = await callers.send(id, { note, marks: true })(await callers.fleet.pick(callers.fleet.plan.nodes));
+    const { value } = await callers.send(id, { note, marks: true })(instance);
     if (value)
       world.check(
         'a change in place is stored before the answer',
@@ -82,8 +84,8 @@ async function checkRecovery(stage: Stage): Promise<void> {
     'entities answer after the faults',
     fleet.nodes.filter((node) => node !== READER),
   );
-  await checkWork(stage);
   if (fleet.app.has('changes in place')) await checkChangesInPlace(stage);
+  await checkWork(stage);
   await traffic.watchers.finish();
   const statuses = (node: string) =>
     [...(fleet.instances.get(node)?.kinds.values() ?? [])].map((kind) => kind.status());
