@@ -13,7 +13,7 @@ export type { LeaderJob, Leadership } from './runs.ts';
 
 /** The options of `elect`. */
 export interface ElectOptions {
-  /** Cancels the wait and aborts the job. The job then counts as done only if it returns a result. */
+  /** Cancels the wait and aborts the job. The job then does not count as done. */
   readonly signal?: AbortSignal;
   /**
    * Whether one run is enough for the calls of all nodes: a call that waits while the job is done elsewhere resolves
@@ -147,8 +147,8 @@ export class Elections {
       return { value };
     }
     // The job may have listened to its caller's signal instead of its own.
-    const isDone = isResult(value) || !(wasTold || callerSignal?.aborted);
-    if (stop.aborted && !retry) warn(jobAbortedWarning(name, isDone));
+    const isDone = !wasTold && !callerSignal?.aborted;
+    if (!isDone && stop.aborted && !retry) warn(jobAbortedWarning(name));
     if (isDone && !retry) return { value: (await this.#record(lease, call)) ? value : undefined };
     await this.#release(lease, isDone ? wallTimeOf(clock) : null);
     return { value: undefined };

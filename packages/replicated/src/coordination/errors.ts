@@ -28,12 +28,10 @@ export const jobOverrunError = (key: string, runs: number, leaseMs: number) =>
     { definite: false },
   );
 
-export const jobAbortedWarning = (key: string, isDone: boolean) =>
+export const jobAbortedWarning = (key: string) =>
   new SynodError(
     'JOB_ABORTED',
-    isDone
-      ? `The ${subjectOf(key)} returned while its node was stopping, and counts as done once a majority has recorded it. Check that it has finished; a job that stops early must throw the reason of its signal.`
-      : `The ${subjectOf(key)} returned nothing while its node was stopping, so another node may run it again. A job that has finished must return a result; a lasting leader needs once: false.`,
+    `The ${subjectOf(key)} returned after a shutdown had aborted its signal, so it is not done, and another node may run it again. To let it finish, await it before the shutdown; a lasting leader needs once: false.`,
   );
 
 export const jobSkippedWarning = (key: string) =>

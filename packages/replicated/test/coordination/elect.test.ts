@@ -136,7 +136,7 @@ describe('an election', () => {
     expect(runs[0]?.signal.aborted).toBe(true);
     runs[0]?.end('left');
     await world.clock.advance(10);
-    expect(await settled).toMatchObject([{ value: 'left' }, { status: 'rejected' }]);
+    expect(await settled).toMatchObject([{ value: undefined }, { status: 'rejected' }]);
     expect(world.state.held.size).toBe(0);
   });
 
@@ -163,7 +163,13 @@ describe('an election', () => {
 describe('a job whose node stops', () => {
   type Job = (leadership: Leadership, work: Promise<void>) => unknown;
   it.each<[string, Job, number, unknown[]]>([
-    ['is done if it returns a result', ({ signal: _ }, work) => work.then(() => 'a'), 500, ['a', undefined]],
+    [
+      'moves if it took its signal, and returns a result',
+      ({ signal: _ }, work) => work.then(() => 'a'),
+      500,
+      [undefined, 'b'],
+    ],
+    ['returns its result if it never took its signal', (_, work) => work.then(() => 'a'), 500, ['a', undefined]],
     ['is done if it never took its signal', (_, work) => work, 500, [undefined, undefined]],
     ['moves if it took its signal, and returns nothing', ({ signal: _ }, work) => work, 500, [undefined, 'b']],
     ['moves if it returns the abort event', ({ signal }) => once(signal, 'abort'), 500, [undefined, 'b']],
@@ -179,12 +185,10 @@ describe('a job whose node stops', () => {
     await world.clock.advance(5 * LEASE_MS);
     expect(await Promise.all(calls)).toEqual(results);
     if (workMs > 2_000) expect(world.logged.shift()).toMatch(/^a LEASE_ABANDONED.*"x"/);
-    const entry = results[1] ? /^a JOB_.*"x".* run it again/ : /^a JOB_ABORTED.*"x".* counts as done/;
-    expect(world.logged).toContainEqual(expect.stringMatching(entry));
-    expect(world.logged).toHaveLength(workMs > 2_000 ? 2 : 1);
+    expect(world.logged).toEqual(results[1] ? [expect.stringMatching(/^a JOB_.*"x".* run it again/)] : []);
   });
 
-  it('is logged as done although its caller has aborted it too', async () => {
+  it('is not done if its caller has aborted it too', async () => {
     const world = new LeaseTestCluster();
     const { coordinator } = world.node('a');
     const { run, runs } = job();
@@ -195,7 +199,8 @@ describe('a job whose node stops', () => {
     void coordinator.close();
     runs[0]?.end('half');
     await world.clock.advance(100);
-    expect(world.logged).toEqual([expect.stringMatching(/JOB_ABORTED.*"x".* counts as done/)]);
+    expect(world.logged).toEqual([expect.stringMatching(/JOB_ABORTED.*"x".* is not done/)]);
+    expect(world.state.runs.size).toBe(0);
   });
 });
 
