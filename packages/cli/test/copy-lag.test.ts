@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
 import { createKvNode } from '@synod/kv';
-import { type Envelope, nodeOf } from '@synod/protocol';
+import { type Envelope, nodeOf, type SynodError } from '@synod/protocol';
 import { replicate } from '@synod/replicated';
 import {
   backUpStorage,
@@ -14,8 +14,8 @@ import {
   createMemoryNetwork,
   createSystem,
 } from '@synod/runtime';
-import { emptyDirectory, synod, synodJson, WITHIN } from '@synod/test-support/command/synod';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { emptyDirectory, synod } from '@synod/test-support/command/synod';
+import { expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
 
 const NODES = ['a', 'b', 'c'];
@@ -32,12 +32,11 @@ async function startCluster(names = NODES) {
   let made = 0;
   const start = async (node: string) => {
     const data = join(home, node);
-    const warnings: string[] = [];
     const system = await createSystem({
       node,
       storage: createLmdbStorage({ directory: data, cluster: 'shop' }),
       transport: network.transport(),
-      log: ({ code, text }) => void (code === 'BACKUP_MAY_LAG' && warnings.push(text)),
+      log: false,
     });
     onTestFinished(() => system.shutdown());
     const peers = names.filter((name) => name !== node);
@@ -48,17 +47,19 @@ async function startCluster(names = NODES) {
     ]);
     const write = () =>
       Promise.all([counter.execute('add'), orders.get(`${made++}`).getOrCreate(undefined, patient), kv.put('k', 'v')]);
+    /** Both return the text of a refusal or a warning, if there is one. */
     const backUp = async () => {
       const to = join(home, `backup-${made++}`);
-      await backUpStorage({ system, to });
-      expect(existsSync(join(to, 'data.mdb'))).toBe(true);
+      const error = await backUpStorage({ system, to }).catch((error: SynodError) => error);
+      expect([existsSync(to), error?.code]).toEqual(error ? [false, 'BACKUP_REFUSED'] : [true, undefined]);
+      return error?.message;
     };
-    const copy = async () => {
-      const to = join(home, `backup-${made++}`);
-      const { warning } = await synodJson<{ warning?: { message: string } }>('copy', '--data', data, '--to', to);
-      return warning?.message;
+    const copy = async (to = join(home, `backup-${made++}`)) => {
+      const { code, err } = await synod('copy', '--data', data, '--to', to);
+      expect([existsSync(to), code]).toEqual(err.includes('BACKUP_REFUSED') ? [false, 1] : [true, 0]);
+      return /BACKUP_.*/s.exec(err)?.[0];
     };
-    return { node, data, system, counter, kv, warnings, write, backUp, copy };
+    return { node, data, system, counter, kv, write, backUp, copy };
   };
   const nodes = await Promise.all(names.map(start));
   for (const { write } of nodes) await write();
@@ -69,57 +70,66 @@ function expectAllGroups(warning: string | undefined, reason: string): void {
   for (const part of [...GROUPS, reason]) expect(warning).toContain(part);
 }
 
-it('gives no warning for healthy nodes under load', async () => {
+it('backs up healthy nodes under load', async () => {
   const { nodes } = await startCluster();
   let isOver = false;
   const load = [...nodes, ...nodes, ...nodes].map(async ({ write }) => {
     while (!isOver) await write();
   });
   const copies = [];
-  for (let round = 0; round < 3; round++) for (const { backUp, copy } of nodes) copies.push(await backUp().then(copy));
+  for (let round = 0; round < 2; round++)
+    for (const { backUp, copy } of nodes) copies.push(await backUp(), await copy());
   isOver = true;
   await Promise.all(load);
-  expect([...copies.filter(Boolean), ...nodes.flatMap(({ warnings }) => warnings)]).toEqual([]);
+  expect(copies.filter(Boolean)).toEqual([]);
 });
 
 it('gives no warning for the only node of its groups, running or stopped', async () => {
   const { first } = await startCluster(['a']);
-  await first.backUp();
-  expect(await first.copy()).toBeUndefined();
+  expect([await first.backUp(), await first.copy()]).toEqual([undefined, undefined]);
   await first.system.shutdown();
-  expect([await first.copy(), first.warnings]).toEqual([undefined, []]);
+  expect(await first.copy()).toBeUndefined();
 });
 
-it('says that a node cannot tell, from the moment that it is cut off', async () => {
+it('refuses a node from the moment that it is cut off, and names another', async () => {
   const { first, faults } = await startCluster();
   faults.loses = ({ from, to }) => (nodeOf(from) === 'a') !== (nodeOf(to) === 'a');
-  await first.backUp();
-  expectAllGroups(await first.copy(), 'cannot tell');
-  expectAllGroups(await vi.waitUntil(() => first.warnings[0], WITHIN), 'cannot tell');
+  for (const refusal of await Promise.all([first.backUp(), first.copy()])) {
+    expectAllGroups(refusal, 'cannot tell');
+    expect(refusal).toMatch(/back up the leader(, which may be b or c| [bc]).*stop the node/s);
+  }
 });
 
-it('warns of a follower that hears its leader but lacks writes, even if it catches up at once', async () => {
-  const { nodes, faults } = await startCluster();
+it('refuses a follower that hears its leader but lacks writes, and waits for one that catches up', async () => {
+  const { nodes, faults, home } = await startCluster();
   const leader = nodes.find(({ counter }) => counter.status().role === 'leader') as (typeof nodes)[number];
   const follower = nodes.find((node) => node !== leader) as typeof leader;
-  const lag = async () => {
-    faults.loses = ({ to, message }) => {
-      if (to !== `replicated@${follower.node}`) return false;
-      if (message.type === 'ReadIndexReply') faults.loses = () => false;
-      return message.type === 'AppendEntries' && Boolean((message as { entries?: unknown[] }).entries?.length);
-    };
-    await leader.counter.execute('add');
+  const isEntries = ({ to, message }: Envelope) =>
+    to === `replicated@${follower.node}` && Boolean((message as { entries?: unknown[] }).entries?.length);
+  faults.loses = isEntries;
+  await leader.counter.execute('add');
+  for (const refusal of await Promise.all([follower.backUp(), follower.copy()]))
+    expect(refusal).toContain(
+      `because the node is behind its group, or cannot tell (back up the leader ${leader.node})`,
+    );
+  faults.loses = (envelope) => {
+    if (envelope.to === `replicated@${follower.node}` && envelope.message.type === 'ReadIndexReply')
+      faults.loses = () => false;
+    return isEntries(envelope);
   };
-  const behind = 'of "replicated", because the node is behind its group';
-  await lag();
-  await follower.backUp();
-  expect(await vi.waitUntil(() => follower.warnings[0], WITHIN)).toContain(behind);
-  await lag();
-  expect(await follower.copy()).toContain(behind);
-  expect(await leader.copy()).toBeUndefined();
+  const to = join(home, 'caught-up');
+  expect(await follower.copy(to)).toBeUndefined();
+  expect(await synod('recover', '--data', to, '--tokens-above', 'clock', '--yes')).toMatchObject({ code: 0 });
+  const system = await createSystem({
+    node: follower.node,
+    storage: createLmdbStorage({ directory: to, cluster: 'shop' }),
+  });
+  onTestFinished(() => system.shutdown());
+  const restored = await replicate({ system, peers: [], stateMachine, ...patient });
+  expect(await restored.read((count) => count)).toBe(NODES.length + 1);
 });
 
-it('says that it cannot tell for a stopped replica, a stopped node, a backup, and an unopened replica', async () => {
+it('warns of a stopped node or a backup, and refuses a running node with a closed or unopened replica', async () => {
   const { first, home } = await startCluster();
   const to = join(home, 'young');
   await backUpStorage({ system: first.system, to });
@@ -128,17 +138,18 @@ it('says that it cannot tell for a stopped replica, a stopped node, a backup, an
   expectAllGroups(err, 'the node is stopped');
 
   await first.counter.close();
-  await first.backUp();
-  expect(await vi.waitUntil(() => first.warnings[0], WITHIN)).toContain('"replicated", because the replica is stopped');
+  expect(await first.backUp()).toContain('"replicated", because the replica is stopped');
+  await first.system.storage.erase('replicated');
+  expect(await first.backUp()).toBeUndefined();
   await first.system.shutdown();
-  expectAllGroups(await first.copy(), 'the node is stopped');
+  expect(await first.copy()).toMatch(/^BACKUP_MAY_LAG.*the node is stopped/s);
 
   const bare = await createSystem({
     node: 'a',
     storage: createLmdbStorage({ directory: first.data, cluster: 'shop' }),
   });
   onTestFinished(() => bare.shutdown());
-  expectAllGroups(await first.copy(), 'has not opened');
+  expect(await first.copy()).toMatch(/^BACKUP_REFUSED.*has not opened/s);
 });
 
 it('hears from a replica whose storage has injected faults, as in "synod run kv"', async () => {

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { copyFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { copyFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { entities } from '@synod/entities';
 import { replicatedStore } from '@synod/entities/replicated';
@@ -9,6 +9,7 @@ import { backUpStorage, createLmdbStorage, createSystem } from '@synod/runtime';
 import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createMachine } from 'xstate';
+import { openAsOwner } from '../src/data-directory.ts';
 
 const patient = { timeoutMs: 60_000 };
 const machine = createMachine({
@@ -72,15 +73,15 @@ it.for(['command', 'function'])('restores a backup that the %s took under load',
   // The load adds to the three in turn, so one moment has at most one unfinished round.
   expect([first >= second, second >= third, first - third <= 1]).toEqual([true, true, true]);
   expect((await restored.locks.lock('later', patient)).token).toBeGreaterThan(token);
-  expect(restored.codes).not.toContain('REPLICATED_BACKUP_STARTED');
 });
 
-it('backs up a stopped node, and warns once if the backup starts without a recovery', async () => {
+it('backs up a stopped node, whose replicas start only after a recovery', async () => {
   const home = await emptyDirectory();
   const data = join(home, 'a');
   const to = join(home, 'backup');
   const app = await startApp(data);
   await app.add();
+  await app.locks.lock('first', patient).then((lock) => lock.release());
   await app.system.shutdown();
   await writeFile(join(data, 'node.json'), 'of a store');
   expect(await synod('copy', '--data', data, '--to', to)).toMatchObject({ code: 0 });
@@ -88,9 +89,26 @@ it('backs up a stopped node, and warns once if the backup starts without a recov
   const again = await synod('copy', '--data', data, '--to', to);
   expect(again).toMatchObject({ code: 1, err: expect.stringContaining('BACKUP_REFUSED') });
   expect(await synod('copy', '--data', home, '--to', `${to}2`)).toMatchObject({ code: 2 });
-  const { codes, counts } = await startApp(to);
-  expect(await counts()).toEqual([1, 1, 1]);
-  expect(codes.filter((code) => code === 'REPLICATED_BACKUP_STARTED')).toHaveLength(1);
+  await rm(join(to, 'node.json'));
+  const stateMachine = { initial: 0, apply: (count: number): [number, null] => [count + 1, null] };
+  // Neither a refused start nor a declined recovery lifts the refusal. A group that the backup lacks may start.
+  for (const count of [1, 2]) {
+    const system = await openAsOwner(to, false);
+    const refusal = { code: 'REPLICATED_RECOVERY_NEEDED', message: expect.stringContaining('synod recover') };
+    await expect(coordinate({ system, peers: [] })).rejects.toMatchObject(refusal);
+    await expect(replicate({ system, peers: [], stateMachine })).rejects.toMatchObject(refusal);
+    const added = await replicate({ system, peers: [], stateMachine, name: 'added', ...patient });
+    await added.execute(null);
+    expect(await added.read((all) => all)).toBe(count);
+    await system.shutdown();
+    expect((await recover(to)).code).not.toBe(0);
+  }
+  expect(await recover(to, '--yes')).toMatchObject({ code: 0 });
+  for (const _ of [1, 2]) {
+    const restored = await startApp(to);
+    expect(await restored.counts()).toEqual([1, 1, 1]);
+    await restored.system.shutdown();
+  }
 });
 
 it.for([['redo.log'], ['redo.log', 'witness']])(

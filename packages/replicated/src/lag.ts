@@ -2,19 +2,19 @@ import type { RaftDurableState } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, nodeOf } from '@synod/protocol';
 import type { StorageCondition } from '@synod/runtime/internal';
-import type { RaftActor } from './detector.ts';
 
-/** How long a group may take to confirm that a replica is up to date, in milliseconds. */
-const CONFIRM_MS = 2_000;
+/** How long a replica may take to catch up with its group, in milliseconds. */
+const CATCH_UP_MS = 5_000;
 
-const BEHIND = 'the node is behind its group';
+/** How long it may then take to store what it has applied. */
+const STORE_MS = 3_000;
 
 interface LagSource {
   readonly node: string;
-  readonly actor: RaftActor;
   readonly context: RaftContext;
   status(): { readonly disk: StorageCondition };
   catchUp(options: { readonly timeoutMs: number }): Promise<void>;
+  flush(timeoutMs: number): Promise<void>;
 }
 
 /** Whether no write can be acknowledged without `node`. */
@@ -31,27 +31,31 @@ export const REPLICA_FIELDS: readonly string[] = ['currentTerm', 'log', 'configu
 export const isSharedReplica = (node: string, fields: Partial<RaftDurableState>): boolean =>
   'currentTerm' in fields && ('log' in fields || 'configurations' in fields) && !isOnlyVoter(node, fields);
 
+/** Says which nodes to back up in place of `node`. */
+export function otherSources(node: string, { configurations, leader }: Partial<RaftContext>): string {
+  if (leader && nodeOf(leader) !== node) return `back up the leader ${nodeOf(leader)}`;
+  const others = (Object.keys(configurations?.at(-1)?.voters ?? {}) as Address[])
+    .map(nodeOf)
+    .filter((each) => each !== node);
+  return `back up the leader${others.length > 0 ? `, which may be ${others.sort().join(' or ')}` : ''}`;
+}
+
 /**
- * Says why a replica may lack writes that its group has acknowledged, or null. It asks the leader for its commit index
- * (Raft dissertation §6.4). A replica that keeps up has that entry by the time the answer arrives.
+ * Waits until a replica has stored all writes that its group had acknowledged before the call (Raft dissertation §6.4).
+ * Returns null then, or else the reason why it may lack some.
  */
 export async function lagOf(replica: LagSource, isRunning: boolean): Promise<string | null> {
-  const { node, actor, context } = replica;
-  if (isOnlyVoter(node, context)) return null;
-  if (!isRunning) return 'the replica is stopped, so it cannot tell whether it is behind';
-  const { state } = replica.status().disk;
-  if (state !== 'ready') return `the node's disk ${state === 'full' ? 'is full' : 'has failed'}`;
-  if (context.leader === null) return 'the node knows no leader, so it cannot tell whether it is behind';
-  let isBehind = false;
-  const watching = actor.snapshots$.subscribe(({ context: { reads, log } }) => {
-    for (const { index } of reads) isBehind ||= index > log.length;
-  });
+  const { node } = replica;
+  if (isOnlyVoter(node, replica.context)) return null;
+  const because = (reason: string) => `${reason} (${otherSources(node, replica.context)})`;
+  if (!isRunning) return because('the replica is stopped, so it cannot tell whether it is behind');
   try {
-    await replica.catchUp({ timeoutMs: CONFIRM_MS });
-    return isBehind ? BEHIND : null;
+    await replica.catchUp({ timeoutMs: CATCH_UP_MS });
+    await replica.flush(STORE_MS);
+    return null;
   } catch {
-    return isBehind ? BEHIND : 'the group has not answered, so the node cannot tell whether it is behind';
-  } finally {
-    watching.unsubscribe();
+    const { state } = replica.status().disk;
+    if (state !== 'ready') return because(`the node's disk ${state === 'full' ? 'is full' : 'has failed'}`);
+    return because('the node is behind its group, or cannot tell');
   }
 }

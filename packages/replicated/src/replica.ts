@@ -181,6 +181,11 @@ export class Replica<State, Command, Response> {
     return this.#client.catchUp(options);
   }
 
+  /** Resolves when the steps so far are on this node's disk. Unlike the answer to a read, a profile waits for them. */
+  async flush(timeoutMs: number): Promise<void> {
+    await this.#checks.system.ask(this.actor.address, { type: 'AskProfile' }, { timeoutMs });
+  }
+
   /**
    * Opens a session in which a client numbers its commands, so that each takes effect once even if it is retried on
    * another node.
@@ -259,7 +264,7 @@ export class Replica<State, Command, Response> {
 export { type CommandOptions, RaftGroupClient, type RequestOptions } from './client.ts';
 export { createErrors, type RequestErrors } from './errors.ts';
 export type { GroupFinding } from './findings.ts';
-export { isSharedReplica, REPLICA_FIELDS } from './lag.ts';
+export { isSharedReplica, otherSources, REPLICA_FIELDS } from './lag.ts';
 export type { MemberChange, Members } from './members.ts';
 export { foundGroup, type RecoveryRules } from './recovery/found-group.ts';
 export { createOrder } from './recovery/orders.ts';

@@ -15,7 +15,7 @@ const KEPT = 'kept';
 
 /** Milliseconds after the request at which the backup goes on without the first line, and without the second. */
 const KEPT_MS = 1_000;
-const LAGS_MS = 3_000;
+const LAGS_MS = 10_000;
 
 interface BackupHost {
   /** Keeps the present pages of the data file, until the returned function is called. */

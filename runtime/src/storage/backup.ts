@@ -26,21 +26,22 @@ import type { Database } from './lmdb-open.ts';
 import { assertIntact, CorruptFileError, PAGE_SIZE } from './lmdb-pages.ts';
 import { RecordError } from './records.ts';
 import { readRedoLog } from './redo-log.ts';
-import type { ReplicaLags } from './replica-lags.ts';
+import { describeLags, type ReplicaLags } from './replica-lags.ts';
 import { isDiskFullError, storageFullError } from './storage-errors.ts';
 
 export { acceptCopy, type CopyDraft } from './copied-files.ts';
 export { UNFINISHED_MARK } from './data-file.ts';
-export { lagWarning } from './replica-lags.ts';
+export { describeLags } from './replica-lags.ts';
 
 /** An empty file that marks a backup until it is first opened. */
 const BACKUP_MARK = 'is-backup';
 
-/** Removes the mark of a backup, and returns whether `directory` had one. */
-export function takeBackupMark(directory: string): boolean {
-  const isBackup = existsSync(join(directory, BACKUP_MARK));
-  if (isBackup) rmSync(join(directory, BACKUP_MARK));
-  return isBackup;
+/** If `directory` has the mark of a backup, calls `store` to keep that fact, and then removes the mark. */
+export async function takeBackupMark(directory: string, store: () => Promise<void>): Promise<void> {
+  if (!existsSync(join(directory, BACKUP_MARK))) return;
+  await store();
+  rmSync(join(directory, BACKUP_MARK));
+  syncDirectory(directory);
 }
 
 /** Whether `directory` is a backup that has lost a part. `lacksWrites`: its log ends before its witness. */
@@ -56,6 +57,15 @@ const CHUNK_BYTES = 1024 * 1024;
 
 export const backupRefused = (text: string) => new SynodError('BACKUP_REFUSED', `${text} Nothing was written.`);
 
+/** @throws SynodError `BACKUP_REFUSED` if a replica of a running node may lack writes. */
+export function checkLags(lags: ReplicaLags): void {
+  const causes = describeLags(lags);
+  if (!causes) return;
+  throw backupRefused(
+    `A backup of this node could lack acknowledged writes ${causes}. To keep its data as it is, stop the node, and then run "synod copy".`,
+  );
+}
+
 interface Source {
   readonly directory: string;
   /** Cancels the backup. LMDB finishes a copy of its own first. */
@@ -66,10 +76,12 @@ interface Source {
   readonly files?: readonly string[];
   /** The durable fields to return. */
   readonly fields?: readonly string[];
+  /** Throws to refuse the backup. */
+  readonly check?: (content: BackupContent) => void;
 }
 
 /** What a backup holds. */
-interface BackupContent {
+export interface BackupContent {
   readonly node: string;
   /** The `fields` of each actor that has some. */
   readonly actors: ReadonlyMap<string, Readonly<Record<string, unknown>>>;
@@ -87,6 +99,7 @@ export async function backUpDirectory(source: Source, to: string): Promise<Backu
     draft = await mkdtemp(`${target}.partial-`);
     await writeFile(join(draft, UNFINISHED_MARK), '');
     const content = await copyUntilWhole(source, draft);
+    source.check?.(content);
     for (const name of files)
       if (existsSync(join(directory, name))) await copyFile(join(directory, name), join(draft, name));
     await writeFile(join(draft, BACKUP_MARK), '');
@@ -132,9 +145,12 @@ async function copyUntilWhole(source: Source, draft: string): Promise<BackupCont
       return copyPages(from, to, source.signal);
     };
     try {
+      // The replicas catch up before they answer, so the copy begins after that.
+      const lags = link ? ((await link.lags) ?? 'silent') : 'stopped';
+      if (typeof lags === 'object') checkLags(lags);
       const content = await copyOnce(source, draft, copy);
       assertIntact(!link?.isLost, 'its node has stopped during the copy');
-      return { ...content, lags: link ? ((await link.lags) ?? 'silent') : 'stopped' };
+      return { ...content, lags };
     } catch (error) {
       if (!(error instanceof CorruptFileError || error instanceof RecordError)) throw error;
       if (attempt === ATTEMPTS) throw new Error(`data.mdb is damaged${isRunning ? TOO_FAST : ''}: ${error.message}`);

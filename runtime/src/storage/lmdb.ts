@@ -5,6 +5,7 @@ import { BehaviorSubject, Subject } from 'rxjs';
 import { erasureBatches, headWithoutValue, readActor, readFieldHeads, scanValues } from './actor-records.ts';
 import { takeBackupMark } from './backup.ts';
 import { serveBackup } from './backup-link.ts';
+import { setFromBackup } from './backup-record.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
 import { fieldWrites, noOpChange, type RecordOperation } from './field-writes.ts';
 import { type CommitWork, GroupCommit } from './group-commit.ts';
@@ -58,8 +59,6 @@ interface Opened {
 class OnDisk implements LmdbStorage {
   readonly condition$ = new BehaviorSubject<StorageCondition>({ state: 'ready' });
   readonly erasing$ = new Subject<string>();
-  /** Whether the directory was a backup that had never been opened. */
-  isBackup = false;
   /** Each replica adds its check here, under the name of its actor. */
   readonly lagChecks = new Map<string, LagCheck>();
   readonly #directory: string;
@@ -93,11 +92,17 @@ class OnDisk implements LmdbStorage {
     assert(isName(node), `"${node}" cannot name a node`);
     if (this.#opened || this.#opening) throw errors.storageOpenTwiceError(this.#directory, 'this storage object');
     this.#opening = this.#open(node);
+    let opened: { readonly incarnation: number };
     try {
-      return await this.#opening;
+      opened = await this.#opening;
     } finally {
       this.#opening = undefined;
     }
+    await takeBackupMark(this.#directory, () => setFromBackup(this, true)).catch(async (error: unknown) => {
+      await this.close();
+      throw isSynodError(error) ? error : errors.storageOpenError(this.#directory, error);
+    });
+    return opened;
   }
 
   async #open(node: string): Promise<{ readonly incarnation: number }> {
@@ -109,7 +114,6 @@ class OnDisk implements LmdbStorage {
     });
     try {
       const { incarnation, ...opened } = await this.#load(node, 1);
-      this.isBackup = takeBackupMark(this.#directory);
       this.#opened = { ...opened, node, lock };
       this.#closing = undefined;
       this.#report();

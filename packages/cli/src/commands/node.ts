@@ -39,7 +39,8 @@ Exit status:
 /** Errors that a restart of the node may fix, although other commands treat them as invalid input. */
 const PASSING = /^(PORT_IN_USE|HOST_UNAVAILABLE)$/;
 /** Errors other than invalid input that a restart cannot fix. */
-const LASTING = /^(HANDSHAKE_|TLS_|TRUST_|KV_USERS_|NODE_WITHOUT_|STORAGE_(BINARY_MISSING|CORRUPT|VERSION)$)/;
+const LASTING =
+  /^(HANDSHAKE_|TLS_|TRUST_|KV_USERS_|NODE_WITHOUT_|REPLICATED_RECOVERY_NEEDED|STORAGE_(BINARY_MISSING|CORRUPT|VERSION)$)/;
 
 const FLAG_GROUPS = {
   'The node:': '--config --name --data',

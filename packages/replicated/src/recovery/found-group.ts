@@ -5,6 +5,7 @@ import { durableChanges } from '@synod/protocol/internal/host';
 import type { System } from '@synod/runtime';
 import { internalsOf } from '@synod/runtime/internal/hosting';
 import { createErrors } from '../errors.ts';
+import { refuseBackup, unmarkBackup } from './backups.ts';
 import { type RecoveryOrder, readOrder, writeOrders } from './orders.ts';
 
 /** How a kind of group differs from its predecessor after a recovery. */
@@ -31,21 +32,15 @@ export function checkStopped(system: System, name: string): void {
     throw new SynodError('NAME_TAKEN', `"${name}" is running on ${system.node}; close it first.`);
 }
 
-/** The systems that need no warning about a backup, because they have had one or have recovered a group. */
-const warned = new WeakSet<System>();
-
-/** Founds a new group from a stored replica, if `recoverGroups` has ordered that. Warns about a backup otherwise. */
+/**
+ * Founds a new group from a stored replica, if `recoverGroups` has ordered that.
+ * @throws SynodError `REPLICATED_RECOVERY_NEEDED` for a replica from a backup without such an order.
+ */
 export async function finishRecovery(machine: StateMachine, replica: StoredReplica): Promise<void> {
   const { system, name } = replica;
   const { host } = internalsOf(system);
   const order = await readOrder(host.storage, name);
-  if (order) await foundGroup(machine, replica, order);
-  if (!Reflect.get(host.storage, 'isBackup') || warned.has(system)) return;
-  warned.add(system);
-  host.warn(
-    'REPLICATED_BACKUP_STARTED',
-    `${system.node} has started "${name}" from a backup without a recovery, so acknowledged writes may be lost and fencing tokens may repeat; stop it. If no majority runs, use "synod recover" on one node only, and let the others join it empty.`,
-  );
+  await (order ? foundGroup(machine, replica, order) : refuseBackup(system, name));
 }
 
 /**
@@ -71,7 +66,7 @@ export async function foundGroup(machine: StateMachine, replica: StoredReplica, 
   });
   const after = recovery?.startsAlone ? { ...successor, recovery: null } : successor;
   await host.storage.write(name, durableChanges(Object.keys(after), before, after) ?? []);
-  warned.add(system);
+  await unmarkBackup(system, name);
   await system.resume(name);
   // The new group has not run yet, so a crash before this write only founds it once more.
   await writeOrders(host.storage, [name], null);
