@@ -74,8 +74,6 @@ export type RaftEvent =
   | { readonly type: 'rebuild.cancel' }
   /** The random delay between suspecting the leader and starting an election has elapsed. */
   | { readonly type: 'election.due' }
-  /** The other founders have had their time to answer. */
-  | { readonly type: 'founders.due' }
   /** Input from the embedder: `server`, whose messages cannot reach this one, is in another group with a leader. */
   | { readonly type: 'rival.met'; readonly server: Address }
   /** A server asks its rival again. */

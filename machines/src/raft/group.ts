@@ -89,13 +89,13 @@ export function rivalOf(server: RaftContext): Address | undefined {
   return profilesIn(server).find(isRival)?.[0];
 }
 
-/**
- * Whether an empty server may take part in founding a group: no server has data,
- * and the founders have answered or have had their time.
- */
+/** The founders that have not answered this server since its start. */
+export const silentFounders = ({ peers, group }: RaftContext): readonly Address[] =>
+  peers.filter((peer) => !group?.profiles[peer]);
+
+/** Whether an empty server may take part in founding a group: all founders have answered, and no server has data. */
 export const mayFound = (server: RaftContext): boolean =>
-  profilesIn(server).every(([, { holds }]) => holds === 'nothing') &&
-  (!server.group?.awaitsFounders || server.peers.every((peer) => server.group?.profiles[peer]));
+  silentFounders(server).length === 0 && profilesIn(server).every(([, { holds }]) => holds === 'nothing');
 
 /** Whether the data of other servers, or its own data outside of Raft, keeps a server from leading. */
 export const mustYield = (server: RaftContext): boolean =>

@@ -28,6 +28,7 @@ export {
   profilesIn,
   requiredVersion,
   rivalOf,
+  silentFounders,
   votersBelow,
 } from './group.ts';
 export { raftMachine } from './machine.ts';

@@ -1,4 +1,4 @@
-import { isEmptyServer, isSuspended, requiredVersion } from '@synod/machines/internal/raft';
+import { isEmptyServer, isSuspended, requiredVersion, silentFounders } from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, actorOf, isSynodError, nodeOf, type SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
@@ -94,7 +94,6 @@ export class ReplicaMonitor {
       // The problem has explained the time without a leader so far.
       this.#hasLoggedWait = leader === null;
     } else if (leaderlessMs >= JOINING_MS) this.#warnOfNoLeader(context);
-    if (context.votedFor === context.self && isEmptyServer(context)) this.#warnOfAbsentFounders(context);
   }
 
   #problemOf(context: RaftContext, leaderlessMs: number): SynodError | undefined {
@@ -115,16 +114,13 @@ export class ReplicaMonitor {
     if (missing.length > 0) this.#warn(this.#parts.errors.peersMissing(this.#name, missing));
   }
 
-  #warnOfAbsentFounders({ peers, group }: RaftContext): void {
-    const absent = peers.filter((peer) => group && !group.profiles[peer]).map(nodeOf);
-    if (absent.length > 0) this.#warn(this.#parts.errors.foundedWithout(this.#name, absent));
-  }
-
   #warnOfNoLeader(context: RaftContext): void {
     const { configurations } = context;
     const { system, errors, peers } = this.#parts;
     const voters = (Object.keys(configurations.at(-1)?.voters ?? {}) as Address[]).map(nodeOf);
+    const silent = isEmptyServer(context) ? silentFounders(context).map(nodeOf) : [];
     if (voters.length === 0) this.#warn(errors.notAdded(this.#name, system.node));
+    else if (silent.length > 0) this.#warn(errors.waitsForFounders(this.#name, silent));
     else if (peers && voters.some((node) => node !== system.node && !peers.includes(node)))
       this.#warn(errors.peersIgnored(this.#name, voters));
     else if (!this.#hasLoggedWait && !isRemoved(context)) {

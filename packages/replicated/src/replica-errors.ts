@@ -16,10 +16,10 @@ export const replicaErrors = (prefix: string) => ({
       details: { name, ...finding },
     }),
 
-  foundedWithout: (name: string, nodes: readonly string[]) =>
+  waitsForFounders: (name: string, nodes: readonly string[]) =>
     new SynodError(
-      `${prefix}_GROUP_FOUNDED`,
-      `Founding the empty Raft group "${name}" without an answer from ${nodes.join(', ')}. If its data is stored there, stop this node.`,
+      `${prefix}_NO_LEADER`,
+      `"${name}" is empty here, and is founded only once all its founders have answered. Start ${nodes.join(', ')}, or correct the option peers. ${RECOVERY_HINT}`,
     ),
 
   peersMissing: (name: string, nodes: readonly string[]) =>

@@ -33,27 +33,26 @@ describe('a single node whose peers are edited to three nodes, without join', ()
     expect([await read('b'), cluster.node('b').status().problem]).toEqual([['ours'], undefined]);
   });
 
-  it('keeps its data if the others have founded a group while it was down, and that group stops serving', async () => {
-    const { cluster, read } = await start(['a']);
+  it('keeps its data, and the others found nothing while it is down, and say whom they wait for', async () => {
+    const { cluster, read, outcome } = await start(['a']);
     await cluster.kill('a');
     for (const name of ['b', 'c'] as const) await cluster.start(name);
-    for (const word of ['theirs', 'more', 'yet more']) await cluster.settle(cluster.node('b').execute(word));
-    expect(cluster.log).toContainEqual(expect.stringMatching(/REPLICATED_GROUP_FOUNDED: .*without an answer from a/));
+    await cluster.clock.advance(60_000);
+    expect(await outcome(cluster.node('b').execute('theirs'))).toBe('REPLICATED_NO_LEADER');
+    expect(cluster.log).toContainEqual(expect.stringMatching(/^b REPLICATED_NO_LEADER: .*founders.* Start a,/));
     await cluster.start('a');
     await cluster.clock.advance(2_000);
     expect([await read('a'), await read('b'), await read('c')]).toEqual([['ours'], MISMATCH, MISMATCH]);
-    expect(cluster.node('b').status()).toMatchObject({ leader: null, problem: { code: MISMATCH } });
-    expect(cluster.log).toContainEqual(expect.stringMatching(/^a REPLICATED_GROUP_MISMATCH: a and . hold different/));
-    for (const name of ['a', 'b', 'c'] as const) await cluster.kill(name);
-    for (const name of ['b', 'c'] as const) await cluster.start(name);
-    expect(await read('b')).toBe(MISMATCH);
-    // An operator may also keep the new group.
-    await cluster.start('a');
-    await cluster.wipe('a');
-    await cluster.start('a', { join: true });
-    await cluster.clock.advance(3_000);
-    expect(await read('b')).toEqual(['theirs', 'more', 'yet more']);
   });
+});
+
+it('a new group is founded as soon as its last founder has answered', async () => {
+  const { cluster, read } = await start();
+  for (const name of ['a', 'b', 'c'] as const) await cluster.wipe(name);
+  for (const name of ['a', 'b'] as const) await cluster.start(name);
+  expect(await read('a')).toBe('REPLICATED_NO_LEADER');
+  await cluster.start('c');
+  expect(await read('a')).toEqual([]);
 });
 
 it('a member that has founded its own group on an empty disk stops no other member, and both groups keep their data', async () => {

@@ -39,7 +39,7 @@ export const groupExtension = () =>
     guards: groupGuards,
     actions: groupActions,
     prepend: {
-      entry: ['askUnknownPeers', 'awaitFounders', 'watchRival'],
+      entry: ['askUnknownPeers', 'watchRival'],
       on: {
         PreVote: refusal,
         AskProfile: { actions: 'showProfile' },
@@ -52,7 +52,6 @@ export const groupExtension = () =>
           },
           { actions: 'noteProfile' },
         ],
-        'founders.due': { actions: 'stopAwaitingFounders' },
         'rival.met': {
           guard: 'isRecovering',
           target: '.follower',
@@ -69,9 +68,6 @@ export const groupExtension = () =>
       { action: 'shareSchemas', on: ['AppendEntriesReply'], after: ['goBack'] },
     ],
   }) as const satisfies RaftExtension;
-
-/** How long a majority waits for the other founders before it founds a group. */
-const FOUNDING_MS = 2_000;
 
 /** The interval at which a server asks its rival, in milliseconds. */
 const RIVAL_MS = 1_000;
@@ -203,9 +199,6 @@ const groupActions = {
     };
   }),
   noteRival: act('rival.met', (server, event) => ({ change: withRival(server, event.server, true) })),
-  awaitFounders: act(({ group }) =>
-    group?.awaitsFounders ? { set: { id: 'founders', delayMs: FOUNDING_MS, event: { type: 'founders.due' } } } : {},
-  ),
   /**
    * A server that follows a leader has no election timeouts, so it would not learn that its rival has got an empty
    * disk. The same timer ends a recovery.
@@ -214,5 +207,4 @@ const groupActions = {
     ...((server.rival || isRecovering(server)) && rivalTimer),
     ...(server.recovery && !isRecovering(server) && { change: { recovery: null } }),
   })),
-  stopAwaitingFounders: act(({ group }) => (group ? { change: { group: { ...group, awaitsFounders: false } } } : {})),
 };

@@ -7,9 +7,7 @@ import type { ServerProfile } from '../profile.ts';
 export interface SafeguardStart {
   readonly safeguards: Safeguards | undefined;
   readonly machine: StateMachine;
-  readonly recovered:
-    | (Pick<GroupExtensionState, 'rival' | 'schemas' | 'recovery'> & { readonly log?: { readonly length: number } })
-    | undefined;
+  readonly recovered: Pick<GroupExtensionState, 'rival' | 'schemas' | 'recovery'> | undefined;
 }
 
 // --- groups.ts -------------------------------------------------------------------------------------------------------
@@ -28,8 +26,6 @@ export interface Safeguards {
 export interface GroupState extends Required<Safeguards> {
   /** The last profile of each server that has answered since this server's start. */
   readonly profiles: Readonly<Record<Address, ServerProfile>>;
-  /** Whether this server founds no group until all founders have answered. */
-  readonly awaitsFounders: boolean;
   /** The fingerprint of the schema of its commands, if it has one. */
   readonly schema?: string;
 }
@@ -68,7 +64,7 @@ export function groups({ safeguards, recovered, machine }: SafeguardStart): Grou
   const profiles = rival ? { [rival.server]: rival.profile } : {};
   const schema = machine.checker?.schema;
   return {
-    group: { version, hasOtherData, profiles, awaitsFounders: !recovered?.log?.length, ...(schema && { schema }) },
+    group: { version, hasOtherData, profiles, ...(schema && { schema }) },
     ...(machine.checker && { schemas: schemasAtStart(machine, recovered?.schemas) }),
     ...(rival && { rival }),
     ...(recovered?.recovery && { recovery: recovered.recovery }),

@@ -2,8 +2,10 @@ import { type Address, address, type CheckConfiguration, type Member, Sequence }
 import type { Model } from '@synod/protocol/internal/verify';
 import { keyValue, type StateMachine } from '../../_shared/replicated/index.ts';
 import { foundingState, successorState } from '../founding.ts';
+import { silentFounders } from '../group.ts';
 import {
   forksStayApart,
+  foundersAreHeard,
   groupsDoNotMix,
   lateRepliesRepeatNothing,
   newGroupYields,
@@ -76,7 +78,6 @@ const oneElection = (candidates: readonly Address[], term = 1) =>
     timerMayFire({ actor, id }, nodes, { inFlight }) {
       const servers = runningServers(nodes);
       const own = servers.find((server) => server.actor === actor) as Server;
-      if (id === 'founders') return true;
       if (id.includes('heartbeatInterval'))
         return inFlight.length === 0 && servers.some(({ context }) => context.commitIndex < own.context.commitIndex);
       const isFirst = servers.every(({ context }) => context.votedFor === null && context.currentTerm < term + 1);
@@ -96,7 +97,7 @@ const isLed: CheckConfiguration['requestMayCome'] = ({ to }, nodes) =>
 export const deploymentModels: readonly Model[] = [
   {
     name: 'forgotten-join',
-    about: 'A single server with data gets two empty peers that may found a group. Its answers to them may come late.',
+    about: 'A single server with data gets two empty peers that list it as a founder. Its answers may come late.',
     nodes: { default: 3, min: 3, max: 3 },
     configure: (count) => ({
       ...oneElection([SECOND_SERVER]),
@@ -106,11 +107,43 @@ export const deploymentModels: readonly Model[] = [
       ),
       properties: [
         groupsDoNotMix,
-        newGroupYields,
-        sometimes('A Second Group', 'In some run, the peers found one.', isLeader),
+        foundersAreHeard,
+        sometimes(
+          'A Majority Has Met',
+          'In some run, the empty peers know each other, but not the third.',
+          ({ context }) => silentFounders(context).join() === FIRST_SERVER,
+        ),
       ],
     }),
-    expected: [{ nodes: 3, distinct: 167_010, depth: 44 }],
+    expected: [{ nodes: 3, distinct: 1, depth: 1 }],
+  },
+  {
+    name: 'overlooked-founder',
+    about: 'Two servers have a group in which their third founder has never taken part. That one has other data.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure(count) {
+      const members = safeguarded(count);
+      const diskOf = (id: number) => ({ id, starts: 1, nonce: id });
+      const voters = Object.fromEntries(members.map((member, at) => [member.address, at === 0 ? null : diskOf(at)]));
+      const younger = (self: Address) => ({
+        ...diskOfOtherGroup(self),
+        identity: voters[self],
+        configurations: [{ index: 0, voters, learners: {} }],
+      });
+      return {
+        ...oneElection([SECOND_SERVER]),
+        maxInFlight: 3,
+        members: members.map((member, at) =>
+          withInput(member, { recovered: (at === 0 ? diskOfOtherGroup : younger)(member.address) }),
+        ),
+        properties: [
+          groupsDoNotMix,
+          newGroupYields,
+          sometimes('A Leader', 'In some run, the younger group leads.', isLeader),
+        ],
+      };
+    },
+    expected: [{ nodes: 3, distinct: 2, depth: 2 }],
   },
   {
     name: 'swapped-disk',

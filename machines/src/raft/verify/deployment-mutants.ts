@@ -3,11 +3,12 @@ import type { Mutant } from '@synod/protocol/internal/verify';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { membershipActions } from '../extensions/members.ts';
 import { sendSnapshotPart } from '../extensions/snapshots.ts';
-import { cannotApply, profileOf } from '../group.ts';
+import { cannotApply, isEmptyServer, profileOf } from '../group.ts';
 import { act, guard } from '../rules.ts';
 import { rehearsedKeyValue } from './deployment-models.ts';
 import {
   forksStayApart,
+  foundersAreHeard,
   groupsDoNotMix,
   lateRepliesRepeatNothing,
   newGroupYields,
@@ -43,9 +44,21 @@ export const deploymentMutants: readonly Mutant[] = [
     { isStranger: guard(() => false) },
   ),
   mutant(
+    'founds-without-all',
+    'An empty server takes a founder that has not answered for an empty one, so a majority founds a second group.',
+    'forgotten-join',
+    foundersAreHeard,
+    {
+      watchRival: act((server) => {
+        const profiles = Object.fromEntries(server.peers.map((peer) => [peer, profileOf(server)]));
+        return server.group && isEmptyServer(server) ? { change: { group: { ...server.group, profiles } } } : {};
+      }),
+    },
+  ),
+  mutant(
     'leads-beside-earlier-group',
     'A leader goes on serving an empty group after it has heard that one of its founders has data.',
-    'forgotten-join',
+    'overlooked-founder',
     newGroupYields,
     { showsRival: guard(() => false) },
   ),

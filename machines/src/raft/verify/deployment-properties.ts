@@ -38,6 +38,12 @@ export const groupsDoNotMix = always(
     ),
 );
 
+export const foundersAreHeard = always(
+  'All Founders Are Heard',
+  'Empty servers found no group while one of their founders has data, even if it does not answer.',
+  (servers) => servers.every((server) => !isLeader(server)),
+);
+
 export const newGroupYields = always(
   'A New Group Yields',
   'A server does not lead once it knows that one of its founders has the data of an earlier group.',

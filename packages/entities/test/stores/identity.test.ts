@@ -53,7 +53,7 @@ describe.each([
     if (condition === 'cut off') nodes.isCut = (from, to) => empty.includes(from) !== empty.includes(to);
     await nodes.start(empty, all);
     await nodes.clock.advance(3_000);
-    expect(nodes.log.includes('ENTITY_STORE_FOUNDED')).toBe(condition !== 'running');
+    for (const node of empty) expect(nodes.store(node).status().order?.lastLogIndex).toBe(0);
     nodes.isCut = () => false;
     if (condition === 'down') await nodes.start(survivors, all);
     await nodes.clock.advance(8_000);
@@ -84,7 +84,7 @@ test('empty nodes with join found nothing while the survivor is down', async () 
 
 test('nodes of a new store start one after the other, and a single empty disk catches up', async () => {
   const nodes = new VirtualNodes();
-  for (const node of 'ab') await nodes.start(node, 'abc');
+  for (const node of 'abc') await nodes.start(node, 'abc');
   await nodes.create('a', 'x');
   for (const node of 'cab') {
     await nodes.wipe(node);

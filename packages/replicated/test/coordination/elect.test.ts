@@ -316,10 +316,7 @@ it.each([true, false])('a shutdown names a returned job only if its run is not r
   const cluster = new LeaseTestCluster();
   let isCut = false;
   const { coordinator } = cluster.node('a', { leaseMs: 10_000, delay: () => (isCut ? undefined : 1) });
-  void coordinator.elect(
-    'report',
-    ({ signal }) => new Promise((resolve) => signal.addEventListener('abort', () => resolve(1))),
-  );
+  void coordinator.elect('report', () => new Promise((resolve) => cluster.clock.setTimer(() => resolve(1), 200)));
   await cluster.clock.advance(100);
   isCut = isLost;
   const logged = coordinator.close().then(() => [...cluster.logged]);

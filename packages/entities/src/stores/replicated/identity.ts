@@ -1,7 +1,7 @@
 // Raft keeps two stores with the same node names apart. This file has the store's words for that.
 
 import type { RaftContext } from '@synod/machines/raft';
-import { type Address, nodeOf, SynodError } from '@synod/protocol';
+import { type Address, nodeOf, type SynodError } from '@synod/protocol';
 import {
   createErrors,
   describeRivals,
@@ -35,9 +35,4 @@ function mismatchError(name: string, self: string, { kind, nodes }: GroupFinding
 export const replicaErrors = (name: string): RequestErrors => ({
   ...createErrors(),
   groupMismatch: (_, self, finding) => mismatchError(name, self, finding),
-  foundedWithout: (_, nodes) =>
-    new SynodError(
-      'ENTITY_STORE_FOUNDED',
-      `Founding an empty store of the entities "${name}" without an answer from ${nodes.join(', ')}. If entities are stored there, stop this node.`,
-    ),
 });

@@ -117,14 +117,12 @@ export class Operator {
     const nodes = [...this.#members, ...added];
     for (const node of this.#members) await fleet.restart(node, { nodes });
     const heal = isCutOff ? world.network.cut((from, to) => added.includes(from) !== added.includes(to)) : undefined;
-    if (heal) for (const node of added) fleet.unaware.add(node);
     for (const node of added) await this.#startNew(node, nodes);
     if (heal) {
       await world.sleep(this.#random.between(0, 10_000));
       heal();
       // The transport needs this long to connect again.
       await world.sleep(30_000);
-      fleet.unaware.clear();
     }
     await this.#checkLogged('REPLICATED_GROUP_MISMATCH');
     await this.#checkService();
