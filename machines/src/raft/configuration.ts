@@ -19,6 +19,8 @@ export interface Configuration {
   readonly learners: MemberIdentities;
   /** The lowest version of the state machine that may apply the following entries. Default 1. */
   readonly version?: number;
+  /** Set from a recovery until most members vote. The group serves no client meanwhile (recovery.ts). */
+  readonly awaitsPeers?: true;
 }
 
 /** A configuration, and the index of its log entry; 0 for the initial configuration. */

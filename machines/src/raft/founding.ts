@@ -99,7 +99,8 @@ export function successorState(
   const learners = Object.fromEntries(peerAddresses(peers, self).map((peer) => [peer, null]));
   const last = before.configurations?.at(-1);
   const version = last?.version;
-  const configurations = [{ index, voters: { [self]: identity }, learners, ...(version && { version }) }];
+  const waits = peers.length > 0 && ({ awaitsPeers: true } as const);
+  const configurations = [{ index, voters: { [self]: identity }, learners, ...(version && { version }), ...waits }];
   const former = new Set([...(before.recovery?.former ?? []), ...(last ? otherServersIn(last, self) : [])]);
   const recovery = { disk: id, former: peers.length > 0 ? [] : [...former], rivals: [] };
   return { ...foundingState(stateMachine, state, index), identity, configurations, rival: null, recovery };

@@ -34,6 +34,6 @@ export {
 export { raftMachine } from './machine.ts';
 export type { Entry, Profile, RaftMessage, ReadRequest } from './messages.ts';
 export { haveOtherFounders, type ServerProfile } from './profile.ts';
-export { isSuspended } from './recovery.ts';
+export { awaitsPeers, isSuspended } from './recovery.ts';
 export type { AppliedEntry, RaftEmitted } from './rules.ts';
 export { raftProperties } from './verify/properties.ts';

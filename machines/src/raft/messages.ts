@@ -19,7 +19,13 @@ const { kind, ...fields } = command.entries;
 
 /** In a command's entry: the version of the leader's state machine. Default 1. */
 const version = v.exactOptional(countSchema);
-const configuration = { voters: members, oldVoters: v.exactOptional(members), learners: members, version };
+const configuration = {
+  voters: members,
+  oldVoters: v.exactOptional(members),
+  learners: members,
+  version,
+  awaitsPeers: v.exactOptional(v.literal(true)),
+};
 
 /**
  * The error that `apply` threw in the leader's trial run, or null if it succeeded.

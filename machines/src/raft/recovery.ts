@@ -1,12 +1,24 @@
 import type { Address } from '@synod/protocol';
-import { addressesIn, latestConfiguration } from './configuration.ts';
+import { addressesIn, type Configuration, latestConfiguration } from './configuration.ts';
 import type { RaftContext } from './context.ts';
 import type { ServerProfile } from './profile.ts';
 
 // A recovery makes one server the only voter of a new group. If an operator recovers several servers, or the former
-// group still runs, two groups serve the same clients. So until its peers have joined, a server of a recovered group
-// stops when it meets a rival: a server of another group that has a leader. It goes on once each rival has shown an
-// empty disk, or one of its own group.
+// group still runs, two groups could serve the same clients. Two rules prevent that:
+//
+// 1. The group serves no client until a majority of its members votes. A server joins only one group, so of two groups
+//    with the same members, only one gets that far.
+// 2. A recovery may name other members, or none. So until its peers have joined, a server of a recovered group stops
+//    when it meets a rival: a server of another group that has a leader. It goes on once each rival has shown an empty
+//    disk, or one of its own group.
+
+export const awaitsPeers = (server: RaftContext): boolean => latestConfiguration(server).awaitsPeers === true;
+
+/** The field `awaitsPeers` of the configuration that follows `before`. */
+export function waitingField(before: Configuration, { voters, oldVoters, learners }: Configuration) {
+  const hasMajority = !oldVoters && addressesIn(voters).length > addressesIn(learners).length;
+  return before.awaitsPeers && !hasMajority ? ({ awaitsPeers: true } as const) : {};
+}
 
 /** Whether the server's group was recovered, and still has a learner, or no second voter in place of former members. */
 export function isRecovering(server: RaftContext): boolean {

@@ -142,7 +142,8 @@ export class RaftGroupClient<State, Command, Response> {
   }
 
   async changeMembers(change: MemberChange, options: RequestOptions & ChangeCheck = {}): Promise<void> {
-    this.#check();
+    // A recovered group that waits for its peers can still replace them.
+    if (this.#isClosed || !this.errors.isUnanswered(this.#group.problem?.())) this.#check();
     const { check } = options;
     const timeoutMs = millisecondsOf(options.timeoutMs, this.#timeoutMs);
     const parts = { errors: this.errors, leader: this.#leader, clock: this.#clock, actor: actorOf(this.#group.self) };

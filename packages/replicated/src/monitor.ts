@@ -1,4 +1,10 @@
-import { isEmptyServer, isSuspended, requiredVersion, silentFounders } from '@synod/machines/internal/raft';
+import {
+  awaitsPeers,
+  isEmptyServer,
+  isSuspended,
+  requiredVersion,
+  silentFounders,
+} from '@synod/machines/internal/raft';
 import type { RaftContext } from '@synod/machines/raft';
 import { type Address, actorOf, isSynodError, nodeOf, type SynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
@@ -35,6 +41,8 @@ export class ReplicaMonitor {
   #leaderlessSince: number | undefined;
   /** When missing peers are logged; infinite once they were. */
   #peersDueAt: number;
+  /** From this time, the requests to a recovered group without a majority fail at once. */
+  readonly #joiningEndsAt: number;
   /** Whether the current time without a leader was logged. */
   #hasLoggedWait = false;
 
@@ -42,6 +50,7 @@ export class ReplicaMonitor {
     const { system, actor, errors } = parts;
     this.#parts = parts;
     this.#peersDueAt = parts.clock.now() + PEERS_MS;
+    this.#joiningEndsAt = parts.clock.now() + JOINING_MS;
     this.#internals = internalsOf(system);
     this.#name = actorOf(actor.address);
     this.#cell = this.#internals.cells.get(this.#name);
@@ -71,7 +80,7 @@ export class ReplicaMonitor {
 
   #see(context: RaftContext): void {
     const { leader, group, unapplied, configurations, shown } = context;
-    if (context.recovery && leader === context.self) this.#warnOfMissingPeers(context);
+    if (context.recovery && leader === context.self && !awaitsPeers(context)) this.#warnOfMissingPeers(context);
     const before = this.#before;
     this.#before = context;
     const isSame =
@@ -81,7 +90,7 @@ export class ReplicaMonitor {
       unapplied === before.unapplied &&
       configurations === before.configurations;
     // A server without a leader takes a step at each timeout.
-    if (isSame && leader !== null) return;
+    if (isSame && leader !== null && (this.#problem || !awaitsPeers(context))) return;
     const now = this.#parts.clock.now();
     this.#leaderlessSince = leader === null ? (this.#leaderlessSince ?? now) : undefined;
     if (leader !== null) this.#hasLoggedWait = false;
@@ -104,7 +113,10 @@ export class ReplicaMonitor {
       return errors.versionOutdated(this.#name, system.node, group.version, required);
     if (unapplied) return errors.entryUnapplied(this.#name, system.node, unapplied);
     const finding = findingOf(context, leaderlessMs);
-    return finding && errors.groupMismatch(this.#name, system.node, finding);
+    if (finding) return errors.groupMismatch(this.#name, system.node, finding);
+    const learners = (Object.keys(context.configurations.at(-1)?.learners ?? {}) as Address[]).map(nodeOf);
+    const isOverdue = awaitsPeers(context) && learners.length > 0 && this.#parts.clock.now() >= this.#joiningEndsAt;
+    return isOverdue ? errors.waitsForPeers(this.#name, learners) : undefined;
   }
 
   #warnOfMissingPeers({ peers, configurations }: RaftContext): void {

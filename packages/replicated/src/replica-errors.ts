@@ -22,6 +22,12 @@ export const replicaErrors = (prefix: string) => ({
       `"${name}" is empty here, and is founded only once all its founders have answered. Start ${nodes.join(', ')}, or correct the option peers. ${RECOVERY_HINT}`,
     ),
 
+  waitsForPeers: (name: string, nodes: readonly string[]) =>
+    new SynodError(
+      `${prefix}_NO_LEADER`,
+      `"${name}" was recovered, and serves no requests until a majority of its members has joined. Start ${nodes.join(', ')} with join: true and empty disks. To serve alone, recover it without peers.`,
+    ),
+
   peersMissing: (name: string, nodes: readonly string[]) =>
     new SynodError(
       `${prefix}_PEERS_MISSING`,

@@ -127,6 +127,59 @@ it('founds all groups from one survivor, and its empty peers become voters', asy
   expect(await site.read('a')).toEqual(['first', 'second', 'third']);
 });
 
+describe('a recovered group', () => {
+  async function expectWaiting(site: Site, name: string): Promise<void> {
+    const { items, locks } = site.node(name);
+    const refusal = { code: expect.stringMatching(/^REPLICATED_(NO_LEADER|TIMEOUT)$/), definite: true };
+    const writes = ['one', 'two'].map((item) => items.execute(item));
+    const outcomes = await site.settle(Promise.allSettled([...writes, items.read(String), items.openSession()]));
+    expect(outcomes).toMatchObject(Array(4).fill({ reason: refusal }));
+    await expect(site.settle(locks.lock('report', { timeoutMs: 1_000 }))).rejects.toThrow();
+  }
+
+  it('serves nothing beside another one, or beside the former majority, even if they never meet', async () => {
+    const site = await Site.create();
+    site.cuts = ['ab', 'ac'];
+    await site.recover();
+    await site.start('a');
+    await site.add('b', 'old');
+    await expectWaiting(site, 'a');
+    await site.kill('c');
+    await site.recover({}, 'b');
+    await site.start('b');
+    for (const name of 'ab') await expectWaiting(site, name);
+  });
+
+  it('of five waits for three, also across restarts, and says whom to start', async () => {
+    const site = await Site.create();
+    await site.wipe('bc');
+    await site.recover({ peers: [...'bcde'] });
+    await site.start('ab');
+    await site.until(() => site.node('b').items.status().members.voters.length === 2);
+    await site.kill('ab');
+    await site.start('ba');
+    for (const name of 'ab') await expectWaiting(site, name);
+    expect(site.node('a').items.status().problem?.message).toContain('Start c, d, e with join: true');
+    await site.start('c');
+    await site.until(() => !site.node('b').items.status().problem);
+    expect(await site.read('b')).toEqual(['first']);
+    await site.token();
+  });
+
+  it('serves alone without peers, and once its missing peers are removed', async () => {
+    const site = await Site.create();
+    await site.wipe('bc');
+    await site.recover({ peers: [] });
+    await site.start('a');
+    await site.add('a', 'second');
+    await site.recover();
+    await site.start('a');
+    await site.until(() => site.node('a').items.status().problem);
+    await site.settle(site.node('a').items.changeMembers({ remove: ['b', 'c'] }));
+    expect(await site.read('a')).toEqual(['first', 'second']);
+  });
+});
+
 describe('a recovered node with a rival', () => {
   it.each(['abc', 'ab'])('stops if %s were recovered, and goes on when the others are empty', async (names) => {
     const site = await Site.create();
@@ -235,8 +288,8 @@ describe('a recovered node with a rival', () => {
   it('is not stopped by lone former nodes, and logs that they have not joined', async () => {
     const site = await Site.create();
     await site.kill('bc');
-    await site.recover();
-    await site.start('a');
+    await site.recover({ peers: [...'bcde'] });
+    await site.start('ade');
     for (const lone of 'bc') {
       expect(site.log).not.toContain('PEERS_MISSING');
       await site.start(lone);
@@ -278,7 +331,7 @@ it('reuses no token, index or session when one backup is restored twice', async 
     await site.clock.advance(1_000);
     await restore();
     await site.recover();
-    await site.start('a');
+    await site.start('ab');
     expect(await site.token()).toBeGreaterThan(token);
     expect(await site.settle(site.node('a').items.openSession())).toBeGreaterThan(index);
     const late = site.node('a').items.execute('late', { session: { clientId, sequenceNum: 1, answeredBelow: 1 } });
@@ -291,10 +344,10 @@ it("continues tokens above the operator's number when all disks are empty, and n
   const site = await Site.create();
   await site.wipe('abc');
   await expect(site.recover()).rejects.toThrow('a has no data of any group');
-  await site.recover({ empty: GROUPS, tokensAbove: 5_000 });
+  await site.recover({ peers: [], empty: GROUPS, tokensAbove: 5_000 });
   await site.start('a');
   expect(await site.token()).toBe(5_001);
-  await site.recover({ empty: GROUPS, tokensAbove: 0 });
+  await site.recover({ peers: [], empty: GROUPS, tokensAbove: 0 });
   await site.start('a');
   expect(await site.token('other')).toBe(5_002);
 });
@@ -308,7 +361,7 @@ it('keeps the data while the code cannot apply it, and keeps the required versio
     await expect(site.start('a', outdated)).rejects.toMatchObject({ code: 'REPLICATED_CODE_OUTDATED' });
     await site.kill('a');
   }
-  await site.start('a', newer);
+  await site.start('ac', newer);
   expect(await site.read('a')).toEqual(['first']);
   await site.start('b');
   expect(await site.until(() => site.node('b').items.status().problem?.code)).toBe('REPLICATED_CODE_OUTDATED');
@@ -323,12 +376,12 @@ it.each([false, true])('survives a crash at each write (repeated: %s)', async (r
     let left = writes;
     const failing = vi.spyOn(site.disk, 'write');
     failing.mockImplementation((...call) => (left-- > 0 ? write(...call) : Promise.reject(new Error('no power'))));
-    const attempt = site.recover({ tokensAbove: 100 }).then(() => site.start('a'));
+    const attempt = site.recover({ peers: [], tokensAbove: 100 }).then(() => site.start('a'));
     await attempt.catch((error) => expect(error.message).toContain('no power'));
     isDone = left >= 0;
     await site.kill('a');
     failing.mockRestore();
-    if (repeats) await site.recover({ tokensAbove: 100 });
+    if (repeats) await site.recover({ peers: [], tokensAbove: 100 });
     await site.start('a');
     expect([await site.read('a'), await site.token()]).toEqual([['first'], 101]);
   }

@@ -16,8 +16,8 @@ import {
 import { contradicts, marksOf } from '../marks.ts';
 import type { AppendEntries, AskProfile, InstallSnapshot, Notice, PreVote, Profile, RequestVote } from '../messages.ts';
 import { haveOtherFounders, type ServerProfile } from '../profile.ts';
-import { isRecovering, isSuspended, showsLeader, withRival } from '../recovery.ts';
-import { act, guard } from '../rules.ts';
+import { awaitsPeers, isRecovering, isSuspended, showsLeader, withRival } from '../recovery.ts';
+import { act, guard, seesHigherTerm } from '../rules.ts';
 import { learnedSchemas } from './checks.ts';
 import type { GroupState } from './safeguard-state.ts';
 
@@ -32,6 +32,19 @@ const refusal = {
 
 const refusals = {
   on: { RequestVote: refusal, AppendEntries: refusal, InstallSnapshot: refusal, Notice: refusal },
+} as const;
+
+const untilJoined = {
+  guard: 'awaitsPeers',
+  description: 'Most peers of this recovered group have not joined',
+} as const;
+
+const whileWaiting = {
+  RegisterClient: { ...untilJoined, actions: 'refuseRequest' },
+  ClientRequest: { ...untilJoined, actions: 'refuseRequest' },
+  ClientRequests: { ...untilJoined, actions: 'refuseBatch' },
+  ReadRequest: { ...untilJoined, actions: 'refuseRead' },
+  ReadIndex: { ...untilJoined, actions: 'redirectRead' },
 } as const;
 
 export const groupExtension = () =>
@@ -60,7 +73,12 @@ export const groupExtension = () =>
         },
         'rival.due': { actions: ['askUnknownPeers', 'watchRival'] },
       },
-      states: { follower: refusals, preCandidate: refusals, candidate: refusals, leader: refusals },
+      states: {
+        follower: refusals,
+        preCandidate: refusals,
+        candidate: refusals,
+        leader: { on: { ...refusals.on, ...whileWaiting } },
+      },
     },
     append: { states: { preCandidate: { entry: 'askUnknownPeers' }, candidate: { entry: 'askUnknownPeers' } } },
     insert: [
@@ -164,6 +182,7 @@ const groupGuards = {
       !!server.group && !isSuspended(server) && mustYield({ ...server, ...profileChange(server, answer) }),
   ),
   isRecovering: guard(isRecovering),
+  awaitsPeers: guard((server, event) => awaitsPeers(server) && !seesHigherTerm(server, event)),
 };
 
 const groupActions = {

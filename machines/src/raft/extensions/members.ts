@@ -17,6 +17,7 @@ import { configurationsAfter, isUpToDate, lastIndex, termAt } from '../log.ts';
 import type { ChangeMembersReply, Entry } from '../messages.ts';
 import type { ProgressState } from '../progress.ts';
 import { identityFieldOf, isSenderDiskRecognised } from '../recognition.ts';
+import { waitingField } from '../recovery.ts';
 import { act, guard } from '../rules.ts';
 import { sendAppendEntries } from '../sending.ts';
 import { unrecordedIdentity } from './identities.ts';
@@ -181,7 +182,13 @@ export const membershipActions = (stateMachine: StateMachine, isReady = hasCaugh
     const { self, currentTerm: term, nextIndex, matchIndex, lease, round } = server;
     const before = latestConfiguration(server);
     const version = next.version ?? before.version;
-    const entry: Entry = { kind: 'configuration', term, ...next, ...(version && { version }) };
+    const entry: Entry = {
+      kind: 'configuration',
+      term,
+      ...next,
+      ...(version && { version }),
+      ...waitingField(before, next),
+    };
     const log = server.log.append([entry]);
     const peers = otherServersIn(next, self);
     const isKnown = (peer: Address) =>

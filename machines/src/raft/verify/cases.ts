@@ -48,6 +48,8 @@ export const serverCases: Cases = {
     { ...alone, recovered },
     appliesInSlices,
     { ...alone, recovered: withLog, safeguards: { version: 2 } },
+    // This leader of a recovered group waits for its learner.
+    { ...alone, recovered: { identity, configurations: [{ ...recovered.configurations[0], awaitsPeers: true }] } },
     // This server stays a pre-candidate, and the next one a candidate.
     { ...alone, recovered: withPeer, safeguards: {} },
     { ...alone, recovered: withPeer, safeguards: {}, preVote: false },

@@ -14,6 +14,7 @@ import {
   oldCodeStops,
   outdatedLeaderPassesOn,
   raisingEntry,
+  recoveredGroupWaits,
   recoveredGroupYields,
   SECOND_SERVER,
   type Server,
@@ -115,7 +116,7 @@ export const deploymentModels: readonly Model[] = [
         ),
       ],
     }),
-    expected: [{ nodes: 3, distinct: 1, depth: 1 }],
+    expected: [{ nodes: 3, distinct: 38_192, depth: 42 }],
   },
   {
     name: 'overlooked-founder',
@@ -143,7 +144,7 @@ export const deploymentModels: readonly Model[] = [
         ],
       };
     },
-    expected: [{ nodes: 3, distinct: 2, depth: 2 }],
+    expected: [{ nodes: 3, distinct: 21_496, depth: 35 }],
   },
   {
     name: 'swapped-disk',
@@ -159,7 +160,7 @@ export const deploymentModels: readonly Model[] = [
       faults: { lostDisks: 1 },
       properties: [groupsDoNotMix, sometimes('A Leader', 'In some run, a server leads.', isLeader)],
     }),
-    expected: [{ nodes: 2, distinct: 39_831, depth: 32 }],
+    expected: [{ nodes: 2, distinct: 15_769, depth: 32 }],
   },
   {
     name: 'two-recoveries',
@@ -175,6 +176,31 @@ export const deploymentModels: readonly Model[] = [
       properties: [recoveredGroupYields, sometimes('A Leader', 'In some run, a server leads.', isLeader)],
     }),
     expected: [{ nodes: 2, distinct: 828, depth: 31 }],
+  },
+  {
+    name: 'recovery-with-peer',
+    about: 'A client calls a recovered server at any time, while its empty peer joins.',
+    nodes: { default: 2, min: 2, max: 2 },
+    configure(count) {
+      const succession = { state: keyValue.initial, self: FIRST_SERVER, peers: ['n2'], minIndex: 0, nonce: 0 };
+      const recovered = successorState(keyValue as StateMachine, {}, succession);
+      return {
+        ...oneElection([FIRST_SERVER]),
+        maxInFlight: 3,
+        members: safeguarded(count).map((member, at) => withInput(member, at === 0 ? { recovered } : { join: true })),
+        requests: [{ to: FIRST_SERVER, from: OPERATOR, event: { type: 'RegisterClient' } }],
+        requestMayCome: isLed,
+        properties: [
+          recoveredGroupWaits,
+          sometimes(
+            'A Client Is Served',
+            'In some run, it gets a session.',
+            ({ context }) => context.replicated.sessions.size > 0,
+          ),
+        ],
+      };
+    },
+    expected: [{ nodes: 2, distinct: 139, depth: 30 }],
   },
   {
     name: 'older-copy',
@@ -270,7 +296,7 @@ export const deploymentModels: readonly Model[] = [
         ),
       ],
     }),
-    expected: [{ nodes: 2, distinct: 404, depth: 25 }],
+    expected: [{ nodes: 2, distinct: 101, depth: 23 }],
   },
   {
     name: 'late-snapshot-reply',

@@ -14,6 +14,7 @@ import {
   newGroupYields,
   oldCodeStops,
   outdatedLeaderPassesOn,
+  recoveredGroupWaits,
   recoveredGroupYields,
   sameOutcomes,
   versionWaitsForVoters,
@@ -68,6 +69,13 @@ export const deploymentMutants: readonly Mutant[] = [
     'two-recoveries',
     recoveredGroupYields,
     { showsRival: guard(() => false) },
+  ),
+  mutant(
+    'serves-before-peers-join',
+    'A recovered server serves alone, so two recoveries acknowledge writes until they meet.',
+    'recovery-with-peer',
+    recoveredGroupWaits,
+    { awaitsPeers: guard(() => false) },
   ),
   mutant(
     'shows-no-marks',

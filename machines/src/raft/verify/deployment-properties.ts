@@ -56,6 +56,15 @@ export const recoveredGroupYields = always(
   (servers) => servers.every((server) => !isLeader(server) || !server.context.group?.profiles[SECOND_SERVER]),
 );
 
+export const recoveredGroupWaits = always(
+  'A Recovered Group Waits',
+  'A recovered server takes no request of a client before a majority of its group has joined.',
+  (servers) => {
+    const hasJoined = servers.some(({ actor, context }) => actor === SECOND_SERVER && context.log.length > 0);
+    return hasJoined || servers.every(({ context }) => [...context.log].every(({ kind }) => kind !== 'session'));
+  },
+);
+
 export const valuesOf = ({ context }: Server) => (context.replicated.state as Values).delete(OLD_CODE);
 
 export const sameOutcomes = always(

@@ -53,7 +53,9 @@ describe.each([
     if (condition === 'cut off') nodes.isCut = (from, to) => empty.includes(from) !== empty.includes(to);
     await nodes.start(empty, all);
     await nodes.clock.advance(3_000);
-    for (const node of empty) expect(nodes.store(node).status().order?.lastLogIndex).toBe(0);
+    // Only a running survivor can have given them a log.
+    if (condition !== 'running')
+      for (const node of empty) expect(nodes.store(node).status().order?.lastLogIndex).toBe(0);
     nodes.isCut = () => false;
     if (condition === 'down') await nodes.start(survivors, all);
     await nodes.clock.advance(8_000);
@@ -98,7 +100,7 @@ test('nodes of a new store start one after the other, and a single empty disk ca
 test('one former member that returns with its disk does not stop a recovered store, but a majority does', async () => {
   const nodes = await filledStore('abc');
   await nodes.kill('bc');
-  await recoverOnA(nodes, 'bc');
+  await recoverOnA(nodes, '');
   await nodes.start('a', 'abc');
   await nodes.create('a', 'new');
   await nodes.start('b', 'abc');

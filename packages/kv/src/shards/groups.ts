@@ -1,4 +1,4 @@
-import { isSuspended } from '@synod/machines/internal/raft';
+import { awaitsPeers, isSuspended } from '@synod/machines/internal/raft';
 import type { RaftSettings, StateMachine } from '@synod/machines/raft';
 import { type Address, address, isSynodError, nodeOf } from '@synod/protocol';
 import {
@@ -67,7 +67,7 @@ export async function startGroups<State, Command, Response>(
     directory,
   });
   const localReplicas = new LocalReplicas({ machineOf, options, directory, routing }, layout);
-  await localReplicas.recover();
+  if (!awaitsPeers(directory.context)) await localReplicas.recover();
   return new ShardGroups({ machineOf, options, directory, routing, localReplicas });
 }
 
@@ -243,8 +243,8 @@ export class ShardGroups<State, Command, Response> implements Shards<State, Comm
   #reconcile(): void {
     const { directory, localReplicas, options } = this.#parts;
     this.#reconcileIn(directory.context.settings.heartbeatIntervalMs);
-    // The directory's group stands for the store. If it yields, the shards must not answer other nodes either.
-    if (directory.context.rival || isSuspended(directory.context))
+    // The directory's group stands for the store. If it yields or waits, the shards must not serve either.
+    if (directory.context.rival || isSuspended(directory.context) || awaitsPeers(directory.context))
       return this.#once('follow', () => localReplicas.suspend());
     const { shards } = directory.state.table;
     if (shards.length === 0 && directory.context.leader === directory.context.self) {

@@ -11,7 +11,10 @@ import { checkAllShards, recoveryRefused, type StoredGroup, storedGroups } from 
 export interface RecoverGroupsOptions {
   /** A system with the node's name and storage, and without a transport. No group may be open. */
   readonly system: System;
-  /** The other nodes of the new groups. Each becomes a voter once it runs with an empty disk and has caught up. */
+  /**
+   * The other nodes of the new groups. Each becomes a voter once it runs with an empty disk and has caught up.
+   * The groups serve once a majority of all their nodes votes.
+   */
   readonly peers: readonly string[];
   /**
    * A number that no fencing token of `coordinate` has exceeded. New tokens are higher.
@@ -108,7 +111,7 @@ function warningsOf(options: RecoverGroupsOptions, { peers, tokensAbove, at }: R
   return [
     `Writes that this disk of ${node} lacks are lost, even if they were acknowledged. Writes that timed out may take effect.`,
     'Each group ends at its own last entry, so recent work that spans groups or shards may be incomplete.',
-    `The new members are ${[node, ...peers].join(', ')}. Other nodes can join only with empty disks.`,
+    `The new members are ${[node, ...peers].join(', ')}. Other nodes can join only with empty disks.${peers.length > 0 ? ' The cluster serves once a majority has joined.' : ''}`,
     'Client sessions expire. Log indices and new revisions need 64 bits.',
     `New fencing tokens are above ${tokensAbove}${width}.`,
     `${counters} continue from the date ${new Date(at).toISOString()}. If it is not now, correct the clock first.`,

@@ -91,7 +91,6 @@ export class Restores {
     const backup = await this.#backUp();
     const others = this.#members.filter((node) => node !== backup.node);
     await this.#recover(fleet, backup.node);
-    fleet.unaware.add(backup.node);
     await this.#meet([backup.node], backup.node, others);
     await this.#checkStopped(backup.node);
     for (const node of others) await succeeds(fleet.world, 'a command succeeds', () => fleet.write(node));
