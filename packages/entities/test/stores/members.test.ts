@@ -58,8 +58,11 @@ test('a store with other peers on the same system keeps its own members', async 
 test('changeMembers refuses to skip a name that only other members have open', async () => {
   const nodes = new VirtualNodes();
   await nodes.start('abc', 'abc');
-  await nodes.open('bc', 'invoice');
+  await nodes.open('abc', 'invoice');
   await nodes.create('b', 'x', 'invoice');
+  await nodes.wipe('a');
+  await nodes.start('a', 'abc');
+  await nodes.clock.advance(3_000);
   const change = nodes.settle(nodes.store('a').changeMembers({ remove: ['c'] }));
   await expect(change).rejects.toMatchObject({ message: expect.stringContaining('"invoice" are open on') });
 });

@@ -31,7 +31,7 @@ class Cluster extends VirtualTime {
     clock: this.clock,
     commitMs: 5,
     route: ({ message }, deliver) => {
-      if ('question' in message && message.question === 'a') this.copies++;
+      if ('question' in message && Object(message.question).from === 'a') this.copies++;
       for (const ms of this.delays()) this.clock.setTimer(deliver, ms + ('question' in message ? 100 : 0));
     },
   });

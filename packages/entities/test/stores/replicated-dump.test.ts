@@ -16,8 +16,8 @@ class Nodes extends VirtualNodes {
   restore = (node: string, parts: StorePart[]) =>
     this.settle(this.#store(node).restore(this.node(node).system, streamOf(parts)));
 
-  async openTables(): Promise<void> {
-    for (const node of 'abc')
+  async openTables(nodes = 'abc'): Promise<void> {
+    for (const node of nodes)
       for (const name of NAMES)
         this.#tables.set(
           node + name,
@@ -95,8 +95,12 @@ test('a name that is not open is dumped, unless it runs on another node', async 
 
 test('a dump fails if other nodes run a name that this member has never opened', async () => {
   const nodes = await threeNodes();
-  await nodes.open('bc', 'refund');
+  await nodes.open('abc', 'refund');
   await nodes.create('b', '1', 'refund');
+  await nodes.wipe('a');
+  await nodes.boot('a', 'abc');
+  await nodes.openTables('a');
+  await nodes.clock.advance(3_000);
   await expect(nodes.dump('a')).rejects.toThrow('"refund" is open on b, but not on a');
   await nodes.open('a', 'refund');
   await nodes.kill('c');

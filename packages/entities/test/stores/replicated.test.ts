@@ -37,10 +37,13 @@ function createNodes() {
 describe('the replicated store', { tags: ['exhaustive'] }, () => {
   const create: CreateStore = async () => {
     const { nodes } = createNodes();
-    for (const node of ['a', 'b']) await nodes.start(node, {});
+    for (const node of 'abc') await nodes.start(node, {});
     const open = (node: string, name: string) =>
       replicatedStore({ peers: peersOf(node) }).open({ system: nodes.system(node), name, shards: SHARDS });
-    return async (name) => [await open('a', name), await open('b', name)];
+    return async (name) => {
+      await open('c', name);
+      return [await open('a', name), await open('b', name)];
+    };
   };
   testStoreContract(create);
   testHistoryContract(create);
@@ -50,6 +53,7 @@ test('a node with another number of shards can neither read nor write', async ()
   const { start } = createNodes();
   const a = await start('a');
   const { table } = await start('b', {}, 8);
+  await start('c');
   await a.table.commit([entityWrite('x')]);
   const mismatch = { code: 'ENTITY_SHARDS_MISMATCH', details: { stored: SHARDS, shards: 8 } };
   await expect(table.updateOwnership(assignment(0, 0))).rejects.toMatchObject(mismatch);
