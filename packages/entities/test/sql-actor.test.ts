@@ -402,7 +402,7 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
   test('after a crash, the result precedes timers, callbacks and requests', async () => {
     const work = vi.fn(add);
     await crashAfterCommit(jobOf(work, { beside: [{ src: fromCallback(() => {}) }] }));
-    expect((await storedRow()).format).toBe(4);
+    expect((await storedRow()).runs?.filter(({ result }) => result)).toHaveLength(1);
     const now = Date.now;
     const later = vi.spyOn(Date, 'now').mockImplementation(() => now() + 7_200_000);
     onTestFinished(() => later.mockRestore());
