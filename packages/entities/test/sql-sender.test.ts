@@ -43,7 +43,16 @@ const machine = setup({
     events: {} as { type: 'ADD'; item: unknown } | { type: 'LOCK' | 'UNLOCK' | 'END' | 'CRASH' },
     input: {} as unknown[] | undefined,
   },
-  schemas: { events: { ADD: v.object({ item: v.number() }) } },
+  schemas: {
+    events: {
+      ADD: v.object({
+        item: v.pipe(
+          v.unknown(),
+          v.check((item) => item !== 'text'),
+        ),
+      }),
+    },
+  },
 }).createMachine({
   context: ({ input }) => ({ items: input ?? [] }),
   initial: 'open',

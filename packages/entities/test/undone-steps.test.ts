@@ -26,3 +26,18 @@ it('a client that has seen a step in the store also sees its undo', async () => 
   for (const snapshot of await world.settle(Promise.all([read(), account.getSnapshot()])))
     expect(snapshot).toMatchObject({ revision: 3, context: { balance: 0 } });
 });
+
+it("a call fails if the write of its action's change in place fails", async () => {
+  const world = new TestInstances();
+  let faults = 0;
+  const join = ({ context }: { context: { guests: string[] } }): void => {
+    faults = context.guests.push('ann');
+  };
+  const machine = createMachine({ id: 'party', context: { guests: [] as string[] }, on: { JOIN: { actions: join } } });
+  const party = (await world.open('a', machine)).get('1');
+  await world.settle(party.create());
+  world.storeFault = (_, method) => (method === 'commit' && faults-- > 0 ? 'refused' : undefined);
+  const refusal = { code: 'CONTEXT_MUTATED', definite: false };
+  await expect(world.settle(party.send({ type: 'JOIN' }))).rejects.toMatchObject(refusal);
+  expect((await world.settle(party.getSnapshot()))?.context.guests).toEqual([]);
+});

@@ -88,7 +88,7 @@ export class Call implements EffectListener {
     const { isRepeat = false, outcome } = step;
     const { live, work } = this.#latest as Draft;
     // Actions that have not run yet must still see the values as XState would show them.
-    if (!defer) live.keeper?.takeStoredForm();
+    if (!defer) live.keeper?.release();
     return { snapshot: live.snapshot, error: work.error, isRepeat, ...(outcome && { outcome }) };
   }
 

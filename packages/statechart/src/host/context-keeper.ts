@@ -41,7 +41,8 @@ const contextOf = (actor: InternalActor): unknown =>
 export class ContextKeeper {
   readonly #tree: Tree;
   #objects: OwnObjects | undefined;
-  readonly #isRestored: boolean;
+  /** Whether the contexts consist of own objects before these are known, as after a restore. */
+  #isOwn: boolean;
   /** Whether a change between two steps waits to be stored. */
   #isUnsaved = false;
   #hasRunAsyncAction = false;
@@ -57,14 +58,14 @@ export class ContextKeeper {
 
   constructor(tree: Tree, isRestored: boolean) {
     this.#tree = tree;
-    this.#isRestored = isRestored;
+    this.#isOwn = isRestored;
   }
 
   /** A machine that is only restored to be read never needs them. */
   get #own(): OwnObjects {
     if (this.#objects) return this.#objects;
     this.#objects = new OwnObjects();
-    if (this.#isRestored) for (const context of this.#contexts()) this.#objects.claim(context);
+    if (this.#isOwn) for (const context of this.#contexts()) this.#objects.claim(context);
     return this.#objects;
   }
 
@@ -79,7 +80,7 @@ export class ContextKeeper {
     this.#objects = this.#own;
     // What a promise or an async action has changed meanwhile must outlast an undo of this step.
     if (wasKnown && (this.#tree.living.size > 1 || this.#hasRunAsyncAction)) this.#findChanges([]);
-    this.#isChecked = this.#isRestored && !wasKnown;
+    this.#isChecked = this.#isOwn && !wasKnown;
     this.#step = step;
   }
 
@@ -220,6 +221,16 @@ export class ContextKeeper {
     this.#objects?.takeStoredForm(this.#onChange);
   }
 
+  /**
+   * As `takeStoredForm`, for a machine that is dropped. It frees its tables, which V8 would otherwise keep with
+   * XState's actors until a full collection.
+   */
+  release(): void {
+    this.takeStoredForm();
+    this.#objects = undefined;
+    this.#isOwn = true;
+  }
+
   /** Call it before the first event of a step that follows from no other. */
   settle(): void {
     // The first actions of a new machine still wait.
@@ -245,7 +256,7 @@ export class ContextKeeper {
 
   readonly #onChange: ChangeListener = (watched, before) => {
     const step = this.#step;
-    if (step) step.isDirty = true;
+    if (step) step.isDirty = step.isChangedInPlace = true;
     else this.#isUnsaved = true;
     step?.onUndo(() => this.#own.revert(watched, before));
     for (const place of this.#places) {

@@ -51,6 +51,8 @@ export class StepTransaction {
   hasStarted = false;
   /** Whether stored data other than a snapshot has changed. */
   isDirty = false;
+  /** Whether code has changed a context in place during this step. */
+  isChangedInPlace = false;
   /** Whether the step has been committed. Only the cells of entities set it. */
   isStored = false;
   /** The number of events delivered in this step, used to detect endless loops. */

@@ -93,6 +93,15 @@ export class EntityMachine implements CellDriver {
     return actors.flatMap((actor) => this.#runner?.waiting.get(actor) ?? []);
   }
 
+  /** Whether an action of the request's stored step has changed the context in place, and that is not stored yet. */
+  owesChangeOf({ caller, sequence }: NumberedRequest): boolean {
+    return [...(this.#committing ?? []), ...(this.#ready ?? [])].some(({ effects }) => {
+      const request = (effects?.receipt as StepCause | undefined)?.request;
+      const isOwn = request?.caller === caller && request.sequence === sequence;
+      return isOwn && !!effects?.previous && effects.transaction.isChangedInPlace && !effects.failure;
+    });
+  }
+
   get isLeaving(): boolean {
     return isLeftToNextOwner(this.#row);
   }

@@ -281,6 +281,7 @@ export class Callers {
       TEMPORARY.includes(code) ||
       hasThrown ||
       (code === 'EVENT_REFUSED' && message.includes('its reason was lost')) ||
+      (code === 'CONTEXT_MUTATED' && app.oracle.changesInPlace(what)) ||
       code === 'ENTITY_NOT_FOUND' ||
       (code === 'KEY_REUSED' && what.startsWith('reuse')) ||
       (['ENTITY_EXISTS', 'ENTITY_DONE'].includes(code) && isTransient(id));
