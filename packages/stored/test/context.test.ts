@@ -47,6 +47,7 @@ it('shows an action the context of its own place in the step', async () => {
 
 describe('a change of the context in place', () => {
   const JOIN = { type: 'JOIN', text: 'ann' };
+  const count = assign(({ context }) => ({ count: context.notes.length }));
   const later = async (args: Args) => push(await new Promise((resolve) => setImmediate(resolve, args)));
   const promising = (src: (args: Args) => unknown) => ({
     initial: 'idle',
@@ -92,7 +93,6 @@ describe('a change of the context in place', () => {
   });
 
   it('by the action of an overdue timer is stored before the event', async () => {
-    const count = assign({ count: ({ context }: Args) => context.notes.length });
     const { table, rooms } = await room({ after: { 5: { actions: push } }, on: { COUNT: { actions: count } } });
     table.now += 5;
     expect((await rooms.send('1', { type: 'COUNT' })).snapshot.context.count).toBe(1);
@@ -118,7 +118,7 @@ describe('a change of the context in place', () => {
   });
 
   it.each([
-    ['the rest of the step has missed it', [push, assign({ count: ({ context }: Args) => context.notes.length })]],
+    ['the rest of the step has missed it', [push, count]],
     ['it cannot be stored', ({ context }: Args) => void context.notes.push(() => {})],
     ['its save throws', push],
   ])('fails the call if %s', async (why, actions) => {

@@ -28,7 +28,7 @@ const parcel = createMachine({
 
 /** With `isBroken`, the steps of the reminder and of a receipt throw. */
 function orderOf(charge: (cents: number) => Promise<unknown>, isBroken = false) {
-  const check = assign(() => (isBroken ? JSON.parse('{') : {}));
+  const check = assign(() => (isBroken ? JSON.parse('{') : {})) as never;
   return setup({ actors: { parcel, charge: fromPromise(({ input }) => charge(input as number)) } }).createMachine({
     context: ({ spawn }) => ({ ...VALUES, cents: 0, parcel: spawn('parcel', { id: 'parcel' }) }),
     initial: 'cart',
