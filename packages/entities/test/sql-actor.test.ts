@@ -167,40 +167,18 @@ describe.skipIf(lacksPostgres)('fromSql', { timeout: 30_000 }, () => {
     subscription.unsubscribe();
   });
 
-  test.for([true, false])('logs the use of a pool only if the function uses one: %s', async (usesPool) => {
+  test.for(['its client', 'a pool', 'a pool, and catches the error'])('a function that uses %s', async (way) => {
     const work: Work = async ({ client }) => {
       await client.query('SELECT 1');
       await jobs.get('other').getSnapshot();
-      await (usesPool ? admin : client).query(ADD);
+      const adding = (way === 'its client' ? client : admin).query(ADD);
+      await (way.endsWith('error') ? adding.catch(() => {}) : adding);
     };
-    const { jobs, job, logs } = await host(jobOf(work), postgresPool(server.url));
+    const { jobs, job } = await host(jobOf(work), postgresPool(server.url));
     await job.create(undefined);
-    await outcomeOf(job);
-    expect(logs).toEqual(usesPool ? ['POSTGRES_WORK_OUTSIDE'] : []);
-  });
-
-  test('looks for the use of a pool in the first 1,000 calls of each function', { timeout: 300_000 }, async () => {
-    let calls = 0;
-    const often: Work = async ({ client }) => void (await (++calls > 1_000 ? admin : client).query(ADD));
-    const rare: Work = async () => void (await admin.query(ADD));
-    const states = {
-      often: { invoke: { src: 'often', onDone: [{ guard: () => calls > 1_000, target: 'idle' }, 'again'] } },
-      again: { always: 'often' },
-      idle: { on: { NEXT: 'rare' } },
-      rare: { invoke: { src: 'rare', onDone: 'idle' } },
-    };
-    const actors = { often: fromSql(often), rare: fromSql(rare) };
-    const { job, logs } = await host(
-      createMachine({ initial: 'often', states } as never, { actors }),
-      postgresPool(server.url),
-    );
-    const untilIdle = () => job.waitFor(({ value }) => value === 'idle', { timeoutMs: 120_000 });
-    await job.create(undefined);
-    await untilIdle();
-    expect([calls, logs]).toEqual([1_001, []]);
-    await job.send({ type: 'NEXT' });
-    await untilIdle();
-    expect(logs).toEqual(['POSTGRES_WORK_OUTSIDE']);
+    const { value, error } = await outcomeOf(job);
+    const expected = way === 'its client' ? ['paid', undefined, 1] : ['failed', 'POSTGRES_WORK_OUTSIDE', 0];
+    expect([value, error, await count()]).toEqual(expected);
   });
 
   describe.for(lacksPgbouncer ? ['directly'] : ['directly', 'behind PgBouncer'])('%s', (way) => {

@@ -28,6 +28,12 @@ export function checkPrefix(prefix: string): void {
   if (problem) throw problem;
 }
 
+/** Without a revision, `cas` would write unconditionally. @throws SynodError `KV_REQUEST_INVALID`. */
+export function checkedRevision(revision: number): number {
+  if (Number.isSafeInteger(revision) && revision >= 0) return revision;
+  throw requestInvalid('the revision of cas is a whole number, or 0 for a key that must not exist');
+}
+
 /** Validates a lifetime and returns only the field that is set. */
 export function checkedLifetime({ lease, ttlMs }: KvLifetime): KvLifetime {
   if (lease === undefined)

@@ -23,6 +23,7 @@ import type { KvChange, KvFilter } from './changes.ts';
 import {
   checkedFilter,
   checkedLifetime,
+  checkedRevision,
   checkedTransaction,
   checkPrefix,
   errorOfRefusal,
@@ -94,8 +95,8 @@ export class KvRequests implements KvApi {
     return { revision: response.type === 'absent' ? null : response.revision };
   }
 
-  cas(key: string, expected: number, value: string, options: KvOptions & KvLifetime = {}) {
-    return this.put(key, value, { ...options, expected });
+  async cas(key: string, expected: number, value: string, options: KvOptions & KvLifetime = {}) {
+    return this.put(key, value, { ...options, expected: checkedRevision(expected) });
   }
 
   async list(query: KvListQuery = {}, options?: KvReadOptions): Promise<KvPage> {

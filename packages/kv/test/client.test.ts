@@ -27,6 +27,13 @@ const rejection = (promise: Promise<unknown>) =>
 const NOBODY = 'http://127.0.0.1:1';
 
 describe('a client', () => {
+  it.each([undefined, null, '0', Number.NaN, -1])('refuses %o as the revision of cas', async (revision) => {
+    const client = createKvClient({ endpoints: http.urls });
+    const refusal = await rejection(client.cas('owner', revision as never, 'ann'));
+    expect(refusal).toMatchObject({ code: 'KV_REQUEST_INVALID', definite: true });
+    expect(await client.get('owner')).toBeNull();
+  });
+
   it('reads and writes', async () => {
     const client = createKvClient({ endpoints: http.urls });
     const key = 'a/grüße 🦊?#%';

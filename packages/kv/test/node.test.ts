@@ -31,6 +31,14 @@ const rejection = (promise: Promise<unknown>) =>
   );
 
 describe('requests', () => {
+  it('include no cas without a revision', async () => {
+    const { cluster, settle } = await virtual();
+    const node = cluster.node(cluster.leader() as string);
+    const refusal = await settle(rejection(node.cas('owner', undefined as never, 'ann')));
+    expect(refusal).toMatchObject({ code: 'KV_REQUEST_INVALID', definite: true });
+    expect(await settle(node.get('owner'))).toBeNull();
+  });
+
   it('are served by any node', async () => {
     const { cluster, settle } = await virtual();
     const leader = cluster.leader() as string;

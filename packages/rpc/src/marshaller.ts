@@ -20,7 +20,7 @@ const isObject = (value: unknown): value is object => typeof value === 'object' 
 /** One side's cumulative marshalling costs. */
 export interface MarshallingStats {
   readonly marshallingMs: number;
-  /** Bytes that were written into frames and rings, or copied for another thread or out of rings. */
+  /** Bytes that were copied: at a call or a return, into frames and rings, for another thread, or out of rings. */
   readonly copiedBytes: number;
 }
 
@@ -64,7 +64,7 @@ export class Marshaller {
 
   /**
    * Snapshots a value for a message that may be sent later or resent.
-   * Objects and arrays are copied; strings and bytes are shared.
+   * Objects, arrays and bytes are copied.
    * @throws SynodError `NOT_SERIALISABLE`, `VALUE_TOO_LARGE`.
    */
   capture(value: unknown, what: string, maxBytes: number): unknown {
@@ -122,7 +122,8 @@ export class Marshaller {
     } else if (isObject(value)) {
       if (isBytes(value)) {
         this.size += value.length;
-        return value.constructor === Uint8Array ? value : new Uint8Array(value.buffer, value.byteOffset, value.length);
+        this.copiedBytes += value.length;
+        return new Uint8Array(value);
       }
       if (depth >= MAX_DEPTH)
         throw new SynodError('NOT_SERIALISABLE', `Cannot send ${what}; it has a cycle, or is nested too deeply.`);

@@ -23,11 +23,23 @@ import {
 
 const bytesOf = (length: number) => Buffer.alloc(length, `bytes of ${length}`);
 
-it('a URL that leads to this thread is called directly, without a copy', async () => {
+it('a URL that leads to this thread is called directly', async () => {
   const client = await connectBank((await serveBank(newCounters(), { port: 0 })).url);
   const bytes = new Uint8Array(1_000);
   expect(client.via).toBe('direct');
-  expect(await client.call.echo(bytes)).toBe(bytes);
+  expect(await client.call.echo(bytes)).toEqual(bytes);
+});
+
+it.each([true, false])('calls and results carry the bytes as they were (local: %s)', async (local) => {
+  const bytes = v.instance(Uint8Array);
+  const files = defineInterface('files', { copy: { input: v.object({ chunk: bytes }), output: bytes } });
+  const result = new Uint8Array(1);
+  const copy = ({ chunk }: { chunk: Uint8Array }) => result.fill(chunk[0] as number);
+  const server = await closing(serve(files, { copy }, { port: 0, token: TOKEN }));
+  const { call } = await closing(connect(files, server.url, { token: TOKEN, local }));
+  const chunk = Buffer.alloc(1);
+  const copies = await Promise.all([1, 2, 3].map((value) => call.copy({ chunk: chunk.fill(value) })));
+  expect(copies.map(([value]) => value)).toEqual([1, 2, 3]);
 });
 
 describe('a server in another thread', () => {
@@ -88,7 +100,7 @@ describe('a ring', () => {
     expect(bytesOf(1_000).equals((await kept) as Uint8Array)).toBe(true);
   });
 
-  it('lets a borrowing procedure read its argument in place, after a single copy', async () => {
+  it('lets a borrowing procedure read its argument in place, in the ring', async () => {
     const { port1, port2 } = new MessageChannel();
     const shape = { input: v.instance(Uint8Array), output: v.boolean() };
     const memory = defineInterface('memory', { borrowed: { ...shape, borrows: true }, owned: shape });
@@ -96,11 +108,11 @@ describe('a ring', () => {
     const server = await closing(serve(memory, { borrowed: isShared, owned: isShared }, { thread: port1 }));
     const client = await closing(connect(memory, port2, { clock: createVirtualClock() }));
     expect(await client.call.borrowed(new Uint8Array(100_000))).toBe(true);
-    expect((client.stats().copiedBytes + server.stats().copiedBytes) / 100_000).toBeCloseTo(1, 1);
+    expect((client.stats().copiedBytes + server.stats().copiedBytes) / 100_000).toBeCloseTo(2, 1);
     expect(await client.call.owned(new Uint8Array(100_000))).toBe(false);
   });
 
-  it('is bypassed by large byte arrays, which are copied once and owned by the receiver', async () => {
+  it('is bypassed by large byte arrays, which are copied twice each way and owned by the receiver', async () => {
     const { port1, port2 } = new MessageChannel();
     const server = await serveBank(newCounters(), { thread: port1 });
     const client = await connectBank(port2, { clock: createVirtualClock() });
@@ -109,7 +121,7 @@ describe('a ring', () => {
     expect(echoed.map((bytes, at) => Buffer.compare(bytes, sent[at] as Uint8Array))).toEqual(sent.map(() => 0));
     expect(echoed.map(({ buffer }) => buffer.byteLength)).toEqual(sent.map(({ length }) => length));
     expect((client.stats().copiedBytes + server.stats().copiedBytes) / (1_000_000 + MIN_OUT_OF_BAND_BYTES)).toBeCloseTo(
-      2,
+      4,
       2,
     );
   });

@@ -36,6 +36,12 @@ export const otherResourcesError = (id: string, resources: readonly string[]) =>
 /** `first` is the result of the transaction that has the key. */
 export const otherWorkError = (first: TransactionResult) => keyReusedError(`Transaction ${first.id}`, first);
 
+/** Describes a result of `prepare` that is falsy, but neither `false` nor `undefined`, such as a count of no rows. */
+export function describeUnclearVote(result: unknown): string | undefined {
+  if (result || result === false || result === undefined) return undefined;
+  return `returned ${result === '' ? 'an empty string' : result}; return true to agree, or false to refuse`;
+}
+
 /** Describes an error of `prepare`. The text follows the resource's name in the reason for the abort. */
 export const describeRefusal = (error: unknown): string =>
   isSynodError(error) && error.code === KEY_TAKEN

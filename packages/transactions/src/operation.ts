@@ -1,7 +1,7 @@
 import { type Address, actorOf, isSynodError, nodeOf } from '@synod/protocol';
 import { Call, type CallDetails, detailsOf } from './call.ts';
 import { unpackOperation } from './codec.ts';
-import { describeFailure, describeRefusal, notAppliedError } from './errors.ts';
+import { describeFailure, describeRefusal, describeUnclearVote, notAppliedError } from './errors.ts';
 import type { NodeContext } from './node.ts';
 import type { Resources } from './resources.ts';
 import { backOffMs, MAX_BACK_OFF_MS } from './scheduler.ts';
@@ -12,6 +12,12 @@ type Host = NodeContext & { readonly resources: Resources };
 interface Preparation extends Pick<CallDetails, 'key' | 'prepareTimeoutMs'> {
   readonly participants: readonly Address[];
   readonly ordered?: boolean | undefined;
+}
+
+function toRefusal(result: unknown): string | undefined {
+  if (result === false) return 'refused.';
+  const unclear = describeUnclearVote(result);
+  return unclear && `${unclear}.`;
 }
 
 /** One operation of a transaction. It calls its resource, one call at a time. */
@@ -51,7 +57,6 @@ export class Operation {
     const { node, settings } = this.#host;
     const rest = ordered ? participants.slice(participants.indexOf(`${this.resource}@${node}`) + 1) : [];
     const later = rest.flatMap((each) => (nodeOf(each) === node && settings.resources.get(actorOf(each))) || []);
-    const toRefusal = (result: unknown) => (result === false ? 'refused.' : undefined);
     const refusal = this.#invoke('prepare', { key, prepareTimeoutMs, later }).then(toRefusal, describeRefusal);
     this.#preparing = refusal;
     return refusal;

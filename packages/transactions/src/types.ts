@@ -19,7 +19,7 @@ export interface ResourceCall {
 export interface Resource<Operation = unknown> {
   /**
    * Ensures that `commit` can succeed, even after a crash. It refuses by returning `false` or by throwing.
-   * It is called at most once for an id.
+   * `0` and `null` abort too, as a mistake. It is called at most once for an id.
    */
   prepare(id: string, operation: Operation, call: ResourceCall): unknown;
   /** Applies the operation. It is repeated until it succeeds, and may be repeated after a crash. */

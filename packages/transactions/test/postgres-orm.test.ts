@@ -15,7 +15,7 @@ import { ADD, add, sharedDatabase } from './postgres-support.ts';
 type Work = (client: pg.PoolClient, pool: pg.Pool) => unknown;
 type Tables = { accounts: { id: string; cents: number } };
 
-const OUTSIDE = 'POSTGRES_WORK_OUTSIDE';
+const OUTSIDE = { decision: 'abort', reason: expect.stringContaining('used a pool instead of its client') };
 const UNUSED = 'POSTGRES_CLIENT_UNUSED';
 
 const accounts = pgTable('accounts', { id: text(), cents: integer() });
@@ -60,14 +60,6 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
   });
 
   it.each<[string, Work, string[]]>([
-    ['uses Drizzle on the pool', (_, pool) => drizzleUpdate(pool), [OUTSIDE, UNUSED]],
-    [
-      'uses Kysely on the pool',
-      (_, pool) => kyselyUpdate(new Kysely({ dialect: new PostgresDialect({ pool }) })).execute(),
-      [OUTSIDE, UNUSED],
-    ],
-    ['uses its client, then the pool', (client, pool) => client.query('SELECT').then(() => pool.query(ADD)), [OUTSIDE]],
-    ['uses the pool, and refuses', (_, pool) => pool.query(ADD).then(() => false), [OUTSIDE]],
     ['uses an unknown pool', () => db.sql(ADD), [UNUSED]],
     ['drops a lazy query', (client) => void drizzleUpdate(client), [UNUSED]],
     ['returns a lazy query that runs when it is awaited', (client) => drizzleUpdate(client), []],
@@ -78,18 +70,56 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     expect(logged).toEqual(codes);
   });
 
-  it('logs a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
+  it.each<[string, Work]>([
+    ['Drizzle on the pool', (_, pool) => drizzleUpdate(pool)],
+    ['Kysely on the pool', (_, pool) => kyselyUpdate(new Kysely({ dialect: new PostgresDialect({ pool }) })).execute()],
+    ['a query on the pool', (_, pool) => pool.query(ADD)],
+    ['a query on the pool whose error is caught', (_, pool) => pool.query(ADD).catch(() => true)],
+    ['a query on the pool with a callback', (_, pool) => new Promise((resolve) => pool.query(ADD, resolve))],
+  ])('aborts, and changes nothing, for %s', async (_, work) => {
+    const { run, logged } = await start((client, pool) => client.query('SELECT').then(() => work(client, pool)));
+    expect(await run()).toMatchObject(OUTSIDE);
+    expect([await db.cents(), logged]).toEqual([0, []]);
+  });
+
+  it('refuses the pool to work that outlasts its abort', async () => {
+    let resume = () => {};
+    let late: Promise<unknown> | undefined;
+    const pool = postgresPool(db.server.url);
+    const work = () => {
+      late = new Promise<void>((resolve) => {
+        resume = resolve;
+      }).then(() => pool.query(ADD));
+      return late;
+    };
+    const { run } = await host(postgresResource(pool, work), 2_000);
+    expect(await run()).toMatchObject({ decision: 'abort' });
+    resume();
+    await expect(late).rejects.toMatchObject({ code: 'POSTGRES_WORK_OUTSIDE' });
+    expect(await db.cents()).toBe(0);
+  });
+
+  it.each([0, 0n, null, '', Number.NaN])('aborts if work or prepare returns %o', async (result) => {
+    const aborted = { decision: 'abort', reason: expect.stringContaining('return true to agree, or false to refuse.') };
+    const unclear = await start((client) => client.query(ADD).then(() => result));
+    expect(await unclear.run()).toMatchObject(aborted);
+    const agreeing = await start((client) => client.query(ADD));
+    expect(await agreeing.run({}, result as never)).toMatchObject(aborted);
+    expect(await db.cents()).toBe(0);
+  });
+
+  it('refuses a query on a pool of otherPools, and leaves the class of the pools alone', async () => {
     const pool = postgresPool(db.server.url);
     const other = postgresPool(db.server.url);
     const driver: pg.Pool = Object.getPrototypeOf(Object.getPrototypeOf(pool));
     const work = (client: pg.PoolClient) => Promise.resolve(add(client)).then(() => other.query('SELECT'));
-    const { run, logged } = await host(postgresResource(pool, work, { otherPools: [other] }));
+    const { run } = await host(postgresResource(pool, work, { otherPools: [other] }));
     expect(String(driver.connect)).toContain('_pendingQueue');
     // A tracer may start after Synod.
     const traced = vi.spyOn(driver, 'connect');
     onTestFinished(() => traced.mockRestore());
-    await run();
-    expect(logged).toEqual([OUTSIDE]);
+    expect(await run()).toMatchObject(OUTSIDE);
+    await other.query('SELECT');
     expect(traced.mock.contexts).toContain(other);
   });
 
@@ -98,21 +128,11 @@ describe.skipIf(lacksPostgres)('work and its client', { tags: ['exhaustive'], ti
     expect(open).toThrow('otherPools must be a list of pools');
   });
 
-  it("logs a query on another resource's pool", async () => {
+  it("refuses a query on another resource's pool", async () => {
     const other = postgresPool(db.server.url);
     postgresResource(other, add);
-    const { run, logged } = await start((client) => Promise.all([add(client), other.query('SELECT')]));
-    await run();
-    expect(logged).toEqual([OUTSIDE]);
-  });
-
-  it('names work that exhausts the pool, also to the transactions that wait for it', async () => {
-    const pool = postgresPool(db.server.url, { max: 1 });
-    const { run } = await host(
-      postgresResource(pool, () => pool.query('SELECT')),
-      1_000,
-    );
-    for (const { reason } of await Promise.all([run(), run()])) expect(reason).toMatch(/did not vote.*full pool/);
+    const { run } = await start((client) => Promise.all([add(client), other.query('SELECT')]));
+    expect(await run()).toMatchObject(OUTSIDE);
   });
 
   it('commits work whose result has a cycle and a settled promise', async () => {

@@ -3,7 +3,14 @@
 export { endSessions } from './abandoned.ts';
 export { transactionControlIn } from './control.ts';
 export { PostgresListener } from './listener.ts';
-export { connectionsOf, createPostgresQuery, isPool, observeRequests, type PostgresConnections } from './pool.ts';
+export {
+  connectionsOf,
+  createPostgresQuery,
+  isPool,
+  observeRequests,
+  type PostgresConnections,
+  poolUsedError,
+} from './pool.ts';
 export {
   isLockTimeout,
   type PostgresQuery,

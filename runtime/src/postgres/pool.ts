@@ -79,7 +79,8 @@ function connectUnobserved(pool: DriverPool): Promise<PostgresClient> {
   }
 }
 
-type RequestListener = (pool: object, isFull: boolean) => void;
+/** Returns the error with which the caller's request fails, if it must. */
+type RequestListener = () => Error | undefined;
 
 /** The wrapper of a pool's `connect`, the method that it calls, and its listeners. */
 interface Observation {
@@ -90,6 +91,21 @@ interface Observation {
 
 const observations = processWide('postgresObservations', () => new WeakMap<object, Observation>());
 
+function refusalOf(listeners: ReadonlySet<RequestListener>): Error | undefined {
+  for (const listener of listeners) {
+    const refusal = listener();
+    if (refusal) return refusal;
+  }
+  return undefined;
+}
+
+/** `who` is the function that has asked a pool for a connection. */
+export const poolUsedError = (who: string) =>
+  new SynodError(
+    'POSTGRES_WORK_OUTSIDE',
+    `${who} used a pool instead of its client, so that query did not run; run all statements on the client, also reads and those of an ORM.`,
+  );
+
 function observe(pool: DriverPool): Observation {
   const own = Object.hasOwn(pool, 'connect') ? pool.connect : undefined;
   // A tracer may replace the method of the class later.
@@ -97,9 +113,10 @@ function observe(pool: DriverPool): Observation {
   const listeners = new Set<RequestListener>();
   const wrapper = new Proxy(pool.connect, {
     apply(_, self, args) {
-      const isFull = pool.totalCount - pool.idleCount + pool.waitingCount >= Number(pool.options?.max);
-      if (!requests.isOwn) for (const listener of listeners) listener(pool, isFull);
-      return Reflect.apply(inner(), self, args);
+      const refusal = requests.isOwn ? undefined : refusalOf(listeners);
+      if (!refusal) return Reflect.apply(inner(), self, args);
+      // `pool.query` passes a callback.
+      return typeof args[0] === 'function' ? process.nextTick(args[0], refusal) : Promise.reject(refusal);
     },
   });
   replaceProperty(pool, 'connect', wrapper);
@@ -107,7 +124,7 @@ function observe(pool: DriverPool): Observation {
 }
 
 /**
- * Calls `listener` within each request of the app for a connection of `pools`. That includes `pool.query`.
+ * Lets `listener` refuse each request of the app for a connection of `pools`. That includes `pool.query`.
  * A pool's events cannot serve for this, because they may fire within another caller's `release`.
  * @throws SynodError `POSTGRES_INVALID`.
  */

@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import { checkOptions } from '@synod/statechart/internal';
 import * as v from 'valibot';
-import { checkedFilter, checkedLifetime, checkedTransaction, checkPrefix } from '../checks.ts';
+import { checkedFilter, checkedLifetime, checkedRevision, checkedTransaction, checkPrefix } from '../checks.ts';
 import { partlyDeletedError } from '../errors.ts';
 import { checkKey, checkValue } from '../limits.ts';
 import { withPosition } from '../position.ts';
@@ -113,7 +113,7 @@ function keyMethods(calls: CallSender): Pick<KvClient, 'get' | 'put' | 'delete' 
       const call = { method: 'DELETE', path: pathOf(key), key, headers: conditionOf(options) } as const;
       return { revision: (await calls.write(call, responseSchemas.delete)).revision };
     },
-    cas: (key, expected, value, options) => put(key, value, { ...options, expected }),
+    cas: async (key, expected, value, options) => put(key, value, { ...options, expected: checkedRevision(expected) }),
   };
 }
 

@@ -143,15 +143,14 @@ export class ProcedureExecution implements CallContext {
 
   #prepare(procedure: ExportedProcedure, answer: unknown): unknown {
     const output = validateValue(procedure.stream ?? procedure.output, answer);
-    if (!output.issues) return this.#capture(procedure, output.value);
+    if (!output.issues) return this.#capture(output.value);
     throw new SynodError('RESULT_INVALID', `Invalid result of ${this.#name}: ${describeIssues(output.issues)}.`);
   }
 
-  #capture({ borrows }: ExportedProcedure, value: unknown): unknown {
+  #capture(value: unknown): unknown {
     const { marshaller, limits } = this.#service;
     try {
-      const captured = marshaller.capture(value, 'the result', limits.maxValueBytes);
-      return borrows ? marshaller.own(captured) : captured;
+      return marshaller.capture(value, 'the result', limits.maxValueBytes);
     } catch (error) {
       throw isSynodError(error) ? new Unsendable(error.code, error.message) : error;
     }
@@ -168,7 +167,7 @@ export class ProcedureExecution implements CallContext {
     if (error instanceof Unsendable || error instanceof StreamOverflow) to.failed(failure(error, 'yes'), 0);
     else if (isSynodError(error) && procedure.errors?.includes(error.code)) {
       try {
-        const details = this.#capture(procedure, { ...error.details }) as Failure['details'];
+        const details = this.#capture({ ...error.details }) as Failure['details'];
         return to.failed({ ...failure(error, 'yes'), details }, this.#service.marshaller.size);
       } catch (cause) {
         return this.#fail(procedure, cause);

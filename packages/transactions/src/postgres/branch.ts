@@ -152,7 +152,8 @@ export class Branch {
         ${untracked} PREPARE TRANSACTION ${sqlText(this.#gid)}`);
       isReusable = true;
       // An ORM sends a query that is not awaited only after `work` has returned. The commit would lack it.
-      if (session.misuse) throw session.misuse;
+      const misuse = session.misuse ?? this.#report?.misuse;
+      if (misuse) throw misuse;
       return true;
     } finally {
       interruption.end();

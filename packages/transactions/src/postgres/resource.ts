@@ -7,7 +7,7 @@ import type { Resource, ResourceCall } from '../types.ts';
 import { Branch } from './branch.ts';
 import { type Database, openDatabase } from './database.ts';
 import { Keys } from './keys.ts';
-import { explainExhaustion, WorkReport } from './work-report.ts';
+import { WorkReport } from './work-report.ts';
 
 /** The client's type where it is not inferred from the pool. Apps without PostgreSQL lack the types of `pg`. */
 interface QueryClient {
@@ -64,7 +64,7 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
   pool: PoolOf<Client>,
   work: (client: Client, operation: Operation, id: string) => unknown,
   options: {
-    /** The app's further pools. If `work` uses one of them, or `pool`, the node logs `POSTGRES_WORK_OUTSIDE`. */
+    /** The app's further pools. A query of `work` on one of them, or on `pool`, fails and aborts the transaction. */
     readonly otherPools?: readonly PostgresPool[];
   } = {},
 ): Required<Resource<Operation>> {
@@ -74,7 +74,7 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       'POSTGRES_INVALID',
       'postgresResource needs a pool and a function; pass new pg.Pool({ connectionString }) and async (client, operation) => { … }.',
     );
-  for (const pools of [options.otherPools ?? [], [pool as PostgresPool]]) observeRequests(pools, WorkReport.poolUsed);
+  for (const pools of [options.otherPools ?? [], [pool as PostgresPool]]) observeRequests(pools, WorkReport.refusePool);
   const database = openDatabase(pool as PostgresPool);
   const keys = new Keys(database);
   const branches = new Map<string, Pick<Branch, 'commit' | 'abort'>>();
@@ -95,9 +95,7 @@ export function postgresResource<Operation = unknown, Client = QueryClient>(
       const gid = prefixOf(call) + id;
       const details = enter(call);
       const beganAt = performance.now();
-      if (details)
-        details.explainDelay = () =>
-          database.pooler.explainDelay(beganAt) ?? explainExhaustion(pool, beganAt - details.prepareTimeoutMs);
+      if (details) details.explainDelay = () => database.pooler.explainDelay(beganAt);
       // Until the key is bound, the database holds nothing that `abort` must undo.
       branches.set(gid, NOTHING_HELD);
       if (details?.key !== undefined) {

@@ -1,4 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { SynodError } from '@synod/protocol';
+import { poolUsedError } from '@synod/runtime/internal/postgres';
 import type { CallDetails } from '../call.ts';
 
 const RULE =
@@ -9,43 +11,39 @@ const current = new AsyncLocalStorage<WorkReport | undefined>();
 /** The resources that have logged an unused client. Work may have nothing to do, so each logs that only once. */
 const reported = new WeakSet<object>();
 
-/** When a `work` last asked each pool for a connection while it had none left. */
-const exhaustedAt = new WeakMap<object, number>();
-
-/** Returns a sentence about the pool, if a `work` has had to wait for it after the time `since`. */
-export function explainExhaustion(pool: object, since: number): string | undefined {
-  if ((exhaustedAt.get(pool) ?? since) <= since) return undefined;
-  return 'Work that holds a connection has asked the full pool for another; run all its queries on its client, also reads.';
-}
-
 /** Runs Synod's own code, which `work` has called, without attributing it to `work`. */
 export const outsideWork = <T>(call: () => T): T => current.run(undefined, call);
 
-/**
- * Logs the signs that one transaction's `work` runs statements outside it.
- * They abort nothing: a read changes no data, and an abort would leave a write without its counterparts.
- */
+/** Refuses the pools to one transaction's `work`, and logs other signs that it runs statements outside it. */
 export class WorkReport {
+  /** Set once `work` has used a pool. The transaction lacks that statement, even if `work` has caught the error. */
+  misuse: SynodError | undefined;
   readonly #resource: object;
   readonly #details: CallDetails | undefined;
   #isOver = false;
+  #running = 0;
 
   constructor(resource: object, details: CallDetails | undefined) {
     this.#resource = resource;
     this.#details = details;
   }
 
-  /** Call it when the app asks a pool for a connection. It logs that if the caller is a `work`. */
-  static poolUsed(pool: object, isFull: boolean): void {
+  /** Call it when the app asks a pool for a connection. It returns an error if the caller is a `work`. */
+  static refusePool(): SynodError | undefined {
     const report = current.getStore();
-    if (!report || report.#isOver) return;
-    if (isFull) exhaustedAt.set(pool, performance.now());
-    report.#warn('POSTGRES_WORK_OUTSIDE', `used a pool instead of its client. ${RULE}`);
+    if (!report || (report.#isOver && report.#running === 0)) return undefined;
+    report.misuse ??= poolUsedError('The function of postgresResource');
+    return report.misuse;
   }
 
-  /** Attributes all that `work` starts to this report, until `end`. */
-  follow<T>(work: () => T): T {
-    return current.run(this, work);
+  /** Attributes all that `work` starts to this report, until `end`. Work that outlasts an abort stays attributed. */
+  async follow<T>(work: () => Promise<T>): Promise<T> {
+    this.#running++;
+    try {
+      return await current.run(this, work);
+    } finally {
+      this.#running--;
+    }
   }
 
   end(): void {

@@ -1,5 +1,6 @@
 import { transactionControlIn } from '@synod/runtime/internal/postgres';
 import { isMap, isSet, localPrototypeOf } from '@synod/statechart/internal';
+import { describeUnclearVote } from '../errors.ts';
 import { endedWorkError, invalidWorkError } from './errors.ts';
 import { outsideWork, type WorkReport } from './work-report.ts';
 import type { WorkSession } from './work-session.ts';
@@ -75,16 +76,19 @@ export async function runWork(
   };
   try {
     const result = await work(viewOf(session, { query, release() {} }));
+    if (report?.misuse) throw report.misuse;
     if (session.misuse || session.hasEnded) throw session.misuse ?? endedWorkError();
     // The caller of that query may have further statements, which would be missing from the commit.
     if (running > 0 && result !== false) throw invalidWorkError('returned during a query; await every query');
     if (holdsLazyQuery(result))
       throw invalidWorkError('returned a query instead of its result; call its execute(), and await that');
+    const unclear = describeUnclearVote(result);
+    if (unclear) throw invalidWorkError(unclear);
     if (!isUsed && result !== false) report?.clientUnused();
     return result;
   } catch (error) {
     // An ORM may have wrapped the error that names the cause.
-    throw session.misuse ?? error;
+    throw report?.misuse ?? session.misuse ?? error;
   } finally {
     isOver = true;
   }

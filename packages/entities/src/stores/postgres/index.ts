@@ -40,8 +40,8 @@ export interface PostgresStoreOptions {
   /** Milliseconds to wait for a connection, and then for a response before discarding the connection. Default 5,000. */
   readonly timeoutMs?: number;
   /**
-   * The app's further pools. If a function of `fromSql` uses one of them, or the store's, within its first 1,000 calls
-   * in a process, the host logs `POSTGRES_WORK_OUTSIDE`.
+   * The app's further pools. A function of `fromSql` that uses one of them, or the store's, fails with
+   * `POSTGRES_WORK_OUTSIDE`. Before Node 24, Synod looks for that only in its first 1,000 calls in a process.
    */
   readonly otherPools?: readonly PostgresPool[];
 }

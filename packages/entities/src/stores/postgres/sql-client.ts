@@ -62,6 +62,11 @@ export class LentClient {
     if (this.#misuse) throw this.#misuse;
   }
 
+  /** Records a broken rule. The call then fails, even if the function catches the error. */
+  fail(misuse: SynodError): void {
+    this.#misuse ??= misuse;
+  }
+
   revoke(): void {
     if (this.#phase === 'running') this.#phase = 'aborted';
   }

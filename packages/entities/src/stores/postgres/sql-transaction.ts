@@ -12,7 +12,7 @@ import type { EntityWrite } from '../../contract/store.ts';
 import { encodeRow, JoinedBytes } from './columns.ts';
 import type { PostgresSet, StoredSet } from './set.ts';
 import { IN_FAILED_TRANSACTION, invalidSqlError, LentClient } from './sql-client.ts';
-import { noticingPools, watchesCall } from './sql-outside.ts';
+import { withoutPools } from './sql-outside.ts';
 
 /** The SQLSTATEs of a serialization failure and a deadlock. */
 const CONFLICTS: unknown[] = ['40001', '40P01'];
@@ -100,14 +100,11 @@ export class PostgresSqlTransaction implements SqlTransaction {
   }
 
   run(work: (client: unknown) => unknown, source: object): Promise<unknown> {
-    if (!watchesCall(source)) return this.#lent.run(work);
-    const { name, warn } = this.#set.options;
-    const text = `A function of fromSql in the entities "${name}" used a pool instead of its client. Such a statement can run twice, and no rollback undoes it; run all statements on the client, also those of an ORM.`;
-    return noticingPools(
-      this.#set.database.pool,
-      () => this.#lent.run(work),
-      () => warn('POSTGRES_WORK_OUTSIDE', text),
-    );
+    const lent = this.#lent;
+    return withoutPools(this.#set.database.pool, () => lent.run(work), {
+      source,
+      onRefused: (error) => lent.fail(error),
+    });
   }
 
   async commit(write: EntityWrite): Promise<void> {
