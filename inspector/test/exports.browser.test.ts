@@ -84,7 +84,7 @@ async function startServers() {
   const token = randomUUID();
   const shared = { cluster: 'test', heartbeatMs: PAGE_TIMEOUT_MS, handshakeMs: PAGE_TIMEOUT_MS };
   const transport = createWebSocketTransport({ ...shared, allowedOrigins: [origin], tokens: { [token]: 'page' } });
-  const server = await createSystem({ node: 'server', transport });
+  const server = await createSystem({ node: 'server', transport, rules: { page: ['*'] } });
   const host = await createSystem({ node: 'host', storage: createMemoryStorage() });
   onTestFinished(async () => void (await Promise.all([server.shutdown(), host.shutdown()])));
   const api = serveEntities(await entities({ system: host, name: 'door', machine: door, shards: 1 }), {

@@ -105,7 +105,7 @@ async function store(host?: string): Promise<Listener> {
   const server = createKvServer({
     node,
     log: false,
-    ...(host ? { host } : { users: { shop: { tokens: [TOKEN], read: [''] } } }),
+    ...(host ? { host, trustedNetwork: true } : { users: { shop: { tokens: [TOKEN], read: [''] } } }),
   });
   afterTest(() => server.stop());
   await server.start();

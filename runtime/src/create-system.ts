@@ -18,7 +18,7 @@ const WITHIN = { splitBrain: 'strategy stableAfterMs quorumSize role downIfAlone
  * Opens storage and transport and returns the system. With `membership`, it also starts to join the cluster.
  * `shutdown` releases everything.
  * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`, `OPTION_UNKNOWN`, `CLUSTER_INVALID`, `METADATA_INVALID`,
- * `RULES_INVALID`, `SNAPSHOT_INVALID`, `NODE_COPY_REFUSED`, or an error of storage or transport.
+ * `RULES_INVALID`, `RULES_MISSING`, `SNAPSHOT_INVALID`, `NODE_COPY_REFUSED`, or an error of storage or transport.
  */
 export function createSystem(options: ClusterSystemOptions): Promise<ClusterSystem>;
 export function createSystem(options: SystemOptions): Promise<System>;
@@ -36,7 +36,8 @@ async function startSystem(options: SystemOptions | ClusterSystemOptions): Promi
   const storage = options.storage ?? createMemoryStorage();
   const { incarnation } = await storage.open(options.node);
   const system = new NodeSystem(options, storage, incarnation, incarnation === 1 ? resumed : undefined);
-  const events = { ...system.post.events, [OWNER]: { host: system.internals.host, incarnation } };
+  const owner = { host: system.internals.host, incarnation, hasRules: Boolean(options.rules) };
+  const events = { ...system.post.events, [OWNER]: owner };
   try {
     if (options.snapshots) await system.record(options.snapshots);
     await options.transport?.start(options.node, events);

@@ -35,7 +35,7 @@ export interface SystemOptions {
   readonly reuse?: string | undefined;
   /** Connects to other nodes. Without a transport, actors can only reach actors on the same node. */
   readonly transport?: Transport;
-  /** Which other node may reach which actors of this one. Default: each may reach all. */
+  /** Which other node may reach which actors of this one. Required with the transport's `tokens`. Default: all. */
   readonly rules?: PeerRules;
   /**
    * Stores what must survive a restart. Without it, `persist`, entities, replicated state and transactions refuse to

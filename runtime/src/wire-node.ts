@@ -3,7 +3,7 @@ export { Reporter } from './log.ts';
 export { copyInto } from './platform/node.ts';
 export { type CertificateCheck, type Certificates, certifiedBy, readCertificates } from './transport/certificates.ts';
 export { GuardedTransport } from './transport/guarded-transport.ts';
-export { advertisedHost, bracketed, isWildcard } from './transport/hosts.ts';
+export { advertisedHost, bracketed, checkOpenPort, isLoopback, isWildcard } from './transport/hosts.ts';
 export { Listener } from './transport/listener.ts';
 export { endsOf } from './transport/opening-connections.ts';
 export { readOptions } from './transport/options.ts';

@@ -47,7 +47,7 @@ describe('a page', () => {
     const start = async (port: number) => {
       const options = { cluster: 'test', listen: { port }, allowedOrigins: [origin], tokens: { [token]: 'page' } };
       const transport = createWebSocketTransport({ ...options, ...PATIENT });
-      const system = await createSystem({ node: 'server', transport });
+      const system = await createSystem({ node: 'server', transport, rules: { page: ['counter'] } });
       onTestFinished(() => system.shutdown());
       await system.spawn('counter', counter);
       return { system, transport };
@@ -95,7 +95,7 @@ describe('a page', () => {
     const token = randomUUID();
     const tokens: Record<string, string> = { [token]: 'page' };
     const transport = createWebSocketTransport({ cluster: 'test', allowedOrigins: [origin], tokens, ...PATIENT });
-    const system = await createSystem({ node: 'server', transport, log: false });
+    const system = await createSystem({ node: 'server', transport, rules: { page: ['counter'] }, log: false });
     onTestFinished(() => system.shutdown());
     await system.spawn('counter', counter);
     const { page: second } = await open(context, origin);

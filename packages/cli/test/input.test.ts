@@ -40,7 +40,7 @@ describe('bad input gives a one-sentence error and exit status 2', () => {
     { args: ['run', 'kv', '--nonsense'], says: /^error USAGE: Unknown option '--nonsense'; see --help/ },
     { args: ['run', 'kv', '--data', ''], says: /--data.*path of a directory/ },
     {
-      args: ['run', 'kv', '--host', '203.0.113.7', '--data', '/tmp/none'],
+      args: ['run', 'kv', '--host', '203.0.113.7', '--trusted-network', '--data', '/tmp/none'],
       says: /^error LISTEN_FAILED: .*203.0.113.7/,
     },
     { args: ['nonsense'], says: /^error USAGE: Unknown command 'nonsense'; see --help/ },

@@ -178,7 +178,7 @@ describe('the server', () => {
     const node = http.cluster.node('n1');
     const port = Number(new URL(url).port);
     await expect(createKvServer({ node, port }).start()).rejects.toMatchObject({ code: 'PORT_IN_USE' });
-    await expect(createKvServer({ node, host: '192.0.2.1' }).start()).rejects.toMatchObject({
+    await expect(createKvServer({ node, host: '192.0.2.1', trustedNetwork: true }).start()).rejects.toMatchObject({
       code: 'HOST_UNAVAILABLE',
     });
   });

@@ -150,12 +150,13 @@ class NtpClock implements DisciplinedClock {
   }
 }
 
-const OPTIONS = 'servers serve minServers pollMs timeoutMs frequencyPpm onStep clock';
+const OPTIONS = 'servers serve trustedNetwork minServers pollMs timeoutMs frequencyPpm onStep clock';
 
 /**
  * Starts a clock, and waits until a first time is known, which takes about six seconds. It checks packets as in figure
  * 22 of RFC 5905, except for authentication.
- * @throws SynodError `NTP_OPTIONS_INVALID`, `NTP_NO_TIME`, `PORT_IN_USE`, `PORT_FORBIDDEN` or `LISTEN_FAILED`.
+ * @throws SynodError `NTP_OPTIONS_INVALID`, `NTP_NO_TIME`, `PORT_UNPROTECTED`, `PORT_IN_USE`, `PORT_FORBIDDEN` or
+ * `LISTEN_FAILED`.
  */
 export async function disciplinedClock(options: ClockOptions): Promise<DisciplinedClock> {
   checkNodeOptions('disciplinedClock', options, OPTIONS, { within: { serve: 'host port' } });

@@ -1,6 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { describeIssues } from '@synod/protocol/internal/host';
 import type { Clock } from '@synod/runtime';
+import { checkOpenPort } from '@synod/runtime/internal/wire/node';
 import * as v from 'valibot';
 
 /** A server's host and port. */
@@ -15,6 +16,8 @@ export interface ClockOptions {
   readonly servers?: readonly string[];
   /** Answers other clocks. `host` is 127.0.0.1 by default, `port` 123. */
   readonly serve?: { readonly host?: string; readonly port?: number };
+  /** Allows `serve` beyond loopback. The server has no credentials, so it answers anyone who reaches it. */
+  readonly trustedNetwork?: boolean | undefined;
   /**
    * Milliseconds between two requests to a server, from 100 to 512,000. Default 64,000.
    * Ask only your own servers more often.
@@ -37,6 +40,7 @@ const port = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(65_535));
 const schema = v.strictObject({
   servers: v.optional(v.pipe(v.array(v.string()), v.maxLength(50)), []),
   serve: v.optional(v.strictObject({ host: v.optional(v.string(), '127.0.0.1'), port: v.optional(port, 123) })),
+  trustedNetwork: v.optional(v.boolean()),
   pollMs: v.optional(v.pipe(v.number(), v.minValue(100), v.maxValue(512_000)), 64_000),
   minServers: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
   frequencyPpm: v.optional(v.pipe(v.number(), v.minValue(-500), v.maxValue(500))),
@@ -49,7 +53,7 @@ export type NtpSettings = v.InferOutput<typeof schema>;
 
 const invalid = (what: string) => new SynodError('NTP_OPTIONS_INVALID', `Invalid options of the clock: ${what}.`);
 
-/** @throws SynodError `NTP_OPTIONS_INVALID`. */
+/** @throws SynodError `NTP_OPTIONS_INVALID` or `PORT_UNPROTECTED`. */
 export function parseClockOptions(options: ClockOptions): NtpSettings {
   const { success, output, issues } = v.safeParse(schema, options);
   if (!success) throw invalid(describeIssues(issues as never));
@@ -57,6 +61,7 @@ export function parseClockOptions(options: ClockOptions): NtpSettings {
   if (servers.length === 0 && !serve)
     throw invalid('list the servers to follow, for example servers: ["pool.ntp.org"]');
   if (servers.length > 0 && minServers > servers.length) throw invalid('minServers is more than there are servers');
+  if (serve) checkOpenPort(serve.host, output.trustedNetwork, 'serve on 127.0.0.1');
   return output;
 }
 

@@ -29,6 +29,12 @@ import { TokenLookups } from './token-lookups.ts';
 
 type GuardedSettings = TransportSettings & { readonly admission: AdmissionPolicy };
 
+const rulesMissingError = () =>
+  new SynodError(
+    'RULES_MISSING',
+    "The transport has tokens, so each visitor could reach every actor; give createSystem the option rules, such as { 'visitor-*': ['cart'], 'server*': ['*'] }.",
+  );
+
 /** A socket transport that decides who may use a name: by certificate, cluster key, token or call-back. */
 export class GuardedTransport extends SocketTransport {
   readonly #policy: AdmissionPolicy;
@@ -69,6 +75,7 @@ export class GuardedTransport extends SocketTransport {
   }
 
   override async start(node: string, events: OwnedEvents): Promise<void> {
+    if (this.#policy.nodeOf && events[OWNER]?.hasRules === false) throw rulesMissingError();
     this.#owner ??= events[OWNER];
     this.#standing ??= StorageStanding.of(events, node, this.settings.cluster);
     if (this.#standing) await this.#standing.check();

@@ -4,6 +4,7 @@ import { createSecureContext, type ConnectionOptions as TlsClientOptions } from 
 import { assert, SynodError } from '@synod/protocol';
 import { type AdmissionPolicy, type NodeTokens, readAdmission } from './admission.ts';
 import type { AuthMethod } from './credentials.ts';
+import { checkOpenPort } from './hosts.ts';
 import { type ConnectOptions, readSettings, type TransportSettings } from './settings.ts';
 import { printable } from './text.ts';
 import { readTrust, type Trust, trustInvalidError } from './trust.ts';
@@ -21,7 +22,10 @@ export interface WebSocketTransportOptions extends ConnectOptions {
    * with another id are refused. A new node learns it with `identifyNode`.
    */
   readonly clusterId?: string;
-  /** Where to listen. Default: a free port on 127.0.0.1; see also `server`. */
+  /**
+   * Where to listen. Beyond loopback, it needs `trust`, `tokens` or `trustedNetwork`.
+   * Default: a free port on 127.0.0.1; see also `server`.
+   */
   readonly listen?: { readonly host?: string; readonly port?: number };
   /**
    * The app's HTTP or HTTPS server, from which the transport takes the WebSockets at `path`. It needs `tokens`. The
@@ -31,6 +35,8 @@ export interface WebSocketTransportOptions extends ConnectOptions {
   readonly server?: Server;
   /** How nodes authenticate. With it, all connections use TLS 1.3. Default: anyone who reaches the port is trusted. */
   readonly trust?: Trust | undefined;
+  /** Allows listening beyond loopback without credentials. Anyone who reaches the port can then act as any node. */
+  readonly trustedNetwork?: boolean | undefined;
   /** The most connections that one IP address may open in a second. Default: 256 with `trust`, else no limit. */
   readonly handshakesPerSecond?: number;
   /**
@@ -57,7 +63,7 @@ export interface WebSocketTransportOptions extends ConnectOptions {
    * Maps each token to the only node name that its holder may use. A function may query a database. With it, no client
    * gains a name by claiming it: other nodes need `trust`, a token, or an address that this node knows. A change of the
    * object applies to the next connection. Without `trust`, a name whose token was shown here stays reserved after the
-   * token is revoked.
+   * token is revoked. The system needs `rules`.
    */
   readonly tokens?: NodeTokens;
 }
@@ -79,7 +85,7 @@ export interface ListenSettings extends TransportSettings {
 
 /**
  * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`,
- * `ORIGIN_INVALID`, `LISTEN_FAILED` or `TOKEN_INVALID`.
+ * `ORIGIN_INVALID`, `LISTEN_FAILED`, `TOKEN_INVALID` or `PORT_UNPROTECTED`.
  * @throws AssertionError for a limit that is out of its range.
  */
 export function readOptions(options: WebSocketTransportOptions): ListenSettings {
@@ -99,6 +105,8 @@ export function readOptions(options: WebSocketTransportOptions): ListenSettings 
       'The option tls would have no effect; write tls: { server: { key, cert } }, or use trust.',
     );
   checkTls(tls.client);
+  if (trust === undefined && !options.tokens && !demandsCertificates(tls.server))
+    checkOpenPort(host, options.trustedNetwork, 'give all nodes the option trust: { clusterKey }');
   const limits = { maxPendingHandshakes, handshakesPerSecond, maxOpeningConnections };
   for (const [name, limit] of Object.entries(limits)) assert(limit > 0, `${name} is above 0`);
   return {
@@ -113,6 +121,10 @@ export function readOptions(options: WebSocketTransportOptions): ListenSettings 
     credentials: credentialsOf(options),
   };
 }
+
+/** Without `ca`, a certificate of any public authority would pass. */
+const demandsCertificates = ({ requestCert, rejectUnauthorized = true, ca }: ServerOptions = {}): boolean =>
+  requestCert === true && rejectUnauthorized === true && Boolean(ca);
 
 function serverOf({ server, tokens }: WebSocketTransportOptions): Server | undefined {
   if (server === undefined) return undefined;

@@ -6,6 +6,8 @@ export interface TransportOwner {
   readonly host: Pick<CellHost, 'storage' | 'warn' | 'crashed' | 'escalate'>;
   /** How often its storage has been opened. */
   readonly incarnation: number;
+  /** Whether it has the option `rules`. */
+  readonly hasRules: boolean;
 }
 
 export const OWNER: unique symbol = Symbol.for('synod.owner');

@@ -47,7 +47,7 @@ export interface WebSocketTransport extends Transport {
   disconnect(node: string): void;
 }
 
-const OPTIONS = `${CONNECT_OPTIONS} clusterId listen server trust tls tokens allowedOrigins
+const OPTIONS = `${CONNECT_OPTIONS} clusterId listen server trust trustedNetwork tls tokens allowedOrigins
   handshakesPerSecond maxOpeningConnections maxPendingHandshakes` as const;
 const WITHIN = { ...WITHIN_SOCKET, ...WITHIN_SECURITY, listen: 'host port' } as const;
 
@@ -59,7 +59,7 @@ const WITHIN = { ...WITHIN_SOCKET, ...WITHIN_SECURITY, listen: 'host port' } as 
  * in flight when a connection breaks are reported as dropped (`unreachable`), although they may have arrived; they are
  * never sent twice.
  * @throws SynodError `CLUSTER_INVALID`, `NODE_INVALID`, `URL_INVALID`, `PORT_INVALID`, `TLS_INVALID`, `TRUST_INVALID`,
- * `ORIGIN_INVALID`, `LISTEN_FAILED`, `TOKEN_INVALID` or `OPTION_MISPLACED`.
+ * `ORIGIN_INVALID`, `LISTEN_FAILED`, `TOKEN_INVALID`, `PORT_UNPROTECTED` or `OPTION_MISPLACED`.
  */
 export function createWebSocketTransport(options: WebSocketTransportOptions): WebSocketTransport {
   checkNodeOptions('createWebSocketTransport', options, OPTIONS, { within: WITHIN });

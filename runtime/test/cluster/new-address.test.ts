@@ -51,7 +51,7 @@ async function deploy({ seeds = ['n1', 'n2'], wire, roundTripMs = 1 }: Setup = {
     const { clock } = process;
     const settings = { cluster: 'synod', clock, random: () => 0.5, peers, ...wire };
     const transport = new SimulatedTransport(network.attach(machine, process), settings);
-    const options = { node, clock, transport, seed: ++starts, storage: disk.mount(process) };
+    const options = { node, clock, transport, seed: ++starts, rules: { '*': ['*'] }, storage: disk.mount(process) };
     const membership = swim({ seeds, suspicionMinMs: 15_000, gossip: { intervalMs: 60_000 } });
     const starting = createSystem({ ...options, membership, splitBrain: { strategy: 'keep-majority' }, log: false });
     await time.advance(50);

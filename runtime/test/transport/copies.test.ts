@@ -39,6 +39,7 @@ describe.each([
       if (!urls.has(node)) urls.set(node, transport.url);
       const system = await createSystem({
         ...{ node, clock, transport, storage, seed: ++seed, log: (entry: LogEntry) => logged.push(entry) },
+        ...('tokens' in wire && { rules: { '*': ['*'] } }),
         ...(hasMembers && { membership: swim({ seeds: ['n1'] }) }),
       });
       const talk = () => {

@@ -136,7 +136,14 @@ describe.each(['object', 'function'] as const)('a node without trust, with token
     const join = async (node: string, options: Partial<WebSocketTransportOptions>) => {
       const transport = createWebSocketTransport({ cluster: 'test', ...options });
       const membership = swim({ seeds: [...urls].map(([seed, url]) => ({ node: seed, url })) });
-      const system = await createSystem({ node, cluster: 'test', transport, membership, log: false });
+      const system = await createSystem({
+        node,
+        cluster: 'test',
+        transport,
+        membership,
+        rules: { '*': ['*'] },
+        log: false,
+      });
       afterTest(() => system.shutdown());
       urls.set(node, transport.url);
       return system;

@@ -141,7 +141,7 @@ describe('a rotation of tls.server', () => {
 
 describe('a wildcard address', () => {
   it.each(['0.0.0.0', ''])('is not in the URL, the metadata or the hello of a node at "%s"', async (host) => {
-    const transport = createWebSocketTransport({ cluster: 'test', listen: { host } });
+    const transport = createWebSocketTransport({ cluster: 'test', listen: { host }, trustedNetwork: true });
     const system = await createSystem({ node: 'n1', cluster: 'test', transport, membership: swim({ seeds: [] }) });
     afterTest(() => system.shutdown());
     const { url } = transport;

@@ -31,7 +31,7 @@ describe('the address of a listener', () => {
     ['no.such.host.invalid', 'HOST_INVALID'],
     ['192.0.2.1', 'HOST_INVALID'],
   ])('must belong to this machine: %s', async (host, code) => {
-    expect(await startNode('n1', { listen: { host } }).catch(codeOf)).toBe(code);
+    expect(await startNode('n1', { listen: { host }, trustedNetwork: true }).catch(codeOf)).toBe(code);
   });
 
   it.each([

@@ -95,7 +95,7 @@ const TRACE_HELP = 'write the trace of each node to this directory, for synod va
 const KV_FLAG_GROUPS = {
   'The store:': '--nodes --shards --quota --data --cluster',
   'Network:': '--port --host --nats',
-  'Security:': '--certificates --cluster-key --users',
+  'Security:': '--certificates --cluster-key --users --trusted-network',
 };
 
 const MUTEX_FLAG_GROUPS = {
@@ -190,6 +190,7 @@ function addKv(run: Command): void {
     )
     .option('--nats <url>', 'the nodes talk through this NATS server; NATS_CREDS and its like give the keys')
     .option('--users <file>', 'JSON with the tokens and rights of those who may use the API', parseFilePath)
+    .option('--trusted-network', 'allow --host without --users; whoever reaches the API can then do everything')
     .addHelpText('after', `${KV_HELP}\n${EXIT_HELP}`)
     .action(async (options: KvOptions) => {
       const { kvKind } = await import('@synod/cluster/launcher/cluster');
@@ -258,11 +259,7 @@ const withRun = (command: Command, data: string, cluster: string): Command =>
       wholeNumber(0, 65_500),
       7_400,
     )
-    .option(
-      '--host <address>',
-      'address to listen on; whoever reaches it may use the cluster, unless kv has --users',
-      '127.0.0.1',
-    )
+    .option('--host <address>', 'address of the inspector, and of the nodes of kv', '127.0.0.1')
     .option('--data <directory>', 'data directory; other commands find the cluster through it', parseDirectory, data)
     .option('--cluster <name>', 'name of the cluster', parseName, cluster)
     .option('--no-inspector', 'do not start the inspector')

@@ -1,6 +1,6 @@
 import type { KvAdmin, KvMember } from '@synod/kv/internal';
 import { SynodError } from '@synod/protocol';
-import { isLoopback } from '../node/hosts.ts';
+import { isLoopback } from '@synod/runtime/internal/wire/node';
 import { clientOptionsOf, resolveCredentials } from './access.ts';
 import { type ClusterLocation, resolveClientOptions } from './connect.ts';
 import { fetchNodeStatuses, type KvNodeStatus, nodesFromEndpoints } from './status.ts';
@@ -16,7 +16,7 @@ export async function kvAdmin(options: ClusterLocation, timeoutMs = MEMBERS_MS):
   return createKvAdmin({ ...(await resolveClientOptions(options)), timeoutMs });
 }
 
-const isLocal = (url: URL): boolean => isLoopback(url.hostname.replace(/^\[|]$/g, ''));
+const isLocal = (url: URL): boolean => isLoopback(url.hostname);
 
 /** Returns a member's API URL if it is safe to send a token there: HTTPS, or loopback if `endpoint` is loopback too. */
 export function safeApiUrlOf({ api }: KvMember, endpoint: string): string | null {

@@ -59,6 +59,7 @@ export class KvProcesses extends NodeProcesses {
       apiPort: apiPort ?? portOf(this.node(node).apiUrl) ?? (firstPort === 0 ? 0 : firstPort + nodeNumberOf(node) - 1),
       nats,
       secrets: security?.secrets ?? {},
+      trustedNetwork: security?.trustedNetwork ?? false,
       quotaBytes,
       jobFile: jobs === undefined ? undefined : join(jobs, `${node}.jsonl`),
     };

@@ -9,7 +9,6 @@ import type { MutexAlgorithm } from './mutex-algorithms.ts';
 /** The configuration that all members of a worker share. */
 export interface WorkerConfig {
   readonly cluster: string;
-  readonly host: string;
   readonly run: MemberRun;
   readonly inspector: { readonly url: string; readonly token: string } | undefined;
 }

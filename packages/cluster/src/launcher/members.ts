@@ -60,12 +60,12 @@ export class HostedMembers implements ManagedCluster {
   #ending = false;
 
   constructor(context: ClusterContext, processes: number, run: MemberRun) {
-    const { cluster, host, inspector } = context;
+    const { cluster, inspector } = context;
     this.#context = context;
     this.names = context.config.nodes;
     this.#activeFaults = new ActiveFaults(() => this.names);
     const nodes = this.names.length;
-    const config: WorkerConfig = { cluster, host, run, inspector };
+    const config: WorkerConfig = { cluster, run, inspector };
     const count = Math.min(processes, nodes);
     this.#workers = Array.from({ length: count }, (_, at) => this.#newWorker(at, config));
     for (const [at, node] of this.names.entries()) {

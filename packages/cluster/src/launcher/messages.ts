@@ -34,6 +34,8 @@ export interface NodeConfig extends NodeSetup {
   /** Port of the HTTP API. 0: chosen by the system. */
   readonly apiPort: number;
   readonly secrets: SecretSources;
+  /** Whether the API may listen beyond loopback without users. */
+  readonly trustedNetwork: boolean;
   /** The total size of keys and values at which the store accepts only deletes. */
   readonly quotaBytes: number | undefined;
   /** The node's job log for `synod torture elect`. Undefined: the node competes for no job. */

@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { isLoopback } from '@synod/runtime/internal/wire/node';
 import { usageError } from '@synod/terminal/options';
 import type { ApiAccess } from '../client/access.ts';
-import { isLoopback } from '../node/hosts.ts';
 import type { SecretSources } from './messages.ts';
 
 /** The network and authentication options of `synod run kv`. */
@@ -12,10 +12,13 @@ export interface SecurityOptions {
   readonly clusterKey?: string;
   readonly users?: string;
   readonly nats?: string;
+  readonly trustedNetwork?: boolean;
 }
 
 export interface SecuritySettings {
   readonly secrets: SecretSources;
+  /** Whether the API may listen beyond loopback without users. */
+  readonly trustedNetwork: boolean;
   /** The API credentials of the launcher, and of commands that can read its directory. */
   readonly access: ApiAccess | undefined;
 }
@@ -23,11 +26,16 @@ export interface SecuritySettings {
 const random = (): string => randomBytes(32).toString('base64url');
 
 /** @throws SynodError `USAGE`. */
-export function resolveSecurity({ host, certificates, clusterKey, users, nats }: SecurityOptions): SecuritySettings {
+export function resolveSecurity(options: SecurityOptions): SecuritySettings {
+  const { host, certificates, clusterKey, users, nats, trustedNetwork = false } = options;
   if (clusterKey !== undefined && (certificates ?? nats) !== undefined)
     throw usageError(`Give either --cluster-key or --${certificates === undefined ? 'nats' : 'certificates'}.`);
   if (users !== undefined && certificates === undefined && !isLoopback(host))
     throw usageError('Beyond loopback, --users needs --certificates; otherwise tokens would travel in the clear.');
+  if (users === undefined && !trustedNetwork && !isLoopback(host))
+    throw usageError(
+      'Beyond loopback, the API needs --certificates and --users; SECURITY.md shows how to make both. Or give --trusted-network if you trust everything on that network.',
+    );
   const token = users && random();
   const secrets: SecretSources = {
     certificates: certificates && resolve(certificates),
@@ -39,5 +47,6 @@ export function resolveSecurity({ host, certificates, clusterKey, users, nats }:
     launcher: token ? { [`launcher-${random()}`]: { tokens: [token], admin: [''] } } : undefined,
   };
   const ca = certificates && join(resolve(certificates), 'ca.pem');
-  return { secrets, access: token || ca ? { ...(token && { token }), ...(ca && { ca, anyHost: true }) } : undefined };
+  const access = token || ca ? { ...(token && { token }), ...(ca && { ca, anyHost: true }) } : undefined;
+  return { secrets, trustedNetwork, access };
 }

@@ -1,7 +1,5 @@
 import { hostname, networkInterfaces } from 'node:os';
-import { isWildcard } from '@synod/runtime/internal/wire/node';
-
-export const isLoopback = (host: string): boolean => /^(localhost|127(\.\d+){3}|::1)$/.test(host);
+import { isLoopback, isWildcard } from '@synod/runtime/internal/wire/node';
 
 /** The names by which clients reach a server that listens at `host`, besides `host` itself. */
 export function hostNamesOf(host: string): readonly string[] {

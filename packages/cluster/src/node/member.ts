@@ -87,9 +87,9 @@ export class HostedMember {
   /** Starts the member. Chooses another port if the previous one is in use by now. */
   static async start(start: Start, config: WorkerConfig, events: MemberEvents): Promise<HostedMember> {
     const { node, seeds, port, rate, faults } = start;
-    const { cluster, host, run } = config;
+    const { cluster, run } = config;
     const addresses = new PeerAddresses();
-    const inner = createWebSocketTransport({ cluster, listen: { host, port }, peers: addresses.of });
+    const inner = createWebSocketTransport({ cluster, listen: { port }, peers: addresses.of });
     const transport = createFaultyTransport(inner);
     transport.setFaults(faults);
     const clock = createSkewedClock();

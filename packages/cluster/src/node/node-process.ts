@@ -30,7 +30,7 @@ export async function runStoreNode({ config, addresses, faults, ending }: Launch
       clock: faults.clock,
       directory: config.directory,
       readSecrets: read,
-      api: { host, port: apiPort },
+      api: { host, port: apiPort, trustedNetwork: config.trustedNetwork },
     }).catch(refusePort(apiPort, `the API of ${node}`));
     undo.unshift(stopServing);
     reportDiskAndQuota(system, kv, tell);

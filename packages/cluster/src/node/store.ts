@@ -30,7 +30,12 @@ export interface StoreConfig extends KvConfig {
   /** The secrets with which the transport was created. */
   readonly secrets: NodeSecrets;
   readonly readSecrets: () => NodeSecrets;
-  readonly api: { readonly host: string; readonly port: number; readonly allowedHosts?: readonly string[] };
+  readonly api: {
+    readonly host: string;
+    readonly port: number;
+    readonly allowedHosts?: readonly string[];
+    readonly trustedNetwork?: boolean;
+  };
   /** Undefined under `synod run kv`, where the launcher tracks and changes the members. */
   readonly cluster?: KvCluster;
   readonly log: KvLog;
@@ -61,7 +66,7 @@ export function startKv({ system, peers, join = false, clock, shards, quotaBytes
 /** Starts a node of the store, for `synod kv node` and for `synod run kv`. After a failure, shut the system down. */
 export async function startStore(config: StoreConfig): Promise<RunningStore> {
   const { system, transport, directory, clock, secrets, cluster, log, tell } = config;
-  const { host, port, allowedHosts = [] } = config.api;
+  const { host, port, trustedNetwork, allowedHosts = [] } = config.api;
   const kv = await startKv(config);
   const inUse = { ...secrets };
   const certificates = () =>
@@ -70,6 +75,7 @@ export async function startStore(config: StoreConfig): Promise<RunningStore> {
     node: kv,
     host,
     port,
+    trustedNetwork,
     allowedHosts: [...hostNamesOf(host), ...allowedHosts],
     tls: secrets.tls,
     users: secrets.users,

@@ -13,9 +13,10 @@ export async function createNodeTransport(
   trust: Trust | undefined,
   addresses: PeerAddresses,
 ): Promise<NodeTransport> {
+  // All nodes run on this computer, so those without credentials stay on loopback.
+  const listen = trust ? { host, port } : { port };
   // Members come and go, so each address is looked up when it is needed.
-  if (nats === undefined)
-    return createWebSocketTransport({ cluster, listen: { host, port }, trust, peers: addresses.of, backoff });
+  if (nats === undefined) return createWebSocketTransport({ cluster, listen, trust, peers: addresses.of, backoff });
   const { createNatsTransport, natsOptions } = await import('@synod/nats');
   return createNatsTransport({ cluster, backoff, ...natsOptions(nats) });
 }

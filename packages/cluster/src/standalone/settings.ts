@@ -1,9 +1,8 @@
 import { dirname, resolve } from 'node:path';
 import { readJson } from '@synod/files/internal';
-import { isWildcard } from '@synod/runtime/internal/wire/node';
+import { isLoopback, isWildcard } from '@synod/runtime/internal/wire/node';
 import { usageError } from '@synod/terminal/options';
 import { InvalidArgumentError } from 'commander';
-import { isLoopback } from '../node/hosts.ts';
 import { environmentVariableOf, type GivenOptions, NODE_OPTIONS, type NodeOption, VARIABLE_PREFIX } from './options.ts';
 
 /** A node's validated options, with defaults applied. */

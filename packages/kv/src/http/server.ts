@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { assert, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import type { Log } from '@synod/runtime';
-import { advertisedHost, bracketed, isWildcard } from '@synod/runtime/internal/wire/node';
+import { advertisedHost, bracketed, checkOpenPort, isLoopback, isWildcard } from '@synod/runtime/internal/wire/node';
 import { MAX_TIMER_DELAY_MS } from '../client/failover.ts';
 import type { KvCluster } from '../members.ts';
 import type { KvNode } from '../node.ts';
@@ -12,7 +12,6 @@ import { NodeObserver } from '../observe/observer.ts';
 import type { KvObserveOptions } from '../observe/options.ts';
 import { ApiAccessControl } from './access.ts';
 import { capConnectionsByFileLimit, limitConnections } from './connections.ts';
-import { LOOPBACK } from './guard.ts';
 import { createKvListener } from './listener.ts';
 import { withObservability } from './observed.ts';
 import type { KvCertificates } from './tls.ts';
@@ -21,8 +20,10 @@ import type { KvUsers } from './users.ts';
 /** The options of `createKvServer`. */
 export interface KvServerOptions {
   readonly node: KvNode;
-  /** The address at which to listen. Default `127.0.0.1`. */
+  /** The address at which to listen. Beyond loopback, it needs `users` or `trustedNetwork`. Default `127.0.0.1`. */
   readonly host?: string;
+  /** Allows listening beyond loopback without `users`. Anyone who reaches the port can then do everything. */
+  readonly trustedNetwork?: boolean | undefined;
   /**
    * The users and their rights, by name. Beyond loopback, it needs `tls`. Default: everyone who can reach the server
    * may do everything.
@@ -85,7 +86,7 @@ const STALLED_MS = 45_000;
 /** How long `stop` waits for requests in progress, in milliseconds. */
 const GRACE_MS = 1_000;
 
-const OPTIONS = `node host port users tls allowedHosts cluster heartbeatMs log observe onError
+const OPTIONS = `node host port users tls trustedNetwork allowedHosts cluster heartbeatMs log observe onError
   maxConnections maxRequests maxWatches requestTimeoutMs`;
 const WITHIN = {
   tls: 'key cert ca crl',
@@ -94,7 +95,7 @@ const WITHIN = {
 
 /**
  * Creates the HTTP server of a node of the store. It listens after `start`.
- * @throws SynodError `KV_USERS_INVALID` or `TLS_INVALID`.
+ * @throws SynodError `KV_USERS_INVALID`, `TLS_INVALID` or `PORT_UNPROTECTED`.
  */
 export function createKvServer(options: KvServerOptions): KvServer {
   checkNodeOptions('createKvServer', options, OPTIONS, { within: WITHIN });
@@ -104,7 +105,8 @@ export function createKvServer(options: KvServerOptions): KvServer {
   const stopping = new AbortController();
   // Each watch adds a listener.
   setMaxListeners(0, stopping.signal);
-  const access = new ApiAccessControl({ ...options, isLoopback: LOOPBACK.test(bracketed(host)) });
+  const access = new ApiAccessControl({ ...options, isLoopback: isLoopback(host) });
+  if (options.users === undefined) checkOpenPort(host, options.trustedNetwork, 'give the server users and tls');
   const hosts = new Set([host, ...allowedHosts].map((name) => bracketed(name).toLowerCase()));
   const observer = new NodeObserver(node, options.observe);
   const listener = createKvListener({

@@ -3,7 +3,7 @@ import { checkOptions, type Places } from '@synod/statechart/internal';
 /** The options that are easily given to another part of a node. */
 const ELSEWHERE: Places = {
   createSystem: 'node storage transport membership rules',
-  'createWebSocketTransport on Node': 'listen peers trust tokens tls allowedOrigins',
+  'createWebSocketTransport on Node': 'listen peers trust trustedNetwork tokens tls allowedOrigins',
   'trust of createWebSocketTransport': 'clusterKey',
   createKvServer: 'users',
   'replicate, coordinate, createKvNode or replicatedStore': 'join',

@@ -1,6 +1,6 @@
 import { SynodError } from '@synod/protocol';
 import { Heartbeat, type Socket, systemClock } from '@synod/runtime/internal/wire';
-import { advertisedHost, Listener, readOptions } from '@synod/runtime/internal/wire/node';
+import { advertisedHost, isLoopback, Listener, readOptions } from '@synod/runtime/internal/wire/node';
 import { type FailureReason, resolveLimits } from '../errors.ts';
 import type { LinkEndpoint, RpcLink } from '../links/link.ts';
 import { acceptLocalLink } from '../links/local.ts';
@@ -23,8 +23,6 @@ const HANDSHAKE_MS = 5_000;
 
 const WRONG_TOKEN = { code: 'TOKEN_REFUSED', message: 'The server does not know this token; pass the right token.' };
 const FULL = { code: 'SERVER_BUSY', message: 'The server cannot take a connection now; try again later.' };
-
-const isLoopback = (host: string) => /^(localhost|::1|127(\.\d+){3})$/.test(host);
 
 /** The state shared by the connections of a listener. */
 interface ListenerState {

@@ -166,12 +166,21 @@ export class Deployment {
       if (level === 'error' && !EXPECTED.has(code))
         world.fail('no unexpected error', `${node} logs ${code}: ${text}\n${(error as Error | undefined)?.stack}`);
     };
-    if (!plan.layers.includes('membership')) return { wire, log };
+    // The rules allow everything, so that they hide no mistake of the admission.
+    const rules = wire.tokens && { rules: { '*': ['*'] } };
+    if (!plan.layers.includes('membership')) return { wire, log, ...rules };
     const withUrl = (seed: string) => ({ node: seed, url: network.hostNameOf(seed) });
     const seeds = plan.addressing === 'seeds' ? plan.seeds.map(withUrl) : plan.seeds;
     const { splitBrain } = plan;
     const metadata = { start: String(++this.#starts) };
-    return { wire, log, metadata, membership: swim({ ...plan.swim, seeds }), ...(splitBrain && { splitBrain }) };
+    return {
+      wire,
+      log,
+      ...rules,
+      metadata,
+      membership: swim({ ...plan.swim, seeds }),
+      ...(splitBrain && { splitBrain }),
+    };
   }
 }
 
