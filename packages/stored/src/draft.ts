@@ -62,6 +62,7 @@ export class Draft implements ActorHost {
   readonly defersEffects = true;
   readonly restoresSilently = true;
   readonly holdsPromises = true;
+  readonly isShortLived = true;
   readonly name: string;
   readonly live: HostedActor;
   readonly work: Work;

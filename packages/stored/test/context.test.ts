@@ -20,12 +20,14 @@ it('gives each row its own copy of a constant or a part of an event that it assi
   const empty: unknown[] = [];
   const add = assign((args: Args) => push(args) ?? args.context);
   const on = {
+    IN_PLACE: { actions: [assign(({ context }) => Object.assign(context, { notes: empty })), add] },
     CONSTANT: { actions: [assign({ notes: empty }), add] },
     EVENT: { actions: [assign({ notes: ({ event }) => event.notes }), add] },
   };
   const rooms = new Table().open(chart({ on }));
   for (const event of [
     { type: 'CONSTANT', text: 'own' },
+    { type: 'IN_PLACE', text: 'own' },
     { type: 'EVENT', text: 'own', notes: empty },
   ])
     for (const id of ['ann', 'bob']) {
@@ -33,6 +35,21 @@ it('gives each row its own copy of a constant or a part of an event that it assi
       expect((await rooms.send(id, event)).snapshot.context).toEqual({ notes: ['own'] });
     }
   expect(empty).toEqual([]);
+});
+
+it.each<[string, unknown, (value: never) => unknown, unknown]>([
+  ['a nested list', [[]], ([list]: number[][]) => list?.push(1), [[1]]],
+  ['a Date', new Date(0), (date: Date) => date.setTime(1), new Date(1)],
+  ['a Set', new Set(), (set: Set<number>) => set.add(1), new Set([1])],
+])('stores what a guard changes in %s, and nothing if it only reads', async (_, notes, change, changed) => {
+  const table = new Table();
+  const guard = ({ context, event }: Args) => event.type === 'CHANGE' && !change(context.notes as never);
+  const rooms = table.open(chart({ context: { notes }, on: { '*': { guard, actions: [] } } }));
+  await rooms.create('ann');
+  await rooms.send('ann', { type: 'READ' });
+  expect(table.changes).toHaveLength(1);
+  await rooms.send('ann', { type: 'CHANGE' });
+  expect((await rooms.get('ann'))?.snapshot.context.notes).toEqual(changed);
 });
 
 it('shows an action the context of its own place in the step', async () => {

@@ -21,6 +21,8 @@ export interface ActorHost extends TimerHost {
   runPromise?(start: PromiseStart): PromiseLike<unknown>;
   /** Set if `runPromise` calls nothing before the step is stored. The actors of promises then start within the step. */
   readonly holdsPromises?: boolean;
+  /** Set if it undoes no step, and drops the machine after a few. The contexts are then watched only where needed. */
+  readonly isShortLived?: boolean;
   /** Receives the promise of an async action. Its rejection goes to `effectFailed`. */
   actionPending?(action: Promise<unknown>): void;
   /** Receives the arguments of XState's `log`. */

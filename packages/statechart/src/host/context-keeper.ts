@@ -2,6 +2,7 @@ import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { describeLateChange, describeRefusedChange } from '../changed-in-place.ts';
 import { SynodError } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
+import { ContextImage } from './context-image.ts';
 import { objectsIn } from './copy-data.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { type ChangeListener, isObject, OwnObjects } from './own-objects.ts';
@@ -40,7 +41,10 @@ const contextOf = (actor: InternalActor): unknown =>
  */
 export class ContextKeeper {
   readonly #tree: Tree;
+  readonly #isShortLived: boolean;
   #objects: OwnObjects | undefined;
+  /** Stands in for `#objects` in a short-lived machine, until a step needs those. */
+  #image: ContextImage | undefined;
   /** Whether the contexts consist of own objects before these are known, as after a restore. */
   #isOwn: boolean;
   /** Whether a change between two steps waits to be stored. */
@@ -56,7 +60,8 @@ export class ContextKeeper {
   /** The event that is being handled, if the step may change it. */
   #event: EventObject | undefined;
 
-  constructor(tree: Tree, isRestored: boolean) {
+  constructor(tree: Tree, isRestored: boolean, isShortLived: boolean) {
+    this.#isShortLived = isShortLived;
     this.#tree = tree;
     this.#isOwn = isRestored;
   }
@@ -65,7 +70,9 @@ export class ContextKeeper {
   get #own(): OwnObjects {
     if (this.#objects) return this.#objects;
     this.#objects = new OwnObjects();
-    if (this.#isOwn) for (const context of this.#contexts()) this.#objects.claim(context);
+    if (this.#image) this.#objects.claimEarlier(this.#image.objects());
+    else if (this.#isOwn) for (const context of this.#contexts()) this.#objects.claim(context);
+    this.#image = undefined;
     return this.#objects;
   }
 
@@ -75,11 +82,13 @@ export class ContextKeeper {
   }
 
   beginStep(step: StepTransaction): void {
-    const wasKnown = this.#objects !== undefined;
+    const wasKnown = !!(this.#objects ?? this.#image);
     // Nothing may change a restored context before its objects are known.
-    this.#objects = this.#own;
+    if (!wasKnown && this.#isOwn && this.#isShortLived) this.#image = ContextImage.of(this.#contexts());
+    if (!this.#image) this.#objects = this.#own;
     // What a promise or an async action has changed meanwhile must outlast an undo of this step.
-    if (wasKnown && (this.#tree.living.size > 1 || this.#hasRunAsyncAction)) this.#findChanges([]);
+    const mayHaveChanged = this.#tree.living.size > 1 || this.#hasRunAsyncAction;
+    if (wasKnown && mayHaveChanged && !this.#isShortLived) this.#findChanges([]);
     this.#isChecked = this.#isOwn && !wasKnown;
     this.#step = step;
   }
@@ -91,6 +100,14 @@ export class ContextKeeper {
 
   /** Marks the step as dirty if anything has changed a context in place, also since the step before. */
   endStep(step: StepTransaction): void {
+    // A step that is stored anyway, and is never undone, need not know its changes.
+    if (!(this.#image && (this.#isChecked || step.hasChanged))) this.#completeStep(step);
+    if (this.#seen.length > 0) this.#seen = [];
+    if (this.#places.length > 0) this.#places = [];
+    this.#step = this.#event = undefined;
+  }
+
+  #completeStep(step: StepTransaction): void {
     const own = this.#own;
     for (const { actor } of this.#places) {
       const { _nodes, output } = actor._snapshot as AnyMachineSnapshot;
@@ -112,9 +129,6 @@ export class ContextKeeper {
       for (const { kind, actor } of step.effects) if (kind === 'start') own.referToCopies(actor._snapshot, ['input']);
     }
     own.forgetCopies();
-    if (this.#seen.length > 0) this.#seen = [];
-    if (this.#places.length > 0) this.#places = [];
-    this.#step = this.#event = undefined;
   }
 
   /** Names an event that nothing else has. Once an object of it is copied, the event refers to that copy too. */
@@ -131,7 +145,7 @@ export class ContextKeeper {
 
   /** Receives the new context of an `assign`, and replaces the foreign objects within it. */
   assigned(actor: InternalActor, before: object, context: object): void {
-    this.#copying(() => this.#own.watch(context));
+    if (!this.#image?.hasFieldsOf(context)) this.#copying(() => this.#own.watch(context));
     this.#seen.push(before, context);
     this.noteRead(actor);
   }
@@ -227,7 +241,7 @@ export class ContextKeeper {
    */
   release(): void {
     this.takeStoredForm();
-    this.#objects = undefined;
+    this.#objects = this.#image = undefined;
     this.#isOwn = true;
   }
 

@@ -54,7 +54,7 @@ export class HostedActor implements Interceptor, ActorTree {
   constructor(machine: AnyStateMachine, id: string, start: HostedStart, host: ActorHost) {
     this.#host = host;
     this.scheduler = new UndoableScheduler(host);
-    this.keeper = host.defersEffects ? new ContextKeeper(this, 'snapshot' in start) : undefined;
+    this.keeper = host.defersEffects ? new ContextKeeper(this, 'snapshot' in start, !!host.isShortLived) : undefined;
     this.unnamed = 'unnamed' in start ? start.unnamed : 0;
     const { input, snapshot } = start as { input?: unknown; snapshot?: Snapshot<unknown> };
     const logger = (...args: unknown[]) => host.log(args);

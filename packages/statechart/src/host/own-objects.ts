@@ -40,6 +40,15 @@ export class OwnObjects {
     if (isObject(value) && !this.#watched.has(value)) this.#read(this.#add(new WatchedObject(value)), true);
   }
 
+  /** As `claim`, for objects that may have changed since they held these contents. */
+  claimEarlier(objects: Iterable<readonly [object: object, contents: Contents]>): void {
+    for (const [object, contents] of objects) this.#add(new WatchedObject(object)).contents = contents;
+    for (const watched of this.#watched.values()) {
+      const parts = watched.contents.map((item) => isObject(item) && this.#watched.get(item)).filter((part) => !!part);
+      if (parts.length > 0) watched.parts = parts;
+    }
+  }
+
   /** Takes a new object as it is, and replaces the foreign objects within it by copies. */
   watch(object: object): WatchedObject {
     return this.#watched.get(object) ?? this.#read(this.#add(new WatchedObject(object)));
