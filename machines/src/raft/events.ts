@@ -72,6 +72,8 @@ export type RaftEvent =
   /** Input from the embedder: asks for the state of `source` at `index` or later. The embedder repeats it. */
   | { readonly type: 'rebuild.request'; readonly source: Address; readonly index: number }
   | { readonly type: 'rebuild.cancel' }
+  /** Input from the embedder: replaces all applied entries with a snapshot, so that no code applies them again. */
+  | { readonly type: 'snapshot.request' }
   /** The random delay between suspecting the leader and starting an election has elapsed. */
   | { readonly type: 'election.due' }
   /** Input from the embedder: `server`, whose messages cannot reach this one, is in another group with a leader. */

@@ -33,13 +33,16 @@ const configuration = {
  */
 const error = v.exactOptional(v.nullable(v.string()));
 
+/** A hash of the leader's state after the command, with which a restarted server tests its code. */
+const hash = v.exactOptional(v.string());
+
 /** Which disk the sender has, so that a second vote of a server that lost its disk does not count. */
 const shown = { identity: v.exactOptional(identity) };
 
 /** An entry of the replicated log, with the term in which the leader received it. */
 export const entry = v.variant('kind', [
   /** Commands come first: the kinds are tried in this order, and most entries are commands. */
-  forwardedObject({ kind, term: countSchema, ...fields, error, version, check: v.exactOptional(commandCheck) }),
+  forwardedObject({ kind, term: countSchema, ...fields, error, version, check: v.exactOptional(commandCheck), hash }),
   /**
    * The first entry of a leader's term (§8 of the paper).
    * It commits entries of earlier terms and shows how far the log is committed.

@@ -37,6 +37,9 @@ export class DifferenceWatch<State, Command, Answer> {
   readonly #outdated: () => SynodError;
   /** The number of doubtful commands that a comparison has covered. */
   #comparedCommands = 0;
+  readonly #replica: Replica<State, Command, unknown>;
+  /** The comparison that a read has begun since the leader last changed, or a snapshot replaced the state. */
+  #recheck: Promise<unknown> | undefined;
   /** The fields of the replica's status that are about comparisons. */
   status: Pick<ReplicaStatus, 'comparison' | 'difference'> = {};
 
@@ -48,6 +51,10 @@ export class DifferenceWatch<State, Command, Answer> {
   ) {
     const name = actorOf(replica.actor.address);
     this.#checker = checker;
+    this.#replica = replica;
+    replica.actor.emitted$.subscribe(({ type }) => {
+      if (type === 'leaderChanged' || type === 'snapshotInstalled') this.#recheck = undefined;
+    });
     this.#outdated = () => schemaOutdated(name, replica.node);
     const { applier, command, bytes } = machine;
     const answers = new AnswerHistory(replica.actor);
@@ -94,6 +101,27 @@ export class DifferenceWatch<State, Command, Answer> {
       if (isSynodError(error, 'SYSTEM_STOPPED')) return;
       log?.warn('REPLICAS_NOT_COMPARED', `"${name}" is not compared with other replicas: ${describeError(error)}`);
     });
+  }
+
+  /** Whether the last comparison has found a difference, and has not found this replica equal to the present leader. */
+  get differsFromLeader(): boolean {
+    const { comparison, difference } = this.status;
+    const own = difference && comparison?.groups.find((group) => group.includes(this.#replica.node));
+    const { leader } = this.#replica.context;
+    return !!own && !(leader && own.includes(nodeOf(leader)));
+  }
+
+  /**
+   * Call before a read if `differsFromLeader`. A rebuild or a new leader may have ended the difference.
+   * @throws SynodError `REPLICAS_DIFFER` or `REPLICATED_CODE_OUTDATED` if not.
+   */
+  async refuseRead(): Promise<void> {
+    this.#recheck ??= this.#comparer.compare();
+    await this.#recheck;
+    if (!this.differsFromLeader) return;
+    if (this.#checker.doubtfulCommands > 0) throw this.#outdated();
+    const text = `${this.#replica.node} answers no reads, because its state is not the leader's. ${this.status.difference?.message}`;
+    throw new SynodError('REPLICAS_DIFFER', text);
   }
 
   /**

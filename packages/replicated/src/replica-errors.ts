@@ -56,7 +56,7 @@ export const replicaErrors = (prefix: string) => ({
   entryUnapplied: (name: string, node: string, { index, error }: { readonly index: number; readonly error: string }) =>
     new SynodError(
       'REPLICATED_CODE_OUTDATED',
-      `The command at index ${index} of "${name}" is committed, but the code of ${node} refuses it (${error}). The replica keeps its data and serves no requests; start it with code that treats this command as its leader did. If the leader has the same code, apply is not deterministic: restart no node, and see packages/docs/reference/replication.md. If Synod 0.4.0 or earlier stored the command, start it once with the state machine of that time.`,
+      `The command at index ${index} of "${name}" is committed, but the code of ${node} refuses it (${error}). The replica keeps its data and serves no requests; start it with code that treats this command as its leader did. If the leader has the same code, apply is not deterministic: see packages/docs/reference/replication.md. If Synod 0.4.0 or earlier stored the command, start it once with the state machine of that time.`,
       { details: { name, node, index } },
     ),
 });

@@ -41,6 +41,12 @@ export interface ReplicaOptions extends ClientOptions {
   readonly detector?: boolean;
 }
 
+interface StartRules<State> {
+  readonly recovery?: RecoveryRules<State>;
+  /** Called after a recovery is carried out. It throws if the stored replica must not start. */
+  readonly checkStored?: (() => Promise<void>) | undefined;
+}
+
 /** The leader's node, null while none is known. */
 export interface LeaderState {
   readonly leader: string | null;
@@ -56,7 +62,7 @@ const HAND_OVER_MS = 1_000;
  */
 export async function startReplica<State, Command, Response>(
   stateMachine: StateMachine<State, Command, Response>,
-  options: ReplicaOptions & { readonly recovery?: RecoveryRules<State> },
+  options: ReplicaOptions & StartRules<State>,
   safeguards: RaftInput['safeguards'] = {},
 ): Promise<Replica<State, Command, Response>> {
   const { system, peers, name = 'raft', spawn = {} } = options;
@@ -69,6 +75,7 @@ export async function startReplica<State, Command, Response>(
   // An empty group would hide the node's other data.
   if (!safeguards.hasOtherData)
     await finishRecovery(stateMachine as StateMachine, { ...options, name, version: safeguards.version });
+  await options.checkStored?.();
   const actor = await system.spawn(name, raft(stateMachine), { ...spawn, input });
   noteRecovery(system, actor);
   return new Replica(stateMachine, options, actor);
@@ -234,13 +241,15 @@ export class Replica<State, Command, Response> {
     };
   }
 
-  /** Transfers leadership if this node leads, then stops the Raft actor. */
-  close(): Promise<void> {
-    this.#closing ??= this.handOver().then(() => {
-      this.#isClosed = true;
-      this.#client.close();
-      return this.actor.stop();
-    });
+  /** Transfers leadership if this node leads, calls `beforeStop`, and then stops the Raft actor. */
+  close(beforeStop?: () => Promise<void>): Promise<void> {
+    this.#closing ??= this.handOver()
+      .then(beforeStop)
+      .then(() => {
+        this.#isClosed = true;
+        this.#client.close();
+        return this.actor.stop();
+      });
     return this.#closing;
   }
 

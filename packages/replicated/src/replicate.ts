@@ -14,6 +14,7 @@ import type { RaftActor } from './detector.ts';
 import { DifferenceWatch } from './differences.ts';
 import type { MemberChange, Members } from './members.ts';
 import { REBUILD_TIMEOUT_MS, rebuildReplica } from './rebuild.ts';
+import { PastKeeper } from './replay/keeper.ts';
 import {
   type CommandOptions,
   type LeaderState,
@@ -58,13 +59,16 @@ export interface Replicated<State, Command, Answer> {
    * `REPLICATED_STORAGE_FULL`, `REPLICATED_QUOTA_REACHED`.
    */
   execute(command: Command, options?: CommandOptions): Promise<Answer>;
-  /** Linearizable read: `select` sees every command that any node acknowledged before the call. */
+  /**
+   * Linearizable read: `select` sees every command that any node acknowledged before the call.
+   * @throws SynodError `REPLICAS_DIFFER` while this replica is known to differ from the leader.
+   */
   read<T>(select: (state: State) => T, options?: RequestOptions): Promise<T>;
   /** Emits this node's current state, then each new one. It may lag behind other nodes. */
   readonly state$: Observable<State>;
   /**
    * Emits each command that this node applies from now on. A node that catches up from a snapshot skips the commands in
-   * it; only `state$` shows their effect. After a restart, it repeats the commands in the log.
+   * it; only `state$` shows their effect. After a crash, it repeats the commands in the log.
    */
   readonly applied$: Observable<Applied<Command, Answer>>;
   /** Emits the current leader as known to this node, then each change. */
@@ -92,14 +96,15 @@ export interface Replicated<State, Command, Answer> {
    * @throws SynodError `REPLICATED_REBUILD_FAILED`.
    */
   rebuild(options?: RequestOptions & { readonly from?: string }): Promise<void>;
-  /** Transfers leadership if this node leads, then stops the replica. Its data is kept. */
+  /** Transfers leadership if this node leads, writes a snapshot, and stops the replica. Its data is kept. */
   close(): Promise<void>;
 }
 
 /**
  * Starts this node's replica of a state machine, and recovers its data from the system's storage.
  * @throws SynodError what `system.spawn` throws: `NAME_TAKEN` if the system has a replicated state machine of this
- * name.
+ * name. `REPLICATED_REPLAY_DIFFERS` if this code gives the stored commands another result;
+ * `REPLICATED_RECOVERY_NEEDED` if the storage is a backup.
  */
 export async function replicate<State, Command, Answer>(
   options: ReplicateOptions<State, Command, Answer>,
@@ -129,10 +134,19 @@ export async function startReplicated<State, Command, Answer>(
   const machine = isUsers
     ? toRaftStateMachine(stateMachine, checker)
     : toRaftStateMachine({ ...stateMachine, isImmutable: true });
-  const replica = await startReplica(machine, { ...rest, name }, { version: versionOf(stateMachine) });
-  rest.system.beforeShutdown(() => replica.handOver());
+  const { system, clock = systemClock, raft } = rest;
+  // Without a copy of the state, a test of the log would change the replica's own.
+  const past =
+    isUsers && !machine.applier.copyProblem
+      ? new PastKeeper({ system, clock, name, stateMachine, machine, checker })
+      : undefined;
+  const hashing = past ? Object.assign(machine, { hash: past.hashRehearsed }) : machine;
+  const checkStored = past && (() => past.checkReplay(raft));
+  const replica = await startReplica(hashing, { ...rest, name, checkStored }, { version: versionOf(stateMachine) });
+  past?.start(replica);
+  system.beforeShutdown(() => replica.handOver().then(() => past?.close()));
   const differences = isUsers ? new DifferenceWatch(options, machine, replica, checker) : undefined;
-  const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences });
+  const replicated = new ReplicatedStateMachine(options, { machine, checker, replica, differences, past });
   return { replicated, actor: replica.actor };
 }
 
@@ -141,6 +155,7 @@ interface ReplicatedParts<State, Command, Answer> {
   readonly checker: SchemaChecker;
   readonly replica: Replica<State, Command, CommandOutcome<Answer>>;
   readonly differences: DifferenceWatch<State, Command, Answer> | undefined;
+  readonly past: PastKeeper<State, Command, Answer> | undefined;
 }
 
 export class ReplicatedStateMachine<State, Command, Answer> implements Replicated<State, Command, Answer> {
@@ -152,6 +167,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   readonly #machine: AdaptedMachine<State, Command, Answer>;
   readonly #checker: SchemaChecker;
   readonly #differences: DifferenceWatch<State, Command, Answer> | undefined;
+  readonly #past: PastKeeper<State, Command, Answer> | undefined;
   readonly #rebuild: (timeoutMs: number, from?: string) => Promise<void>;
   readonly #replica: Replica<State, Command, CommandOutcome<Answer>>;
   readonly #versions: VersionGate<Command>;
@@ -164,7 +180,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
       stateMachine,
       timeoutMs = DEFAULT_TIMEOUT_MS,
     }: ReplicateOptions<State, Command, Answer>,
-    { machine, checker, replica, differences }: ReplicatedParts<State, Command, Answer>,
+    { machine, checker, replica, differences, past }: ReplicatedParts<State, Command, Answer>,
   ) {
     const { actor, leader$, members$ } = replica;
     this.node = replica.node;
@@ -173,6 +189,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     this.#machine = machine;
     this.#checker = checker;
     this.#differences = differences;
+    this.#past = past;
     this.#rebuild = (ms, from) => rebuildReplica({ system, clock, replica }, ms, from);
     this.#replica = replica;
     this.#versions = new VersionGate(stateMachine, replica, clock);
@@ -202,6 +219,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   async executeAbortable(input: Command, given?: CommandOptions & Pick<RequestDeadline, 'signal'>): Promise<Answer> {
     const { command, check, isLocal } = this.#check(input);
     const options = { ...given, check };
+    if (this.#differences?.differsFromLeader && this.#machine.isRead?.(command)) await this.#differences.refuseRead();
     const outcome = await this.#send(command, options, isLocal).catch(explainRefusal);
     if (this.#machine.isRead?.(command)) await this.#differences?.confirmRead();
     if ('error' in outcome) throw commandFailed(outcome.error);
@@ -266,6 +284,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
     checkOptions('read', options, 'timeoutMs');
     if (typeof select !== 'function') throw selectInvalid();
     await this.#replica.catchUp(options);
+    if (this.#differences?.differsFromLeader) await this.#differences.refuseRead();
     const selected = select(this.#replica.state);
     await this.#differences?.confirmRead();
     return selected;
@@ -291,7 +310,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#replica.close(), this.#differences?.close()]);
+    await Promise.all([this.#replica.close(async () => this.#past?.close()), this.#differences?.close()]);
   }
 }
 

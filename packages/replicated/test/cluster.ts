@@ -4,7 +4,7 @@ import { createMemoryStorage, createVirtualClock, type System } from '@synod/run
 import { agreedLeader, MemoryNodes } from '@synod/test-support/memory-nodes';
 import { VirtualTime } from '@synod/test-support/virtual-time';
 import { onTestFinished } from 'vitest';
-import { type Replicated, type ReplicateOptions, replicate } from '../src/index.ts';
+import { type Replicated, type ReplicateOptions, recoverGroups, replicate } from '../src/index.ts';
 
 type Options<S, C, A> = Omit<ReplicateOptions<S, C, A>, 'system' | 'peers'>;
 
@@ -63,6 +63,11 @@ export class ReplicatedTestCluster<S, C, A> extends VirtualTime {
     this.nodes.delete(name);
   }
 
+  async shutDown(name: Name): Promise<void> {
+    await this.settle(this.system(name).shutdown());
+    await this.kill(name);
+  }
+
   /** Kills a node, and gives it an empty disk. */
   async wipe(name: Name): Promise<void> {
     await this.kill(name);
@@ -81,6 +86,13 @@ export class ReplicatedTestCluster<S, C, A> extends VirtualTime {
       await disk.close();
       this.#memory.storages.set(name, disk);
     };
+  }
+
+  /** Recovers a stopped node as the only member of a new group. */
+  async recover(name: Name): Promise<void> {
+    const system = await this.#memory.start(name, {});
+    await recoverGroups({ system, peers: [], tokensAbove: 0, confirm: () => true });
+    await this.kill(name);
   }
 
   node(name: Name): Replicated<S, C, A> {

@@ -1,5 +1,6 @@
 /** @module-tag slow */
 
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import type { StateMachine } from '../src/index.ts';
@@ -118,9 +119,10 @@ describe('without versions', () => {
     await cluster.clock.advance(1_000);
     for (const name of NAMES) {
       const { storage } = cluster.system(name);
-      await cluster.settle(cluster.node(name).close());
-      const { log } = (await storage.recover('replicated')) as { log: Iterable<{ error?: unknown }> };
-      const items = [...log].map(({ error: _, ...entry }) => entry);
+      // Closing the replica would replace its log with a snapshot.
+      await cluster.settle(Promise.resolve(internalsOf(cluster.system(name)).cells.get('replicated')?.stop()));
+      const { log } = (await storage.recover('replicated')) as { log: Iterable<{ error?: unknown; hash?: unknown }> };
+      const items = [...log].map(({ error: _, hash: __, ...entry }) => entry);
       await storage.write('replicated', [{ field: 'log', kind: 'sequence', keep: 0, items }]);
     }
     await deploy(oldCode, 'a', 'b');
@@ -193,7 +195,10 @@ describe('with versions', () => {
 
   it('a new read needs no other node, and does not prevent a rollback', async () => {
     const { execute, read, deploy } = await start();
-    await deploy({ ...version2, isRead: (one) => one === 'new', apply: (all) => [all, null] }, 'a');
+    await deploy(
+      { ...version2, isRead: (one) => one === 'new', apply: (all, one) => [one === 'new' ? all : [...all, one], null] },
+      'a',
+    );
     expect(await execute('a', 'new')).toBeNull();
     await deploy(oldCode, 'a');
     expect(await read('a')).toEqual(['first']);

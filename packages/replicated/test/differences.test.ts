@@ -49,7 +49,10 @@ describe('replicas that differ', () => {
     expect(await metrics()).toContain('synod_replicas_differ{name="shop"} 1');
 
     const expected = await read(leader.node as Name);
-    for (const node of cluster.nodes.values()) if (node !== leader) await cluster.settle(node.rebuild());
+    const followers = NAMES.filter((name) => name !== leader.node);
+    for (const name of followers) await expect(read(name)).rejects.toMatchObject({ code: 'REPLICAS_DIFFER' });
+    for (const name of followers) await cluster.settle(cluster.node(name).rebuild());
+    for (const name of followers) expect(await read(name)).toEqual(expected);
     await cluster.until(() => differing() === 0);
     expect(await metrics()).toContain('synod_replicas_differ{name="shop"} 0');
     expect(cluster.log.flatMap((line) => /^a (REPLICAS_\w+)/.exec(line)?.[1] ?? [])).toEqual([
@@ -65,19 +68,23 @@ describe('replicas that differ', () => {
   });
 });
 
-it('a rollback ends a difference that wrong code has caused', async () => {
+it('a rollback ends a difference that wrong code has caused, and the wrong code does not start again', async () => {
   const { cluster, execute, read, differing } = await start();
+  const { follower } = cluster;
+  const wrong = {
+    stateMachine: { initial: [], apply: (): [number[], number] => [[7], 0] },
+    raft: { electionTimeoutMs: [5_000, 6_000] as const },
+  };
+  await cluster.kill(follower);
+  await cluster.start(follower, wrong);
+  await cluster.until(() => cluster.leader);
   await execute({});
-  const wrong = NAMES.filter((name) => name !== cluster.follower);
-  async function deploy(options = {}) {
-    for (const name of wrong) await cluster.kill(name);
-    for (const name of wrong) await cluster.start(name, options);
-  }
-  const raft = { electionTimeoutMs: [60, 90] };
-  await deploy({ raft, stateMachine: { initial: [], apply: () => [[7], 0] } });
   await cluster.until(() => differing() === 3);
-  await cluster.clock.advance(1_000);
-  await deploy();
+  await expect(read(follower)).rejects.toMatchObject({ code: 'REPLICAS_DIFFER' });
+  await cluster.kill(follower);
+  await expect(cluster.start(follower, wrong)).rejects.toMatchObject({ code: 'REPLICATED_REPLAY_DIFFERS' });
+  await cluster.kill(follower);
+  await cluster.start(follower);
   for (const name of NAMES) expect(await read(name)).toEqual([0]);
 });
 

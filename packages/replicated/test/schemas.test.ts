@@ -180,11 +180,12 @@ describe.each([
   }
 
   it('gives no wrong totals, and answers again with the newer code', async () => {
-    const { execute, read, deploy } = await refundBeside(refunds);
+    const { cluster, execute, read, deploy } = await refundBeside(refunds);
     const booked = [{ sold: 500 }, { refunded: 200 }];
-    expect([await read('a'), await execute('a', 1), await read('b')]).toEqual([OUTDATED, OUTDATED, booked]);
+    expect(cluster.leader).toBe('a');
+    expect([await read('a'), await execute('a', 1), await read('b')]).toEqual([OUTDATED, OUTDATED, 'REPLICAS_DIFFER']);
     await deploy({ ...refunds, command: z.number().int() }, 'a');
-    expect(await read('a')).toEqual(booked);
+    for (const name of NAMES) expect(await read(name)).toEqual(booked);
   });
 
   it('goes on if the newer code only has a wider schema', async () => {

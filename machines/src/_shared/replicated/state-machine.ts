@@ -20,6 +20,11 @@ export interface StateMachine<State = unknown, Command = unknown, Response = unk
   rehearse?(state: State, command: Command, index: number): readonly [State, Response];
   /** Only with `rehearse`: the leader has stepped down, so the runtime may drop what it keeps for rehearsals. */
   endRehearsal?(): void;
+  /**
+   * Only with `rehearse`: a hash of a rehearsed state, or undefined if that would take too long.
+   * The leader stores it in the entry that leads to this state.
+   */
+  hash?(state: State): string | undefined;
   /** Only with `rehearse`: the version that introduced a command. Default 1. */
   since?(command: Command): number;
   /** Validates commands before they enter the log. */

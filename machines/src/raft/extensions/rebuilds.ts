@@ -19,7 +19,10 @@ export const rebuildExtension = (stateMachine: StateMachine) =>
     guards: rebuildGuards(stateMachine),
     actions: rebuildActions(stateMachine),
     prepend: {
-      on: { 'rebuild.cancel': { actions: 'cancelRebuild' } },
+      on: {
+        'rebuild.cancel': { actions: 'cancelRebuild' },
+        'snapshot.request': { guard: 'maySave', actions: 'saveAll' },
+      },
       states: {
         follower: { on: { 'rebuild.request': { actions: 'requestSnapshot' } } },
         leader: {
@@ -43,6 +46,15 @@ export const rebuildExtension = (stateMachine: StateMachine) =>
 const canSave = ({ snapshots, external }: StateMachine, server: RaftContext): boolean =>
   snapshots !== undefined && !external && !hasFullDisk(server);
 
+/** A snapshot at `index` or later. The server keeps none of its entries, so that no new server applies one again. */
+function snapshotWithoutEntries(stateMachine: StateMachine, server: RaftContext, index: number) {
+  const isSaved = server.lastIncludedIndex >= index;
+  return {
+    ...(!isSaved && { ...compactLog(stateMachine, server), configurations: configurationsForSnapshot(server) }),
+    log: server.log.drop((isSaved ? server.lastIncludedIndex : server.lastApplied) - 1),
+  };
+}
+
 const rebuildGuards = (stateMachine: StateMachine) => ({
   mayHandOverToSource: guard(['rebuild.request', 'RequestSnapshot'], (server, request) => {
     const isCurrent = request.type === 'rebuild.request' || isCurrentTerm(server, request);
@@ -50,6 +62,7 @@ const rebuildGuards = (stateMachine: StateMachine) => ({
     const reachable = server.settings.preVote ? server.heardFrom : server.peers;
     return isCurrent && server.successor === null && reachable.includes(request.source);
   }),
+  maySave: guard((server) => server.lastApplied > 0 && canSave(stateMachine, server)),
   maySendSnapshot: guard('RequestSnapshot', (server, request) => {
     const { from, source, index } = request;
     const isFollower = isCurrentTerm(server, request) && from in server.matchIndex;
@@ -69,13 +82,9 @@ const rebuildActions = (stateMachine: StateMachine) => ({
     return { change: { rebuildsFrom: source }, send: { to: leader, message } };
   }),
   cancelRebuild: act(({ rebuildsFrom }) => (rebuildsFrom ? { change: { rebuildsFrom: null } } : {})),
-  /** The leader keeps no entry of the snapshot, so that no new server applies one again. */
+  saveAll: act((server) => ({ change: snapshotWithoutEntries(stateMachine, server, server.lastApplied) })),
   sendNewSnapshot: act('RequestSnapshot', (server, { from, index, at }) => {
-    const isSaved = server.lastIncludedIndex >= Math.max(1, index);
-    const compacted = {
-      ...(!isSaved && { ...compactLog(stateMachine, server), configurations: configurationsForSnapshot(server) }),
-      log: server.log.drop((isSaved ? server.lastIncludedIndex : server.lastApplied) - 1),
-    };
+    const compacted = snapshotWithoutEntries(stateMachine, server, Math.max(1, index));
     const { change, send } = sendSnapshotPart({ ...server, ...compacted }, from, 0, at);
     return { change: { ...compacted, ...change }, send };
   }),

@@ -137,6 +137,8 @@ function rehearsalActions(stateMachine: StateMachine) {
       const entries = withChecks(request, log.slice(start.index)).map((entry) => checkVersion(server, entry));
       const { outcomes, rehearsal } = run(server, start, entries);
       const marked = entries.map((entry, at) => withOutcome(entry, outcomes[at]));
+      const hash = stateMachine.hash?.(rehearsal.replicated.state);
+      if (hash !== undefined) marked.push({ ...marked.pop(), hash } as Entry);
       return { change: { rehearsal, log: log.take(start.index).append(marked) } };
     }),
     endRehearsal: act(({ rehearsal }) => {

@@ -93,6 +93,11 @@ export class CommandApplier<State, Command, Answer> {
     return { index, state: () => state, isUnchanged: () => this.#latest === latest };
   }
 
+  /** The state after the last rehearsal, which has returned `result`. Undefined if it is large, or not at hand. */
+  rehearsedState(result: State): { readonly state: State } | undefined {
+    return this.#bytes <= MAX_TESTED_BYTES ? this.#spare.resolve(result) : undefined;
+  }
+
   /** Call when replicas differ, because the spare then may differ too. The next snapshot replaces it. */
   suspectSpare(): void {
     this.#spare.suspect();

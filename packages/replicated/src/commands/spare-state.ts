@@ -58,6 +58,12 @@ export class SpareState<State, Command, Outcome> {
     return result;
   }
 
+  /** The state for which a result of `rehearse` stands. Undefined if it is not at hand, or may be wrong. */
+  resolve(state: State): { readonly state: State } | undefined {
+    if (state !== AHEAD) return { state };
+    return this.#spare?.isSuspect ? undefined : this.#spare;
+  }
+
   /** Forgets the rehearsed commands. */
   reset(): void {
     if (this.#kept) this.replace(this.#kept.state);

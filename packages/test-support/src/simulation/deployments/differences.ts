@@ -1,6 +1,7 @@
 import type { RandomStream } from '@synod/protocol/internal/values';
 import { injectNodeFault } from '../faults.ts';
 import type { Fleet } from './fleet.ts';
+import type { Booking } from './journal.ts';
 import { succeeds } from './service.ts';
 
 /** Executes a command for which `apply` draws a random number, and repairs the replicas as the manual says. */
@@ -14,10 +15,13 @@ export async function repairRandomApply(
   const statusOf = (node: string) => fleet.journal(node).status();
   const lastRead = new Map<string, string>();
   async function read(node: string): Promise<string | undefined> {
-    const code = await fleet.read(node, (all) => lastRead.set(node, all.flatMap(({ drawn }) => drawn || []).join()));
-    // As the manual says, a replica that differs answers no reads if its schema has refused an earlier command.
-    const mayRefuse = fleet.mayDiffer && fleet.plan.schema !== 'none' && statusOf(node).difference;
-    return code === 'REPLICATED_CODE_OUTDATED' && mayRefuse && lastRead.has(node) ? undefined : code;
+    const see = (all: readonly Booking[]) => lastRead.set(node, all.flatMap(({ drawn }) => drawn || []).join());
+    const code = await fleet.read(node, see);
+    // As the manual says, a replica that is known to differ answers no reads.
+    const mayRefuse = fleet.mayDiffer && statusOf(node).difference;
+    if (!mayRefuse || (code !== 'REPLICAS_DIFFER' && code !== 'REPLICATED_CODE_OUTDATED')) return code;
+    fleet.journal(node).state$.subscribe(see).unsubscribe();
+    return undefined;
   }
   /** The different lists of random numbers that the replicas have. */
   async function draws(nodes = members): Promise<Set<string | undefined>> {
@@ -46,7 +50,10 @@ export async function repairRandomApply(
   });
   fleet.mayDiffer = false;
 
-  for (const node of members) await fleet.restart(node);
+  for (const node of members) {
+    const refusal = await fleet.restart(node).catch(String);
+    world.check('rebuilt replicas are equal', refusal !== undefined && `${node} does not start: ${refusal}`);
+  }
   const { size } = new Set([...before, ...(await draws())]);
   return world.check('rebuilt replicas are equal', size > 1 && `they have ${size} states before and after a restart`);
 }
