@@ -85,7 +85,7 @@ export interface Step {
   /** The changes in place that the step has dealt with. */
   readonly inPlace?: readonly FieldChange[];
   readonly isRepeat?: boolean;
-  readonly outcome?: EventOutcome;
+  readonly outcome: EventOutcome | undefined;
 }
 
 const NOT_TAKEN: EventOutcome = { taken: false, guards: [] };
@@ -160,9 +160,9 @@ function stepOfTask(input: StepInput, draft: Draft): Step {
 function stepOfEvent(input: StepInput, draft: Draft, { event, path, key, fingerprint, condition }: EventTask): Step {
   const { live, work, name } = draft;
   const first = key === undefined ? undefined : work.keys.outcomeOf(name, key, fingerprint);
-  if (first) return { ...finish(input, draft), isRepeat: true, outcome: first };
-  if (condition && !holds(condition, live.snapshot)) return { ...finish(input, draft), outcome: CONDITION_FAILED };
-  if (live.snapshot.status !== 'active') return { ...finish(input, draft), outcome: NOT_TAKEN };
+  if (first) return { ...finish(input, draft, first), isRepeat: true };
+  if (condition && !holds(condition, live.snapshot)) return finish(input, draft, CONDITION_FAILED);
+  if (live.snapshot.status !== 'active') return finish(input, draft, NOT_TAKEN);
   const step = live.send(event, path);
   draft.take(step);
   const [trigger] = step.triggers;
@@ -173,7 +173,7 @@ function stepOfEvent(input: StepInput, draft: Draft, { event, path, key, fingerp
     work.keys.add(name, key, fingerprint, outcome);
     draft.hasChanged = true;
   }
-  return { ...finish(input, draft), outcome };
+  return finish(input, draft, outcome);
 }
 
 function holds(condition: NonNullable<EventTask['condition']>, snapshot: AnyMachineSnapshot): boolean {
@@ -257,14 +257,15 @@ function clearFailures(draft: Draft, discardResults: boolean, now: number): void
     if (error) work.runs.set(actor, { ...newRun(now), result: discardResults ? undefined : result });
 }
 
-function finish(input: StepInput, draft: Draft): Step {
+function finish(input: StepInput, draft: Draft, outcome?: EventOutcome): Step {
   if (input.claimsCalls) claimCalls(input, draft);
   draft.close();
-  if (!draft.hasChanged) return { draft, change: undefined, write: undefined, mark: undefined, isOfTask: true };
+  if (!draft.hasChanged)
+    return { draft, change: undefined, write: undefined, mark: undefined, isOfTask: true, outcome };
   const mustWait = input.isInTransaction && (draft.hasEffects || !!input.settings.onCommit);
   const mark = mustWait ? draft.work.addMark() : undefined;
   const write = draft.work.addWrite(input.writer);
-  return { draft, change: draft.toChange(), write, mark, isOfTask: true };
+  return { draft, change: draft.toChange(), write, mark, isOfTask: true, outcome };
 }
 
 /** The save stores the claims. Only one of several saves of a revision succeeds, so only one process makes a call. */

@@ -4,6 +4,7 @@ import { describeError, SynodError, unlessThrown } from '../errors.ts';
 import { checkLoaded, reviveTypes, type TypedPlace, toJsonValue } from './json-values.ts';
 import type { Versions } from './migration.ts';
 import { type ActorRecord, type DroppedFields, RECORD_VERSION, type SnapshotRecord } from './record.ts';
+import type { Fields } from './storable.ts';
 
 // A record in the form of XState's persisted snapshot. The text field `synod` has all that XState does not store.
 // It is text because some document stores refuse arrays within arrays.
@@ -32,7 +33,6 @@ export interface SnapshotContent<Work = unknown> {
 export function toPersistedSnapshot(name: string, { record, dropped, work }: SnapshotContent): PersistedSnapshot {
   const { snapshot: own, machineVersion = 1, timers, fired, schedules, unnamed, initialFields } = record;
   const content = {
-    snapshot: own,
     format: FORMAT,
     version: machineVersion,
     timers: timers.length > 0 ? timers : undefined,
@@ -45,9 +45,11 @@ export function toPersistedSnapshot(name: string, { record, dropped, work }: Sna
   };
   const types: TypedPlace[] = [];
   try {
-    const { snapshot, ...rest } = toJsonValue(content, types) as { snapshot: object };
-    const synod = JSON.stringify(types.length > 0 ? { ...rest, types } : rest);
-    return Object.assign(snapshot, { synod }) as PersistedSnapshot;
+    const snapshot = toJsonValue(own, types, ['snapshot']) as Fields;
+    const field = toJsonValue(content, types) as Fields;
+    if (types.length > 0) field.types = types;
+    snapshot.synod = JSON.stringify(field);
+    return snapshot as PersistedSnapshot;
   } catch (cause) {
     throw new SynodError('NOT_SERIALISABLE', `Cannot store the actor "${name}": ${describeError(cause)}.`, { cause });
   }
@@ -61,6 +63,8 @@ export interface PlainOrigin {
   readonly enteredAt?: number | Date | null | undefined;
 }
 
+type ReadOptions = { readonly machine: AnyStateMachine } & Versions & PlainOrigin;
+
 type Field = Partial<Omit<ActorRecord, 'snapshot'>> & {
   readonly format?: number;
   readonly dropped?: readonly DroppedFields[];
@@ -72,15 +76,12 @@ type Field = Partial<Omit<ActorRecord, 'snapshot'>> & {
  * Reads a persisted snapshot of plain XState or of Synod. It does not change `given`, but the record shares its parts.
  * @throws SynodError `SNAPSHOT_INVALID`, `SNAPSHOT_VERSION_UNKNOWN`.
  */
-export function fromPersistedSnapshot<Work>(
-  name: string,
-  given: unknown,
-  options: { readonly machine: AnyStateMachine } & Versions & PlainOrigin,
-): SnapshotContent<Work> {
+export function fromPersistedSnapshot<Work>(name: string, given: unknown, options: ReadOptions): SnapshotContent<Work> {
   try {
     if (typeof given === 'string') throw new Error('it is text; pass the result of JSON.parse');
     checkLoaded(given, ['snapshot']);
-    const { synod, ...stored } = Object(given);
+    const stored = Object(given);
+    const { synod } = stored;
     if (typeof stored.value !== 'string' && (typeof stored.value !== 'object' || !stored.value))
       throw new Error('it has no field "value"; pass what getPersistedSnapshot() has returned');
     const snapshot = completed(stored, options.machine);
@@ -98,7 +99,7 @@ export function fromPersistedSnapshot<Work>(
  * Reads the snapshot of an app's row. Some apps stop their actor before they store it, and XState goes on from there.
  * @throws SynodError `SNAPSHOT_INVALID`, `SNAPSHOT_VERSION_UNKNOWN`.
  */
-export function fromRow<Work>(...[name, given, options]: Parameters<typeof fromPersistedSnapshot>) {
+export function fromRow<Work>(name: string, given: unknown, options: ReadOptions): SnapshotContent<Work> {
   const content = fromPersistedSnapshot<Work>(name, given, options);
   const { record } = content;
   checkMigratesOnce(name, given, record, options);
@@ -125,13 +126,20 @@ function completed(stored: SnapshotRecord, machine?: AnyStateMachine): SnapshotR
   const { value, context, children, historyValue, output, error, ended } = stored;
   const resolved = () => machine?.resolveState({ value, context }).status;
   const status = stored.status ?? unlessThrown(resolved) ?? 'active';
-  const snapshot = { status, value, output, error, context: context ?? {}, children: { ...children } };
-  for (const [id, child] of Object.entries(snapshot.children)) {
-    // The JSON of `getSnapshot()` has only the id of a child. XState goes on without such a child.
-    if (child?.src === undefined) delete snapshot.children[id];
-    else snapshot.children[id] = { ...child, snapshot: completed(child.snapshot) };
-  }
-  return { ...snapshot, historyValue: historyValue ?? {}, ...(ended && { ended }) };
+  const snapshot: SnapshotRecord = {
+    status,
+    value,
+    output,
+    error,
+    context: context ?? {},
+    children: {},
+    historyValue: historyValue ?? {},
+  };
+  // The JSON of `getSnapshot()` has only the id of a child. XState goes on without such a child.
+  for (const [id, child] of Object.entries(children ?? {}))
+    if (child?.src !== undefined) snapshot.children[id] = { ...child, snapshot: completed(child.snapshot) };
+  if (ended) snapshot.ended = ended;
+  return snapshot;
 }
 
 function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Work> {
@@ -142,8 +150,17 @@ function read<Work>(stored: SnapshotRecord, synod: unknown): SnapshotContent<Wor
   const content = Object.assign(field, { snapshot: stored });
   reviveTypes(content, field.types ?? []);
   const { version, snapshot, timers = [], unnamed = 0, fired, schedules, initialFields, dropped, work } = content;
-  const record = { version: RECORD_VERSION, machineVersion: version, snapshot, timers, unnamed, fired, schedules };
-  return { record: { ...record, initialFields } as ActorRecord, dropped, work: work as Work };
+  const record = {
+    version: RECORD_VERSION,
+    machineVersion: version,
+    snapshot,
+    timers,
+    unnamed,
+    fired,
+    schedules,
+    initialFields,
+  };
+  return { record: record as ActorRecord, dropped, work: work as Work };
 }
 
 function plainRecord(name: string, snapshot: SnapshotRecord, options: Versions & PlainOrigin): ActorRecord {
