@@ -115,9 +115,6 @@ export class Draft implements ActorHost {
     // A restore that may have started, moved or ended a timer has changed `wakeAt`.
     const hasTimers = record.timers.length + restored.timers.length + restored.unstarted.length > 0;
     this.hasChanged = this.isOutdated ? hasTimers : restored.added.length > 0;
-    if (!this.isOutdated) warnOfAdditions(machine.id, restored, this);
-    // A row is restored for each step, so a delayed event without a transition is reported only after a change.
-    warnOfRestore(name, this.isOutdated ? restored : { ...restored, unhandled: [] }, this, settings);
   }
 
   get wallClock(): (() => number) | undefined {
@@ -135,6 +132,7 @@ export class Draft implements ActorHost {
 
   /** Starts the actors. It throws the machine's error. */
   start(): void {
+    if (this.#restored) this.#warnOf(this.#restored);
     // XState would throw the stored error of a machine that has failed.
     if (this.before?.status === 'error') return;
     this.#isRestoring = !!this.#restored;
@@ -189,7 +187,7 @@ export class Draft implements ActorHost {
     this.#isClosed = true;
     this.live.forwardTo((target, event) => this.afterSave((listener) => listener.send(idPathOf(target), event)));
     // An inspector would list the actors of each draft as running, and give the row a new name for each step.
-    this.live.reportEnd();
+    if (this.#settings.inspect) this.live.reportEnd();
   }
 
   /** Call it once the step is stored. */
@@ -260,7 +258,15 @@ export class Draft implements ActorHost {
   }
 
   inspect(event: InspectionEvent): void {
-    this.#settings.inspect(event);
+    this.#settings.inspect?.(event);
+  }
+
+  #warnOf(restored: RestoreResult): void {
+    const { isOutdated } = this;
+    if (!isOutdated) warnOfAdditions(this.#settings.machine.id, restored, this);
+    // A row is restored for each step, so a delayed event without a transition is reported only after a change.
+    const isKnown = !isOutdated && restored.unhandled.length > 0;
+    warnOfRestore(this.name, isKnown ? { ...restored, unhandled: [] } : restored, this, this.#settings);
   }
 
   #add(step: StepTransaction): void {

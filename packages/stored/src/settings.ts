@@ -25,7 +25,7 @@ export interface Settings extends Pick<AnyOptions, 'machine' | 'migrate' | 'plai
   readonly rows: AnyRows;
   /** The option `now`, if it is given. */
   readonly testClock: (() => number) | undefined;
-  readonly inspect: (event: InspectionEvent) => void;
+  readonly inspect: ((event: InspectionEvent) => void) | undefined;
   now(): number;
   policyOf(actor: InternalActor): StoredPromisePolicy & { readonly timeoutMs: number };
   /** Passes an error to `onError`. It never throws. */
@@ -68,7 +68,7 @@ export function readSettings(options: AnyOptions): Settings {
     onCommit,
     rows: options,
     testClock: now,
-    inspect: observe ?? (() => {}),
+    inspect: observe,
     // A test may replace `Date` later.
     now: now ?? (() => Date.now()),
     policyOf({ src }) {

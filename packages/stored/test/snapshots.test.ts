@@ -157,7 +157,10 @@ describe('a migration', () => {
   it('keeps a dropped field for recover, and old code refuses its result', async () => {
     const table = new Table();
     await table.open(v1).create('1');
-    await table.open(v2, { version: 2, migrate }).send('1', { type: 'TOUCH' });
+    const stored = table.open(v2, { version: 2, migrate });
+    // A read shows the migrated row, and leaves the warning to the step that stores it.
+    expect((await stored.get('1'))?.snapshot.context).toEqual({ cents: 500 });
+    await stored.send('1', { type: 'TOUCH' });
     expect(table.codes).toEqual(['CONTEXT_DROPPED']);
     await expect(table.open(v1).wake('1')).rejects.toMatchObject({ code: 'SNAPSHOT_MISMATCH' });
     const repaired = table.open(v2, { version: 3, migrate: { ...migrate, 2: { recover: [1] } } });
