@@ -53,7 +53,7 @@ const BOOKKEEPING = {
     updatedAt failedRequests createdBy kinds unclaimed reservation createdAt sameRevisions scan importedAfter erasedAt
     stranded`,
   Correction: 'by tries',
-  StrandedRecord: 'running tokens since newer unfit groups failing',
+  StrandedRecord: 'running tokens since newer unfit groups failing unnamed',
   ScanRecord: 'code at reported',
   KeptRecord: 'from code at redact',
   RunRecord: 'id failures retryAt pauseMs isWaiting',

@@ -132,6 +132,8 @@ describe('the scan for sleeping entities of an earlier version', () => {
     await t.until(() => loaded().length > 0);
     expect(loaded().length).toBeLessThan(1_001);
     expect([await look(), await look()]).toEqual(Array(2).fill([1_002, 0, 1_001]));
+    const stranded = t.ids((await deploy(second, V2)).list({ trouble: 'stranded' }));
+    await expect(stranded).rejects.toThrow('The list lacks 1 further stranded entities');
   });
 });
 

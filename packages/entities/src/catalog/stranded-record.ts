@@ -35,6 +35,7 @@ export async function recordStranded(host: EntityHost, found: Stranded, table: O
   const last = content?.stranded;
   const unfit = totalOf(found.unfit) + found.sleepers.failing + waitingIn(found.sleepers);
   if (!isRollback && unfit === 0 && !last?.unfit && !last?.newer) return;
+  const named = [...found.sleepers.failingRows, ...found.sleepers.ids];
   const stranded: StrandedRecord = {
     running,
     tokens: tokenSumOf(table),
@@ -42,7 +43,8 @@ export async function recordStranded(host: EntityHost, found: Stranded, table: O
     newer: found.newer,
     unfit,
     groups: found.unfit.map(groupKeyOf),
-    failing: [...found.sleepers.failingRows, ...found.sleepers.ids].map(fingerprint),
+    failing: named.map(fingerprint),
+    unnamed: unfit - totalOf(found.unfit) - named.length,
   };
   await replace({ ...ABSENT_ENTITY, expiresAt: wallTime() + KEEP_MS, stranded });
 }

@@ -27,6 +27,8 @@ export interface Stranding {
   readonly newer: number | undefined;
   /** The number of entities whose migration is missing or fails, or that wait for `migrateAll`. */
   readonly unfit: number;
+  /** The number of those that `has` does not know. */
+  readonly unnamed: number;
   readonly since: number | undefined;
   /** Whether no entity can be stranded. */
   readonly isEmpty: boolean;
@@ -51,6 +53,7 @@ export async function loadStranding({ name, table, stored, hostVersions, shards 
     rollback,
     newer,
     unfit,
+    unnamed: record?.unnamed ?? 0,
     since: record && record.newer + unfit > 0 ? record.since : undefined,
     isEmpty: newer === 0 && unfit === 0,
     async has(row) {

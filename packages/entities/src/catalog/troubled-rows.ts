@@ -1,3 +1,4 @@
+import { SynodError } from '@synod/protocol';
 import type { EntityTrouble, FailedCall, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
 import type { DueRow, EntitySummary, FailedRow } from '../contract/store.ts';
@@ -117,7 +118,14 @@ export async function* troubledPages(
   if (!TROUBLES.includes(trouble))
     throw entityInvalidError('condition trouble', 'use "parked", "stranded", "failed", "retrying" or "overdue"');
   const stranding = await loadStranding(source);
-  if (trouble === 'parked' || trouble === 'stranded') return yield* stoppedPages(source, stranding, trouble, after);
+  if (trouble === 'parked' || trouble === 'stranded') {
+    yield* stoppedPages(source, stranding, trouble, after);
+    if (trouble === 'parked' || stranding.unnamed === 0) return;
+    throw new SynodError(
+      'ENTITY_QUERY_INCOMPLETE',
+      `The list lacks ${stranding.unnamed} further stranded entities "${source.name}", which wait for a migration too. The log has the cause as ENTITY_STRANDED; correct it, and call migrateAll.`,
+    );
+  }
   if (trouble === 'overdue') {
     const rows: TroubledRow[] = [];
     for await (const page of overduePages(source, stranding))

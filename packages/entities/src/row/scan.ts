@@ -22,4 +22,6 @@ export interface StrandedRecord {
   readonly groups: readonly string[];
   /** The fingerprints of at most 1,000 rows whose migration fails, and of as many that wait for `migrateAll`. */
   readonly failing: readonly string[];
+  /** The number of such rows that `failing` has no room for. */
+  readonly unnamed?: number;
 }
