@@ -50,7 +50,14 @@ async function site(count: number) {
     const deployed = await deploy(machine, options);
     // The summary of a scrape would add its own loads to those of the scan.
     const none = { count: 0 };
-    vi.spyOn(deployed, 'summary').mockResolvedValue({ parked: none, stranded: none, retrying: none, overdue: none });
+    vi.spyOn(deployed, 'summary').mockResolvedValue({
+      parked: none,
+      stranded: none,
+      failed: none,
+      retrying: none,
+      overdue: none,
+      deadLetters: none,
+    });
     const { metrics } = observeEntities(deployed);
     await countRows();
     await t.clock.advance(MINUTE);
