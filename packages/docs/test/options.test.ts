@@ -138,6 +138,8 @@ beforeAll(async () => {
     checkRun: [machine, { steps: [] }, {}],
     'Coordination.singleton': ['two', machine, {}],
     'Entity.send': [{ type: 'GO' }, {}],
+    'KvApi.cas': ['key', 0, 'value', {}],
+    'KvClient.cas': ['key', 0, 'value', {}],
   };
 });
 
