@@ -10,6 +10,7 @@ import { connectionRecord } from '../src/model/system/state.ts';
 const chart = chartOf(
   createMachine({ initial: 'paying', states: { paying: { initial: 'card', states: { card: {} } } } }),
 );
+const unopened = { chart, opened: [], permits: { history: false, actions: false } };
 const inStates = (paths: string, parked = 0) =>
   paths.split(' ').map((path) => ({ path, count: 2, parked, done: 0, since: 0 }));
 
@@ -28,7 +29,7 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
   ['2 orders are stored in paying.cash, which', { states: inStates('paying paying.cash paying.cash.coins') }],
   ['2 orders are stored by version 3, which no instance runs.', { versions: { 3: 2 } }],
 ])('the headline says: %s', (text, change) => {
-  const overview = { chart, members: [{ node: 'a', version: 2, isLeaving: false }], owners: ['a'] };
+  const overview = { ...unopened, members: [{ node: 'a', version: 2, isLeaving: false }], owners: ['a'] };
   const counts = {
     total: 2,
     parked: 0,
@@ -65,7 +66,7 @@ it.each<[string, Partial<TroubleScan>, parked?: number]>([
     1,
   ],
 ])('with a summary, the headline says: %s', (text, change, parked = 0) => {
-  const overview = { chart, members: [], owners: [] };
+  const overview = { ...unopened, members: [], owners: [] };
   const counts = {
     total: 2,
     parked,

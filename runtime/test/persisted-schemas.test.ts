@@ -29,7 +29,7 @@ it('a persisted actor refuses an event that does not fit its schema, and logs no
 
 it('a persisted actor needs a fitting input only when it is created', async () => {
   const { system } = await start();
-  const spawn = (input?: object) => system.spawn('card', card, { persist: true, input });
+  const spawn = (input?: Record<string, unknown>) => system.spawn('card', card, { persist: true, input });
   await expect(spawn({ cents: '50' })).rejects.toMatchObject({ code: 'MESSAGE_INVALID', details: { field: 'cents' } });
   await (await spawn({ cents: 50 })).stop();
   expect((await spawn()).getSnapshot().context).toEqual({ cents: 50 });

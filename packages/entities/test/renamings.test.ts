@@ -7,7 +7,12 @@ import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import { entities } from '../src/index.ts';
 
 /** Stores an actor of `before` that has taken `TAG`, and returns its context after an event in `after`. */
-type Upgrade = (before: AnyStateMachine, after: AnyStateMachine, versions?: object, input?: object) => Promise<unknown>;
+type Upgrade = (
+  before: AnyStateMachine,
+  after: AnyStateMachine,
+  versions?: object,
+  input?: Record<string, unknown>,
+) => Promise<unknown>;
 
 const NOTE = { owner: 'ann', hidden: true, author: { name: 'Ann' } };
 

@@ -102,7 +102,8 @@ describe('a repeated key', () => {
 
   test('is told from a retry by its time, once the row has forgotten the caller', () => {
     const state = { ...ABSENT_ENTITY, forgottenAt: 9 };
-    const retry = { operation: { type: 'send' }, caller: 'a', floor: 1, sequence: 1, at: 5, isFirst: false } as const;
+    const operation = { type: 'send', event: new Uint8Array() } as const;
+    const retry = { operation, caller: 'a', floor: 1, sequence: 1, at: 5, isFirst: false } as const;
     const usedAt = (at: number) => isRepetition(state, retry, { key: 'k', use: ['send SET', at, 1] }, 10);
     expect([usedAt(5), usedAt(4)]).toEqual([false, true]);
   });

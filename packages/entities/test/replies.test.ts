@@ -24,7 +24,7 @@ const order: AnyStateMachine = createMachine({
 
 async function site(id = '17') {
   const t = new TestInstances();
-  const askers: string[] = [];
+  const askers: (string | undefined)[] = [];
   await t.start('shop');
   const shop = t.nodes.system('shop');
   const Ask = { actions: ({ event }: { event: { type: string } }) => askers.push(senderOf(event)) };

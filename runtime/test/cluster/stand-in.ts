@@ -69,8 +69,8 @@ const gossipMachine = setup({
   context: { peers: [], own: {}, learnt: [] },
   on: {
     'gossip.peers': {
-      actions: act((context, event) => {
-        const news = event.peers.filter((peer) => !context.peers.includes(peer));
+      actions: act((context: GossipContext, event) => {
+        const news = event.peers.filter((peer: Address) => !context.peers.includes(peer));
         const facts = Object.entries(context.own);
         const messages = facts.map(([key, value]) => ({ type: 'Fact', key, value }) as const);
         return {
@@ -90,7 +90,7 @@ const gossipMachine = setup({
       }),
     },
     'gossip.forget': {
-      actions: act((context, event) => ({
+      actions: act((context: GossipContext, event) => ({
         change: { learnt: context.learnt.filter(({ node }) => node !== event.node) },
         emit: context.learnt
           .filter(({ node }) => node === event.node)

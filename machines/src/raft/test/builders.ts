@@ -9,6 +9,7 @@ import type {
   InstallSnapshot,
   InstallSnapshotReply,
   LeaseGranted,
+  Notice,
   PreVote,
   PreVoteReply,
   ReadIndex,
@@ -34,6 +35,7 @@ export type IncomingMessage =
   | InstallSnapshot
   | InstallSnapshotReply
   | LeaseGranted
+  | Notice
   | RegisterClient
   | ClientRequest
   | ClientRequests

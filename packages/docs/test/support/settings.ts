@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { System } from '@synod/runtime';
 import * as v from 'valibot';
 import { expect } from 'vitest';
-import { createMachine, fromPromise, setup } from 'xstate';
+import { createMachine } from 'xstate';
 import { ROOT } from '../../src/paths.ts';
 import type { SnippetHost, SnippetScope } from './evaluate.ts';
 import { importInApp } from './project.ts';
@@ -19,19 +19,10 @@ const raft = await importInApp<typeof import('@synod/machines/raft')>('synod/mac
 const protocol = await importInApp<typeof import('@synod/protocol')>('synod');
 const { connect, defineInterface, serve } = await importInApp<typeof import('@synod/rpc')>('synod/rpc');
 const runtime = await importInApp<typeof import('@synod/runtime')>('synod/runtime');
-const testgen = await importInApp<typeof import('@synod/testgen')>('synod/testgen');
 const { linesOf, Recorder } = await importInApp<typeof import('@synod/trace')>('synod/trace');
 const { openTrace } = await importInApp<typeof import('@synod/validator')>('synod/validator');
 
 const machine = createMachine({ context: { balance: 0 }, on: { PUSH: {}, Unlock: { actions: () => {} } } });
-const checkoutMachine = setup({ actors: { charge: fromPromise(async () => {}) } }).createMachine({
-  initial: 'cart',
-  states: {
-    cart: { on: { PAY: 'paying', COUPON: {} } },
-    paying: { invoke: { src: 'charge', onDone: 'paid', onError: 'cart' } },
-    paid: { type: 'final' },
-  },
-});
 const counter = { initial: 0, apply: (count: number) => [count + 1, count] as const };
 const nothing = () => {};
 
@@ -151,21 +142,6 @@ export const PAGE_SETUPS: Record<string, (host: SnippetHost, code: string) => Pr
     return { ...ledger, system: await host.system('a') };
   },
   'packages/statechart/README.md': () => ({ machine, input: {} }),
-  'packages/testgen/README.md': (host) => ({
-    ...testgen,
-    checkoutMachine,
-    specification: raft.specification,
-    generateClusterTests(specification: never, options: object) {
-      const generated = testgen.generateClusterTests(specification, { ...options, maxWorlds: 300 });
-      return { ...generated, tests: generated.tests.slice(0, 1) };
-    },
-    playCluster: (cluster: never, test: never) => testgen.playCluster(cluster, test, { deadlineMs: 120_000 }),
-    it: (_: string, test: () => unknown) => host.withCleanup(test, (run) => run()),
-    z: {
-      object: v.object,
-      int: () => ({ min: (least: number) => v.pipe(v.number(), v.integer(), v.minValue(least)) }),
-    },
-  }),
   'packages/trace/README.md': () => ({
     ...{ Recorder, at: 0, from: 'a@n1', to: 'a@n2', message: { type: 'Ping' } },
     ...{ openTrace, linesOf, createReadStream, name: join(ROOT, 'packages/cli/test/fixtures/released/raft.jsonl.gz') },

@@ -2,6 +2,7 @@ import { damagedText, damagedValue, fuzzRuns } from '@synod/test-support/fuzz';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeStimulus } from '../../src/play/play.ts';
+import type { PropertyRun } from '../../src/random/replay.ts';
 import { parseSavedRun } from '../../src/saved/file.ts';
 import { encodeReplayValue } from '../../src/values/encode.ts';
 
@@ -28,7 +29,7 @@ it('a damaged property replay is either parsed or rejected with an error code', 
   );
   const property = fc.property(damaged, (text) => {
     try {
-      parseSavedRun(text).steps.map(describeStimulus);
+      (parseSavedRun(text) as PropertyRun).steps.map(describeStimulus);
     } catch (error) {
       expect(error, String(error)).toHaveProperty(
         'code',

@@ -4,7 +4,7 @@ import { isSynodError } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { type AppOptions, checkRun, explore, type MachineProperty } from '../../src/index.ts';
-import { replayProperty } from '../../src/random/replay.ts';
+import { type PropertyRun, replayProperty } from '../../src/random/replay.ts';
 import { encodeSavedRun, parseSavedRun, savedRunOf } from '../../src/saved/file.ts';
 
 const machineTo = (most: number) =>
@@ -42,11 +42,11 @@ describe('a replay file', () => {
     const read = parseSavedRun(encodeSavedRun(file));
     expect(read).toEqual(file);
     expect(read.steps).toHaveLength(2);
-    expect(replayProperty(machine, read, options)).toMatchObject({
+    expect(replayProperty(machine, read as PropertyRun, options)).toMatchObject({
       sameFailure: true,
       broken: { property: 'below 2' },
     });
-    expect(replayProperty(machine, read, options).differsAt).toBeUndefined();
+    expect(replayProperty(machine, read as PropertyRun, options).differsAt).toBeUndefined();
   });
 
   it('is byte-identical for the same seed', async () => {
@@ -54,7 +54,7 @@ describe('a replay file', () => {
   });
 
   it('replayed on a fixed machine reports no violation, and names the first step that differs', async () => {
-    const replayed = replayProperty(machineTo(1), await recorded(), options);
+    const replayed = replayProperty(machineTo(1), (await recorded()) as PropertyRun, options);
     expect(replayed).toEqual({ sameFailure: false, differsAt: 2 });
   });
 });

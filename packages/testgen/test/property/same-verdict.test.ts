@@ -2,14 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, createMachine, type StateValue } from 'xstate';
-import {
-  createPayloads,
-  createSubject,
-  explore,
-  type MachineProperty,
-  type MachineState,
-  searchMachine,
-} from '../../src/index.ts';
+import { createPayloads, createSubject, explore, type MachineProperty, searchMachine } from '../../src/index.ts';
+import type { MachineState } from '../../src/properties/property.ts';
 import { PropertyWalk } from '../../src/random/walk.ts';
 
 const door = (after = {}) =>
