@@ -37,6 +37,7 @@ it.each<[string, Partial<EntityCounts> & { ageMs?: number }]>([
     versions: { 1: 2 },
     states: inStates('paying paying.card'),
     causes: [],
+    kept: 0,
   };
   const { title, detail } = headlineOf('order', overview, { ...counts, ...change }, 7_200_000, change.ageMs);
   expect(`${title} ${detail}`).toContain(text);
@@ -74,6 +75,7 @@ it.each<[string, Partial<TroubleScan>, parked?: number]>([
     versions: {},
     states: inStates('paying paying.card', parked),
     causes: [],
+    kept: 0,
   };
   const summary = { result: calm, ageMs: 0, now: 7_200_000, ...change };
   const counted = headlineOf('order', overview, counts, 7_200_000, 0, summary);

@@ -4,6 +4,7 @@ import { createSystem } from '@synod/runtime';
 import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createMachine, fromPromise, setup } from 'xstate';
+import type { EntityWrite } from '../src/contract/store.ts';
 import { type EntitiesApi, type EntityListQuery, type EntityTable, entities, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
@@ -215,12 +216,16 @@ test.each([
 test('a failure that an earlier release has stored counts, without an age', async () => {
   const t = new TestInstances();
   const orders = await t.open('a', shop().machine, RETRIES);
+  const table = t.tables.get('order') as EntityTable;
+  const commit = table.commit.bind(table);
+  const asEarlier = (write: EntityWrite): EntityWrite => {
+    const state = stateOfRow(write as never, '');
+    const failures = [{ id: 'pay', error: 'down', failures: 3 }];
+    return state.failures?.length ? { ...write, data: packBytes({ ...state, failures }) } : write;
+  };
+  vi.spyOn(table, 'commit').mockImplementation((writes) => commit(writes.map(asEarlier)));
   await t.settle(start(orders, '1', 'PAY'));
   await t.clock.advance(50);
-  const table = t.tables.get('order') as EntityTable;
-  const [row] = await table.load(['1']);
-  const data = packBytes({ ...stateOfRow(row, ''), failures: [{ id: 'pay', error: 'down', failures: 3 }] });
-  vi.spyOn(table, 'load').mockImplementation(async (ids) => (row && ids.includes('1') ? [{ ...row, data }] : []));
   expect(await t.settle(orders.summary())).toEqual({ ...HEALTHY, retrying: { count: 1 } });
 });
 

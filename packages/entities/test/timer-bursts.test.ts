@@ -15,7 +15,7 @@ import {
 import { type EntitiesOptions, type EntityTable, sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { stateOfRow } from '../src/row/state.ts';
-import { STRANDED_ROW_ID } from '../src/values/ids.ts';
+import { SCAN_ROW_ID, STRANDED_ROW_ID } from '../src/values/ids.ts';
 import { range, TestInstances } from './instances.ts';
 
 const MINUTE = 60_000;
@@ -75,9 +75,9 @@ describe('many timers that are due at once', () => {
     const counts = [await active()];
     expect(calls.length).toBe(0);
     for (const _ of range(100)) counts.push(await t.clock.advance(1).then(active));
-    // For their summary, the metrics read one row of the kind, and the entities with the next 1,000 timers.
+    // For their summary, the metrics read one row of the kind.
     expect(loads().filter((id) => !/^\d+$/.test(id))).toEqual([STRANDED_ROW_ID]);
-    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500 + 1 + 1_000, 3_000]);
+    expect([calls.length, loads().length, writes().length]).toEqual([1_500, 1_500 + 1, 3_000]);
     expect(writes().filter(({ data }) => stateOfRow({ data } as never, '').attempts).length).toBe(0);
     expect([counts[0], counts.at(-1), t.logs]).toEqual([256, 0, []]);
     expect(Math.max(...counts)).toBeLessThanOrEqual(3 * 256);
@@ -172,7 +172,9 @@ describe('an entity that its timer has loaded', () => {
     await open();
     const { writes } = watchStore();
     await until(due + 500);
-    expect(writes().map(({ data }) => !!stateOfRow({ data } as never, '').answers)).toEqual([isKept, isKept]);
+    // The new host also records its scan of the sleeping entities.
+    const steps = writes().filter(({ id }) => id !== SCAN_ROW_ID);
+    expect(steps.map(({ data }) => !!stateOfRow({ data } as never, '').answers)).toEqual([isKept, isKept]);
   });
 });
 
