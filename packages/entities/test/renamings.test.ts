@@ -2,9 +2,10 @@
 
 import { createMemoryStorage, createSystem } from '@synod/runtime';
 import { storedMachine } from '@synod/stored';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import { entities } from '../src/index.ts';
+import { serveEntities } from '../src/web/server/index.ts';
 
 /** Stores an actor of `before` that has taken `TAG`, and returns its context after an event in `after`. */
 type Upgrade = (
@@ -146,6 +147,33 @@ describe.each([
     expect(await upgrade(reminding('OTHER'), reminding('OTHER'))).toEqual({});
   });
 });
+
+test.each([{}, { version: 2 }, to2({})])(
+  'a view never gets the context of a renamed field, with %j',
+  async (versions) => {
+    const machineWith = (field: string) =>
+      note(({ input }: Given) => ({ at: new Date(input.at as never).toISOString(), [field]: input[field] }));
+    const start = systems();
+    const system = await start();
+    const old = await entities({ system, name: 'note', machine: machineWith('hidden'), shards: 1 });
+    await old.get('1').create({ at: 0, hidden: true });
+    await system.shutdown();
+    const notes = await entities({
+      system: await start(),
+      name: 'note',
+      machine: machineWith('isPrivate'),
+      ...versions,
+    });
+    const view = vi.fn(() => 'diary');
+    const api = serveEntities(notes, { caller: () => ({ id: 'eve' }), view, lists: { all: () => ({}) } });
+    const get = (path: string) => api(new Request(`http://localhost/notes/${path}`));
+    expect((await get('1')).status).toBe(409);
+    await expect(notes.get('1').send({ type: 'READ' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+    expect((await get('1')).status).toBe(409);
+    expect(await (await get('-?list=all')).json()).toMatchObject({ items: [], incomplete: true });
+    expect(view).not.toHaveBeenCalled();
+  },
+);
 
 function depthOf(input: { next?: object }): number {
   let depth = 0;

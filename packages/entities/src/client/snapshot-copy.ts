@@ -1,10 +1,10 @@
-import { type EventOutcome, StorageDecoder, withoutPaths } from '@synod/statechart/internal/host';
+import { type EventOutcome, initialFieldNamesOf, StorageDecoder, withoutPaths } from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
 import { needsMigration, pathsAddedAfter } from '../row/readable.ts';
 import type { EntitySettings } from '../settings/settings.ts';
-import { entityTooNewError } from '../shared/errors.ts';
+import { entityTooNewError, isMismatch } from '../shared/errors.ts';
 import { decodeStored } from '../values/values.ts';
 import { contextForGuards, runGuards } from './guard-context.ts';
 
@@ -18,7 +18,7 @@ export const IS_MIGRATED = Symbol('migrated by a later version');
 
 const IS_UNMIGRATED = Symbol.for('synod.snapshotIsUnmigrated');
 
-/** Whether a snapshot still has the form of an earlier version, because its migration has failed. */
+/** Whether a snapshot still has the form of an earlier machine, because its migration is missing or has failed. */
 export const isUnmigrated = (snapshot: object): boolean => Reflect.get(snapshot, IS_UNMIGRATED) === true;
 
 const TOO_NEW = Symbol('too new');
@@ -108,7 +108,9 @@ export class SnapshotCopy {
   get [IS_UNMIGRATED](): boolean {
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
-    return needsMigration(this.#settings, version, this.value);
+    const lacksField = () =>
+      initialFieldNamesOf(this.#settings.machine).some((field) => !(field in Object(this.context)));
+    return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && lacksField());
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {

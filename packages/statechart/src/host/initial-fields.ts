@@ -9,14 +9,14 @@ import type { ActorIdPath, ActorRecord, SnapshotRecord } from './record.ts';
 /** Ends a loop that waits for a placeholder to run out. */
 const MAX_READS = 10_000;
 
-/** A value that has each field, can be called, and is empty as a list or a text. */
+/** A value that has each field, can be called, is empty as a list, and counts as 0. */
 function createPlaceholder(): unknown {
   let reads = 0;
   const fixed = new Map<PropertyKey, unknown>([
     ['then', undefined],
     ['length', 0],
     [Symbol.iterator, () => [].values()],
-    [Symbol.toPrimitive, () => ''],
+    [Symbol.toPrimitive, () => 0],
   ]);
   const next = (): unknown => {
     if (++reads > MAX_READS) throw new Error('the placeholder has no end');

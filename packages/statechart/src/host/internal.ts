@@ -19,7 +19,7 @@ export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } fr
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { describeRenaming, hasFormerField } from './initial-fields.ts';
+export { describeRenaming, hasFormerField, initialFieldNamesOf } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,
