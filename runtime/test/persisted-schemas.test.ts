@@ -27,6 +27,17 @@ it('a persisted actor refuses an event that does not fit its schema, and logs no
   expect(logs).toMatchObject([{ code: 'EVENT_REFUSED', text: expect.not.stringContaining('hunter2') }]);
 });
 
+it('a persisted actor gets the output of its schemas', async () => {
+  const { system } = await start();
+  const cents = v.object({ cents: v.pipe(v.string(), v.transform(Number)) });
+  const machine = setup({ schemas: { input: cents, events: { ADD: cents } } }).createMachine({
+    context: ({ input }) => ({ cents: Object(input).cents as number }),
+    on: { ADD: { actions: assign({ cents: ({ context, event }) => context.cents + event.cents }) } },
+  });
+  const actor = await system.spawn('card', machine, { persist: true, input: { cents: '100' } });
+  expect((await actor.dispatch({ type: 'ADD', cents: '5' })).context).toEqual({ cents: 105 });
+});
+
 it('a persisted actor needs a fitting input only when it is created', async () => {
   const { system } = await start();
   const spawn = (input?: Record<string, unknown>) => system.spawn('card', card, { persist: true, input });

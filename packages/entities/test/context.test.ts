@@ -202,7 +202,10 @@ describe.each([
     it.each([
       ['an assign', { on: { JOIN: { actions: ['join', assign({ count })] } } }],
       ['an eventless guard', { on: { JOIN: { actions: 'join' } }, always: { guard: count, actions: () => {} } }],
-      ['a raised event', { on: { JOIN: { actions: [raise({ type: 'NEXT' }), 'join'] } } }],
+      [
+        'a raised event',
+        { on: { JOIN: { actions: [raise({ type: 'NEXT' }), 'join'] }, NEXT: { guard: count, actions: [] } } },
+      ],
       [
         'an emitted value',
         { on: { JOIN: { actions: ['join', emit((args) => ({ type: 'N', n: count(args as never) }))] } } },
@@ -214,6 +217,44 @@ describe.each([
       await expect(room.send(JOIN)).rejects.toThrow(/action "join" .* changes the context field "notes" in place/);
       expect(await room.send({ type: 'OTHER' })).toEqual({ notes: [] });
       expect(await room.reload()).toEqual({ notes: [] });
+    });
+
+    type Counts = { context: { notes: number[]; a: number; b: number } };
+    const bump = ({ context }: Counts) => void context.a++;
+    const sort = ({ context }: Counts) => void context.notes.sort();
+    const copyB = ({ context }: Counts) => context.b;
+    const copyA = ({ context }: Counts) => void Object.assign(context, { b: context.a });
+
+    it.each<[string, unknown[]]>([
+      ['an assign of another field', [sort, assign({ b: (args) => copyB(args as never) + 1 })]],
+      ['an assign that replaces the field', [sort, bump, assign({ notes: [], a: 0 })]],
+      ['an assign and an action that reads the field', [bump, assign({ notes: [] }), copyA, bump]],
+      ['an input from another field', [sort, spawnChild('child', { input: copyB })]],
+      [
+        'parameters',
+        [
+          { type: 'sort', params: 1 },
+          { type: 'bump', params: copyB },
+        ],
+      ],
+      ['enqueueActions', [bump, enqueueActions(({ enqueue }) => enqueue.assign({ b: 7 }))]],
+    ])('by an action is stored as under XState if %s follows', async (_, actions) => {
+      const config = { context: () => ({ notes: [2, 1], a: 0, b: 0 }), on: { JOIN: { actions } } };
+      const implementations = { actions: { sort, bump }, actors: { child: createMachine({}) } };
+      const plain = createActor(chart(config, implementations)).start();
+      plain.send(JOIN);
+      const room = await roomOf(config, implementations);
+      expect(await room.send(JOIN)).toEqual(plain.getSnapshot().context);
+      expect(await room.reload()).toEqual(plain.getSnapshot().context);
+    });
+
+    it.each<[string, unknown[]]>([
+      ['replaced', [bump, assign({ b: 1 }), assign({ b: ({ context }) => context.a })]],
+      ['added', [({ context }: Counts) => Object.assign(context, { c: 1 }), assign({ b: ({ context }) => context.c })]],
+    ])('by an action fails the call if an assign reads the field that it has %s', async (_, actions) => {
+      const room = await roomOf({ context: { a: 0, b: 0 }, on: { JOIN: { actions } } });
+      await expect(room.send(JOIN)).rejects.toThrow('in place');
+      expect(await room.reload()).toEqual({ a: 0, b: 0 });
     });
 
     it('by a later assign is hidden from an earlier action', async () => {

@@ -513,6 +513,13 @@ describe('a custom action that returns', () => {
     expect(await transfer(action)).toMatchObject({ refusal, cents: 30 });
   });
 
+  it('an action from enqueueActions fails the call, unless it has enqueued it', async () => {
+    const refusal = expect.stringContaining('returns an action, which never runs; pass it to enqueue()');
+    expect(await transfer(enqueueActions(credit))).toMatchObject({ refusal, cents: 30 });
+    const enqueuing = enqueueActions(({ enqueue }) => [assign({})].filter((each) => enqueue(each) ?? true));
+    expect(await transfer(enqueuing)).toMatchObject({ refusal: undefined, cents: 0 });
+  });
+
   it.each([
     ['a promise of an action', async () => credit(), ['ACTION_RETURNED']],
     ['another function', () => () => {}, []],

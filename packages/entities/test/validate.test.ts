@@ -80,11 +80,20 @@ it('runs a machine whose schemas are only descriptions', async () => {
   expect((await test.settle(till.send(pay('1')))).context.seen).toEqual([pay('1')]);
 });
 
-it('gives the machine the event as it was sent', async () => {
-  const NOTE = v.object({ text: v.pipe(v.string(), v.trim()), size: v.optional(v.number(), 1) });
-  const { test, till } = await open({ events: { NOTE } });
-  const event = { type: 'NOTE', text: ' a ', extra: true };
-  expect((await test.settle(till.send(event))).context.seen).toEqual([event]);
+it("gives the machine the schema's output, applied once, and compares a repeated key with the event as sent", async () => {
+  let notes = 0;
+  const text = v.pipe(
+    v.optional(v.string(), ''),
+    v.transform((given) => `${given}!`),
+  );
+  const NOTE = v.object({ text, number: v.optional(v.number(), () => ++notes) });
+  const { test, till, seen } = await open({ events: { NOTE, PAY: v.object({ text }) } });
+  for (const _ of ['first', 'repeated'])
+    await test.settle(till.send({ type: 'NOTE', text: 'a', extra: 1 }, { key: 'k' }));
+  expect(await seen()).toEqual([{ type: 'NOTE', text: 'a!', number: 1 }]);
+  await test.settle(till.send({ type: 'PASS' }));
+  await test.clock.advance(100);
+  expect(await seen('2')).toEqual([{ type: 'PAY', text: '!' }]);
 });
 
 it('shortens an error that quotes a large value', async () => {

@@ -13,7 +13,7 @@ export const describeChangeInPlace = (action: string, machine: string, field: st
   `${subjectOf(action, machine, field)}. A stored machine can refuse such a change; ${ADVICE}`;
 
 export const describeRefusedChange = (action: string, machine: string, field: string): string =>
-  `${subjectOf(action, machine, field)}, but it runs after the rest of its step, which has missed that change; ${ADVICE}`;
+  `${subjectOf(action, machine, field)}, but it runs after the rest of its step, which has used the old value; ${ADVICE}`;
 
 /** Other code runs while an async action waits, so this text does not say which code has made the change. */
 export const describeLateChange = (action: string, machine: string, field: string): string =>

@@ -6,5 +6,8 @@ export const isReturnedAction = (result: unknown): boolean =>
 
 const isBuiltIn = (value: unknown): boolean => typeof value === 'function' && 'resolve' in value && 'type' in value;
 
-export const describeReturnedAction = (action: string, machine: string): string =>
-  `The action "${action}" of the machine "${machine}" returns an action, which never runs; use the inner action itself, or enqueueActions.`;
+export const describeReturnedAction = (
+  action: string,
+  machine: string,
+  advice = 'use the inner action itself, or enqueueActions',
+): string => `The action "${action}" of the machine "${machine}" returns an action, which never runs; ${advice}.`;

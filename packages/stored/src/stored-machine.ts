@@ -27,8 +27,8 @@ export function storedMachine<TMachine extends AnyStateMachine, TRevision = unkn
   const stored: StoredMachine<AnyStateMachine, unknown, unknown> = {
     async create(id, input, given) {
       checkOptions('create', given, 'rows defer');
-      schemas?.checkInput(`"${nameOf(id)}"`, input);
-      return perform(shared, id, { kind: 'create', input }, given);
+      const parsed = schemas ? schemas.parseInput(`"${nameOf(id)}"`, input) : input;
+      return perform(shared, id, { kind: 'create', input: parsed }, given);
     },
     async send(id, event: EventObject, given) {
       checkOptions('send', given, 'if key rows defer');
@@ -39,9 +39,9 @@ export function storedMachine<TMachine extends AnyStateMachine, TRevision = unkn
       if (key !== undefined && (typeof key !== 'string' || key === '' || key.length > MAX_KEY_LENGTH))
         throw invalidError('option key', `use text of 1 to ${MAX_KEY_LENGTH} characters`);
       if (condition !== undefined && typeof condition !== 'function') throw invalidError('option if', 'use a function');
-      schemas?.checkEvent(`"${nameOf(id)}"`, event);
+      const parsed = schemas?.parseEvent(`"${nameOf(id)}"`, event) ?? event;
       const fingerprint = key && fingerprintOf(event);
-      return perform(shared, id, { kind: 'event', event, key, fingerprint, condition }, given) as never;
+      return perform(shared, id, { kind: 'event', event: parsed, key, fingerprint, condition }, given) as never;
     },
     async get(id, given) {
       checkOptions('get', given, 'rows');

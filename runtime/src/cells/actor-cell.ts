@@ -246,12 +246,13 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const by = receipt?.by;
     const refusal = receipt?.refusal?.();
     if (refusal) return receipt?.reject(refusal);
+    let { message } = entry;
     try {
-      this.#schemas?.checkEvent(this.address, entry.message);
+      if (this.#schemas) message = this.#schemas.parseEvent(this.address, message);
     } catch (error) {
       return this.refuse(entry.message.type, error, entry, false)();
     }
-    const received = withSender(entry.message, receipt?.from ?? entry.from, this.host.clock.now(), this.#hostFields);
+    const received = withSender(message, receipt?.from ?? entry.from, this.host.clock.now(), this.#hostFields);
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
     this.run(() => (this.live as HostedActor).send(event, receipt?.path, true), { type: String(event.type), entry });
@@ -294,8 +295,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
   #create(seed: number): () => StepTransaction {
     const { machine } = this.protocol;
     const fields = this.#hostFields && { self: this.address, seed };
-    this.#schemas?.checkInput(this.address, this.#options.input);
-    for (const input of candidateInputs(machine, this.#options.input, fields, this.defersEffects)) {
+    const given = this.#schemas ? this.#schemas.parseInput(this.address, this.#options.input) : this.#options.input;
+    for (const input of candidateInputs(machine, given, fields, this.defersEffects)) {
       this.live = new HostedActor(machine, this.name, { input }, this);
       if (this.live.snapshot.status !== 'error') break;
     }

@@ -192,9 +192,11 @@ export class EntityHandle {
   #pack(what: 'event' | 'input', value: unknown): Uint8Array {
     const { name, schemas } = this.#settings;
     const bytes = packArgument(name, what, value);
-    if (what === 'event') schemas?.checkEvent(this.#label, value as EventObject);
-    else schemas?.checkInput(this.#label, value);
-    return bytes;
+    if (!schemas) return bytes;
+    const label = this.#label;
+    const output =
+      what === 'event' ? schemas.parseEvent(label, value as EventObject) : schemas.parseInput(label, value);
+    return output === value ? bytes : packArgument(name, what, output);
   }
 
   /** Only `read` and `delete` may resolve without a snapshot. */
@@ -241,7 +243,11 @@ export class EntityHandle {
       checkKey(key);
       // The keys of messages between entities begin with "m".
       operation.key = `k${key}`;
-      const packed = operation.event ?? operation.input;
+      // The output of a schema may differ each time, as with a default that is the current time.
+      const given = operation.type === 'resume' ? options.event : argument;
+      const output = operation.event ?? operation.input;
+      const what = operation.event ? 'event' : 'input';
+      const packed = output && this.#settings.schemas ? packArgument(this.#settings.name, what, given) : output;
       const fingerprint = served
         ? served.fingerprint
         : requestFingerprintOf(operation.type, packed ? unpackArgument(packed) : argument, this.#settings.version);

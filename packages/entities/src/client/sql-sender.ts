@@ -123,8 +123,9 @@ export function sqlSender<TMachine extends AnyStateMachine, TFields>(
     if (key !== undefined) checkKey(key);
     const packed = Buffer.from(packTransient(packMessageValues(name, { ...values, by })));
     if (packed.length > MAX_VALUE_BYTES) throw entityTooLargeError('The message', packed.length, MAX_VALUE_BYTES);
-    if (values.event) schemas?.checkEvent(entityLabel(name, id), values.event);
-    if ('input' in values) schemas?.checkInput(entityLabel(name, id), values.input);
+    // The message is stored as it was sent. Its receiver gets the output of the schemas.
+    if (values.event) schemas?.parseEvent(entityLabel(name, id), values.event);
+    if ('input' in values) schemas?.parseInput(entityLabel(name, id), values.input);
     return packed.toString('base64');
   }
 

@@ -37,13 +37,22 @@ export function currentMessage<T extends PackedMessage>(message: T, name: string
   }
 }
 
-/** Checks a message in its current form against the machine's schemas. @throws SynodError `EVENT_REFUSED`. */
-export function checkMessage(message: PackedMessage & { type?: string }, label: string, { schemas }: EntitySettings) {
-  if (!schemas) return;
+/** Applies the machine's schemas to a message in its current form. @throws SynodError `EVENT_REFUSED`. */
+export function parsedMessage<T extends PackedMessage & { type?: string }>(
+  message: T,
+  label: string,
+  { name, schemas }: EntitySettings,
+): T {
+  if (!schemas) return message;
   try {
     const { event, input } = valuesOfMessage(message);
-    if (message.type !== 'create') schemas.checkEvent(label, event);
-    if (message.input || message.type === 'create') schemas.checkInput(label, input);
+    const isCreation = message.type === 'create';
+    const hasInput = isCreation || !!message.input;
+    return {
+      ...message,
+      ...(!isCreation && { event: packArgument(name, 'event', schemas.parseEvent(label, event)) }),
+      ...(hasInput && { input: packArgument(name, 'input', schemas.parseInput(label, input)) }),
+    };
   } catch (cause) {
     throw new SynodError('EVENT_REFUSED', describeError(cause), { cause });
   }

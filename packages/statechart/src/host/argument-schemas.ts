@@ -5,7 +5,7 @@ import { describeIssues, fieldOfIssue, type SchemaIssue } from '../schema-issues
 
 type Issues = readonly SchemaIssue[];
 
-type Result = { readonly issues?: Issues | undefined };
+type Result = { readonly value?: unknown; readonly issues?: Issues | undefined };
 
 interface Schema {
   readonly '~standard': { validate(value: unknown): Result | Promise<Result> };
@@ -46,25 +46,30 @@ export class ArgumentSchemas {
     this.#reporting = reporting;
   }
 
-  /** `label` names the receiver. @throws SynodError with the host's code, `SCHEMA_ASYNC` or `SCHEMA_FAILED`. */
-  checkInput(label: string, input: unknown): void {
+  /**
+   * Returns the input for the machine: the output of its schema, if it has one. `label` names the receiver.
+   * @throws SynodError with the host's code, `SCHEMA_ASYNC` or `SCHEMA_FAILED`.
+   */
+  parseInput(label: string, input: unknown): unknown {
+    if (!this.#input) return input;
     const what = `input for ${label}`;
-    const issues = this.#input && issuesOf(this.#input, input, what);
+    const { value, issues } = resultOf(this.#input, input, what);
     if (issues) throw this.#mismatch(what, issues);
+    return value;
   }
 
-  /** A schema may describe the event with or without its `type`. It throws like `checkInput`. */
-  checkEvent(label: string, event: EventObject): void {
+  /** As `parseInput`, for an event. A schema may describe it with or without its `type`. */
+  parseEvent<E extends EventObject>(label: string, event: E): E {
     const schema = this.#schemaOf(event.type);
-    if (!schema) return;
+    if (!schema) return event;
     const { type, ...payload } = event;
     const what = `event "${type}" for ${label}`;
     // The copy lacks the hidden fields that a host has added.
-    const ofEvent = issuesOf(schema, isPlainObject(event) ? { ...event } : event, what);
-    const ofPayload = ofEvent && issuesOf(schema, payload, what);
-    if (!ofEvent || !ofPayload) return;
-    const needsType = ofPayload.some((issue) => fieldOfIssue(issue) === 'type');
-    throw this.#mismatch(what, needsType ? ofEvent : ofPayload);
+    const ofEvent = resultOf(schema, isPlainObject(event) ? { ...event } : event, what);
+    const ofPayload = ofEvent.issues ? resultOf(schema, payload, what) : ofEvent;
+    if (!ofPayload.issues) return ofPayload.value === event ? event : withOutput(event, ofPayload.value);
+    const needsType = ofPayload.issues.some((issue) => fieldOfIssue(issue) === 'type');
+    throw this.#mismatch(what, (needsType && ofEvent.issues) || ofPayload.issues);
   }
 
   /** The schema of the type itself, or else that of the longest wildcard which matches it. */
@@ -86,7 +91,17 @@ export class ArgumentSchemas {
 
 const isSchema = (value: unknown): value is Schema => typeof Object(value)['~standard']?.validate === 'function';
 
-function issuesOf(schema: Schema, value: unknown, what: string): Issues | undefined {
+/** The output of a schema, with the type and the hidden fields of its event, such as the caller. */
+function withOutput<E extends EventObject>(event: E, output: unknown): E {
+  const result = Object.assign({ type: event.type }, output, { type: event.type });
+  for (const key of Reflect.ownKeys(event)) {
+    const field = Object.getOwnPropertyDescriptor(event, key) as PropertyDescriptor;
+    if (!field.enumerable && !(key in result)) Object.defineProperty(result, key, field);
+  }
+  return result as E;
+}
+
+function resultOf(schema: Schema, value: unknown, what: string): Result {
   let result: Result | Promise<Result>;
   try {
     result = schema['~standard'].validate(value);
@@ -95,7 +110,7 @@ function issuesOf(schema: Schema, value: unknown, what: string): Issues | undefi
     throw new SynodError('SCHEMA_FAILED', text, { cause });
   }
   // `instanceof` would miss a promise of another realm, which would then pass as a result without issues.
-  if (!('then' in result)) return result.issues;
+  if (!('then' in result)) return result;
   result.then(undefined, () => {});
   throw new SynodError('SCHEMA_ASYNC', `The schema of the ${what} returned a promise; use a synchronous schema.`);
 }

@@ -1,29 +1,47 @@
 import type { AnyActorScope, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
+import { SynodError } from '../errors.ts';
+import { describeReturnedAction, isReturnedAction } from '../returned-action.ts';
 import { actionsAndInvokesOf } from '../supported.ts';
 import type { ContextKeeper } from './context-keeper.ts';
 import type { InternalActor } from './internals.ts';
+import type { Fields } from './storable.ts';
 
 // Shows each new context to its keeper before the next action of the step can change it in place.
 
 /** Holds the keeper in the system of a stored machine. */
 export const KEEPER = Symbol('keeper');
 
-/** Does nothing for an actor that is not stored. */
-export function noteAssign(scope: AnyActorScope | undefined, before: object, context: object): void {
-  const keeper: ContextKeeper | undefined = Object(scope?.system)[KEEPER];
-  keeper?.assigned(scope?.self as unknown as InternalActor, before, context);
+/** Undefined for an actor that is not stored. */
+const keeperOf = (scope: AnyActorScope | undefined): ContextKeeper | undefined => Object(scope?.system)[KEEPER];
+
+const actorOf = (scope: AnyActorScope | undefined) => scope?.self as unknown as InternalActor;
+
+/** Makes the context of a compiled `assign`. Unlike the faster `ContextMerger`, it keeps fields with symbol keys. */
+export function mergeContext(before: object, change: object | null | undefined, scope?: AnyActorScope): object {
+  const keeper = keeperOf(scope);
+  keeper?.stopTracking(actorOf(scope));
+  const context = Object.assign({}, before, change);
+  keeper?.assigned(actorOf(scope), before, context, change);
+  return context;
 }
+
+type Resolution = [AnyMachineSnapshot, unknown, (readonly unknown[])?];
+
+type AppFunction = (...args: unknown[]) => unknown;
 
 /** The private parts of XState's `assign` and `enqueueActions` (5.19 to 5.33). */
 interface Assigning {
-  readonly assignment?: unknown;
+  readonly assignment?: AppFunction | Fields;
   /** Set for `enqueueActions`, whose `resolve` returns further actions. */
-  readonly collect?: unknown;
+  readonly collect?: AppFunction;
   resolve(
     scope: AnyActorScope,
     snapshot: AnyMachineSnapshot,
-    ...rest: unknown[]
-  ): [AnyMachineSnapshot, unknown, (readonly unknown[])?];
+    args: object,
+    params: unknown,
+    options: object,
+    extra: object,
+  ): Resolution;
 }
 
 const hooked = new WeakSet<object>();
@@ -40,13 +58,50 @@ function hookAction(given: unknown): void {
   const { resolve, assignment, collect } = action;
   if (!resolve || !(assignment || collect) || hooked.has(action) || Object.isFrozen(action)) return;
   hooked.add(action);
-  action.resolve = (scope, snapshot, ...rest) => {
-    const result = resolve(scope, snapshot, ...rest);
-    if (assignment) noteAssign(scope, snapshot.context, result[0].context);
-    else if (KEEPER in Object(scope?.system)) {
-      noteAssign(scope, snapshot.context, snapshot.context);
-      result[2]?.forEach(hookAction);
+  action.resolve = (scope, snapshot, args, params, options, extra) => {
+    const keeper = keeperOf(scope);
+    const resolveWith = (own: object) => resolve(scope, snapshot, args, params, own, extra);
+    if (!keeper) return resolveWith(options);
+    const actor = actorOf(scope);
+    if (collect) {
+      const result = resolveEnqueuing(collect, resolveWith, snapshot.machine.id);
+      keeper.noteRead(actor);
+      return result;
     }
+    let change: object | undefined;
+    const compute: AppFunction = (...given) => {
+      change = changeOf(assignment as AppFunction | Fields, given);
+      // XState's own copy of the context is no use of its fields.
+      keeper.stopTracking(actor);
+      return change;
+    };
+    const result = resolveWith({ assignment: compute });
+    keeper.assigned(actor, snapshot.context, result[0].context, change);
     return result;
   };
+}
+
+function changeOf(assignment: AppFunction | Fields, args: readonly unknown[]): object | undefined {
+  if (typeof assignment === 'function') return assignment(...args) as object | undefined;
+  const change: Fields = {};
+  for (const key of Object.keys(assignment)) {
+    const value = assignment[key];
+    change[key] = typeof value === 'function' ? value(...args) : value;
+  }
+  return change;
+}
+
+/** @throws SynodError `ACTION_RETURNED` if the app's function returns an action that it has not enqueued. */
+function resolveEnqueuing(collect: AppFunction, resolve: (options: object) => Resolution, machine: string): Resolution {
+  let returned: unknown;
+  const result = resolve({
+    collect: (...args: unknown[]) => {
+      returned = collect(...args);
+    },
+  });
+  const enqueued = result[2] ?? [];
+  if (returned && isReturnedAction([returned].flat().filter((each) => !enqueued.includes(each))))
+    throw new SynodError('ACTION_RETURNED', describeReturnedAction('enqueueActions', machine, 'pass it to enqueue()'));
+  enqueued.forEach(hookAction);
+  return result;
 }

@@ -6,7 +6,7 @@ import { Macrostep } from '../compile/macrostep.ts';
 import { unlessThrown } from '../errors.ts';
 import { machineAndDescendants } from '../open/functions.ts';
 import { hasGuardListener } from '../open/guard-hooks.ts';
-import { noteAssign } from './assign-hook.ts';
+import { mergeContext } from './assign-hook.ts';
 import { hookDelays, isHookedAction, isHosted } from './delays.ts';
 
 /** Parallel states can form countless configurations. Beyond this number, XState takes the steps of a machine again. */
@@ -14,14 +14,7 @@ const MAX_CONFIGURATIONS = 2_000;
 
 const HOSTED_ACTORS: LiveActors = { ...LIVE_ACTORS, isLeftToXState: isHookedAction };
 
-/** Unlike the faster `ContextMerger`, it keeps fields whose keys are symbols. */
-const CONTEXTS: MergesContexts = {
-  merge(before, change, live) {
-    const context = Object.assign({}, before, change);
-    noteAssign(live, before, context);
-    return context;
-  },
-};
+const CONTEXTS: MergesContexts = { merge: mergeContext };
 
 const compiled = new WeakSet<AnyStateMachine>();
 

@@ -2,27 +2,14 @@ import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { describeLateChange, describeRefusedChange } from '../changed-in-place.ts';
 import { SynodError } from '../errors.ts';
 import { isPlainObject } from '../realms.ts';
+import { ActionPlace } from './action-place.ts';
 import { ContextImage } from './context-image.ts';
-import { objectsIn } from './copy-data.ts';
+import { trackFields } from './field-uses.ts';
 import { type InternalActor, isMachineSnapshot } from './internals.ts';
 import { type ChangeListener, isObject, OwnObjects } from './own-objects.ts';
 import type { ActorTree } from './save.ts';
 import type { Fields } from './storable.ts';
-import { addItems } from './traits.ts';
 import type { StepTransaction } from './transaction.ts';
-import type { Contents, WatchedObject } from './watched-object.ts';
-
-/** The place of a custom action in its step. The action runs later, once the whole step is stored. */
-export interface ActionPlace {
-  readonly actor: InternalActor;
-  readonly context: WatchedObject;
-  /** What the objects held at this place that the rest of the step has changed in place. */
-  earlier: Map<WatchedObject, Contents> | undefined;
-  /** Whether the rest of the step may have read the context, and so would have missed a change by the action. */
-  isFollowed: boolean;
-  /** Whether the action's own microstep is still being taken. */
-  isInMicrostep: boolean;
-}
 
 type Report = (text: string) => void;
 
@@ -57,6 +44,10 @@ export class ContextKeeper {
   #seen: object[] = [];
   /** The actions that the step has deferred. */
   #places: ActionPlace[] = [];
+  /** For each actor whose uses of its context are being tracked, the function that ends this. */
+  #tracked: Map<InternalActor, () => void> | undefined;
+  /** Set while the host's own code reads the contexts. */
+  isHostReading = false;
   /** The event that is being handled, if the step may change it. */
   #event: EventObject | undefined;
 
@@ -100,6 +91,7 @@ export class ContextKeeper {
 
   /** Marks the step as dirty if anything has changed a context in place, also since the step before. */
   endStep(step: StepTransaction): void {
+    for (const actor of this.#tracked?.keys() ?? []) this.stopTracking(actor);
     // A step that is stored anyway, and is never undone, need not know its changes.
     if (!(this.#image && (this.#isChecked || step.hasChanged))) this.#completeStep(step);
     if (this.#seen.length > 0) this.#seen = [];
@@ -144,10 +136,31 @@ export class ContextKeeper {
   }
 
   /** Receives the new context of an `assign`, and replaces the foreign objects within it. */
-  assigned(actor: InternalActor, before: object, context: object): void {
+  assigned(actor: InternalActor, before: object, context: object, change: object | null | undefined): void {
     if (!this.#image?.hasFieldsOf(context)) this.#copying(() => this.#own.watch(context));
     this.#seen.push(before, context);
     this.noteRead(actor);
+    if (this.#places.length === 0) return;
+    const keys = change === before ? [] : Object.keys(change ?? {});
+    for (const place of this.#places) if (place.actor === actor) place.noteAssign(context, keys);
+    this.track(actor, context);
+  }
+
+  /** From now on, tells the deferred actions of an actor which fields of its context the step uses. */
+  track(actor: InternalActor, given?: object): void {
+    if (!this.#places.some((place) => place.actor === actor) || this.#tracked?.has(actor)) return;
+    const context = given ?? contextOf(actor);
+    if (!isObject(context)) return;
+    const onUse = (key: string, value: unknown) => {
+      if (!this.isHostReading) for (const place of this.#places) if (place.actor === actor) place.noteUse(key, value);
+    };
+    this.#tracked ??= new Map();
+    this.#tracked.set(actor, trackFields(context, onUse));
+  }
+
+  stopTracking(actor: InternalActor): void {
+    this.#tracked?.get(actor)?.();
+    this.#tracked?.delete(actor);
   }
 
   /** Returns the snapshot of an actor that is no machine, with a context of its own. */
@@ -180,20 +193,14 @@ export class ContextKeeper {
     this.#noteContext(context);
     this.#findChanges(this.#seen);
     // XState does not report the first microstep of an actor.
-    const place = {
-      actor,
-      context: this.#own.watch(context),
-      earlier: undefined,
-      isFollowed: false,
-      isInMicrostep: event.type !== 'xstate.init',
-    };
+    const place = new ActionPlace(actor, this.#own.watch(context), event.type !== 'xstate.init');
     this.#places.push(place);
     return place;
   }
 
   /**
    * Runs an action with the context as it was at its place. A change in place becomes part of the current step.
-   * If the step of the action may depend on that change, the current step fails with `CONTEXT_MUTATED`.
+   * If the rest of the action's step has used what it changes, the current step fails with `CONTEXT_MUTATED`.
    */
   run<T>(place: ActionPlace, nameOf: () => string, action: () => T): T {
     const { actor, context, earlier = [], isFollowed } = place;
@@ -211,22 +218,28 @@ export class ContextKeeper {
     try {
       return action();
     } finally {
-      let changed = swapped.find(({ watched, contents }) => !watched.holds(contents))?.watched;
+      let missed = swapped.find(({ watched, contents }) => !watched.holds(contents))?.watched;
       for (const { watched, latest } of swapped) watched.write(latest);
-      changed ??= this.#own.firstChangeIn(context);
-      if (changed && this.#step) {
-        const text = describeRefusedChange(nameOf(), (actor.logic as AnyStateMachine).id, fieldOf(changed, context));
+      const changes = this.#own.changesIn(context);
+      missed ??= place.firstMissed(changes);
+      if (missed && this.#step) {
+        const text = describeRefusedChange(nameOf(), (actor.logic as AnyStateMachine).id, place.fieldOf(missed));
         this.#step.failure ??= { error: new SynodError('CONTEXT_MUTATED', text) };
+      } else if (changes.length > 0) {
+        place.carryOver();
+        this.#seen.push(...place.laterContexts);
+        this.#findChanges(this.#seen);
       }
     }
   }
 
   /** Reports a change in the context of an async action that no step has stored by the time the action ends. */
-  watchAsync<T>({ actor, context }: ActionPlace, nameOf: () => string, action: Promise<T>, report: Report): Promise<T> {
+  watchAsync<T>(place: ActionPlace, nameOf: () => string, action: Promise<T>, report: Report): Promise<T> {
     this.#hasRunAsyncAction = true;
     return action.finally(() => {
-      const changed = this.#own.firstChangeIn(context);
-      if (changed) report(describeLateChange(nameOf(), (actor.logic as AnyStateMachine).id, fieldOf(changed, context)));
+      const [changed] = this.#own.changesIn(place.context);
+      if (changed)
+        report(describeLateChange(nameOf(), (place.actor.logic as AnyStateMachine).id, place.fieldOf(changed)));
     });
   }
 
@@ -303,18 +316,14 @@ export class ContextKeeper {
   #copying<T>(work: () => T): T {
     const own = this.#own;
     const { copyCount } = own;
-    const result = work();
-    const event = this.#event;
-    if (event && own.copyCount > copyCount) own.referToCopies(event as never, Object.keys(event));
-    return result;
+    this.isHostReading = true;
+    try {
+      const result = work();
+      const event = this.#event;
+      if (event && own.copyCount > copyCount) own.referToCopies(event as never, Object.keys(event));
+      return result;
+    } finally {
+      this.isHostReading = false;
+    }
   }
-}
-
-/** The field of a context that holds a changed object, or that differs if that object is the context. */
-function fieldOf({ object, contents }: WatchedObject, { object: context }: WatchedObject): string {
-  const fields = context as Fields;
-  if (object !== context) return Object.keys(fields).find((key) => objectsIn(fields[key]).has(object)) ?? '';
-  const before = addItems(new Map<unknown, unknown>(), contents);
-  const keys = [...before.keys(), ...Object.keys(fields)] as string[];
-  return keys.find((key) => before.has(key) !== key in fields || !Object.is(before.get(key), fields[key])) ?? '';
 }

@@ -261,6 +261,7 @@ export class HostedActor implements Interceptor, ActorTree {
   }
 
   onUpdate(actor: InternalActor, snapshot: Snapshot<unknown>, event: EventObject): void {
+    this.keeper?.stopTracking(actor);
     if (!actor._parent) {
       if (snapshot.status === 'error') return this.onError(actor, snapshot.error);
       if (snapshot.status !== 'active') this.#step?.touchSubscribers(actor);
@@ -340,6 +341,7 @@ export class HostedActor implements Interceptor, ActorTree {
     const { system } = source ?? target;
     system._sendInspectionEvent({ type: '@xstate.event', sourceRef: source, actorRef: target, event });
     if (!isInterceptedBy(target, this)) return target._send(event);
+    this.keeper?.track(target);
     step.deliver(target, event);
   }
 
@@ -361,7 +363,14 @@ export class HostedActor implements Interceptor, ActorTree {
       assert(false, `${actor.id}: ${MAX_HOSTED_STEPS} microsteps for one event; look for a loop of transitions`);
     else if (step && event.type === '@xstate.action' && !this.#host.defersEffects)
       step.hasActed ||= !event.action.type.startsWith('xstate.');
-    this.#host.inspect(event);
+    const { keeper } = this;
+    if (!keeper) return this.#host.inspect(event);
+    keeper.isHostReading = true;
+    try {
+      this.#host.inspect(event);
+    } finally {
+      keeper.isHostReading = false;
+    }
   }
 
   #adopt(actor: InternalActor): void {

@@ -149,6 +149,7 @@ function runAtOnce(actor: InternalActor, action: Action): void {
 /** Returns the function that XState calls in place of a custom action of a stored machine. */
 function deferred(actor: InternalActor, action: Action, keeper: ContextKeeper): () => void {
   const place = keeper.placeOf(actor, action.info.context, action.info.event);
+  keeper.track(actor, action.info.context);
   const nameOf = () => nameOfAction(actor.logic as AnyStateMachine, action.exec, action.type);
   const run = () => {
     const checked = checkResult(

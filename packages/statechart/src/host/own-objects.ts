@@ -69,13 +69,11 @@ export class OwnObjects {
     this.#fullSearch = this.#searches;
   }
 
-  /** The first object that `findChanges` would report. It stays unreported. */
-  firstChangeIn(root: WatchedObject): WatchedObject | undefined {
-    let first: WatchedObject | undefined;
-    this.#search([root], (watched) => {
-      first ??= watched;
-    });
-    return first;
+  /** The objects that `findChanges` would report. They stay unreported. */
+  changesIn(root: WatchedObject): WatchedObject[] {
+    const changes: WatchedObject[] = [];
+    this.#search([root], (watched) => changes.push(watched));
+    return changes;
   }
 
   /** Takes a change back. */

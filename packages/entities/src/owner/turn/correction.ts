@@ -1,7 +1,7 @@
 import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 import type { EntityOperation, NumberedRequest, OperationOf } from '../../requests/requests.ts';
-import { checkMessage, currentMessage } from '../../row/message-versions.ts';
+import { currentMessage, parsedMessage } from '../../row/message-versions.ts';
 import { withoutResults } from '../../row/results.ts';
 import { entityNotFoundError, entityNotParkedError } from '../../shared/errors.ts';
 import { unpackArgument } from '../../values/values.ts';
@@ -54,8 +54,8 @@ export async function deliverCorrection(entity: LoadedEntity): Promise<void> {
     if (correction.tries >= MAX_TRIES) throw new Error(`its delivery was interrupted ${MAX_TRIES} times.`);
     const current =
       correction.version < context.version ? currentMessage(correction, context.name, context) : correction;
-    checkMessage(current, row.label, context);
-    await correct(entity, { type: 'resume', event: current.event, by: current.by });
+    const { event, by } = parsedMessage(current, row.label, context);
+    await correct(entity, { type: 'resume', event, by });
   } catch (error) {
     if (driver.isClosed) throw error;
     if (row.state.error === null) return;

@@ -2,7 +2,7 @@ import { isSynodError, type Message, SynodError } from '@synod/protocol';
 import { isOtherUse } from '../../requests/fingerprints.ts';
 import { isEvent, type NumberedRequest, needsFreeId, type StoredSnapshot } from '../../requests/requests.ts';
 import { identityOf, lateEventOf } from '../../row/late-event.ts';
-import { checkMessage, currentMessage, versionsUpTo } from '../../row/message-versions.ts';
+import { currentMessage, parsedMessage, versionsUpTo } from '../../row/message-versions.ts';
 import { isUnchangedSince } from '../../row/same-revisions.ts';
 import { entityStatusOf, isImported, type OutboxMessage } from '../../row/state.ts';
 import { readableOf, storedSnapshotOf } from '../../row/stored-snapshot.ts';
@@ -134,10 +134,10 @@ function noteRejection(row: CachedRow, { operation }: NumberedRequest, { code }:
 async function receive(entity: LoadedEntity, request: NumberedRequest, isAlone: boolean): Promise<null> {
   const { row } = entity;
   try {
-    const operation = currentMessage(request.operation, row.host.context.name, row.host.context);
+    const { context } = row.host;
+    const operation = parsedMessage(currentMessage(request.operation, context.name, context), row.label, context);
     const current = operation === request.operation ? request : { ...request, operation };
     const isCreation = operation.type === 'create';
-    checkMessage(operation, row.label, row.host.context);
     if (operation.sentAt !== undefined) entity.heldTimers?.release(operation.sentAt);
     if (isCreation) checkAbsent(row);
     if ((isCreation || operation.input) && !row.state.actor) await entity.create(current);
