@@ -11,7 +11,13 @@ import {
   sendTo,
   setup,
 } from 'xstate';
-import { createMemoryStorage, createVirtualClock, type SpawnOptions } from '../src/index.ts';
+import {
+  createMemoryStorage,
+  createSystem,
+  createVirtualClock,
+  type LogEntry,
+  type SpawnOptions,
+} from '../src/index.ts';
 import { ofType, traced } from './support.ts';
 
 const event = (type: string, fields: object = {}) => ({ type, ...fields }) as Message;
@@ -263,5 +269,32 @@ describe('a machine with persist: true', () => {
     const { actor } = await spawn(machine);
     await clock.advance(50);
     expect(actor.getSnapshot().children.c?.getSnapshot()).toMatchObject({ value: 'b' });
+  });
+});
+
+describe('a shutdown', () => {
+  const counter = createMachine({
+    context: { count: 0 },
+    on: { ADD: { actions: assign({ count: ({ context }) => context.count + 1 }) } },
+  });
+
+  it.each([100, 3_000])('stores all %i events of the mailbox', async (count) => {
+    const { spawn } = host();
+    const { actor, system } = await spawn(counter);
+    for (let sent = 0; sent < count; sent++) actor.send({ type: 'ADD' });
+    await system.shutdown();
+    expect((await spawn(counter)).actor.getSnapshot().context).toEqual({ count });
+  });
+
+  it('logs the events that came too late', async () => {
+    const logs: LogEntry[] = [];
+    const options = { clock: createVirtualClock(), storage: createMemoryStorage() };
+    const system = await createSystem({ ...options, node: 'a', log: (entry) => logs.push(entry) });
+    const again = () => actor.send({ type: 'AGAIN' });
+    const endless: AnyStateMachine = createMachine({ on: { AGAIN: { actions: again } } });
+    const actor = await system.spawn('m', endless, { persist: true });
+    again();
+    await system.shutdown();
+    expect(logs).toMatchObject([{ code: 'EVENTS_DROPPED', text: expect.stringContaining('"AGAIN"') }]);
   });
 });

@@ -165,11 +165,12 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!once || isNewWarning(this.host.tracer, this.protocol.machine, text)) this.host.warn(code, text);
   }
 
-  /** Stops gracefully: effects that wait for the disk still run, and queued messages are still handled. */
+  /** Stops gracefully: effects that wait for the disk still run, and a persisted actor takes its queued messages. */
   override stop(): Promise<void> {
-    if (!this.isHeld) return super.stop();
+    const hasQueue = this.isDurable && this.phase === 'running' && this.mailbox.length > 0 && !this.hasExpired?.();
+    if (!this.isHeld && !hasQueue) return this.#stopAndReport();
     this.isStopping = true;
-    this.post({ kind: 'task', run: () => void super.stop() });
+    this.post({ kind: 'task', run: () => void this.#stopAndReport() });
     return this.snapshots.ended();
   }
 
@@ -186,7 +187,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   protected override fail(error: unknown, entry?: ArrivedMessage): void {
     super.fail(error, entry);
-    if (this.isStopping) void super.stop();
+    if (this.isStopping) void this.#stopAndReport();
   }
 
   protected release(): void {
@@ -283,6 +284,18 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!this.host.tracer.watched) return;
     const isOutdated = isAfterEffects || failed.microsteps > 0 || failed.deliveries > 1;
     for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
+  }
+
+  /** The caller of `dispatch` gets an error instead of a line in the log. */
+  #stopAndReport(): Promise<void> {
+    const dropped = this.isDurable ? this.mailbox.messages.filter(({ receipt }) => !receipt) : [];
+    const [first] = dropped;
+    if (first)
+      this.host.warn(
+        'EVENTS_DROPPED',
+        `The persisted actor ${this.address} has stopped before it could take ${dropped.length} of its events, first ${JSON.stringify(first.message.type)}; stop their senders first, or await dispatch.`,
+      );
+    return super.stop();
   }
 
   #checkChildren(): void {
