@@ -78,6 +78,21 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
 
 const contextOf = async (entity: EntityApi) => (await entity.getSnapshot())?.context;
 
+it('restarts a callback with the erased input, and logs nothing', async () => {
+  const inputs: unknown[] = [];
+  const machine = createMachine({
+    id: 'listener',
+    context: { email: ADDRESS },
+    invoke: { src: fromCallback(({ input }) => void inputs.push(input)), input: ({ context }) => context.email },
+  });
+  const world = new TestInstances();
+  const listeners = await world.open('a', machine, {});
+  await world.settle(listeners.get('1').create());
+  await world.settle(listeners.erase('1', WITH_COPIES));
+  await world.settle(world.sleep(5_000));
+  expect([inputs, world.logs]).toEqual([[ADDRESS, '(erased)'], []]);
+});
+
 describe.each(STORES)('on the %s store', (kind) => {
   async function open() {
     const app = await deployments(kind);

@@ -82,5 +82,12 @@ export const historyUnsupportedError = () =>
     'This store cannot keep a history of entities; give its tables the method history.',
   );
 
+/** An erasure has changed the row beside its owner. That loads the entity again, and nothing has failed. */
+export const erasedMeanwhileError = (): SynodError =>
+  new SynodError('ENTITY_STORE_UNAVAILABLE', 'Fields of the entity were erased meanwhile; try again.', {
+    definite: true,
+    details: { isErased: true },
+  });
+
 export const outdatedError = (): SynodError =>
   storeUnavailableError('another instance has taken the entity over, or the store has lost a write.');

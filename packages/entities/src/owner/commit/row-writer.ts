@@ -1,6 +1,6 @@
 import type { EntityRow, EntitySummary, EntityWrite } from '../../contract/store.ts';
-import type { RowContent } from '../../row/state.ts';
-import { outdatedError } from '../../shared/errors.ts';
+import { type RowContent, stateIfReadable } from '../../row/state.ts';
+import { erasedMeanwhileError, outdatedError } from '../../shared/errors.ts';
 import type { LoadingOwner, PendingWrite, Standing } from '../../table/batched-table.ts';
 import { isFullError } from '../../table/full-disk.ts';
 import type { RowView } from '../context.ts';
@@ -99,11 +99,16 @@ export class RowWriter implements PendingWrite, LoadingOwner {
    */
   async compare(settle: () => Promise<void>): Promise<void> {
     const least = this.revision;
-    const stored = (await this.#row.host.context.table.load(this.id, this))?.revision ?? 0;
+    const row = await this.#row.host.context.table.load(this.id, this);
+    const stored = row?.revision ?? 0;
     const isLost = stored < least;
     if (isLost) this.#row.host.revalidate();
     else await settle();
-    if (isLost || this.isDeposed || stored > this.revision) throw outdatedError();
+    if (isLost || this.isDeposed) throw outdatedError();
+    if (stored > this.revision) {
+      const isErased = (stateIfReadable(row)?.erasedAt ?? 0) > (this.#row.state.erasedAt ?? 0);
+      throw isErased ? erasedMeanwhileError() : outdatedError();
+    }
     this.confirmedAt = this.#row.host.context.clock.now();
   }
 

@@ -243,6 +243,7 @@ export class EntityServer implements ShardServer, EntityHost {
     }
     // A killed system ends the machines before it closes their entities.
     if (isSynodError(failure, 'ACTOR_UNKNOWN') && this.context.internals.isStopping()) return;
+    if (isSynodError(failure, 'ENTITY_STORE_UNAVAILABLE') && failure.details?.isErased) return;
     if (isSynodError(failure)) this.context.warn(failure.code, failure.message);
     else if (failure !== undefined) this.context.system.failed(`The entity ${row.label}`, failure);
   }
