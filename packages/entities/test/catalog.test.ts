@@ -153,9 +153,34 @@ describe('a changed field', () => {
     expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
   });
 
-  test('is computed under a new version', async () => {
+  test('is found in an entity that a host of the earlier version has stored since the last query', async () => {
+    const world = new TestInstances();
+    const old = await world.open('a', machine, { fields });
+    await world.settle(old.get('0').create({ country: 'uk' }));
+    await world.clock.advance(100_000);
+    const client = await world.open('c', machine, { fields: lowerCase, version: 2, host: false });
+    expect(await world.ids(client.list(query))).toEqual(['0']);
+    await world.settle(old.get('1').create({ country: 'UK' }));
+    expect(await world.ids(client.list(query))).toEqual(['0', '1']);
+  });
+
+  test.each([{}, { migrate: { 1: {} } }])('is found beyond the sample under a new version, with %j', async (more) => {
+    const world = new TestInstances();
+    const old = await world.open('a', machine, { fields });
+    const create = (at: number) => old.get(`${1_000 + at}`).create({ country: at < 148 ? 'fr' : 'UK' });
+    await world.settle(Promise.all(range(150).map(create)));
+    await world.shutdown('a');
+    const claims = await world.open('a', machine, { fields: lowerCase, version: 2, ...more });
+    expect(await world.ids(claims.list(query))).toEqual(['1148', '1149']);
+    const load = vi.spyOn(world.tables.get('claim') as EntityTable, 'load');
+    expect((await world.settle(claims.count(query))).total).toBe(2);
+    expect(load.mock.calls.flatMap(([ids]) => ids)).toEqual(['1148', '1149']);
+    expect((await world.ids(claims.list({ orderBy: { field: 'country' } }))).slice(-2)).toEqual(['1148', '1149']);
+  });
+
+  test.each([{}, { migrate: { 1: {} } }])('is computed under a new version, with %j', async (more) => {
     const { world, deploy } = await threeClaims({ fields });
-    const claims = await deploy({ fields: lowerCase, version: 2, migrate: { 1: {} } });
+    const claims = await deploy({ fields: lowerCase, version: 2, ...more });
     expect(await world.ids(claims.list(query))).toEqual(['0', '1']);
     expect(await world.ids(claims.list({ where: { country: 'UK' } }))).toEqual([]);
     expect([(await world.settle(claims.count(query))).total, world.logs]).toEqual([2, []]);

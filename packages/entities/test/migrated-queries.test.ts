@@ -194,15 +194,17 @@ test('beyond 1,000 unmigrated entities, only a field that has changed is compute
     migrate: { 1: { context: () => ({ cents: 5 }) } },
     fields: (snapshot) => ({ ...fields(snapshot), shop: 'a' }),
   });
-  expect(await orders.count({ where: { shop: 'a' } })).toMatchObject({ total: 1_001, incomplete: true });
-  expect(await orders.count({ where: { cents: 5 } })).toSatisfy(
-    ({ total, incomplete }) => total === 1_001 && !incomplete,
-  );
   const api = serveEntities(orders, {
     caller: () => 'ann',
     view: () => ({}),
-    lists: { new: () => ({ where: { cents: 5 } }) },
+    lists: { new: () => ({ where: { cents: 5 } }), shop: () => ({ where: { shop: 'a' } }) },
   });
+  const shop = async () => (await api(new Request('http://localhost/orders/-?list=shop&limit=1'))).json();
+  expect(await shop()).toMatchObject({ items: [{ id: '0' }], incomplete: true });
+  for (const where of [{ shop: 'a' }, { cents: 5 }])
+    expect(await orders.count({ where })).toSatisfy(({ total, incomplete }) => total === 1_001 && !incomplete);
+  expect(await shop()).toMatchObject({ items: [{ id: '0' }] });
+  expect(await shop()).not.toHaveProperty('incomplete');
   const status = async () => (await api(new Request('http://localhost/orders/-?list=new'))).status;
   expect(await status()).toBe(500);
   await orders.migrateAll();

@@ -80,8 +80,9 @@ export interface ListedEntity<TFields = EntityFields> {
 /** The result of `list`. */
 export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
   /**
-   * Set if some entities were judged by their stored states and fields: those that are stranded, or over 1,000 that
-   * wait for `migrateAll`. In all other cases, a list is exact or fails. Read it after the loop.
+   * Set if some entities were judged by their stored states and fields: those that are stranded, or over 1,000 whose
+   * states only their migration can tell. An instance without the option `fields` also sets it for the fields of
+   * earlier versions. In all other cases, a list is exact or fails. Read it after the loop.
    */
   readonly incomplete?: true | undefined;
 }

@@ -12,7 +12,7 @@ const PACE = { factor: 100, minMs: 60_000 };
 
 interface Count {
   readonly groups: readonly RowGroup[];
-  /** The `#seal` at its start. */
+  /** The `seal` at its start. */
   readonly seal: number | undefined;
   readonly began: number;
   readonly renewAt: number;
@@ -49,11 +49,11 @@ export class VersionCensus {
 
   /** Whether no host of another version can have written since the last count. Its groups can then only shrink. */
   get #isClosed(): boolean {
-    return this.#latest?.seal !== undefined && this.#latest.seal === this.#seal;
+    return this.#latest?.seal !== undefined && this.#latest.seal === this.seal;
   }
 
   /** Changes whenever a shard moves. Undefined unless all hosts are known to have this version. */
-  get #seal(): number | undefined {
+  get seal(): number | undefined {
     const { members, shards } = withoutClients(this.#ownership.table$.value);
     if (!this.#settings.isHost || members.some(({ version }) => version !== this.#settings.version)) return undefined;
     return shards.reduce((sum, { token }) => sum + token, 0);
@@ -78,52 +78,61 @@ export class VersionCensus {
     }
   }
 
-  /** The number of rows that a query would judge wrongly by their stored columns. */
+  /** The groups of the rows of earlier versions. It waits only for the first look. */
+  earlier(): Promise<readonly RowGroup[]> {
+    return this.#groupsWith((group) => this.#isEarlier(group), false);
+  }
+
+  /** The number of rows that a query may judge wrongly by their stored columns. */
   async doubtsOf(filter: RowFilter, isCount: boolean): Promise<number> {
-    return totalOf((await this.doubtful(filter, isCount)).groups);
+    return totalOf((await this.doubtful(filter, isCount, true)).groups);
   }
 
   /**
    * The rows that a query may judge wrongly until they are migrated. A count also depends on the states of all its
    * rows. It looks again unless there were none, whereas a list waits only for the first look.
-   * With `haveChanged`, the fields of the filter differ between the versions, whatever the migrations say.
+   * With `doubtsFields`, all rows of earlier versions count for a condition on a field.
    */
-  async doubtful(filter: RowFilter, isCount: boolean, haveChanged = false) {
+  async doubtful(filter: RowFilter, isCount: boolean, doubtsFields = false) {
     const needsStates = isCount || filter.state !== undefined;
     const needsFields = Object.keys(filter.where ?? {}).length > 0;
-    const has = (row: Columns) => this.#isDoubtful(row, filter, needsStates, needsFields, haveChanged);
+    const has = (row: Columns) => this.#isDoubtful(row, filter, needsStates, needsFields, doubtsFields);
     return { has, groups: needsStates || needsFields ? await this.#groupsWith(has, isCount) : [] };
   }
 
   async #groupsWith(has: (group: RowGroup) => boolean, isCount: boolean): Promise<readonly RowGroup[]> {
-    const { hasMigrations } = this.#map;
-    if (!this.#latest) return hasMigrations ? (await this.take()).filter(has) : [];
+    const hasEarlier = this.#settings.version > 1;
+    if (!this.#latest) return hasEarlier ? (await this.take()).filter(has) : [];
     const doubts = this.#latest.groups.filter(has);
-    if (doubts.length > 0 && isCount && hasMigrations) return (await this.take()).filter(has);
+    if (doubts.length > 0 && isCount && hasEarlier) return (await this.take()).filter(has);
     const mayChange =
-      (doubts.length > 0 || (hasMigrations && !this.#isClosed)) &&
+      (doubts.length > 0 || (hasEarlier && !this.#isClosed)) &&
       this.#shapes.mayHaveChanged(this.#latest.began, ({ version }) => version !== this.#settings.version);
     // The query itself reports a failure of the store.
     if (mayChange && this.#settings.clock.now() >= this.#latest.renewAt) this.take().catch(() => {});
     return doubts;
   }
 
-  #isDoubtful(group: Columns, filter: RowFilter, needsStates: boolean, needsFields: boolean, haveChanged: boolean) {
+  #isDoubtful(group: Columns, filter: RowFilter, needsStates: boolean, needsFields: boolean, doubtsFields: boolean) {
     const { state, status, version } = filter;
     const isDone = group.status === 'done';
     if (version !== undefined && version !== group.details?.version) return false;
-    const { states, doubt, changesFields } = this.#map.fateOf(group);
+    const { states, doubt } = this.#map.fateOf(group);
     // A restore may finish an entity, and may park or resume it.
     if (status !== undefined && isDone !== (status === 'done') && (isDone || doubt !== 'open')) return false;
-    if (needsFields && (changesFields || doubt || haveChanged) && (state === undefined || states.includes(state)))
-      return true;
+    const mayDiffer = doubt || (doubtsFields && this.#isEarlier(group));
+    if (needsFields && mayDiffer && (state === undefined || states.includes(state))) return true;
     if (!needsStates || !doubt) return false;
     return state === undefined ? doubt === 'open' || !isDone : !isDone || this.#map.mayBeFinal(state);
   }
 
+  #isEarlier({ details }: Columns): boolean {
+    return details !== undefined && details.version < this.#settings.version;
+  }
+
   async #count(): Promise<Count> {
     const { clock, version } = this.#settings;
-    const seal = this.#seal;
+    const seal = this.seal;
     const began = clock.now();
     const groups = (await groupRows(this.#stored, {})).filter(({ details }) => details?.version !== version);
     return { groups, seal, began, renewAt: clock.now() + pauseAfter(clock.now() - began, PACE) };

@@ -3,6 +3,7 @@ import { callFields } from '../row/details.ts';
 import { entityStatusOf, stateIfReadable, statePathsOf, versionOf } from '../row/state.ts';
 import { viewOf } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
+import type { BatchedTable } from '../table/batched-table.ts';
 import { storedFieldsOf } from '../values/fields.ts';
 import { idOfRow } from '../values/ids.ts';
 import type { StateMap } from './state-map.ts';
@@ -17,9 +18,23 @@ export interface ComputedRow {
   /** `later`: a later version has stored it. `unfit`: it does not fit the machine. `threw`: `fields` has thrown. */
   readonly obstacle?: 'unreadable' | 'later' | 'unfit' | 'threw';
   readonly error?: unknown;
+  readonly storedFields: EntityFields | null | undefined;
 }
 
-export function computedRowOf(settings: EntitySettings, map: StateMap, loaded: EntityRow): ComputedRow {
+/** Loads and computes those of the rows that still have an entity. */
+export async function computedRowsOf(
+  settings: EntitySettings,
+  map: StateMap,
+  table: BatchedTable,
+  page: readonly { readonly id: string }[],
+): Promise<ComputedRow[]> {
+  const rows = await Promise.all(page.map(({ id }) => table.load(id)));
+  return rows.flatMap((row) =>
+    row?.status ? { ...computedRowOf(settings, map, row), storedFields: row.details?.fields } : [],
+  );
+}
+
+function computedRowOf(settings: EntitySettings, map: StateMap, loaded: EntityRow): Omit<ComputedRow, 'storedFields'> {
   const { id, status, states, details } = loaded;
   const stored = map.migrated({ id, status, states, ...(details && { details }) });
   const state = stateIfReadable(loaded);

@@ -4,26 +4,23 @@ import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
-import { computedRowOf } from './computed-rows.ts';
+import { computedRowsOf } from './computed-rows.ts';
 import type { KindRows } from './kind-rows.ts';
 import { hasField, LOAD_PAGE, pagesOfRows, SAMPLE_ROWS } from './rows.ts';
 
 interface Difference {
   readonly id: string;
-  readonly version: number;
   /** The stored fields for which the option `fields` now gives another value. */
   readonly names: readonly string[];
 }
 
-/** Notices that the option `fields` has changed, by running it on some stored entities. */
+/** Notices that the option `fields` has changed without a new version, by running it on some stored entities. */
 export class FieldSample {
   readonly #settings: EntitySettings;
   readonly #table: BatchedTable;
   readonly #rows: KindRows;
   /** The fields that have changed without a new version. Each has the row after which a stale value may follow. */
   readonly #changed = new Map<string, string | undefined>();
-  /** The fields that have other values than under an earlier version. */
-  readonly #migrated = new Set<string>();
   #taking: Promise<void> | undefined;
 
   constructor(settings: EntitySettings, table: BatchedTable, rows: KindRows) {
@@ -41,23 +38,18 @@ export class FieldSample {
     return this.#taking;
   }
 
-  /**
-   * Returns whether the rows of earlier versions are known to have outdated values in any of these fields.
-   * @throws SynodError `ENTITY_QUERY_INCOMPLETE` for as long as a row of this version has one.
-   */
-  async check(names: readonly string[]): Promise<boolean> {
+  /** @throws SynodError `ENTITY_QUERY_INCOMPLETE` while a row of this version has an outdated value in these fields. */
+  async check(names: readonly string[]): Promise<void> {
     if (names.length > 0) await this.take();
     for (const name of names) if (this.#changed.has(name)) await this.#checkAllRows(name);
-    return names.some((name) => this.#migrated.has(name));
   }
 
   async #take(): Promise<void> {
-    const { fields, version, warn } = this.#settings;
+    const { fields, warn } = this.#settings;
     if (!fields) return;
     for (const found of await this.#differencesIn(await this.#rows.stored.list({ limit: SAMPLE_ROWS })))
       for (const name of found.names)
-        if (found.version < version) this.#migrated.add(name);
-        else if (!this.#changed.has(name)) {
+        if (!this.#changed.has(name)) {
           this.#changed.set(name, undefined);
           warn('ENTITY_QUERY_INCOMPLETE', this.#errorOf(name, found.id).message);
         }
@@ -65,9 +57,8 @@ export class FieldSample {
 
   /** Steps and `migrateAll` renew rows, also on other instances. Each call goes on where the last one has failed. */
   async #checkAllRows(name: string): Promise<void> {
-    const { version } = this.#settings;
     for await (const page of pagesOfRows(this.#rows.stored, {}, this.#changed.get(name), LOAD_PAGE)) {
-      const differences = await this.#differencesIn(page.filter(({ details }) => details?.version === version));
+      const differences = await this.#differencesIn(page);
       const stale = differences.find(({ names }) => names.includes(name));
       if (stale) throw this.#errorOf(name, stale.id);
       // Another call may have ended the search meanwhile.
@@ -78,14 +69,14 @@ export class FieldSample {
   }
 
   async #differencesIn(page: readonly EntitySummary[]): Promise<Difference[]> {
-    const rows = await Promise.all(page.flatMap(({ id, details }) => (details?.fields ? this.#table.load(id) : [])));
-    return rows.flatMap((loaded) => {
-      if (!loaded?.details?.fields) return [];
-      const { row, hasFields } = computedRowOf(this.#settings, this.#rows.map, loaded);
-      const differing = Object.entries(loaded.details.fields).filter(
+    const { version } = this.#settings;
+    const current = page.filter(({ details }) => details?.fields && details.version === version);
+    const computed = await computedRowsOf(this.#settings, this.#rows.map, this.#table, current);
+    return computed.map(({ row, hasFields, storedFields }) => {
+      const differing = Object.entries(storedFields ?? {}).filter(
         ([name, value]) => hasFields && hasField(row, name) && row.details?.fields?.[name] !== value,
       );
-      return { id: loaded.id, version: loaded.details.version, names: differing.map(([name]) => name) };
+      return { id: row.id, names: differing.map(([name]) => name) };
     });
   }
 

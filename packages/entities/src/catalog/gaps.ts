@@ -9,7 +9,8 @@ import { entityLabel } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
 import { onePerState, predicateOfAny } from './any-of.ts';
-import { type ComputedRow, computedRowOf } from './computed-rows.ts';
+import { type ComputedRow, computedRowsOf } from './computed-rows.ts';
+import { EarlierFields } from './earlier-fields.ts';
 import { FieldSample } from './field-sample.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
@@ -17,7 +18,7 @@ import { checkFieldsExist, hasField, isMissingField, LOAD_PAGE, SAMPLE_ROWS, sea
 import { runningVersionOf } from './stranded.ts';
 import { tokenSumOf } from './stranded-record.ts';
 
-// A gap is a row whose stored columns cannot decide a query: it lacks a field, or its migration may change them.
+// A gap is a row whose stored columns cannot decide a query: it lacks a field, or they are outdated under this version.
 // A query loads these rows, and computes their columns. If that is impossible, it fails.
 
 /** A look for rows that lack a column may read the whole table. If it finds none, that holds for this many ms. */
@@ -69,6 +70,7 @@ export class QueryGaps {
   readonly #table: BatchedTable;
   readonly #ownership: Ownership;
   readonly #rows: KindRows;
+  readonly #earlier: EarlierFields;
   readonly #later: LaterVersions;
   readonly #looks = new Map<string, CleanLook>();
   /** The fields that some entity is known to have, and that are thus not misspelt. */
@@ -79,6 +81,7 @@ export class QueryGaps {
     this.#table = table;
     this.#ownership = ownership;
     this.#rows = rows;
+    this.#earlier = new EarlierFields(settings, table, rows);
     this.#later = new LaterVersions(settings, ownership, table, rows);
     this.sample = new FieldSample(settings, table, rows);
   }
@@ -93,9 +96,10 @@ export class QueryGaps {
     const withOrder = (filter: RowFilter): RowFilter =>
       orderField === undefined ? filter : { ...filter, where: { [orderField]: null, ...filter.where } };
     if (await this.#later.mayHide(withOrder(filters[0]), use === 'page')) this.#meetLaterVersion(search);
-    const haveChanged = await this.sample.check(names);
+    await this.sample.check(names);
+    if (names.length > 0) await this.#findOutdated(search);
     for (const filter of onePerState(filters)) {
-      await this.#findUnmigrated(search, withOrder(filter), haveChanged);
+      await this.#findUnmigrated(search, withOrder(filter));
       if (hasMisplaced) await this.#findLacking(search, filter, names);
       else if (needsDetails(filter) && !this.#isClean(search, filter, conditions))
         await this.#findLacking(search, filter, conditions);
@@ -128,17 +132,36 @@ export class QueryGaps {
     return true;
   }
 
-  async #findUnmigrated(search: Search, filter: RowFilter, haveChanged: boolean): Promise<void> {
+  /** Any new version may have changed `fields`, so the stored fields of earlier ones need a check. */
+  async #findOutdated(search: Search): Promise<void> {
+    const groups = await this.#rows.census.earlier();
+    if (!this.#settings.fields) {
+      if (groups.length > 0) this.#flag(search, 'Some have the fields of an earlier version; pass the option fields.');
+      return;
+    }
+    const isForPage = search.use === 'page';
+    const updated = this.#earlier.update(groups, isForPage);
+    if (isForPage && totalOf(groups) > MAX_COMPUTED && !this.#earlier.hasRead(groups)) {
+      // The first pass may take longer than a request. If it fails, the next query begins it again.
+      updated.catch(() => {});
+      return this.#flag(search, 'The fields that an earlier version has stored are still being checked.');
+    }
+    await updated;
+    for (const filter of onePerState(search.filters))
+      for await (const computed of this.#earlier.outdated(filter, search.names)) this.#decide(search, computed);
+  }
+
+  async #findUnmigrated(search: Search, filter: RowFilter): Promise<void> {
     const { census, map, stored } = this.#rows;
-    const { groups, has } = await census.doubtful(filter, search.use === 'count', haveChanged);
+    const { groups, has } = await census.doubtful(filter, search.use === 'count');
     const isLater = ({ details }: RowGroup) => (details?.version ?? 0) > this.#settings.version;
     const isUnfit = (group: Parameters<typeof has>[0]) => map.fateOf(group).doubt === 'unfit';
     if (groups.some(isLater)) this.#meetLaterVersion(search);
     if (groups.some(isUnfit)) this.#meetUnfit(search);
     const open = groups.filter((group) => !isLater(group) && !isUnfit(group));
     const count = totalOf(open);
-    // Most migrations leave the fields alone. A large app would otherwise have no lists until `migrateAll` has ended.
-    if (count > MAX_COMPUTED && !haveChanged)
+    // A large app would otherwise have no lists until `migrateAll` has ended.
+    if (count > MAX_COMPUTED)
       return this.#flag(search, `It has judged ${count} of them without their migration; call migrateAll().`);
     for (const version of new Set(open.map(({ details }) => details?.version)))
       for await (const page of searchPages(stored, version === undefined ? { lacks: [] } : { version }))
@@ -196,20 +219,24 @@ export class QueryGaps {
     return members.length === 1 && members[0]?.id === this.#settings.instance ? tokenSumOf({ shards }) : undefined;
   }
 
-  async #computed(page: readonly EntitySummary[]): Promise<ComputedRow[]> {
-    const rows = await Promise.all(page.map(({ id }) => this.#table.load(id)));
-    return rows.flatMap((row) => (row?.status ? computedRowOf(this.#settings, this.#rows.map, row) : []));
+  #computed(page: readonly EntitySummary[]): Promise<ComputedRow[]> {
+    return computedRowsOf(this.#settings, this.#rows.map, this.#table, page);
   }
 
   async #judge(search: Search, page: readonly EntitySummary[]): Promise<ComputedRow[]> {
+    const computed = await this.#computed(page.filter(({ id }) => !search.ids.has(id)));
+    this.#decide(search, computed);
+    return computed;
+  }
+
+  #decide(search: Search, computed: readonly ComputedRow[]): void {
     const { ids, matches, use } = search;
-    const fresh = page.filter(({ id }) => !ids.has(id));
+    const fresh = computed.filter(({ row }) => !ids.has(row.id));
     if (use === 'page' && ids.size + fresh.length > MAX_COMPUTED)
       throw incompleteError(
         `A served list cannot be read, because over ${MAX_COMPUTED} of the entities "${this.#settings.name}" have missing or outdated fields; call migrateAll().`,
       );
-    const computed = await this.#computed(fresh);
-    for (const each of computed) {
+    for (const each of fresh) {
       const { row, obstacle } = each;
       if (obstacle === 'later') {
         this.#meetLaterVersion(search);
@@ -220,7 +247,6 @@ export class QueryGaps {
       ids.add(row.id);
       if (search.passes(row)) matches.set(row.id, row);
     }
-    return computed;
   }
 
   /** @throws SynodError `ENTITY_QUERY_INCOMPLETE` if a row lacks what the query needs, even after its computation. */

@@ -23,8 +23,6 @@ interface StateFate {
   readonly origins?: readonly number[];
   /** `unfit`: the restore will fail. `open`: only the restore can tell the states. */
   readonly doubt?: 'unfit' | 'open' | undefined;
-  /** Whether the option `fields` may give another result after the migration. */
-  readonly changesFields?: boolean;
 }
 
 /** Parallel states can have any number of combinations. */
@@ -161,10 +159,9 @@ export class StateMap {
         origins: paths.map((path) => moved.indexOf(path)),
         // `sourcesOf` does not lead to the rows of a machine that had no states.
         doubt: (mayLeave && !isDone) || (states.length === 0 && paths.length > 0) ? 'open' : undefined,
-        changesFields: !areSame(paths, states) || migrations.some(({ context }) => context),
       };
     } catch {
-      return { states, doubt: 'unfit', changesFields: true };
+      return { states, doubt: 'unfit' };
     }
   }
 }
