@@ -139,8 +139,17 @@ describe('the scan for sleeping entities of an earlier version', () => {
     await t.until(() => loaded().length > 0);
     expect(loaded().length).toBeLessThan(1_001);
     expect([await look(), await look()]).toEqual(Array(2).fill([1_002, 0, 1_001]));
-    const stranded = t.ids((await deploy(second, V2)).list({ trouble: 'stranded' }));
-    await expect(stranded).rejects.toThrow('The list lacks 1 further stranded entities');
+    const stranded = (await deploy(second, V2)).list({ trouble: 'stranded' });
+    const ids: string[] = [];
+    let failure: Error | undefined;
+    const read = async () => {
+      for await (const { id } of stranded) ids.push(id);
+    };
+    read().catch((error) => (failure = error));
+    // The list gives the real event loop a turn after 1,000 rows, so the virtual clock alone cannot finish it.
+    const message = () => t.clock.advance(1_000).then(() => failure?.message);
+    await expect.poll(message, { timeout: 20_000 }).toContain('The list lacks 1 further stranded entities');
+    expect(ids).toHaveLength(1_000);
   });
 });
 

@@ -199,6 +199,8 @@ describe('a live list', () => {
 
   it('reads nothing while it is idle, and shares the reads after a change', async () => {
     const { a, b, connect, pass, set, noteReads } = await start([{}, {}, { project: 'q' }]);
+    // A host looks once for stranded entities, half a minute after its start.
+    await pass(30_000, 500);
     const lists = range(5).map(() => connect().ofProject());
     await pass(3_000);
     await set('t2', { rank: 1 });
