@@ -216,7 +216,7 @@ test('stores no credential, and leaves states and children with such names alone
   expect((await t.settle(entity.getSnapshot()))?.context).toMatchObject({ iban: 'LEAK-1' });
 });
 
-test('details keep their times through a refusal and an undo, and a throwing fields loses no step', async () => {
+test('details keep their times through a refusal and an undo, and a throwing fields refuses the step', async () => {
   const { t, entity } = await start(
     { due: new Date(0), isLarge: true },
     {
@@ -228,11 +228,15 @@ test('details keep their times through a refusal and an undo, and a throwing fie
   expect(first?.fields).toEqual({ due: '1970-01-01T00:00:00.000Z', none: null, day: 4 });
   await t.settle(Promise.allSettled([entity.send({ type: 'APPROVE' }), entity.send({ type: 'UNDO' })]));
   expect((await storedRow(t))?.details).toEqual(first);
-  await t.settle(entity.send(set({ due: null })));
+  await expect(t.settle(entity.send(set({ due: null })))).rejects.toMatchObject({
+    code: 'EVENT_REFUSED',
+    message: expect.stringContaining('The option fields has failed'),
+  });
+  expect((await storedRow(t))?.details).toEqual(first);
+  await t.settle(entity.send(set({ due: new Date(24 * HOUR) })));
   const last = (await storedRow(t))?.details;
-  expect(last).toMatchObject({ fields: null, enteredAt: first?.enteredAt });
+  expect(last).toMatchObject({ fields: { day: 5 }, enteredAt: first?.enteredAt });
   expect(last?.updatedAt).toBeGreaterThan(first?.updatedAt as number);
-  expect(JSON.stringify(t.logs)).toContain('the option fields failed');
 });
 
 test('refuses bad options and a store without history, and notes the steps that a store could not record', async () => {

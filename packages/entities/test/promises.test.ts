@@ -388,13 +388,15 @@ describe('the option `actors`', () => {
     expect(test.clock.now()).toBeLessThan(1_000);
   });
 
-  it.each([
-    { chrage: {} },
-    { charge: 3 },
-    { charge: { attempts: 0 } },
-    { charge: { retries: 3 } },
-    { charge: { backoffMs: 1 } },
-  ])('refuses %j', async (actors) => {
-    await expect(open(orderWith(never), { actors })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+  it.each([{ chrage: {} }, { charge: 3 }, { charge: { attempts: 0 } }, { charge: { backoffMs: 1 } }])(
+    'refuses %j',
+    async (actors) => {
+      await expect(open(orderWith(never), { actors })).rejects.toMatchObject({ code: 'ENTITY_INVALID' });
+    },
+  );
+
+  it('refuses an unknown option of an actor', async () => {
+    const actors: object = { charge: { retries: 3 } };
+    await expect(open(orderWith(never), { actors })).rejects.toMatchObject({ code: 'OPTION_UNKNOWN' });
   });
 });

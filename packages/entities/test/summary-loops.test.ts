@@ -104,9 +104,16 @@ test('after a restart, a pausing entity is not loaded before its time', async ()
   const { t, bank, machine } = await refunds(after('calling'));
   await t.shutdown('a');
   const load = vi.spyOn(t.tables.get('order') as EntityTable, 'load');
-  await t.open('b', machine);
-  await t.clock.advance(PAUSE - 2 * MINUTE);
-  expect(load.mock.calls.flatMap(([ids]) => ids)).not.toContain('1');
+  const loaded = () => load.mock.calls.flatMap(([ids]) => ids);
+  const orders = await t.open('b', machine);
+  await t.clock.advance(MINUTE / 4);
+  expect(loaded()).not.toContain('1');
+  // After half a minute, the scan for gained timers reads the row, but does not start the entity.
+  await t.clock.advance(MINUTE / 2);
+  expect([loaded().filter((id) => id === '1'), orders.status().active]).toEqual([['1'], 0]);
+  load.mockClear();
+  await t.clock.advance(PAUSE - 2.75 * MINUTE);
+  expect(loaded()).not.toContain('1');
   await t.clock.advance(2 * MINUTE);
   expect(bank.calls).toHaveLength(2);
 });
