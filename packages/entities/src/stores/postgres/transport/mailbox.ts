@@ -24,8 +24,10 @@ export interface MailboxSettings {
 }
 
 /** Who has a name. */
-interface Claim {
+export interface Claim {
   readonly life: string;
+  /** The lineage of the holder's storage, if it has one. */
+  readonly lineage: string | null;
   readonly expiresAt: number;
   /** Whether the caller has had the name without a break. */
   readonly isRenewal: boolean;
@@ -52,14 +54,22 @@ export class Mailbox {
   readonly #settings: MailboxSettings;
   readonly #name: string;
   readonly #life: string;
+  readonly #lineage: string | undefined;
   readonly #release: () => void;
   #seen = NOTHING_SEEN;
 
-  constructor(settings: MailboxSettings, node: string, life: string, onNotified: () => void) {
+  constructor(
+    settings: MailboxSettings,
+    node: string,
+    life: string,
+    lineage: string | undefined,
+    onNotified: () => void,
+  ) {
     const { connections, cluster, timeoutMs } = settings;
     this.#settings = settings;
     this.#name = `${cluster}/${node}`;
     this.#life = life;
+    this.#lineage = lineage;
     this.#release = connections.retain();
     const channel = this.#channelOf(this.#name);
     this.listener = new PostgresListener(connections, channel, timeoutMs, onNotified, `node ${life}`);
@@ -104,7 +114,8 @@ export class Mailbox {
   /** Claims the name for `leaseMs`, unless another process has it. 0 gives it up. */
   async claim(leaseMs = this.#settings.timeoutMs): Promise<Claim> {
     const { schema, cluster } = this.#settings;
-    const call = `"${schema}".node_claim(${sqlText(this.#name)}, ${sqlText(this.#life)}, ${Math.ceil(leaseMs)}, ${TRANSPORT_VERSION})`;
+    const lineage = this.#lineage === undefined ? 'NULL' : sqlText(this.#lineage);
+    const call = `"${schema}".node_claim(${sqlText(this.#name)}, ${sqlText(this.#life)}, ${Math.ceil(leaseMs)}, ${TRANSPORT_VERSION}, ${lineage})`;
     const { names, ...claim } = await this.#query<Claim & { names: string[] }>(`${BEGIN_BRIEFLY} SELECT ${call}`);
     // After a crash or a failover, the server may use the ids of transactions again.
     if (!claim.isRenewal) this.#seen = NOTHING_SEEN;

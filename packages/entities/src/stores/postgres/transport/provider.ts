@@ -10,7 +10,7 @@ import {
   type TransportSettings,
   unpackValue,
 } from '@synod/runtime/internal/wire';
-import { Mailbox, type MailboxSettings } from './mailbox.ts';
+import { type Claim, Mailbox, type MailboxSettings } from './mailbox.ts';
 
 /** A claim is renewed after this part of its duration. */
 const RENEW_AFTER = 0.3;
@@ -46,13 +46,13 @@ export class PostgresSocketProvider extends RelayProvider {
   }
 
   protected async join(): Promise<void> {
-    this.life += `-${this.events.standing()?.lineage ?? ''}`;
-    const mailbox = new Mailbox(this.#database, this.node, this.life, () => this.#wake());
+    const lineage = this.events.standing()?.lineage;
+    const mailbox = new Mailbox(this.#database, this.node, this.life, lineage, () => this.#wake());
     const joining = mailbox.prepare().then(async () => {
       const exposure = await mailbox.exposure();
       if (exposure) this.events.note(exposure, 'POSTGRES_TRANSPORT_EXPOSED');
       const holder = await this.#claim(mailbox);
-      if (holder) throw this.refusalBy(holder.split('-')[2]);
+      if (holder) throw this.refusalBy(holder.lineage ?? undefined);
     });
     this.#running = joining
       .then(
@@ -106,14 +106,14 @@ export class PostgresSocketProvider extends RelayProvider {
   }
 
   /** Gets or renews the name. If another process has it, waits until that claim expires, or returns who renews it. */
-  async #claim(mailbox: Mailbox): Promise<string | undefined> {
+  async #claim(mailbox: Mailbox): Promise<Claim | undefined> {
     let claim = await mailbox.claim();
     for (let earlier = claim; claim.life !== this.life; earlier = claim) {
       this.#leave('another process has the name of this node');
       await sleep(RETRY_MS);
       if (this.#isClosed) return undefined;
       claim = await mailbox.claim();
-      if (claim.life === earlier.life && claim.expiresAt > earlier.expiresAt) return claim.life;
+      if (claim.life === earlier.life && claim.expiresAt > earlier.expiresAt) return claim;
     }
     this.#claimedAt = performance.now();
     if (claim.isRenewal && this.#isHere) return undefined;

@@ -34,7 +34,8 @@ ALTER TABLE ${schema}.node_messages ALTER data SET STORAGE EXTERNAL;`;
  * A node of another release gets no name, and so can neither send nor receive.
  */
 const claim = (schema: string) => `
-CREATE OR REPLACE FUNCTION ${schema}.node_claim(the_name text, the_life text, lease_ms integer, the_version integer = NULL)
+CREATE OR REPLACE FUNCTION ${schema}.node_claim(
+  the_name text, the_life text, lease_ms integer, the_version integer = NULL, the_lineage text = NULL)
 RETURNS json LANGUAGE plpgsql AS $$
 DECLARE
   is_renewal boolean;
@@ -51,10 +52,11 @@ BEGIN
     DELETE FROM ${schema}.node_messages WHERE receiver = expired;
   END LOOP;
   is_renewal := EXISTS (SELECT FROM ${schema}.node_names WHERE name = the_name AND life = the_life);
-  INSERT INTO ${schema}.node_names AS n VALUES (the_name, the_life, clock_timestamp() + lease_ms * interval '1 ms')
+  INSERT INTO ${schema}.node_names AS n
+    VALUES (the_name, the_life, clock_timestamp() + lease_ms * interval '1 ms', the_lineage)
     ON CONFLICT (name) DO UPDATE SET expires_at = excluded.expires_at WHERE n.life = the_life;
   RETURN (SELECT json_build_object('life', life, 'expiresAt', extract(epoch FROM expires_at), 'isRenewal', is_renewal,
-      'names', ARRAY(SELECT name FROM ${schema}.node_names))
+      'lineage', lineage, 'names', ARRAY(SELECT name FROM ${schema}.node_names))
     FROM ${schema}.node_names WHERE name = the_name);
 END
 $$;`;
@@ -140,6 +142,7 @@ DROP TABLE IF EXISTS ${schema}.node_schema;
 CREATE TABLE ${schema}.node_schema AS SELECT 1 AS version;
 GRANT SELECT ON ${schema}.node_schema TO PUBLIC;
 TRUNCATE ${tablesOf(schema)};
+ALTER TABLE ${schema}.node_names ADD lineage text;
 ALTER TABLE ${schema}.node_messages SET (toast.vacuum_truncate = false);
 DROP FUNCTION IF EXISTS ${schema}.node_compact;`,
   replaces: ['node_claim'],
