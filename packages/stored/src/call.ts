@@ -1,15 +1,17 @@
+import type { SynodError } from '@synod/statechart/internal';
 import { fromPersistedSnapshot, type PromiseStart } from '@synod/statechart/internal/host';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { Conflicts } from './conflicts.ts';
 import type { Draft, EffectListener } from './draft.ts';
-import { busyError, falseAfterWriteError, lostChangeError, notCommittedError } from './errors.ts';
+import { busyError, falseAfterWriteError, isLasting, lostChangeError, notCommittedError } from './errors.ts';
 import { keyOf, nameOf, randomId } from './ids.ts';
 import type { FieldChange } from './in-place.ts';
+import { Pauses } from './pauses.ts';
 import { callPromise, callWithoutResult } from './promise-call.ts';
 import { storeResult } from './result-saves.ts';
 import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
 import type { Settings } from './settings.ts';
-import { nextStep, type Step, type Task } from './step.ts';
+import { type Amendment, isFieldChange, nextStep, type Step, type Task } from './step.ts';
 import type { Turns } from './turns.ts';
 import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
@@ -21,6 +23,9 @@ import type { Run, WorkRecord } from './work.ts';
 const MAX_STEPS = 100;
 const MAX_SENT_EVENTS = 1_000;
 
+/** How long the save of amendments is repeated, in milliseconds. That is less than a turn may last. */
+const MAX_AMENDING_MS = 8_000;
+
 export type CallOptions = StoredCallOptions<AnyStateMachine, unknown, unknown>;
 
 /** What the calls of one `storedMachine` share. */
@@ -29,6 +34,8 @@ export interface Shared {
   readonly turns: Turns;
   /** Names them in the marks of their writes. It is drawn at the first call, because a worker cannot do so earlier. */
   writer?: string | undefined;
+  /** Set once an action has changed a context in place. From then on, their steps with actions hold the row. */
+  changesInPlace?: true;
 }
 
 /** One call of the app to a row, with all steps that follow from it. */
@@ -53,8 +60,13 @@ export class Call implements EffectListener {
   readonly #uncommitted: Step[] = [];
   /** The steps whose save has thrown or returned false. The next load shows whether they were written all the same. */
   #unconfirmed: { readonly step: Step; readonly task: Task; hasThrown: boolean }[] = [];
-  /** The changes in place that are not stored yet. */
-  #changes: FieldChange[] = [];
+  /** The amendments that are not stored yet, and the pauses after their failed saves. */
+  #amendments: Amendment[] = [];
+  #pauses: Pauses | undefined;
+  /** The caller's key, once its step is stored. */
+  #key: string | undefined;
+  /** The call's latest write. */
+  #write: string | undefined;
   /** The async actions, promises and further steps that have not ended. None of them rejects. */
   readonly #pending = new Set<Promise<unknown>>();
   /** The draft of each async action and promise that has not ended. */
@@ -121,11 +133,11 @@ export class Call implements EffectListener {
   }
 
   store(changes: readonly FieldChange[]): void {
-    if (this.#changes.length === 0) this.#follow({ kind: 'wake' });
-    this.#changes.push(...changes);
+    this.#amend(changes);
   }
 
-  fail(error: unknown): void {
+  fail(error: SynodError): void {
+    if (this.#key !== undefined) this.#amend([{ key: this.#key, code: error.code }]);
     if (this.#isAwaited && !this.#failure) this.#failure = error;
     else this.report(error);
   }
@@ -156,6 +168,11 @@ export class Call implements EffectListener {
     this.#track(this.#enqueue(() => this.#take(task)).catch((error: unknown) => this.report(error)));
   }
 
+  #amend(amendments: readonly Amendment[]): void {
+    if (this.#amendments.length === 0) this.#follow({ kind: 'wake' });
+    this.#amendments.push(...amendments);
+  }
+
   #track(work: Promise<unknown>): void {
     const forget = () => this.#pending.delete(ended);
     const ended: Promise<unknown> = work.then(forget, forget);
@@ -183,21 +200,45 @@ export class Call implements EffectListener {
     const rows = transaction ?? this.#settings.rows;
     let conflicts: Conflicts | undefined;
     for (;;) {
-      const loaded = checkLoaded(this.#name, await rows.load(this.#id));
-      const written = this.#writtenIn(loaded, task);
-      const step = written ?? this.#nextStep(task, withSnapshot(loaded), transaction !== undefined);
-      if (!written && step.change && !(await this.#save(rows, step, task, loaded?.revision))) {
-        conflicts ??= new Conflicts(this.#name);
-        await conflicts.pause(loaded?.revision);
-        continue;
+      let isAmending = this.#amendments.length > 0;
+      try {
+        const loaded = checkLoaded(this.#name, await rows.load(this.#id));
+        const written = this.#writtenIn(loaded, task);
+        const options = { isInTransaction: !!transaction, beginsEffects, expiredHold: conflicts?.expiredHold };
+        const step = written ?? this.#nextStep(task, withSnapshot(loaded), options);
+        isAmending = this.#amendments.length > 0;
+        if ('heldBy' in step) {
+          conflicts ??= new Conflicts(this.#name);
+          await conflicts.waitFor(step.heldBy);
+        } else if (!written && step.change && !(await this.#save(rows, step, task, loaded?.revision))) {
+          conflicts ??= new Conflicts(this.#name);
+          await conflicts.pause(loaded?.revision);
+        } else {
+          this.#accept(step, task);
+          if (beginsEffects) this.#beginEffects();
+          if (step.isOfTask) return step;
+        }
+      } catch (error) {
+        if (!isAmending || !(await this.#amendsAgain(error))) throw error;
       }
-      this.#accept(step);
-      if (beginsEffects) this.#beginEffects();
-      if (step.isOfTask) return step;
     }
   }
 
-  #nextStep(task: Task, row: StoredRow | undefined, isInTransaction: boolean): Step {
+  /** Pauses after amendments have failed to be stored. Returns false if it gives them up. */
+  async #amendsAgain(error: unknown): Promise<boolean> {
+    this.#pauses ??= new Pauses(MAX_AMENDING_MS);
+    if (!isLasting(error) && (await this.#pauses.next())) return true;
+    if (this.#amendments.splice(0).some(isFieldChange))
+      this.fail(lostChangeError(this.#name, 'each try to save that change has failed', error));
+    return false;
+  }
+
+  #nextStep(
+    task: Task,
+    row: StoredRow | undefined,
+    options: { isInTransaction: boolean; beginsEffects: boolean; expiredHold: string | undefined },
+  ): ReturnType<typeof nextStep> {
+    const { isInTransaction, beginsEffects, expiredHold } = options;
     const settings = this.#settings;
     for (const draft of this.#running.values()) draft.findChanges();
     this.#shared.writer ??= randomId();
@@ -207,7 +248,10 @@ export class Call implements EffectListener {
       name: this.#name,
       row,
       task,
-      changes: [...this.#changes],
+      amendments: [...this.#amendments],
+      // Deferred actions may run at any time, so nothing waits for them.
+      holds: !!this.#shared.changesInPlace && beginsEffects && claimsCalls,
+      passedHolds: [this.#write, expiredHold],
       now: settings.now(),
       claimsCalls,
       firesTimers: task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS,
@@ -247,11 +291,15 @@ export class Call implements EffectListener {
     return snapshot ? fromPersistedSnapshot<WorkRecord>(this.#name, snapshot, { machine }).work : undefined;
   }
 
-  #accept(step: Step): void {
-    const { change, draft, isOfTask, mark, inPlace } = step;
+  #accept(step: Step, task: Task): void {
+    const { change, draft, isOfTask, isRepeat, mark, write, amendments } = step;
     if (change) this.#steps++;
-    if (inPlace) this.#changes = this.#changes.filter((each) => !inPlace.includes(each));
-    else if (!isOfTask) this.#dueSteps++;
+    if (amendments) {
+      this.#amendments = this.#amendments.filter((each) => !amendments.includes(each));
+      this.#pauses = undefined;
+    } else if (!isOfTask) this.#dueSteps++;
+    if (isOfTask && !isRepeat && task.kind === 'event') this.#key ??= task.key;
+    this.#write = write ?? this.#write;
     this.#wakeAt = change?.wakeAt;
     this.#latest = draft;
     (mark ? this.#uncommitted : this.#stored).push(step);
@@ -264,7 +312,6 @@ export class Call implements EffectListener {
       this.#wakeIfDue();
     }
     while (this.#pending.size > 0) await Promise.all(this.#pending);
-    if (this.#changes.splice(0).length > 0) this.fail(lostChangeError(this.#name, 'its step was not saved'));
   }
 
   /**
@@ -292,6 +339,9 @@ export class Call implements EffectListener {
       if (change && onCommit)
         this.#track((async () => onCommit(this.#id, change))().catch((error) => this.report(error)));
       draft.runEffects(this);
+      if (draft.hasActions && this.#amendments.some(isFieldChange)) this.#shared.changesInPlace = true;
+      // Without amendments, the hold needs a step of its own to end.
+      if (draft.work.holds && this.#amendments.length === 0) this.#follow({ kind: 'wake' });
     }
   }
 

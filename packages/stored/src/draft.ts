@@ -40,7 +40,7 @@ export interface EffectListener {
   waitFor(draft: Draft, action: Promise<unknown>): void;
   store(changes: readonly FieldChange[]): void;
   /** Unlike `report`, it fails the call if that has not been answered. */
-  fail(error: unknown): void;
+  fail(error: SynodError): void;
   report(error: unknown): void;
 }
 
@@ -72,6 +72,8 @@ export class Draft implements ActorHost {
   readonly isOutdated: boolean = false;
   /** Whether the row must be saved. */
   hasChanged = false;
+  /** Whether code of the app runs right after the save, and so may change a context in place. */
+  hasActions = false;
   /** The arguments of the promises that were called before this step. */
   readonly #restarts = new Map<InternalActor, PromiseStart>();
   readonly #claimed = new Set<InternalActor>();
@@ -291,6 +293,7 @@ export class Draft implements ActorHost {
   }
 
   #defer({ run }: DeferredEffect): void {
+    this.hasActions = true;
     this.afterSave((listener) => {
       const { failure, hasChanged } = this.live.transact(run);
       const error = failure?.error;

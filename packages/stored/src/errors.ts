@@ -41,7 +41,7 @@ export const falseAfterWriteError = (name: string): SynodError =>
 export const lostChangeError = (name: string, why: string, cause?: unknown): SynodError =>
   new SynodError(
     'CONTEXT_MUTATED',
-    `An action or a promise of "${name}" has changed the context in place, and that change is lost, because ${why}. The step itself is stored; return a new value from assign() instead.`,
+    `"${name}" has stored its step, but not what an action or a promise then changed in the context, because ${why}. Make that change in assign(), which is stored together with the step.`,
     { definite: false, cause },
   );
 
@@ -50,6 +50,17 @@ export const refusedActionError = (name: string, { code, message }: SynodError):
   new SynodError(code, `The step of "${name}" is stored, but an action has had no effect on it. ${message}`, {
     definite: false,
   });
+
+export const failedKeyError = (name: string, code: string): SynodError =>
+  new SynodError(
+    code,
+    `"${name}" has already taken the event with this key, but has not stored all that its actions or promises did. Repeating the call does not run them again; check the row.`,
+    { definite: false },
+  );
+
+/** Whether an error would come again with each try. */
+export const isLasting = (error: unknown): boolean =>
+  isSynodError(error) && /^(SNAPSHOT_\w+|STORED_INVALID|STORED_NOT_FOUND|EVENT_REFUSED)$/.test(error.code);
 
 /** The errors of a step that already say what to do. */
 const EXPLAINED = ['NOT_SERIALISABLE', 'ENTITY_REQUIRED', 'KEY_REUSED', 'STORED_KEYS_FULL', 'STORED_INVALID'];

@@ -12,8 +12,11 @@ const MAX_BYTES = 250_000;
 
 const USE_BYTES = 35;
 
-/** When a key was first used, in seconds since 1970, and with which event. The outcome is left out if it is `taken`. */
-type Use = readonly [second: number, fingerprint: string | null, outcome?: EventOutcome];
+/**
+ * When a key was first used, in seconds since 1970, and with which event. The outcome may be left out if it is `taken`.
+ * `failure` is the code with which the call has failed after its step was stored.
+ */
+type Use = readonly [second: number, fingerprint: string | null, outcome?: EventOutcome, failure?: string];
 
 export interface KeysRecord {
   /** The idempotency keys, the oldest first. */
@@ -48,6 +51,16 @@ export class Keys {
     const [, first, outcome = { taken: true }] = use;
     if (isOtherRequest(first, fingerprint)) throw keyReusedError(`"${name}"`, outcome);
     return outcome;
+  }
+
+  failureOf(key: string): string | undefined {
+    return this.#uses[this.#keys.indexOf(key)]?.[3];
+  }
+
+  fail(key: string, code: string): void {
+    const at = this.#keys.indexOf(key);
+    const use = this.#uses[at];
+    if (use) this.#uses[at] = [use[0], use[1], use[2] ?? { taken: true }, code];
   }
 
   /** @throws SynodError `STORED_KEYS_FULL`. */

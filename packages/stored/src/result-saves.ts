@@ -1,12 +1,9 @@
-import { isSynodError } from '@synod/statechart/internal';
+import { isLasting } from './errors.ts';
 import type { Settings } from './settings.ts';
 import { GRACE_MS, type ResultTask } from './step.ts';
 
 /** The longest pause before the next try, in milliseconds. */
 const MAX_PAUSE_MS = 1_000;
-
-/** These errors would come again with each try. */
-const LASTING = /^(SNAPSHOT_\w+|STORED_INVALID|STORED_NOT_FOUND|EVENT_REFUSED)$/;
 
 /**
  * Stores the result of a promise, so that the promise need not be called again. If `store` throws, it tries again while
@@ -28,7 +25,7 @@ export async function storeResult(
     try {
       return void (await store(next));
     } catch (cause) {
-      const isLast = (isSynodError(cause) && LASTING.test(cause.code)) || next.unsaved?.keepsOutput === false;
+      const isLast = isLasting(cause) || next.unsaved?.keepsOutput === false;
       if (tries === 1 || isLast) report(cause);
       if (isLast) return;
       leftMs = Math.min(leftMs, endsAt - now());

@@ -8,7 +8,15 @@ import {
 } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { Draft } from './draft.ts';
-import { busyError, invalidError, lostChangeError, notFoundError, refusedError, workFailedError } from './errors.ts';
+import {
+  busyError,
+  failedKeyError,
+  invalidError,
+  lostChangeError,
+  notFoundError,
+  refusedError,
+  workFailedError,
+} from './errors.ts';
 import type { FieldChange } from './in-place.ts';
 import { withoutCredentials } from './log.ts';
 import type { CallResult } from './promise-call.ts';
@@ -16,7 +24,7 @@ import type { Settings } from './settings.ts';
 import type { StoredChange, StoredRow } from './types.ts';
 import { newRun, type Run } from './work.ts';
 
-// Computes the next step of a row, without any effect. The order is: the changes in place, a kept result, the first
+// Computes the next step of a row, without any effect. The order is: the amendments, a kept result, the first
 // timer that is due, and then the caller's task. Each step also claims the calls of the promises that are due.
 
 /** A claim outlasts the call's time limit by this many milliseconds, in which its result can be stored. */
@@ -55,14 +63,22 @@ export type Task =
   | { readonly kind: 'retry'; readonly discardResults: boolean }
   | { readonly kind: 'wake' };
 
+/** What the effects of a stored step leave for the row: a change in place, or the failure of the call with a key. */
+export type Amendment = FieldChange | { readonly key: string; readonly code: string };
+
+export const isFieldChange = (amendment: Amendment): amendment is FieldChange => 'field' in amendment;
+
 export interface StepInput {
   readonly settings: Settings;
   readonly name: string;
   /** Undefined if there is no snapshot. */
   readonly row: StoredRow | undefined;
   readonly task: Task;
-  /** What the call's actions and promises have changed in place. */
-  readonly changes: readonly FieldChange[];
+  readonly amendments: readonly Amendment[];
+  /** Whether a step with actions holds the row. */
+  readonly holds: boolean;
+  /** The writes whose hold does not keep the step waiting. */
+  readonly passedHolds: readonly (string | undefined)[];
   readonly now: number;
   /** Each is false once the call has taken its share of steps. That work is then left to `wake`. */
   readonly claimsCalls: boolean;
@@ -82,8 +98,8 @@ export interface Step {
   readonly mark: string | undefined;
   /** False if the step has done work that goes before the task. */
   readonly isOfTask: boolean;
-  /** The changes in place that the step has dealt with. */
-  readonly inPlace?: readonly FieldChange[];
+  /** The amendments that the step has dealt with. */
+  readonly amendments?: readonly Amendment[];
   readonly isRepeat?: boolean;
   readonly outcome: EventOutcome | undefined;
 }
@@ -91,12 +107,24 @@ export interface Step {
 const NOT_TAKEN: EventOutcome = { taken: false, guards: [] };
 const CONDITION_FAILED: EventOutcome = { taken: false, guards: ['(if)'] };
 
-/** @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft` and `Keys`. */
-export function nextStep(input: StepInput): Step {
-  const { name, row, task, now, firesTimers } = input;
+/**
+ * Returns the step, or the write for whose hold it must wait.
+ * @throws SynodError `STORED_NOT_FOUND`, `STORED_BUSY`, `EVENT_REFUSED`, and as `Draft` and `Keys`.
+ */
+export function nextStep(input: StepInput): Step | { readonly heldBy: string } {
+  const { name, row, task, now, firesTimers, amendments } = input;
   if (!row && task.kind !== 'create') throw notFoundError(name);
-  if (input.changes.length > 0) return { ...stepOfChanges(input), isOfTask: false, inPlace: input.changes };
   const draft = open(input);
+  const { heldBy } = draft.work;
+  // A transaction may have the row's lock, which the holder needs.
+  if (heldBy && !input.isInTransaction && !input.passedHolds.includes(heldBy)) {
+    draft.close();
+    return { heldBy };
+  }
+  if (amendments.length > 0) {
+    draft.close();
+    return { ...stepOfAmendments(input), isOfTask: false, amendments };
+  }
   const kept = [...draft.work.runs.values()].find(({ result, error }) => result && !error);
   const isTimerDue = !!row && (draft.timers[0]?.dueAt ?? Infinity) <= now;
   if (!kept?.result && !isTimerDue) return stepOfTask(input, draft);
@@ -108,10 +136,12 @@ export function nextStep(input: StepInput): Step {
   return { ...step, isOfTask: false };
 }
 
-function open({ settings, name, now, row, task }: StepInput, changes?: readonly FieldChange[]): Draft {
+function open({ settings, name, now, row, task, isInTransaction }: StepInput, changes?: readonly FieldChange[]): Draft {
   const input = task.kind === 'create' ? task.input : undefined;
   const draft = new Draft(settings, name, now, row ? { row, changes } : { input });
   refusing(draft, row ? 'its restored state' : 'its input', () => draft.start());
+  // Any write ends a hold.
+  draft.hasChanged ||= !!draft.work.heldBy && !isInTransaction;
   return draft;
 }
 
@@ -124,18 +154,26 @@ function refusing<T>(draft: Draft, what: string, work: () => T): T {
   }
 }
 
-function stepOfChanges(input: StepInput): Step {
-  try {
-    const draft = open(input, input.changes);
-    draft.hasChanged = true;
+function stepOfAmendments(input: StepInput): Step {
+  const finishWithKeys = (draft: Draft) => {
+    for (const each of input.amendments) {
+      if (isFieldChange(each)) continue;
+      draft.work.keys.fail(each.key, each.code);
+      draft.hasChanged = true;
+    }
     return finish(input, draft);
+  };
+  try {
+    const draft = open(input, input.amendments.filter(isFieldChange));
+    draft.hasChanged = true;
+    return finishWithKeys(draft);
   } catch (cause) {
     const error = isSynodError(cause, 'CONTEXT_MUTATED')
       ? cause
       : lostChangeError(input.name, describeError(cause), cause);
     const unchanged = open(input);
     unchanged.afterSave((listener) => listener.fail(error));
-    return finish(input, unchanged);
+    return finishWithKeys(unchanged);
   }
 }
 
@@ -144,8 +182,12 @@ function stepOfTask(input: StepInput, draft: Draft): Step {
   switch (task.kind) {
     case 'create':
       return { ...finish(input, draft), isRepeat: !!row };
-    case 'event':
-      return refusing(draft, `the event ${task.event.type}`, () => stepOfEvent(input, draft, task));
+    case 'event': {
+      const step = refusing(draft, `the event ${task.event.type}`, () => stepOfEvent(input, draft, task));
+      const failure = step.isRepeat && draft.work.keys.failureOf(task.key as string);
+      if (failure) throw failedKeyError(input.name, failure);
+      return step;
+    }
     case 'result':
       return stepOfCall(input, draft, task);
     case 'retry':
@@ -265,6 +307,7 @@ function finish(input: StepInput, draft: Draft, outcome?: EventOutcome): Step {
   const mustWait = input.isInTransaction && (draft.hasEffects || !!input.settings.onCommit);
   const mark = mustWait ? draft.work.addMark() : undefined;
   const write = draft.work.addWrite(input.writer);
+  draft.work.holds = input.holds && draft.hasActions;
   return { draft, change: draft.toChange(), write, mark, isOfTask: true, outcome };
 }
 

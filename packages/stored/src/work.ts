@@ -44,6 +44,8 @@ export interface WorkRecord extends KeysRecord {
   readonly marks?: readonly string[] | undefined;
   /** For each of the latest writers, its name and the id of its last write. */
   readonly writes?: readonly string[] | undefined;
+  /** Set if the last write holds the row: other calls wait for what its actions change in place. */
+  readonly isHeld?: true | undefined;
 }
 
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
@@ -63,6 +65,10 @@ export class Work {
   readonly runs = new Map<InternalActor, Run>();
   failedTimers: readonly FailedTimer[];
   readonly keys: Keys;
+  /** The write that holds the loaded row. */
+  readonly heldBy: string | undefined;
+  /** Whether the next write holds the row. */
+  holds = false;
   #marks: readonly string[];
   #writes: readonly string[];
 
@@ -72,6 +78,7 @@ export class Work {
     this.keys = new Keys(record, now);
     this.#marks = marks;
     this.#writes = writes;
+    this.heldBy = record.isHeld && writes.at(-1);
     for (const { path, result: stored, ...run } of runs) {
       const actor = restored?.actorAt(path);
       if (!restored || !actor) continue;
@@ -132,6 +139,7 @@ export class Work {
       ...this.keys.toRecord(),
       marks: orUndefined(this.#marks),
       writes: this.#writes,
+      isHeld: this.holds || undefined,
     };
   }
 }

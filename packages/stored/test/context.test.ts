@@ -137,11 +137,10 @@ describe('a change of the context in place', () => {
   it.each([
     ['the rest of the step has missed it', [push, count]],
     ['it cannot be stored', ({ context }: Args) => void context.notes.push(() => {})],
-    ['its save throws', push],
-  ])('fails the call if %s', async (why, actions) => {
-    const { table, rooms, notes } = await room({ on: { JOIN: { actions } } });
-    table.fault = ({ event }) => (why === 'its save throws' && !event ? 'refused' : undefined);
-    await expect(rooms.send('1', JOIN)).rejects.toMatchObject({ code: 'CONTEXT_MUTATED', definite: false });
+  ])('fails the call, and each repeat of its key, if %s', async (_, actions) => {
+    const { rooms, notes } = await room({ on: { JOIN: { actions } } });
+    const refused = { code: 'CONTEXT_MUTATED', definite: false };
+    for (const _ of [1, 2]) await expect(rooms.send('1', JOIN, { key: 'k' })).rejects.toMatchObject(refused);
     expect(notes()).toEqual([]);
   });
 

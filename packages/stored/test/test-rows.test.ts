@@ -136,7 +136,7 @@ const FAULTY: [...Case, faults: string[]][] = [
     'a save that always returns true',
     {},
     ({ options }) => ({ save: (...args) => options.save(...args) || true }),
-    ['has returned true, but', 'overlapping inserts'],
+    ['second insert', 'has returned true, but', 'overlapping inserts'],
   ],
   [
     'a save that returns a count',
@@ -159,7 +159,15 @@ const FAULTY: [...Case, faults: string[]][] = [
     'an insert that overwrites',
     {},
     ({ has, put }) => ({ save: (id, change, seen) => (seen === undefined || has(id, seen)) && put(id, change) }),
-    ['overwrites an existing row', 'overlapping inserts'],
+    ['overwrites an existing row', 'unique index'],
+  ],
+  [
+    'an id without a unique index, whose first row is loaded',
+    {},
+    ({ rows, options }) => ({
+      save: (id, change, seen) => (seen === undefined && rows.has(id)) || options.save(id, change, seen),
+    }),
+    ['second insert of one id. Give the id a unique index', 'have returned true. Give the id a unique index'],
   ],
   [
     'an upsert',

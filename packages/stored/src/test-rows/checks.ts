@@ -23,6 +23,8 @@ const FALSE_AFTER_WRITE =
   'save has written the row, but returned false. Check the field in which your driver reports the number of rows.';
 const TRUE_WITHOUT_WRITE =
   'save has returned true, but load does not return that snapshot. Return false if no row was written, and let load read no cache.';
+const SECOND_INSERT =
+  'save has returned true for a second insert of one id. Give the id a unique index, and return false if no row was written.';
 
 /** Saves, and checks the answer against the row. Returns the row if the save has written it. */
 async function attempt(row: TrialRow, revision: unknown): Promise<StoredRow | undefined> {
@@ -33,6 +35,7 @@ async function attempt(row: TrialRow, revision: unknown): Promise<StoredRow | un
   if (answer && loaded?.snapshot && !probeOf(loaded) && Object(loaded.snapshot).synod)
     throw new Fault('load does not return a field of the context that save was given. Store all of the snapshot.');
   const hasWritten = probeOf(loaded)?.write === write;
+  if (answer && !hasWritten && revision === undefined && probeOf(loaded)) throw new Fault(SECOND_INSERT);
   if (hasWritten !== answer) throw new Fault(hasWritten ? FALSE_AFTER_WRITE : TRUE_WITHOUT_WRITE);
   return hasWritten ? loaded : undefined;
 }
@@ -85,7 +88,9 @@ async function insertsOnce(table: TrialTable): Promise<void> {
   await write(row, revision);
   // If the app has inserted the row, this save is an update, like those of `refusesOldRevisions`.
   if (revision === undefined && (await attempt(row, revision)))
-    throw new Fault('save overwrites an existing row when the revision is undefined. It must only insert then.');
+    throw new Fault(
+      'save overwrites an existing row when the revision is undefined. It must only insert then, and the id needs a unique index.',
+    );
 }
 
 async function refusesOldRevisions(table: TrialTable): Promise<void> {
@@ -112,7 +117,9 @@ async function race(row: TrialRow, revision: unknown): Promise<unknown> {
   const winners = saves.filter(({ answer }) => answer);
   if (winners.length > 1)
     throw new Fault(
-      `Several overlapping ${revision === undefined ? 'inserts of one id' : 'saves with one revision'} have returned true. Check and write in one atomic statement.`,
+      revision === undefined
+        ? 'Several overlapping inserts of one id have returned true. Give the id a unique index, and check and write in one atomic statement.'
+        : 'Several overlapping saves with one revision have returned true. Check and write in one atomic statement.',
     );
   const loaded = await row.load();
   const writer = saves.find((each) => each.write === probeOf(loaded)?.write);

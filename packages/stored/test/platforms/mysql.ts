@@ -6,10 +6,9 @@ export const SCHEMA = `CREATE TABLE orders (
   id varchar(255) PRIMARY KEY, snapshot longtext, revision int NOT NULL DEFAULT 0, wake_at bigint, INDEX (wake_at)
 ) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`;
 
-export const orderRows = (db: Connection, { inTransaction = false } = {}): StoredRows<typeof order, number> => ({
+export const orderRows = (db: Connection): StoredRows<typeof order, number> => ({
   async load(id) {
-    const select = `SELECT snapshot, revision FROM orders WHERE id = ? ${inTransaction ? 'FOR UPDATE' : ''}`;
-    const [[row]] = await db.execute<RowDataPacket[]>(select, [id]);
+    const [[row]] = await db.execute<RowDataPacket[]>('SELECT snapshot, revision FROM orders WHERE id = ?', [id]);
     return row && { snapshot: JSON.parse(row.snapshot), revision: row.revision };
   },
   async save(id, { snapshot, wakeAt }, revision) {
@@ -24,6 +23,11 @@ export const orderRows = (db: Connection, { inTransaction = false } = {}): Store
     return affectedRows === 1;
   },
 });
+
+export async function begin(connection: Connection): Promise<void> {
+  await connection.query('SET TRANSACTION ISOLATION LEVEL READ COMMITTED');
+  await connection.beginTransaction();
+}
 
 export async function dueOrders(db: Connection, now: number): Promise<string[]> {
   const [due] = await db.execute<RowDataPacket[]>('SELECT id FROM orders WHERE wake_at <= ?', [now]);

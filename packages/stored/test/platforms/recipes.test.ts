@@ -18,6 +18,7 @@ import postgresJs from 'postgres';
 import { createClient, type RedisClientType } from 'redis';
 import { DataSource } from 'typeorm';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { Table } from '../rows.ts';
 import { filesOfBook } from './book.ts';
 import { bundleInto } from './bundle.ts';
 import * as drizzle from './drizzle.ts';
@@ -32,6 +33,24 @@ import * as typeorm from './typeorm.ts';
 
 // The recipes of the book on their databases. That for pg is read from its page. The pages copy the others from the
 // files of this folder, and a test of the docs compares the copies.
+
+/** Eight clients create rows in transactions: their own, and then the same one, to which each also sends an event. */
+async function expectTransactions(
+  rows: Recipe['rows'],
+  transact: (work: (rows: Recipe['rows']) => Promise<unknown>) => Promise<unknown>,
+) {
+  const orders = storedMachine({ machine: order, ...rows });
+  const defer = () => {};
+  const client = async (_: unknown, at: number) => {
+    for (let count = 0; count < 5; count++)
+      await transact((rows) => orders.create(`own ${count} ${at}`, undefined, { rows, defer }));
+    await transact((rows) => orders.create('shared', undefined, { rows, defer }));
+    await transact((rows) => orders.send('shared', { type: 'ADD' }, { rows, defer }));
+  };
+  const results = await Promise.allSettled(Array.from({ length: 8 }, client));
+  expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
+  expect((await orders.get('shared'))?.snapshot.context.count).toBe(8);
+}
 
 const expectCorrect = async (recipe: Recipe) => expect(await tryRecipe(recipe)).toEqual(EXPECTED_REPORT);
 
@@ -100,6 +119,7 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
     // The column holds an object that queries can read, and no JSON text within JSON.
     const { rows } = await pool.query("SELECT snapshot->'context'->'count' AS count FROM orders WHERE id = 'busy'");
     expect(rows).toEqual([{ count: 20 }]);
+    await expectTransactions(drizzle.orderRows(db), (work) => db.transaction((tx) => work(drizzle.orderRows(tx))));
   });
 
   it('the recipe for TypeORM is correct', async () => {
@@ -113,10 +133,13 @@ describe.skipIf(lacksPostgres)('on PostgreSQL', () => {
       remove,
       insert: (id) => manager.insert(typeorm.Order, { id }),
     });
+    await expectTransactions(typeorm.orderRows(manager), (work) =>
+      manager.transaction((tx) => work(typeorm.orderRows(tx))),
+    );
   });
 });
 
-it('the recipe for MySQL is correct on MariaDB, also in a transaction that has read an older row', async (context) => {
+it('the recipe for MySQL is correct on MariaDB, also in transactions', async (context) => {
   const url = await startMariaDb(context);
   const connection = await createConnection(url);
   onTestFinished(() => connection.end());
@@ -133,12 +156,38 @@ it('the recipe for MySQL is correct on MariaDB, also in a transaction that has r
   const orders = storedMachine({ machine: order, ...mysql.orderRows(pool) });
   await orders.create('a');
   expect((await orders.create('A')).isRepeat).toBe(false);
-  await connection.beginTransaction();
+  await expectTransactions(mysql.orderRows(pool), async (work) => {
+    const client = await pool.getConnection();
+    try {
+      await mysql.begin(client);
+      await work(mysql.orderRows(client));
+      await client.commit();
+    } finally {
+      client.release();
+    }
+  });
+
+  // This transaction has read an older row.
+  await mysql.begin(connection);
   await connection.query('SELECT * FROM orders');
   await orders.send('a', { type: 'ADD' });
-  await orders.send('a', { type: 'ADD' }, { rows: mysql.orderRows(connection, { inTransaction: true }), defer() {} });
+  await orders.send('a', { type: 'ADD' }, { rows: mysql.orderRows(connection), defer() {} });
   await connection.commit();
   expect((await orders.wake('a')).snapshot.context.count).toBe(2);
+});
+
+it("the book's order charges once if a charge outlasts its time, and the customer pays again", async () => {
+  const { machine, provider } = await (await filesOfBook())('order');
+  const calls: { idempotencyKey: string; signal: AbortSignal }[] = [];
+  provider.charge = (call: (typeof calls)[number]) => (calls.push(call) === 1 ? new Promise(() => {}) : undefined);
+  const orders = new Table().open(machine, { actors: { charge: { timeoutMs: 1 } } });
+  for (const id of ['1', '2']) await orders.create(id);
+  const states = [];
+  for (const id of ['1', '1', '2']) states.push((await orders.send(id, { type: 'PAY' })).snapshot.value);
+  expect(states).toEqual(['cart', 'paid', 'paid']);
+  expect(calls[0]?.signal.aborted).toBe(true);
+  const keys = calls.map(({ idempotencyKey }) => idempotencyKey);
+  expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 2]);
 });
 
 /** Node 20 has no SQLite. CI runs this file on Node 24. */
