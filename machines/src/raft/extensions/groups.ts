@@ -173,13 +173,22 @@ function profileMessage(server: RaftContext, receiver: Address): Profile {
   };
 }
 
+const waitsToFound = (server: RaftContext): boolean =>
+  isEmptyServer(server) && server.leader === null && !mayFound(server);
+
 const groupGuards = {
   isStranger: guard(requests, isStranger),
-  /** A suspended server is a follower already. Frequent profiles would keep restarting its timers. */
+  /**
+   * A suspended server is a follower already, and so is an empty one that may not found a group. Frequent profiles
+   * would keep restarting their timers, so that they never asked a silent peer again.
+   */
   showsRival: guard(
     'Profile',
     (server, answer) =>
-      !!server.group && !isSuspended(server) && mustYield({ ...server, ...profileChange(server, answer) }),
+      !!server.group &&
+      !isSuspended(server) &&
+      !waitsToFound(server) &&
+      mustYield({ ...server, ...profileChange(server, answer) }),
   ),
   isRecovering: guard(isRecovering),
   awaitsPeers: guard((server, event) => awaitsPeers(server) && !seesHigherTerm(server, event)),
