@@ -5,7 +5,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { waitForFirstRead } from '../src/launcher/first-read.ts';
 
 const info = { node: 'n1', up: true, paused: false, group: null, pid: 1, ended: null, sees: null, membership: null };
-const status = { node: 'n1', role: 'leader', term: 2, leader: 'n1', commitIndex: 0, peers: [] };
+const status = {
+  ...{ node: 'n1', role: 'leader', term: 2, leader: 'n1', commitIndex: 0, peers: [] },
+  members: { voters: ['n1'], learners: [] },
+  disk: { state: 'ready' },
+  ...{ keys: 0, leases: 0, storedBytes: 0, quotaBytes: null },
+};
 
 /** A node's API that refuses reads until `isReady`. */
 async function api(isReady: () => boolean): Promise<string> {

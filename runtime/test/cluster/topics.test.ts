@@ -138,7 +138,6 @@ describe('from another node', () => {
     { type: 'Publish', topic: 'news', message: 'Add' },
     { type: 'Publish', topic: 'news', message: {} },
     { type: 'Publish', topic: 'no name', message: { type: 'Add' } },
-    { type: 'Publish', topic: 'news', message: { type: 'Add' }, more: 1 },
     { type: 'Down' },
     { type: 'Down', life: '1.1' },
   ])('%j is dropped as a dead letter, and reaches no subscriber', async (message) => {
@@ -148,5 +147,14 @@ describe('from another node', () => {
     await clock.advance(0);
     expect(ofType(node('n1').trace, 'drop')).toMatchObject([{ reason: 'dead-letter', message: message.type }]);
     expect(heard).toEqual([]);
+  });
+
+  it('a publication with an unknown field reaches its subscribers', async () => {
+    const { clock, node, listen } = await trio();
+    const { heard } = await listen('n1');
+    node('n2').system.send(address('system', 'n1'), { type: 'Publish', topic: 'news', message: add(1), more: 1 });
+    await clock.advance(0);
+    expect(ofType(node('n1').trace, 'drop')).toEqual([]);
+    expect(heard).toEqual([{ from: 'system@n2', message: add(1) }]);
   });
 });

@@ -5,6 +5,7 @@ import * as errors from '../../../src/coordination/errors.ts';
 import { Lease } from '../../../src/coordination/lease.ts';
 import { leaseTableMachine } from '../../../src/coordination/names.ts';
 import { Overruns } from '../../../src/coordination/overruns.ts';
+import * as runs from '../../../src/coordination/runs.ts';
 import * as singletons from '../../../src/coordination/singletons.ts';
 import * as times from '../../../src/coordination/times.ts';
 import type { CoordinationProperty } from './oracle.ts';
@@ -19,6 +20,7 @@ interface Mistake {
 }
 
 const { leaseEndOf, earliestServingRun } = times;
+const { runJob } = runs;
 const { singleton } = singletons;
 const { apply } = leaseTableMachine;
 const { release } = Lease.prototype;
@@ -97,13 +99,19 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'an aborted job returns its result, but does not count as done',
-    firstSeed: 122,
+    firstSeed: 373,
     violates: 'a returned run is done',
-    inject: () =>
-      vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
+    inject() {
+      const returns = vi.spyOn(runs, 'runJob').mockImplementation(async (job, lease, signal) => {
+        const { value, wasTold } = await runJob(job, lease, signal);
+        return { value, wasTold: wasTold && lease.isOver };
+      });
+      const forgets = vi.spyOn(Lease.prototype, 'release').mockImplementation(function (this: Lease, done) {
         const isAborted = done && !this.isOver && this.signal.aborted;
         return isAborted ? release.call(this, null).then(() => this.token) : release.call(this, done);
-      }),
+      });
+      return { mockRestore: () => void [returns, forgets].map((each) => each.mockRestore()) };
+    },
   },
   {
     mistake: 'a job that blocks its process is repeated for ever',

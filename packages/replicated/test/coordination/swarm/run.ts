@@ -60,6 +60,10 @@ class Run {
       await this.#time.advance(Math.min(this.#stream.between(0, plan.faultGapMs), FAULTS_MS - this.#time.now() + 1));
     }
     this.#disturbances.clear();
+    // A group is founded only once all its founders have answered, so the minority stays until the first grant.
+    const isFounded = () => Object.keys(oracle.counts).some((what) => what.endsWith(' granted'));
+    while (plan.minority.length > 0 && !isFounded() && this.#time.now() < FAULTS_MS + HEALED_MS)
+      await this.#time.advance(100);
     this.#disturbances.add(this.#partition(plan.minority, false));
     const majority = plan.nodes.filter((node) => !plan.minority.includes(node));
     const unserved = () => [
