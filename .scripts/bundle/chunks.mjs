@@ -32,10 +32,13 @@ export const readsOwnPath = ({ code }) => /import\.meta\.(url|dirname|filename)/
  */
 const hasStatement = ({ code }) => /^(if|for|try) |^[\w.]+\(/m.test(code);
 
-/** An entry and its internal list count as one entry, so that the list does not split its chunks. */
+/**
+ * An entry and its internal list count as one entry, so that the list does not split its chunks.
+ * The list of secrets stays apart, because `synod/stored` loads it without the rest, which needs valibot.
+ */
 const mainEntryOf = (id) =>
   withSlashes(id)
-    .replace(/\/protocol\/src\/\w+\/internal\.ts$/, '/protocol/src/index.ts')
+    .replace(/\/protocol\/src\/(?!secrets)\w+\/internal\.ts$/, '/protocol/src/index.ts')
     .replace(/\/internal\.ts$/, '/index.ts');
 
 /**
