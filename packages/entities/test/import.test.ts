@@ -106,6 +106,14 @@ describe('createFrom', () => {
     expect(invoice).not.toHaveBeenCalled();
   });
 
+  it('refuses an enteredAt in seconds, with which each timer would be overdue', async () => {
+    const test = new TestInstances();
+    await test.clock.advance(1_800_000_000_000);
+    const order = (await test.open('a', orderOf())).get('1');
+    const imported = order.createFrom(plainRow(ORDER), { enteredAt: 1_800_000_000 });
+    await expect(test.settle(imported)).rejects.toThrow('its enteredAt is in seconds');
+  });
+
   it('fires an overdue timer, calls an unfinished promise, and takes a finished row', async () => {
     const charge = vi.fn(async () => 'receipt');
     const { test, orders } = await begin(orderOf({ charge }));

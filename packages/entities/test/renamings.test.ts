@@ -175,6 +175,18 @@ test.each([{}, { version: 2 }, to2({})])(
   },
 );
 
+test('a view never gets the old name of a state', async () => {
+  const machineIn = (state: string) => createMachine({ id: 'note', initial: state, states: { [state]: {} } });
+  const start = systems();
+  const system = await start();
+  await (await entities({ system, name: 'note', machine: machineIn('hidden'), shards: 1 })).get('1').create();
+  await system.shutdown();
+  const notes = await entities({ system: await start(), name: 'note', machine: machineIn('private') });
+  const api = serveEntities(notes, { caller: () => ({ id: 'eve' }), view: ({ value }) => value !== 'private' });
+  await expect(notes.get('1').send({ type: 'READ' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
+  expect((await api(new Request('http://localhost/notes/1'))).status).toBe(409);
+});
+
 function depthOf(input: { next?: object }): number {
   let depth = 0;
   for (let part: { next?: object } | undefined = input; part; part = part.next) depth++;

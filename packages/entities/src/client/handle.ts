@@ -37,6 +37,8 @@ export interface ServedWrite {
   readonly alias?: string | undefined;
   /** That of the body. The event may differ between two tries, because a schema or the app's code has made it. */
   readonly fingerprint?: RequestFingerprint | undefined;
+  /** Whether the handler has applied the machine's own schema, which must not convert a value twice. */
+  readonly isParsed?: boolean | undefined;
 }
 
 type WriteOptions = EntityWriteOptions & { readonly discardResults?: boolean | undefined; readonly event?: unknown };
@@ -189,10 +191,10 @@ export class EntityHandle {
     return [];
   }
 
-  #pack(what: 'event' | 'input', value: unknown): Uint8Array {
+  #pack(what: 'event' | 'input', value: unknown, options?: WriteOptions): Uint8Array {
     const { name, schemas } = this.#settings;
     const bytes = packArgument(name, what, value);
-    if (!schemas) return bytes;
+    if (!schemas || (options as { [SERVED]?: ServedWrite } | undefined)?.[SERVED]?.isParsed) return bytes;
     const label = this.#label;
     const output =
       what === 'event' ? schemas.parseEvent(label, value as EventObject) : schemas.parseInput(label, value);
@@ -212,8 +214,8 @@ export class EntityHandle {
   }
 
   #operationOf(type: Method, options: WriteOptions | undefined, argument: unknown): OperationOf<Method> {
-    if (type === 'send') return { type, event: this.#pack('event', argument) };
-    if (type === 'create' || type === 'getOrCreate') return { type, input: this.#pack('input', argument) };
+    if (type === 'send') return { type, event: this.#pack('event', argument, options) };
+    if (type === 'create' || type === 'getOrCreate') return { type, input: this.#pack('input', argument, options) };
     if (type === 'createFrom') return { type, snapshot: packImport(this.#settings, this.#label, argument, options) };
     if (type !== 'resume') return { type };
     const event = options?.event !== undefined && { event: this.#pack('event', options.event) };

@@ -108,9 +108,11 @@ export class SnapshotCopy {
   get [IS_UNMIGRATED](): boolean {
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
-    const lacksField = () =>
+    // A machine may drop a final state without a migration, and its finished entities stay visible.
+    const isForeign = () =>
+      (this.status !== 'done' && !this.#resolved()) ||
       initialFieldNamesOf(this.#settings.machine).some((field) => !(field in Object(this.context)));
-    return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && lacksField());
+    return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());
   }
 
   get [RUNS](): { readonly id: string; readonly name: string }[] {

@@ -72,6 +72,11 @@ export class ArgumentSchemas {
     throw this.#mismatch(what, (needsType && ofEvent.issues) || ofPayload.issues);
   }
 
+  /** Whether `schema` is the one for events of this type, or without a type the one for the input. */
+  has(schema: unknown, type?: string): boolean {
+    return isSchema(schema) && schema === (type === undefined ? this.#input : this.#schemaOf(type));
+  }
+
   /** The schema of the type itself, or else that of the longest wildcard which matches it. */
   #schemaOf(type: string): Schema | undefined {
     let schema = this.#events.get(type);

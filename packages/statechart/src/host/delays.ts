@@ -36,7 +36,8 @@ export const delayLabelOf = ({ id }: AnyStateMachine, delay: unknown): string =>
 export const LONG_AGO_MS = 30 * 365 * 86_400_000;
 
 /** In seconds, these times are the years 2001 to 2286. In milliseconds, they are early in 1970. */
-const isInSeconds = (time: number, now: number): boolean => time >= 1e9 && time < 1e10 && time < now - LONG_AGO_MS;
+export const isInSeconds = (time: number, now: number): boolean =>
+  time >= 1e9 && time < 1e10 && time < now - LONG_AGO_MS;
 
 /**
  * Computes the timer of a delay that starts at `now`. A schedule skips the times up to `firedAt`.

@@ -2,7 +2,7 @@ import type { AnyStateMachine, EventObject } from 'xstate';
 import { dueAtOf } from '../deadline.ts';
 import { describeError, unlessThrown } from '../errors.ts';
 import { StorageDecoder } from './decoder.ts';
-import { implementationOf, type Timing } from './delays.ts';
+import { implementationOf, isInSeconds, type Timing } from './delays.ts';
 import { stateLabelOf } from './fit-states.ts';
 import { type DelayedTransition, type MigratedTimer, mayHaveFired } from './fit-timers.ts';
 import { timingAfter } from './gained.ts';
@@ -65,6 +65,8 @@ export class RestoredTimers {
 
   constructor(record: ActorRecord, decoder: StorageDecoder, now: number, isMigrated: boolean) {
     const traits = traitsByKey(traitsByKey(record.traits)?.get('timers'));
+    if (isInSeconds(record.plain?.enteredAt ?? 0, now))
+      throw new Error('its enteredAt is in seconds since 1970; pass a Date, or multiply it by 1000');
     this.#now = now;
     this.#isMigrated = isMigrated;
     this.#noted = record.gained;

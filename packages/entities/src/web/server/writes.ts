@@ -79,7 +79,8 @@ export async function sendForCaller(service: EntityService, write: HttpWrite): P
   }
   // The entity may change between the read and the step, so its owner compares the revision again.
   const revision = conditions.namesRevisions ? before.revision : undefined;
-  const options = { by, key, [SERVED]: { alias, fingerprint, revision } };
+  const isParsed = service.instance.schemas?.has(service.events.get(event.type), event.type);
+  const options = { by, key, [SERVED]: { alias, fingerprint, revision, isParsed } };
   let snapshot: EntitySnapshot;
   try {
     snapshot = await service.entities.get(id).send(event, options);
@@ -142,7 +143,8 @@ export async function createForCaller(service: EntityService, write: HttpWrite):
   else conditions.checkUntagged();
   // A creation must not follow a deletion that the precondition has not seen.
   if (before) throw new SynodError('ENTITY_EXISTS', 'The entity exists.');
-  const options = { by, key, [SERVED]: { alias, fingerprint } };
+  const isParsed = service.instance.schemas?.has(create?.schema);
+  const options = { by, key, [SERVED]: { alias, fingerprint, isParsed } };
   try {
     return showWritten(service, write, await service.entities.get(id).create(input, options));
   } catch (error) {
