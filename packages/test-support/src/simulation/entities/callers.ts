@@ -132,12 +132,18 @@ export class Callers {
     const { note } = task;
     const write: Write = { open: 0 };
     let calls = 0;
+    const versions = new Set<number>();
     app.oracle.expectTask(id, task, write);
     return async (instance) => {
       const isFirst = ++calls === 1;
       write.order = isFirst ? { caller: instance, at: app.oracle.begin(id).at } : undefined;
+      versions.add(instance.version);
+      // Each version builds its own event. So the key of a try on another version is refused, with the first outcome.
       const send = (entity: Entity) =>
-        this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true });
+        this.#send(entity, eventOf(task, instance.version), note, hasKey, { taken: true }).catch((error) => {
+          if (versions.size === 1 || error.code !== 'KEY_REUSED' || !error.details.outcome?.taken) throw error;
+          return entity.getSnapshot();
+        });
       const outcome = await this.#request(instance, id, note, send, write);
       const notes = (outcome.value?.context as Journal | undefined)?.notes;
       if (notes && (isFirst || !isTransient(id)))
