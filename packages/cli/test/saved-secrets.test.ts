@@ -80,7 +80,7 @@ it('written tests have no credential of the cases, and read them when they run',
   expect(messages).toEqual(Array(4).fill(expect.stringMatching(/is violated after .*Refused \(secret\)/)));
 });
 
-it('generate --check accepts a file that has the credentials in clear, and says how to remove them', async () => {
+it('generate --check fails for a file that has the credentials in clear, and generate removes them', async () => {
   const file = join(await emptyDirectory(), 'login.test.mjs');
   const generate = ['generate', MODULE, '--out', file];
   await synod(...generate);
@@ -94,8 +94,10 @@ it('generate --check accepts a file that has the credentials in clear, and says 
   const copied = writeTests(generated, { module, name: 'machine', command, file, language: 'javascript' }).source;
   expect(copied).toMatch(SECRET);
   await writeFile(file, copied);
-  const { out, err } = await synod(...generate, '--check');
-  expect([out, err]).toEqual([expect.stringContaining('is up to date'), expect.stringContaining('in clear')]);
+  const { code, out, err } = await synod(...generate, '--check');
+  expect([code, out + err]).toEqual([1, expect.stringContaining('out of date')]);
+  expect(out + err).not.toMatch(SECRET);
   await synod(...generate);
   expect(await readFile(file, 'utf8')).not.toMatch(SECRET);
+  expect((await synod(...generate, '--check')).out).toContain('is up to date');
 });
