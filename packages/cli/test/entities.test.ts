@@ -174,7 +174,10 @@ it('migrates without effects, and keeps what the module does not mention', { tag
   });
   expect(await migrate('withNewField')).toMatch(/^migrated 2 /);
   expect(await migrate('withNewField')).toMatch(/^migrated 0 /);
-  expect(await json('list order --where rank=1 --limit 1')).toMatchObject({ id: '1' });
+  expect(await json('list order --limit 1')).toMatchObject({ id: '1', fields: { rank: 1 } });
+  // The three orders that were not migrated lack the new field.
+  const filtered = await run('list order --where rank=1');
+  expect(filtered).toMatchObject({ ...refusal(1, 'cannot judge 3 of the entities'), out: '' });
 });
 
 it('shows an exempt field until the app ends the exemption', async () => {
