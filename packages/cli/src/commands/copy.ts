@@ -5,7 +5,8 @@ import { untilInterrupted } from './backup.ts';
 
 const HELP = `
 The backup is one moment of the node's whole storage, with every write that the node has stored.
-A running node that is behind its group, or cannot tell, gives no backup. A stopped one gives a warning.
+A running node that is behind its group, or cannot tell, gives no backup.
+A stopped one gives a warning.
 To restore it, put it in place of the data directory, and run "synod recover".
 If the node has only local entities, start it without "synod recover".
 
