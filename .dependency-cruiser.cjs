@@ -58,7 +58,7 @@ function orderOfFolders(name, page = 'DESIGN.md') {
 
 /** The runtime's modules that need Node. Its browser entry point is `runtime/src/browser.ts`. */
 const ON_NODE =
-  '^runtime/src/(index|internal|record-trace|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(memory|memory-table|replica-lags|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
+  '^runtime/src/(index|internal|record-trace|wire-node|platform/node|postgres/.*|faults/faulty-storage|storage/(?!(backup-record|memory|memory-table|replica-lags|sorted-pages|storable|storage|storage-errors)[.])[^/]+|transport/(admission|app-server|guarded-transport|hosts|name-owners|server-tls|certificates|cluster-key|credentials|dial|identify|listener|opening-connections|mutual-tls|options|trust|websocket|ws-frame|ws-socket)[.])';
 
 /** The modules of entities that a page loads. */
 const IN_PAGES = '^packages/entities/src/(web/(client/)?[^/]+|progress/(logs|shown)[.]ts)$';

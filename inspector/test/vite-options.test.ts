@@ -41,7 +41,7 @@ it('refuses other machines, whatever Vite allows', async () => {
 
 it.each([
   [{ redact: () => true }, 'a list of field names'],
-  [{ filter: () => true }, 'not "filter"'],
+  [{ filter: () => true }, 'has no option "filter"'],
   [{ name: 'my shop' }, 'not a valid app name'],
   [{ url: '5173' }, 'must be a URL'],
 ])('rejects inspectAll: %o', (inspectAll, cause) => {

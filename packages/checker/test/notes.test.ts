@@ -1,5 +1,5 @@
 import { defineSpecification } from '@synod/protocol';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { judgeLinearizable } from '../src/history/linearizable.ts';
 import { check } from '../src/index.ts';
 import { mouth, property, roles, talk } from './support.ts';
@@ -44,13 +44,9 @@ describe('the notes on the settings of a model', () => {
     expect(checked({ faults: { drops: 1, drop: undefined }, network: undefined })).not.toHaveProperty('notes');
   });
 
-  it('name a setting that stands beside configure', () => {
-    vi.spyOn(console, 'warn').mockImplementation(() => {});
+  it('are not needed for a setting beside configure, which is refused', () => {
     const model = { name: 'talk', faults: { drops: 1 }, configure: () => talk(1, [fine]) };
-    const { models } = defineSpecification({ name: 'talk', roles, models: [model] });
-    expect(models.flatMap((each) => check(each.configure(1), roles).notes)).toEqual([
-      { code: 'SETTING_UNKNOWN', subject: 'faults', message: expect.stringContaining('return it from "configure"') },
-    ]);
+    expect(() => defineSpecification({ name: 'talk', roles, models: [model] })).toThrow('has no option "faults"');
   });
 
   it('explain a sequential object that returns no list', () => {

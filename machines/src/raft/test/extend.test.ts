@@ -56,8 +56,8 @@ describe('the extended leader', () => {
   const leader = chartOf(raftMachine(register as never)).root.states.find(({ key }) => key === 'leader');
 
   it.each([
-    ['ClientRequest', ['isPending', 'refusesRequests', 'hasLease', 'isRead', 'lacksRoom', undefined]],
-    ['ReadIndex', ['hasLease', 'isConfirmedBySender', 'seesNoHigherTerm']],
+    ['ClientRequest', ['awaitsPeers', 'isPending', 'refusesRequests', 'hasLease', 'isRead', 'lacksRoom', undefined]],
+    ['ReadIndex', ['awaitsPeers', 'hasLease', 'isConfirmedBySender', 'seesNoHigherTerm']],
     ['AppendEntriesReply', ['isUnrecognised', 'isSuccess', 'isConflict', 'isOwnSuccess']],
   ])('tries the guards of %s in this order: %j', (type, guards) => {
     expect(leader?.transitions.filter(({ event }) => event === type).map((each) => each.guard)).toEqual(guards);

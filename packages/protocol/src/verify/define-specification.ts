@@ -1,7 +1,6 @@
 import { assert, checkOptions, checkSupported } from '@synod/statechart/internal';
 import { type Property, restrictToRole } from '../define/property.ts';
 import type { ClusterConfiguration } from './cluster.ts';
-import { markMisplaced } from './setting-notes.ts';
 import type { Simulation, SimulationConfiguration, SimulationParameters } from './simulation.ts';
 import type { CheckConfiguration, Model, Mutant, Roles, Specification } from './specification.ts';
 
@@ -67,8 +66,8 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
   for (const each of simulations) checkOptions('A simulation', each, SIMULATION_OPTIONS);
   for (const mutant of mutants)
     checkOptions('A mutant', mutant, 'name mistake source role mutate violates check simulate');
-  const withProperties = <T extends ClusterConfiguration>(given: Configured<T>, misplaced: object) =>
-    ({ ...given, ...misplaced, properties: given.properties ?? properties }) as unknown as T;
+  const withProperties = <T extends ClusterConfiguration>(given: Configured<T>) =>
+    ({ ...given, properties: given.properties ?? properties }) as unknown as T;
   const [first] = models;
   const names = properties.map(({ name }) => name);
   const specification: Specification = {
@@ -80,19 +79,14 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
       nodes: NODES,
       expected: [],
       ...model,
-      configure: (nodes) =>
-        withProperties<CheckConfiguration>(model.configure(nodes), markMisplaced('model', model, MODEL_OPTIONS)),
+      configure: (nodes) => withProperties<CheckConfiguration>(model.configure(nodes)),
     })),
     simulations: simulations.map((simulation) => ({
       about: '',
       nodes: NODES,
       clients: NO_CLIENTS,
       ...simulation,
-      configure: (size) =>
-        withProperties<SimulationConfiguration>(
-          simulation.configure(size),
-          markMisplaced('simulation', simulation, SIMULATION_OPTIONS),
-        ),
+      configure: (size) => withProperties<SimulationConfiguration>(simulation.configure(size)),
     })),
     mutants: mutants.map((mutant) => ({
       source: '',

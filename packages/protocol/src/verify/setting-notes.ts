@@ -35,20 +35,6 @@ export const mergeNotes = (...lists: (readonly SettingNote[] | undefined)[]): re
     a.message < b.message ? -1 : 1,
   );
 
-/** The key of the notes on settings that stand beside a configuration's `configure`. A symbol survives a spread. */
-const BESIDE = Symbol.for('synod.settingsBesideConfigure');
-
-/** The fields to add to a configuration, so that it gets a note for each setting that its `definition` has. */
-export function markMisplaced(owner: 'model' | 'simulation', definition: object, known: string): object {
-  const names = Object.keys(definition).filter((name) => !known.split(' ').includes(name));
-  const notes = names.map((name) => {
-    const isSetting = Object.hasOwn(SHAPES[owner].fields, name);
-    const text = isSetting ? 'has no effect beside "configure"; return it from "configure"' : undefined;
-    return settingNote('SETTING_UNKNOWN', owner, name, text ?? `is unknown${advice(name, known.split(' '))}`);
-  });
-  return notes.length > 0 ? { [BESIDE]: notes } : {};
-}
-
 export const notesOfLesson = (lesson: Lesson, roles: Roles): readonly SettingNote[] =>
   notesOfCluster('lesson', lesson, { ...roles, ...lesson.roles });
 
@@ -120,7 +106,6 @@ export function explainedBy<T>(notes: readonly SettingNote[], code: string, read
 type Cluster = Pick<ClusterConfiguration, 'members'> &
   Pick<Lesson, 'properties' | 'crashStop'> & {
     readonly requests?: readonly ExternalRequest[];
-    readonly [BESIDE]?: readonly SettingNote[];
   };
 
 function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly SettingNote[] {
@@ -129,7 +114,6 @@ function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly 
   );
   const unused = (subject: string, text: string) => settingNote('SETTING_UNUSED', owner, subject, text);
   return [
-    ...(cluster[BESIDE] ?? []),
     ...misshapen,
     ...itemsOf(cluster.properties)
       .filter((property) => property.kind !== 'leadsTo' && (property as StateProperty).when)

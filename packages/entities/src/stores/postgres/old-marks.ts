@@ -1,8 +1,8 @@
 // Up to 0.8.0, rows in PostgreSQL have no marks of trouble. The migration adds their columns, but cannot decode a row.
 
 import { BEGIN_BRIEFLY, type PostgresQuery, sqlText } from '@synod/runtime/internal/postgres';
-import type { EntityTable } from '../contract/store.ts';
-import { FAILURES_FIELD, marksOfRow } from '../row/marks.ts';
+import type { EntityTable } from '../../contract/store.ts';
+import { FAILURES_FIELD, marksOfRow } from '../../row/marks.ts';
 
 /** The number of rows that one query looks at, and that one loads. */
 const PAGE = 1_000;
