@@ -42,7 +42,8 @@ export function divide(paths, count) {
   let before = 0;
   for (const [, path] of ordered) {
     const middle = before + secondsOf(path) / 2;
-    shares[Math.floor((middle / total) * count)].push(path);
+    // A last file of 0 seconds lies exactly at the end.
+    shares[middle < total ? Math.floor((middle / total) * count) : count - 1].push(path);
     before += secondsOf(path);
   }
   return shares;
