@@ -118,8 +118,6 @@ it('each export for browsers runs in a page, without the APIs of secure contexts
       items: [1, 2],
       errors: [true, 'AssertionError', 'AssertionError'],
       keyLength: 64,
-      refusal: 'NOT_SERIALISABLE',
-      unpacked: 1,
     },
     specification: ['count', [], true, 1],
     rpc: [

@@ -81,7 +81,7 @@ async function transport(options: Partial<WebSocketTransportOptions> = {}): Prom
       return opens(
         `${base}/synod`,
         headers,
-        rawFrame({ kind: 'hello', node: 'visitor', cluster: 'test', ...(token && { token }) }),
+        rawFrame({ kind: 'hello', node: 'visitor', cluster: 'test', release: '0.9.0', ...(token && { token }) }),
       );
     },
   };

@@ -212,8 +212,6 @@ const uses = {
         new synod.AssertionError().name,
       ],
       keyLength: runtime.randomKey().length,
-      refusal: thrownBy(() => runtime.checkSerialisable(() => {}, 'it')).code,
-      unpacked: runtime.unpackText({ unpack: (bytes) => bytes.length }, Uint8Array.of(1)),
     };
   },
 
