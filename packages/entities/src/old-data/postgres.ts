@@ -8,7 +8,7 @@ const ADDED_COLUMNS = [
   { failure: 'jsonb', timer_at: 'bigint' },
 ];
 
-/** What a schema of this version has. `entities` is that table with today's columns. */
+/** The tables of a schema of this version. `entities` is that table with today's columns. */
 export function tablesOfVersion(schema: string, version: number) {
   const lacking = ADDED_COLUMNS.slice(version - 1).flatMap((columns) => Object.entries(columns));
   const columns = ['*', ...lacking.map(([name, type]) => `NULL::${type} AS ${name}`)];

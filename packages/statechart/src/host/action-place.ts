@@ -8,7 +8,7 @@ import type { Contents, WatchedObject } from './watched-object.ts';
 export class ActionPlace {
   readonly actor: InternalActor;
   readonly context: WatchedObject;
-  /** What the objects held at this place that the rest of the step has changed in place. */
+  /** The contents at this place of each object that the rest of the step has changed in place. */
   earlier: Map<WatchedObject, Contents> | undefined;
   /** Whether the step has computed anything after this place. */
   isFollowed = false;

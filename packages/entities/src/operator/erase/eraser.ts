@@ -20,7 +20,7 @@ export function mapItems<T>(items: readonly T[], map: (item: T, at: number) => T
   return mapped.every((item, at) => Object.is(item, items[at])) ? items : mapped;
 }
 
-/** What all passes of an erasure share. */
+/** The rules that all passes of an erasure share. */
 export interface ErasureRules {
   readonly names: ReadonlySet<string>;
   /** The entity's own id, which stays wherever it is. */
@@ -31,7 +31,7 @@ export interface ErasureRules {
   readonly texts: SoughtTexts;
 }
 
-/** What one pass has seen. */
+/** The findings of one pass. */
 export class Findings {
   /** The names that it has met. */
   readonly found = new Set<string>();
