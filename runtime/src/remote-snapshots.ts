@@ -3,7 +3,6 @@ import { Observable, Subject } from 'rxjs';
 import * as v from 'valibot';
 import type { Cell } from './cell.ts';
 import type { Clock, Timer } from './clock.ts';
-import { fromPlainData } from './plain-data.ts';
 import type { RemoteSnapshot } from './remote.ts';
 import { type ObservedMessage, type SnapshotControl, snapshotControlSchema } from './remote-control.ts';
 import { SnapshotPublisher } from './snapshot-publisher.ts';
@@ -116,7 +115,7 @@ export class RemoteSnapshots {
     read.incarnationId = life;
     if (snapshot && version !== undefined && version !== read.seen) {
       read.seen = version;
-      read.latest = fromPlainData(snapshot) as RemoteSnapshot;
+      read.latest = snapshot as unknown as RemoteSnapshot;
       read.snapshots$.next(read.latest);
     }
     if (status === 'ended') this.#end(actor, read);

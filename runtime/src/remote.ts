@@ -4,7 +4,7 @@ import type { AnyStateMachine, ContextFrom, OutputFrom, StateValueFrom } from 'x
 import type { AskOptions } from './asks.ts';
 import type { EventOf, UntypedMessage } from './typing.ts';
 
-/** A snapshot that came from another node. It has plain data, Sets, Maps, Dates and bigints, but no functions. */
+/** A snapshot that came from another node. It has each value that can be stored. */
 export interface RemoteSnapshot<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly status: 'active' | 'done' | 'error' | 'stopped';
   readonly value: StateValueFrom<TMachine>;
@@ -12,7 +12,7 @@ export interface RemoteSnapshot<TMachine extends AnyStateMachine = AnyStateMachi
   readonly output?: OutputFrom<TMachine>;
   /** The text of the error with which the machine ended. */
   readonly error?: string;
-  /** The paths of up to 20 values that were omitted because they cannot be serialised, such as `context.socket`. */
+  /** The paths of up to 20 values that were omitted because they cannot be stored, such as `context.socket`. */
   readonly omitted: readonly string[];
 }
 

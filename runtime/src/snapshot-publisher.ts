@@ -5,8 +5,8 @@ import type { Subscription } from 'rxjs';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { Cell } from './cell.ts';
 import type { Clock } from './clock.ts';
-import { plainData } from './plain-data.ts';
 import type { ObservedMessage } from './remote-control.ts';
+import { SendableParts } from './sendable-parts.ts';
 import { WATCH_RENEWAL_MS } from './watches.ts';
 
 /** A reader that has not renewed its subscription for this long is dropped. */
@@ -38,18 +38,18 @@ interface PublisherHost {
   send(to: Address, message: ObservedMessage): void;
 }
 
-/** Converts a snapshot to serialisable data, hiding the fields named in `secrets`. */
-export function plainSnapshot(snapshot: AnyMachineSnapshot, secrets?: readonly string[]) {
+/** Copies what can be sent of a snapshot, hiding the fields named in `secrets`. */
+function sendableSnapshot(snapshot: AnyMachineSnapshot, secrets?: readonly string[]) {
   const { status, value, output, error } = snapshot;
-  const context = plainData(withoutSecrets(snapshot.context, secrets), 'context');
-  const result = plainData(withoutSecrets(output, secrets), 'output');
+  // The text of an error may quote one of the secrets.
+  const parts = new SendableParts(!!secrets?.length);
   return {
     status,
     value: value as unknown,
-    context: context.data,
-    ...(output !== undefined && { output: result.data }),
+    context: parts.of(withoutSecrets(snapshot.context, secrets), 'context'),
+    ...(output !== undefined && { output: parts.of(withoutSecrets(output, secrets), 'output') }),
     ...(error !== undefined && { error: describeError(error) }),
-    omitted: [...context.omitted, ...result.omitted].slice(0, MAX_OMITTED),
+    omitted: parts.omitted.slice(0, MAX_OMITTED),
   };
 }
 
@@ -135,7 +135,7 @@ export class SnapshotPublisher {
   }
 
   #latest({ version, secrets }: Published, snapshot: AnyMachineSnapshot | undefined): Partial<ObservedMessage> {
-    return snapshot ? { version, snapshot: plainSnapshot(snapshot, secrets) } : {};
+    return snapshot ? { version, snapshot: sendableSnapshot(snapshot, secrets) } : {};
   }
 
   #send(to: Address, actor: string, answer: Pick<ObservedMessage, 'status'> & Partial<ObservedMessage>): void {

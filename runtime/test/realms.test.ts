@@ -1,14 +1,14 @@
 import { runInNewContext } from 'node:vm';
 import { checkSerialisable } from '@synod/protocol/internal/host';
 import { expect, it } from 'vitest';
-import { plainData } from '../src/plain-data.ts';
+import { SendableParts } from '../src/sendable-parts.ts';
 import { assertStorableChange } from '../src/storage/storable.ts';
 import { packShared, packValue, unpackValue } from '../src/stored-values.ts';
 
 it('sends plain data of another realm', () => {
   const message: unknown = runInNewContext(`({ type: 'PUT', items: [{ bytes: Uint8Array.of(1) }] })`);
   expect(() => checkSerialisable(message, 'message')).not.toThrow();
-  expect(plainData(message, 'message').omitted).toEqual([]);
+  expect(new SendableParts(false).of(message, 'message')).toEqual(message);
   expect(() => checkSerialisable(runInNewContext('new (class Row {})()'), 'message')).toThrow('an instance of Row');
 });
 

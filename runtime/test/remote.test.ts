@@ -122,6 +122,23 @@ describe('snapshots of an actor on another node', () => {
     expect(await last).toEqual({ status: 'active', value: {}, context, omitted: [] });
   });
 
+  it('have errors without their credentials, and survive a cycle', async () => {
+    const { a, b, clock } = await pair();
+    const request = { headers: { authorization: 'Bearer 0123456789abcdef' } };
+    const failure = Object.assign(new Error('refused'), { status: 401, request });
+    const ring: Record<string, unknown> = { bytes: Buffer.from('b') };
+    ring.left = ring.right = ring;
+    await b.system.spawn('m', setup({}).createMachine({ context: { failure, ring, plain: new TypeError('t') } }));
+    const last: Promise<RemoteSnapshot> = firstValueFrom(a.system.at('b').actor('m').snapshots$);
+    await clock.advance(1);
+    const { context, omitted } = await last;
+    expect(context.failure).toMatchObject({ message: 'refused', status: 401 });
+    expect(context.failure.request.headers.authorization).toBe('(secret)');
+    expect(context.plain).toBeInstanceOf(TypeError);
+    expect(context.ring).toStrictEqual({ bytes: Buffer.from('b') });
+    expect(omitted).toEqual(['context.ring.right', 'context.ring.left']);
+  });
+
   it('omit and list values that cannot be serialised', async () => {
     const { a, b, clock } = await pair();
     const context = { items: ['tea', () => 1], at: /tea/, bytes: new Uint8Array([1]), nothing: undefined };
@@ -136,6 +153,15 @@ describe('snapshots of an actor on another node', () => {
       omitted: ['context.items[1]', 'context.at'],
     });
   });
+});
+
+it('a protocol with durable fields refuses a message that its storage would refuse', async () => {
+  const { a, b } = await pair();
+  await b.system.spawn('c', counter);
+  await expect(a.system.ask('c@b', { type: 'Forward', to: '\ud83d' })).rejects.toMatchObject({
+    code: 'MESSAGE_INVALID',
+  });
+  expect(await a.system.ask('c@b', { type: 'Read' })).toEqual({ type: 'Total', total: 0 });
 });
 
 it("a remote actor's handle supports send and ask, and requires a valid name", async () => {

@@ -79,8 +79,8 @@ describe('messages', () => {
   it.each([
     ['MESSAGE_INVALID', { op: 0 }, ping({ op: v.pipe(v.number(), v.minValue(1)) }), 'op: Invalid value'],
     ['MESSAGE_UNKNOWN', {}, {}, 'does not declare it'],
-    ['NOT_SERIALISABLE', { votes: new Set([1]) }, ping({ votes: v.any() }), 'an instance of Set'],
-    ['NOT_SERIALISABLE', { when: new Date(0) }, ping({ when: v.any() }), 'an instance of Date'],
+    ['NOT_SERIALISABLE', { votes: new Int8Array(1) }, ping({ votes: v.any() }), 'an instance of Int8Array'],
+    ['NOT_SERIALISABLE', { when: /now/ }, ping({ when: v.any() }), 'an instance of RegExp'],
     ['MESSAGE_CHANGED', { extra: 1 }, ping({}), '"extra"'],
     ['MESSAGE_CHANGED', { op: undefined }, ping({ op: v.optional(v.number(), 1) }), '"op"'],
   ])('%s for %o is a warning, and with strict a violation', (code, fields, messages, cause) => {

@@ -2,7 +2,7 @@ import { type Address, type Message, nodeOf, SynodError } from '@synod/protocol'
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation } from '@synod/protocol/internal/host';
 import { isObject } from '@synod/protocol/internal/values';
-import { isBytes, localPrototypeOf } from '@synod/statechart/internal';
+import { isBytes, isError, localPrototypeOf } from '@synod/statechart/internal';
 import { defineHidden } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { CellHost } from '../host.ts';
@@ -56,8 +56,8 @@ export function validateEvent(
   return { message: rest };
 }
 
-/** Arrays and bytes become text when a machine uses them as a key. */
+/** Arrays, bytes and errors become text when a machine uses them as a key. */
 function containsAt(value: unknown): boolean {
   if (Array.isArray(value)) return value.some(containsAt);
-  return (typeof value === 'string' || isBytes(value)) && String(value).includes('@');
+  return (typeof value === 'string' || isBytes(value) || isError(value)) && String(value).includes('@');
 }

@@ -1,4 +1,4 @@
-import { type Address, actorOf, type Message, type Protocol } from '@synod/protocol';
+import { type Address, actorOf, type Message, type Protocol, SynodError } from '@synod/protocol';
 import { type HostValueSource, toReceivedEvent, toTimedEvent, withHostValues } from '@synod/protocol/internal/define';
 import {
   type DurableState,
@@ -28,8 +28,10 @@ import { wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { DurabilityWaiter, MailboxEntry } from '../mailbox.ts';
 import { randomKey } from '../random.ts';
+import { whyNotStorable } from '../storage/storable.ts';
 import { actorCrashedError } from '../system-errors.ts';
 import { ActorTimers } from '../timers.ts';
+import { richMessages } from '../transport/codec.ts';
 import { INIT_EVENT, type InspectedStep } from './inspection.ts';
 import { type RecordedActor, recordActor, toStoredActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
@@ -67,7 +69,9 @@ export class ProtocolCell extends Cell {
   }
 
   validate(message: Message, _from: Address): MessageValidation {
-    return validateMessage(this.protocol, message);
+    // A value that the storage refuses would stop the protocol, if it put the value into a durable field.
+    const refusal = this.isDurable && richMessages.has(message) ? whyNotStorable(message, message.type) : undefined;
+    return refusal ? { error: new SynodError('MESSAGE_INVALID', refusal) } : validateMessage(this.protocol, message);
   }
 
   protected begin(seed: number, stored: DurableState | undefined): void {

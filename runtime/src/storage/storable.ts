@@ -44,6 +44,16 @@ function assertStorable(value: unknown, what: string, depth = 0): void {
   }
 }
 
+/** Says why `assertStorable` would throw. Undefined if it would not. */
+export function whyNotStorable(value: unknown, what: string): string | undefined {
+  try {
+    assertStorable(value, what);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message.replace(/\.?$/, '.');
+  }
+}
+
 function refuse(text: string): never {
   throw new AssertionError(text);
 }

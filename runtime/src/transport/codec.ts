@@ -1,7 +1,7 @@
 import { assert, type Envelope, type Message, SynodError } from '@synod/protocol';
 import { isAddress, isName } from '@synod/protocol/internal/define';
-import { checkSerialisable, MAX_DEPTH } from '@synod/protocol/internal/host';
-import { isBytes } from '@synod/statechart/internal';
+import { isPlainData, MAX_DEPTH, messageFromPlainData, messageToPlainData } from '@synod/protocol/internal/host';
+import { isBytes, isPlainObject } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import { copyOf, joined } from '#platform';
 import { RELEASE } from '../release.ts';
@@ -94,22 +94,35 @@ export const BATCH_OVERHEAD = BATCH_HEAD.length;
 /** A message is nested in three more levels: frame, list and envelope. */
 const FRAME_DEPTH = MAX_DEPTH + 3;
 
+/** A stored value has up to 400 levels, and the content of a date or a bigint is one more. */
+const RICH_DEPTH = 402;
+
 /** Maximum nesting depth for `unpackValue`. */
 const VALUE_DEPTH = 1_000;
 
 /**
  * Encodes one envelope for `encodeBatch`. Mutating the message afterwards does not affect the bytes.
- * @throws SynodError `NOT_SERIALISABLE` when the message would not arrive unchanged, `FRAME_TOO_LARGE` for more than
+ * @throws SynodError `NOT_SERIALISABLE` for a value that cannot be stored, `FRAME_TOO_LARGE` for more than
  * `maxBytes` bytes.
  */
 export function encodeEnvelope(envelope: Envelope, maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
   const { id, from, to, message, clock, traceparent } = envelope;
-  checkSerialisable(message, message.type);
-  const fields = { id, from, to, message, clock };
+  const fields = { id, from, to, message: isPlainData(message) ? message : pack(messageToPlainData(message)), clock };
   const bytes = pack(traceparent === undefined ? fields : { ...fields, traceparent });
   if (bytes.length <= maxBytes) return bytes;
   const text = `The message has ${bytes.length} bytes, but a frame holds at most ${maxBytes}; split the message, or raise maxFrameBytes on all nodes.`;
   throw new SynodError('FRAME_TOO_LARGE', text, { details: { bytes: bytes.length, maxBytes } });
+}
+
+/** The received messages that hold more than plain data. */
+export const richMessages = new WeakSet<Message>();
+
+/** A message that holds more than plain data travels as bytes. Returns undefined if they are no such message. */
+function readRichMessage(bytes: Uint8Array): Message | undefined {
+  const message = messageFromPlainData(unpack(bytes, RICH_DEPTH));
+  if (!isPlainObject(message) || !isMessage(message)) return undefined;
+  richMessages.add(message);
+  return message;
 }
 
 /** Encodes plain data, such as a value that is too large for one message. */
@@ -177,13 +190,19 @@ const isCount = (count: unknown) => Number.isSafeInteger(count) && Number(count)
 const isClock = (clock: unknown): clock is Envelope['clock'] =>
   isRecord(clock) && Object.keys(clock).every((node) => isName(node) && isCount(clock[node]));
 
+/** Replaces the bytes of a received envelope's message by that message. Returns false if there is none. */
+function decodesMessage(received: { message?: unknown }): boolean {
+  received.message = isBytes(received.message) ? readRichMessage(received.message) : undefined;
+  return received.message !== undefined;
+}
+
 /** Envelopes are checked here, not by a schema: they are most of what arrives, and valibot would copy them. */
 const isEnvelope = (value: unknown): value is Envelope =>
   isRecord(value) &&
   isShortText(value.id) &&
   isAddress(value.from) &&
   isAddress(value.to) &&
-  isMessage(value.message) &&
+  (isMessage(value.message) || decodesMessage(value)) &&
   isClock(value.clock) &&
   (value.traceparent === undefined || isShortText(value.traceparent));
 

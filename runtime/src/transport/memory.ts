@@ -7,8 +7,8 @@ import type { Transport, TransportEvents } from './transport.ts';
 
 export interface MemoryNetworkOptions {
   /**
-   * Whether to serialise every envelope, so that messages that a real network could not carry are dropped here too.
-   * Default false.
+   * Whether the receiver gets a copy in the wire format, as on a real network. With `false`, it gets the sender's own
+   * object, which is faster, but hides values that cannot be sent. Default true.
    */
   readonly serialise?: boolean;
   /**
@@ -73,11 +73,11 @@ class MemoryTransport implements Transport {
       delivery.held();
       return events.drop('unreachable', envelope, WITHDRAWN);
     }
-    const sent = this.#options.serialise ? overTheWire(envelope, events) : envelope;
+    const sent = this.#options.serialise === false ? envelope : overTheWire(envelope, events);
     if (!sent) return;
     const { schedule = queueMicrotask, route } = this.#options;
     const deliver = () => schedule(() => this.#deliver(envelope, sent, events));
-    if (route) route(sent, deliver, (detail) => events.drop('fault', sent, detail));
+    if (route) route(sent, deliver, (detail) => events.drop('fault', envelope, detail));
     else deliver();
   }
 

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { isSynodError, type Message, Sequence, SynodError } from '@synod/protocol';
+import { isSynodError, type Message, Sequence, SynodError, senderOf, withSender } from '@synod/protocol';
 import { MAX_DEPTH } from '@synod/protocol/internal/host';
 import { batchFrame, envelope, rawFrame } from '@synod/test-support/transport/support';
 import fc from 'fast-check';
@@ -16,6 +16,7 @@ import {
   encodeEnvelope,
   encodeHello,
   encodeWelcome,
+  packValue,
   WIRE_VERSION,
 } from '../../src/transport/codec.ts';
 
@@ -111,36 +112,66 @@ describe('a serialisable message arrives unchanged', () => {
   });
 });
 
-describe('a message that would not arrive unchanged is refused', () => {
+describe('a value that can be stored arrives with its type', () => {
+  it.each([
+    ['bigints', [0n, -255n, 2n ** 200n]],
+    ['Dates', [new Date(5), new Date(Number.NaN)]],
+    ['Maps and Sets', new Map<unknown, unknown>([[[1, 2], new Set([[3], undefined])]])],
+    ['a Buffer beside bytes', [Buffer.from('b'), Uint8Array.of(1)]],
+    ['half a surrogate pair', { '\ud83d': '\ud83d' }],
+    ['lists that look like the plain form of a date', [[3, 5], new Date(5), []]],
+    ['the deepest nesting', nested(400)],
+  ])('%s', (_, value) => {
+    expect(overTheWire({ value })).toStrictEqual({ type: 'M', value });
+  });
+
+  it('an error, with its class, fields and cause', () => {
+    const error = Object.assign(new RangeError('too far', { cause: new Error('why') }), { code: 7n });
+    const arrived = (overTheWire({ error }) as Message & { error: Error }).error;
+    expect(arrived).toBeInstanceOf(RangeError);
+    expect(arrived).toMatchObject({ message: 'too far', code: 7n, stack: error.stack, cause: { message: 'why' } });
+  });
+
+  it('but an event within the message loses its sender, which the receiver could not verify', () => {
+    const inner = withSender({ type: 'Pay', due: new Date(0) }, 'boss@n3');
+    expect(senderOf((overTheWire({ inner }) as Message & { inner: Message }).inner)).toBeUndefined();
+  });
+
+  it.each([
+    ['a sender', { type: 'M', inner: { type: 'Pay', synod$$sender: [0, 'boss@n3', 0, true] } }],
+    ['an actor', { type: 'M', actor: { synod$$actor: [0] } }],
+    ['a Buffer with only a length', { type: 'M', bytes: { synod$$buffer: { length: 9 } } }],
+    ['an error without fields', { type: 'M', error: { synod$$error: null } }],
+    ['an unknown kind of list', { type: 'M', list: [9] }],
+    ['a bigint that is no number', { type: 'M', count: [4, 'xyz'] }],
+    ['an error as the message', { synod$$error: { type: 'M' } }],
+    ['no type', { list: [0] }],
+    ['too deep a nesting', { type: 'M', deep: nested(410) }],
+  ])('bytes with %s are malformed', (_, data) => {
+    const envelopes = [{ ...envelope('n1', 'n2', { type: 'M' }), message: packValue(data) }];
+    expect(codeOf(() => decode(rawFrame({ kind: 'batch', envelopes })))).toBe('FRAME_MALFORMED');
+  });
+});
+
+describe('a value that cannot be stored is refused', () => {
   it.each([
     ['a function', { f: () => 1 }],
     ['a symbol', { s: Symbol('s') }],
-    ['a bigint', { b: 1n }],
-    ['a Date', { d: new Date(0) }],
-    ['a Map', { m: new Map() }],
-    ['a Set', { s: new Set() }],
-    ['an Error', { e: new Error('e') }],
     ['a RegExp', { r: /r/ }],
     ['a Sequence', { entries: Sequence.from([1]) }],
     ['an instance of a class', { i: new (class Thing {})() }],
-    ['an array of a class', { i: new (class List extends Array {})() }],
     ['another typed array', { t: new Float64Array(1) }],
-    ['a Buffer', { b: Buffer.from('b') }],
-    ['a hole', { h: new Array(1) }],
-    ['a property named by a symbol', { [Symbol('s')]: 1 }],
     ['a property "__proto__"', { o: withKey('__proto__', 1) }],
-    ['half a surrogate pair', { text: '\ud83d' }],
-    ['half a surrogate pair in a name', { '\ud83d': 1 }],
     ['a cycle', cyclic()],
-    ['too deep a nesting', { deep: nested(MAX_DEPTH) }],
-    ['something bad deep inside', { a: [{ b: [1, { c: new Date(0) }] }] }],
+    ['too deep a nesting', { deep: nested(401) }],
+    ['something bad deep inside', { a: [{ b: [1, new Set([() => 1])] }] }],
   ])('%s', (_, message) => {
     expect(codeOf(() => overTheWire(message))).toBe('NOT_SERIALISABLE');
   });
 
   it('and the error says where it is', () => {
-    expect(() => overTheWire({ entries: [{ at: new Date(0) }] })).toThrow(
-      'Cannot send M.entries[].at, because it is or contains an instance of Date; use only plain objects',
+    expect(() => overTheWire({ entries: [{ at: /now/ }] })).toThrow(
+      'Cannot send the message: M.entries[0].at holds an instance of RegExp; use plain objects',
     );
   });
 

@@ -76,9 +76,9 @@ describe('the network in memory', () => {
   });
 });
 
-describe('with serialise', () => {
+describe('the values of a message', () => {
   it('the receiver gets a copy', async () => {
-    const { n1, n2, run } = await pair({ serialise: true });
+    const { n1, n2, run } = await pair();
     const message = { type: 'M', list: [1], bytes: new Uint8Array([1]), gone: undefined };
     const sent = envelope('n1', 'n2', message);
     n1.transport.send(sent);
@@ -88,21 +88,21 @@ describe('with serialise', () => {
   });
 
   it('a message that cannot be serialised is dropped', async () => {
-    const { n1, n2, run } = await pair({ serialise: true });
-    n1.transport.send(envelope('n1', 'n2', { type: 'M', at: new Date(0) } as Message));
+    const { n1, n2, run } = await pair();
+    n1.transport.send(envelope('n1', 'n2', { type: 'M', at: /now/ } as Message));
     run();
     expect(n1.drops).toEqual([
       {
         reason: 'not-serialisable',
         id: 'n1:1',
-        detail: expect.stringMatching(/^NOT_SERIALISABLE: Cannot send M\.at, .*Date/),
+        detail: expect.stringMatching(/^NOT_SERIALISABLE: Cannot send the message: M\.at holds an instance of RegExp/),
       },
     ]);
     expect(n2.received).toEqual([]);
   });
 
-  it('turned off, the receiver gets the same object', async () => {
-    const { n1, n2, run } = await pair();
+  it('with serialise: false, the receiver gets the same object', async () => {
+    const { n1, n2, run } = await pair({ serialise: false });
     const sent = numberedEnvelope('n1', 'n2', 1);
     n1.transport.send(sent);
     run();

@@ -144,7 +144,7 @@ describe('undeliverable messages are dropped and reported', () => {
   });
 
   it.each([
-    ['not-serialisable', 'NOT_SERIALISABLE', { at: new Date(0) }],
+    ['not-serialisable', 'NOT_SERIALISABLE', { at: /now/ }],
     ['too-large', 'FRAME_TOO_LARGE', { text: 'x'.repeat(2_000) }],
   ])('%s', async (reason, code, fields) => {
     const { n1, n2 } = await pair('first', { maxFrameBytes: 2_000 });

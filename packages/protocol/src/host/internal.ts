@@ -19,6 +19,7 @@ export type {
   Metadata,
   ServiceRecipe,
 } from './membership.ts';
+export { messageFromPlainData, messageToPlainData } from './message-values.ts';
 export { type MessageValidation, validateMessage } from './messages.ts';
 export {
   addLinkFault,
@@ -31,6 +32,6 @@ export {
   type NetworkFaults,
   noNetworkFaults,
 } from './network-faults.ts';
-export { checkSerialisable, MAX_DEPTH } from './serialisable.ts';
+export { checkSerialisable, isPlainData, MAX_DEPTH } from './serialisable.ts';
 export type { ChannelMessage, SnapshotEvent, SnapshotRecipe, SnapshotRequest } from './snapshot.ts';
 export { type ActorOutput, type HostStep, isSentBeforeDurable, Stepper, type TimerEffect } from './stepper.ts';

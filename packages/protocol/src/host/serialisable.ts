@@ -2,7 +2,7 @@
 import { localPrototypeOf, SynodError } from '@synod/statechart/internal';
 import { isName } from '../define/address.ts';
 
-/** Maximum nesting depth of a message. Deeper nesting is treated as a cycle. */
+/** Maximum nesting depth of plain data. Deeper nesting is treated as a cycle. */
 export const MAX_DEPTH = 64;
 
 /** The description and path of a value that serialisation would lose or change. */
@@ -25,6 +25,9 @@ export function checkSerialisable(value: unknown, place: string): void {
     `Cannot send ${(place + loss.path).slice(0, 200)}, because it is or contains ${loss.what}; use only plain objects, arrays, strings, numbers, booleans, null and Uint8Array.`,
   );
 }
+
+/** Whether `checkSerialisable` accepts the value. */
+export const isPlainData = (value: unknown): boolean => lossIn(value, 0) === undefined;
 
 function lossIn(value: unknown, depth: number): Loss | undefined {
   switch (typeof value) {

@@ -11,8 +11,9 @@ import {
 import { nodeOf } from '../define/address.ts';
 import type { StepProperty } from '../define/property.ts';
 import type { Protocol } from '../define/protocol.ts';
+import { messageToPlainData } from '../host/message-values.ts';
 import { validateMessage } from '../host/messages.ts';
-import { checkSerialisable } from '../host/serialisable.ts';
+import { isPlainData } from '../host/serialisable.ts';
 import { redactValue } from '../secrets/redact-value.ts';
 import { BY_VALUE, firstDifference } from '../values/difference.ts';
 
@@ -68,7 +69,7 @@ export function auditMessage(
 function problemOf(message: Message, receiver: Protocol | undefined): { code: string; text: string } | undefined {
   const lost = (code: string, cause: string) => ({ code, text: `is lost on a real network: ${cause}` });
   try {
-    checkSerialisable(message, message.type);
+    if (!isPlainData(message)) messageToPlainData(message);
     if (!receiver) return undefined;
     const { message: parsed, error } = validateMessage(receiver, message);
     if (error?.code === 'MESSAGE_UNKNOWN')

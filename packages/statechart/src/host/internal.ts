@@ -78,7 +78,7 @@ export {
 } from './retry-policy.ts';
 export { type ActorTree, saveActor, saveActorWithPaths } from './save.ts';
 export type { HostedTimer } from './scheduler.ts';
-export { ACTOR, CHILD, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
+export { ACTOR, BUFFER, CHILD, ERROR, hasEscape, RESERVED, SENDER } from './storable.ts';
 export type { Successor } from './successor.ts';
 export { traitsByKey, type ValueTraits } from './traits.ts';
 export { type DeferredEffect, StepTransaction, type StepTrigger } from './transaction.ts';

@@ -87,7 +87,7 @@ export function testTransportContract(
 
   it('reports values that it cannot serialise, and delivers the rest', async (context) => {
     const { n1, n2 } = await pair(context);
-    n1.transport.send(envelope('n1', 'n2', { type: 'Bad', ...{ at: new Date(0) } }));
+    n1.transport.send(envelope('n1', 'n2', { type: 'Bad', ...{ at: /now/ } }));
     n1.transport.send(numberedEnvelope('n1', 'n2', 2));
     await eventually(() => expect(receivedNumbers(n2)).toEqual([2]));
     expect(n1.drops).toMatchObject([{ reason: 'not-serialisable', id: 'n1:1' }]);
