@@ -44,7 +44,7 @@ export class Partition {
       for (const { path, value, replace } of namedPartsOf(example, this.#names)) {
         if ((isEvent && (path === '' || path === '.type')) || this.#members.has(this.#classOf(path, value))) continue;
         if (this.#allows(replace(ANYTHING))) continue;
-        for (const part of [value, null, undefined, ...emptyOf(value)]) {
+        for (const part of [value, null, undefined, ...emptyOf(value), ...negativeOf(value)]) {
           const key = this.#classOf(path, part);
           const member = { path, value: part, example: replace(part) };
           if (!this.#members.has(key) && this.#allows(member.example)) this.#members.set(key, member);
@@ -52,7 +52,10 @@ export class Partition {
       }
   }
 
-  /** Returns copies of `base` with each member of a union, each optional field absent, and each list empty. */
+  /**
+   * Returns copies of `base` with each member of a union, each optional field absent, each list empty,
+   * and each number negative.
+   */
   membersAround(base: unknown): readonly unknown[] {
     return entryOf(this.#byBase, structuralKey(base), () => {
       const parts = namedPartsOf(base, this.#names);
@@ -104,12 +107,16 @@ export class Partition {
   #classOf(path: string, value: unknown): string {
     const isListed = value === null || typeof value === 'boolean' || this.#literals.has(value);
     const isEmpty = emptyOf(value).some((each) => structuralKey(each) === structuralKey(value));
-    return `${path} ${isListed || isEmpty ? structuralKey(value) : Object.prototype.toString.call(value)}`;
+    const sign = negativeOf(value).length > 0 && Number(value) < 0 ? '-' : '';
+    return `${path} ${isListed || isEmpty ? structuralKey(value) : sign + Object.prototype.toString.call(value)}`;
   }
 }
 
 const emptyOf = (value: unknown): readonly unknown[] =>
   Array.isArray(value) ? [[]] : isSet(value) ? [new Set()] : isMap(value) ? [new Map()] : [];
+
+const negativeOf = (value: unknown): readonly unknown[] =>
+  typeof value === 'number' ? [-1] : typeof value === 'bigint' ? [-1n] : [];
 
 /** Whether the solver has made a value for its size: a number, a time, or a text or list of some length. */
 const isMeasure = (value: unknown): boolean =>
@@ -125,10 +132,16 @@ function nearestOf({ path, draw }: FieldConstraint, model: PayloadModel, look: C
   return nearest.map((value) => [encodeFieldPath(path), value] as const);
 }
 
-/** Returns both sides of each boundary, each with the other fields that its condition needs. */
+/**
+ * Returns both sides of each boundary, each with the other fields that its condition needs.
+ * Each field that code uses as a list is also empty once, and each that it uses as a number is negative.
+ */
 export function boundariesOf(model: PayloadModel, look: ContextLookup): readonly FieldValues[] {
-  const lists = model.fields.filter(({ kinds }) => kinds.has('list')).map(({ path }) => encodeFieldPath(path));
-  const found = new Map<string, FieldValues>(lists.map((path) => [path, new Map([[path, []]])]));
+  const found = new Map<string, FieldValues>();
+  for (const { path, kinds } of model.fields) {
+    const key = encodeFieldPath(path);
+    if (kinds.has('list') || kinds.has('number')) found.set(key, new Map([[key, kinds.has('list') ? [] : -1]]));
+  }
   for (const solution of model.ways.flat()) {
     const nearest = solution.flatMap((constraint) => nearestOf(constraint, model, look));
     const others = nearest.filter(([, value]) => !isMeasure(value));

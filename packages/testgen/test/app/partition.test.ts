@@ -34,6 +34,24 @@ async function reached(config: object, tests: Record<string, (data: any) => bool
   return failures.map(({ property }) => property);
 }
 
+describe('a number is also negative', () => {
+  const isNegative = (data: number) => String(data).startsWith('-');
+  const guard = ({ event }: any) => event.data <= 10;
+
+  it('if its type allows it', async () => {
+    const cases = { types: typesOf(object({ data: { kind: 'number' } })) };
+    const config = { on: { SET: { actions } } };
+    expect(await reached(config, { isNegative }, { cases, maxValues: 1 })).toEqual(['isNegative']);
+  });
+
+  it('if only the code shows that it is one, but not if its schema forbids it', async () => {
+    const config = { on: { SET: { guard, actions } } };
+    expect(await reached(config, { isNegative }, { maxValues: 1 })).toEqual(['isNegative']);
+    const cases = { schemas: { events: { SET: z.object({ data: z.number().min(0) }) } } };
+    expect(await reached(config, { isNegative }, { cases })).toEqual([]);
+  });
+});
+
 describe('the samples have each class of values', () => {
   const kinds = Array.from({ length: 20 }, (_, at) => `kind${at}`);
   const owner = unionShape([object({ due: TEXT }), literal(null)]);

@@ -109,3 +109,19 @@ it.each([
   onTestFinished(() => programs.close());
   expect(programs.of(file) === programs.of(other)).toBe(isShared);
 });
+
+it.each([
+  ['an interface', 'interface Picker extends Base<Events> {}'],
+  ['a generic interface', 'interface Of<E extends EventObject> extends Base<E> {}\ntype Picker = Of<Events>;'],
+  ['an intersection', 'type Picker = Base<Events> & { readonly label?: string };'],
+])('reads the types behind %s', async (_, declaration) => {
+  const file = write({
+    'src/m.ts': `
+import { createMachine, type EventObject, type StateMachine } from 'xstate';
+type Events = { type: 'PICK'; method: 'card' };
+type Base<E extends EventObject> = StateMachine<any, E, any, any, any, any, any, any, any, any, any, any, any, any>;
+${declaration}
+export const machine = createMachine({}) as unknown as Picker;`,
+  });
+  expect([...(await loadTypes(file)).events.keys()]).toEqual(['PICK']);
+});

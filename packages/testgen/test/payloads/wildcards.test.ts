@@ -28,6 +28,18 @@ describe('a wildcard expands to', () => {
     expect(events).toContainEqual(expect.objectContaining({ type: 'anything' }));
   });
 
+  it('only the declared events, unless a wildcard is declared', () => {
+    const machine = createMachine({ on: { 'pick.*': {}, 'drop.*': {} } });
+    const typesFor = (descriptor: string, ...declared: string[]) => {
+      const events = new Map(declared.map((type) => [type, { kind: 'object' as const, fields: new Map() }]));
+      const payloads = createPayloads(machine, { types: { events, actors: new Map(), notes: [] } });
+      return payloads.events(descriptor, worldOf({}), 20).map(({ type }) => type);
+    };
+    expect(typesFor('pick.*', 'pick.root', 'other')).toEqual(['pick.root']);
+    expect(typesFor('drop.*', 'pick.root')).toEqual([]);
+    expect(typesFor('pick.*', 'pick.root', 'pick.*')).toEqual(['pick.root', 'pick.anything']);
+  });
+
   it('the types that assertEvent names', () => {
     const machine = createMachine({
       context: { last: '' },

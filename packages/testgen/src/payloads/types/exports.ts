@@ -135,7 +135,15 @@ function machineType(checker: Checker, types: readonly Type[]): Type | undefined
 
 const signaturesOf = (type: Type) => [...type.getCallSignatures(), ...type.getConstructSignatures()];
 
-const isMachine = (type: Type): boolean => type.getSymbol()?.name === 'StateMachine';
+const isMachineClass = (type: Type): boolean => type.getSymbol()?.name === 'StateMachine';
+
+/** Whether a type is `StateMachine<…>`, extends it, or has it as a part. */
+function isMachine(type: Type): boolean {
+  if (isMachineClass(type)) return true;
+  const declared = type.isTypeReference() ? type.getTarget() : type;
+  const parts = type.isIntersectionType() ? type.getTypes() : declared.isClassOrInterface() && declared.getBaseTypes();
+  return (parts || []).some(isMachine);
+}
 
 const isOfXState6 = (checker: Checker, type: Type): boolean =>
   ['initialTransition', 'resolveState'].every((name) => checker.getTypeOfPropertyOfType(type, name));
@@ -151,9 +159,11 @@ function readersInto(found: FoundTypes, checker: Checker, shapes: TypeReader) {
   };
 
   /** Reads the type arguments of `StateMachine<TContext, TEvent, …>`. */
-  function readMachine(type: Type, isChild = false): void {
-    if (seen.has(type.id) || !type.isTypeReference()) return;
-    seen.add(type.id);
+  function readMachine(given: Type, isChild = false): void {
+    // `provide` returns the base type, with the type arguments of a generic interface filled in.
+    const type = isMachineClass(given) ? given : property(given, 'provide')?.getCallSignatures()[0]?.getReturnType();
+    if (seen.has(given.id) || !type?.isTypeReference()) return;
+    seen.add(given.id);
     const values = checker.getTypeArguments(type);
     const parameters = type.getTarget().getTypeParameters();
     const of = (name: string) => values[parameters.findIndex((each) => each.getSymbol()?.name === name)];
