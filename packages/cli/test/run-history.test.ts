@@ -29,7 +29,7 @@ async function run(simulation: string) {
 }
 
 describe('the history of a real run', () => {
-  it('is violated in the terminal, the status and the validation, which fails only on request', async () => {
+  it('is violated in the terminal, the status and the validation', async () => {
     const { launcher, verdict, stop } = await run('never-forwards');
     const violation = /Linearizability"?: Violated within \d+ operations\. Not linearizable: .*reader@d \{\} → 0/;
     await launcher.saw(violation);
@@ -38,8 +38,7 @@ describe('the history of a real run', () => {
     const { code, out } = await synod('validate', ...files);
     expect(out).toMatch(violation);
     expect(out).toMatch(/Update Propagation: Not judged/);
-    expect(code).toBe(0);
-    expect((await synod('validate', ...files, '--require-linearizable')).code).toBe(1);
+    expect(code).toBe(1);
   }, 300_000);
 
   it('holds for a correct protocol, unless the traces cannot show it', async () => {
@@ -49,7 +48,7 @@ describe('the history of a real run', () => {
     expect((await verdict())?.message).toMatch(/^Holds for \d+ operations/);
     const files = await stop();
     const validate = async (...some: string[]) => {
-      const { code, out } = await synod('validate', ...some, '--require-linearizable');
+      const { code, out } = await synod('validate', ...some);
       return `${code} ${out.match(/Linearizability: (.*)/)?.[1]}`;
     };
     expect(await validate(...files)).toMatch(/^0 Holds for \d+ operations/);

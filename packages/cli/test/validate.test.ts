@@ -124,6 +124,20 @@ describe('synod validate, of a file', () => {
     expect(JSON.parse(out)).toMatchObject({ valid: false, misfit: { code: 'INITIAL_DIFFERS' }, complete: true });
   });
 
+  it('judges the history of a simulated run, and answers unknown for one that it cannot judge', async () => {
+    const path = join(await emptyDirectory(), 'trace.jsonl');
+    await synod('sim', 'raft', '--seconds', '3', '--trace', path, '--no-save');
+    expect(await synod('validate', path)).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/Linearizability: Holds for \d+ operations/),
+    });
+    const unnamed = await file('unnamed.jsonl', (await readFile(path, 'utf8')).replace('"seed":', '"other":'));
+    expect(await synod('validate', unnamed)).toMatchObject({
+      code: 3,
+      out: expect.stringMatching(/Verdict: unknown \(the steps are valid, but the history was not judged\)/),
+    });
+  });
+
   it("validates an app's log against any machine", async () => {
     const log = await file('app.log', 'noise\n[d] open -> open\n[d] close -> closed  \n[d] close -> closed\n');
     const rule = {

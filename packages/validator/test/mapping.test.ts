@@ -105,6 +105,9 @@ describe('a time', () => {
 
   it.each([
     [undefined, '2026-03-01 10:00:00,120Z'],
+    [undefined, '2026/03/01 10:00:00.120 +0000'],
+    [undefined, 'Sun, 01 Mar 2026 10:00:00.120 GMT'],
+    [undefined, '01-Mar-2026 10:00:00.120 GMT'],
     [undefined, '1772359200.120'],
     [undefined, 1772359200120],
     [undefined, 1772359200120000],
@@ -123,6 +126,10 @@ describe('a time', () => {
 
   it.each([
     [undefined, '10:00:00'],
+    [undefined, '04.03.2026 23:59:58'],
+    [undefined, '04/03/2026 23:59:58'],
+    [undefined, '04-03-26 23:59:58'],
+    [undefined, 'Mar 4 23:59:58 -0100'],
     [undefined, 'worker 1'],
     [undefined, ''],
     ['seconds', 'noon'],

@@ -71,7 +71,10 @@ export class HistoryJudge {
       return;
     }
     const index = this.#open.get(name);
-    if (index === undefined) return this.giveUp(`operation ${name} ends, but was not invoked or has already ended`);
+    if (index === undefined) {
+      const message = `Violated: the history is impossible. Operation ${name} ends, but was not invoked or has already ended.`;
+      return this.#end({ verdict: 'violated', message, operations: this.#operations.length });
+    }
     this.#open.delete(name);
     const ended = { ...(this.#operations[index] as Operation), returnedAt: at };
     const isAnswer = event.type === 'operation.returned';
@@ -125,6 +128,7 @@ export class HistoryJudge {
   #end(verdict: HistoryVerdict): void {
     this.#verdict = verdict;
     this.#isOver = true;
+    this.#isDue = false;
     this.#operations = [];
     this.#open.clear();
   }

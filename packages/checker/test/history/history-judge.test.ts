@@ -67,10 +67,17 @@ describe('a history so far', () => {
     expect(hard.judge.judge().message).toMatch(/^Not judged: for 5 operations, the search was stopped/);
   });
 
-  it('is not judged if it is impossible, or the object throws', () => {
+  it('is violated if it is impossible, also after answers that were not judged yet', () => {
     const impossible = start();
-    impossible.answer('a', 0);
-    expect(impossible.judge.judge().message).toMatch(/^Not judged: operation 1 of a ends, but was not invoked/);
+    impossible.read(0);
+    impossible.answer('stranger', 0);
+    expect(impossible.judge.judge()).toMatchObject({
+      verdict: 'violated',
+      message: expect.stringMatching(/impossible\. Operation \d+ of stranger ends, but was not invoked/),
+    });
+  });
+
+  it('is not judged if the object throws', () => {
     const throwing = start(undefined, { initial: 0, apply: () => JSON.parse('') });
     throwing.read(0);
     expect(throwing.judge.judge().message).toMatch(/^Not judged: .*object threw/);

@@ -53,12 +53,12 @@ export function addValidateCommand(program: Command): void {
       parseFilePath,
     )
     .option('--role <role>', 'for a log: role of the protocol', parseFilePath)
-    .option('--require-linearizable', 'fail unless the history in the traces of synod run is judged linearizable')
+    .option('--require-linearizable', 'answer unknown also if the traces have no history to judge')
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
     .addHelpText(
       'after',
-      verdictHelp('the machines do not allow a step, or the history violates --require-linearizable'),
+      verdictHelp('the machines do not allow a step, or the history is impossible or not linearizable'),
     )
     .action(async (files: readonly string[], options: ValidateOptions) => {
       const output = new Output(options.json === true);

@@ -10,7 +10,7 @@ import { OperationLog } from '../run/operation-log.ts';
 
 const LIMITS: HistoryJudgeLimits = { maxOperations: 200_000, maxSeconds: 30 };
 
-/** The history in the recordings of one `synod run`, whose nodes share a clock. */
+/** The history in the recordings of one `synod run` or `synod sim`, whose nodes share a clock. */
 export class RecordedHistory {
   readonly #judge: HistoryJudge;
   readonly #replays = new Map<Address, MemberReplay>();

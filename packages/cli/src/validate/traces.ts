@@ -1,12 +1,14 @@
 import { createReadStream } from 'node:fs';
+import type { RunVerdict } from '@synod/cluster/launcher/protocol';
 import { isSystemError, unreadable } from '@synod/files/internal';
 import { linesOf } from '@synod/files/internal/text';
 import { forTerminal } from '@synod/terminal/escape';
 import { interruptible } from '@synod/terminal/interrupt';
-import { EXIT, formatCount, type Output } from '@synod/terminal/output';
+import { formatCount, type Output } from '@synod/terminal/output';
 import { createStatusLine } from '@synod/terminal/progress';
-import { openTrace } from '@synod/validator';
+import { openTrace, type TraceVerdict } from '@synod/validator';
 import { judgeTraces, type TraceReader } from '@synod/validator/internal';
+import { VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
 import { describeProperties, describeVerdict } from './describe.ts';
 import { loadValidationMachines } from './machines.ts';
 import { RecordedProperties } from './properties.ts';
@@ -35,12 +37,27 @@ export async function judgeFiles(
     }).finally(() => status.stop());
     const complete = !signal.aborted;
     const properties = recorded.verdicts(verdict, complete, isHistoryRequired);
+    const { overall, why } = overallVerdict(verdict, complete, properties);
     const text = describeVerdict(forTerminal(verdict), complete) + describeProperties(forTerminal(properties));
-    output.result(text, { ...verdict, complete, properties });
-    const required = isHistoryRequired ? properties.find(({ kind }) => kind === 'linearizable') : undefined;
-    if (verdict.misfit || required?.verdict === 'violated') return EXIT.failed;
-    return complete && !required?.isNotJudged ? EXIT.ok : EXIT.unknown;
+    const last = why === undefined ? '' : `\n\n${verdictLine(overall, [why])}`;
+    output.result(text + last, { ...verdict, verdict: overall, complete, properties });
+    return VERDICT_EXIT[overall];
   });
+}
+
+/** Joins the verdicts on the steps and on the history. `why` is set if the first line of the report does not tell. */
+function overallVerdict(
+  { misfit, summary }: TraceVerdict,
+  complete: boolean,
+  properties: readonly RunVerdict[],
+): { readonly overall: Verdict; readonly why?: string } {
+  const history = properties.find(({ kind }) => kind === 'linearizable');
+  if (misfit) return { overall: 'violated' };
+  if (history?.verdict === 'violated')
+    return { overall: 'violated', why: 'the steps are valid, but the history is not' };
+  if (!complete) return { overall: 'unknown' };
+  if (history?.isNotJudged) return { overall: 'unknown', why: 'the steps are valid, but the history was not judged' };
+  return summary.lives + summary.steps > 0 ? { overall: 'holds' } : { overall: 'unknown', why: 'no actor was checked' };
 }
 
 /** Reads the lines of a file, or of standard input for `-`, on demand. @throws SynodError `FILE_UNREADABLE`. */

@@ -19,6 +19,7 @@ const FIELDS = {
 type Field = keyof typeof FIELDS;
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
+const MONTH_NAME = new RegExp(`\\b(${MONTHS.join('|')})`, 'i');
 const DAY = 86_400_000;
 /** A number is read as Unix time if some unit puts it between these dates. */
 const EARLIEST = Date.UTC(2010, 0);
@@ -44,7 +45,7 @@ export class TimeReader {
     const text = String(value);
     const time = this.#pattern ? this.#byPattern(this.#pattern, text) : this.#plain(text);
     if (Number.isFinite(time)) return time;
-    const what = this.#isGiven ? `does not have the timeFormat "${this.format}"` : 'cannot be read';
+    const what = this.#isGiven ? `does not have the timeFormat "${this.format}"` : 'is ambiguous or cannot be read';
     throw invalidMappingError(
       `the time "${shortValueText(text)}" ${what}; give a "timeFormat" such as "seconds" or "DD.MM.YYYY HH:mm:ss,SSS"`,
     );
@@ -57,8 +58,7 @@ export class TimeReader {
         [...UNITS].find(([, ms]) => number * ms >= EARLIEST && number * ms < LATEST)?.[0] ?? 'milliseconds';
       return number * (UNITS.get(this.format) as number);
     }
-    // Date.parse finds a date in almost any text that ends with a number.
-    if (this.#isGiven || !/\d:\d\d|^\d{4}-\d\d-\d\d$/.test(text)) return Number.NaN;
+    if (this.#isGiven || !isUnambiguous(text)) return Number.NaN;
     return Date.parse(text.replace(/(:\d\d),(?=\d)/, '$1.'));
   }
 
@@ -75,6 +75,14 @@ export class TimeReader {
     return this.#last;
   }
 }
+
+/**
+ * Whether a date begins with its year, or names its month and has a year of four digits and a time of day.
+ * `Date.parse` reads most other texts too, but guesses which number is the day, the month or the year.
+ */
+const isUnambiguous = (text: string): boolean =>
+  /^\W*\d{4}([-/.])\d\d?\1\d\d?(?!\d)/.test(text) ||
+  (MONTH_NAME.test(text) && /(?<![\d.:+]|:\d\d ?-|(GMT|UTC)-)\d{4}(?!\d)/.test(text) && /\d:\d\d/.test(text));
 
 function patternOf(format: string): RegExp {
   const names = new RegExp(Object.keys(FIELDS).join('|'), 'g');
