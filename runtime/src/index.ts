@@ -6,6 +6,7 @@ export { backUpStorage } from './storage/backup-api.ts';
 export { holderOf } from './storage/directory-lock.ts';
 export { createLmdbStorage, type LmdbStorageOptions } from './storage/lmdb.ts';
 export type { LmdbStorage } from './storage/lmdb-options.ts';
+export { createTestCluster, type TestCluster, type TestClusterOptions } from './test-cluster.ts';
 export { identifyNode } from './transport/identify.ts';
 export type { WebSocketTransportOptions } from './transport/options.ts';
 export type { Trust } from './transport/trust.ts';

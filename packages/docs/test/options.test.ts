@@ -130,6 +130,7 @@ beforeAll(async () => {
   };
   required = {
     createSystem: [{ node: 'a', log }],
+    createTestCluster: [{ nodes: ['a'] }],
     serveEntities: [kinds, {}],
     createPayloads: [machine, {}],
     checkUpgrade: [machine, machine, {}],
