@@ -45,6 +45,12 @@ function importsOf(path, text) {
   return found;
 }
 
+function withoutComments(path, text) {
+  const { comments } = parseSync(path, text);
+  const starts = [0, ...comments.map(({ end }) => end)];
+  return starts.map((start, at) => text.slice(start, comments[at]?.start)).join('');
+}
+
 /** The files that the entries reach, by their paths, and the names of the libraries that these import. */
 function reachedFiles(exports) {
   const files = new Map();
@@ -73,8 +79,11 @@ function reachedFiles(exports) {
     files.set(path, text);
     if (existsSync(join(root, `${path}.map`))) files.set(`${path}.map`, read(`${path}.map`));
   }
-  for (const file of ['dist/index.mjs', 'dist/index.cjs', 'dist/index.d.mts', 'LICENSE.md'])
+  for (const file of ['dist/index.mjs', 'dist/index.cjs', 'LICENSE.md'])
     files.set(`${VALIBOT.to}/${posix.basename(file)}`, read(`${VALIBOT.from}/${file}`));
+  // Only Synod's declarations import these types, so no app reads their comments, which are half of the file.
+  const types = `${VALIBOT.from}/dist/index.d.mts`;
+  files.set(`${VALIBOT.to}/index.d.mts`, withoutComments(types, read(types)));
   return { files, libraries };
 }
 

@@ -12,8 +12,8 @@ import { packTarballInto, ROOT, runInCleanShell } from '@synod/test-support/comm
 import { emptyDirectory } from '@synod/test-support/command/synod';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 
-/** The page says "about 5 MB". */
-const LARGEST_MB = 5.5;
+/** The page says "less than 5 MB". */
+const LARGEST_MB = 5;
 
 const SMALL = `synod-stored-${VERSION}.tgz`;
 
@@ -87,7 +87,7 @@ beforeAll(async () => {
 
 afterAll(() => rm(app, { recursive: true, force: true }));
 
-it('a server installs about 5 MB without scripts, and runs a stored machine', async () => {
+it('a server installs less than 5 MB without scripts, and runs a stored machine', async () => {
   const server = await emptyDirectory();
   for (const file of [SMALL, 'package.json', 'package-lock.json']) await copyFile(join(app, file), join(server, file));
   await write(server, FILES);
