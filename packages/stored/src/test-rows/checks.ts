@@ -101,7 +101,7 @@ async function refusesOldRevisions(table: TrialTable): Promise<void> {
   });
   if (new Set(revisions.map(textOf)).size < revisions.length)
     throw new Fault(
-      'Two writes of a row have the same revision, so one can overwrite the other. Use a counter, and no time or state.',
+      'Two writes of a row have the same revision, so one can overwrite the other. Use a random number or a counter, and no time or state.',
     );
   for (const revision of revisions.slice(0, -1))
     if (await attempt(row, revision))

@@ -22,7 +22,7 @@ export const orderRows = (db: Database): StoredRows<typeof order, number> => ({
     return row;
   },
   async save(id, { snapshot, wakeAt, state }, revision) {
-    const row = { id, snapshot, wakeAt, status: state.value, revision: (revision ?? 0) + 1 };
+    const row = { id, snapshot, wakeAt, status: state.value, revision: Math.ceil(Math.random() * 2e9) };
     if (revision === undefined) {
       const insert = db.insert(table).values(row).onConflictDoNothing({ target: table.id });
       return (await insert.returning({ id: table.id })).length === 1;

@@ -19,7 +19,7 @@ export const orderRows = (db: IDBDatabase): StoredRows<typeof order, number> => 
     const transaction = db.transaction('orders', 'readwrite');
     const store = transaction.objectStore('orders');
     if ((await resultOf(store.get(id)))?.revision !== revision) return false;
-    store.put({ snapshot, wakeAt, revision: (revision ?? 0) + 1 }, id);
+    store.put({ snapshot, wakeAt, revision: Math.ceil(Math.random() * 2e9) }, id);
     return new Promise((resolve, reject) => {
       transaction.oncomplete = () => resolve(true);
       transaction.onabort = () => reject(transaction.error);

@@ -10,7 +10,7 @@ export const orderRows = (collection: Orders): StoredRows<typeof order, number> 
     return document && { snapshot: document.snapshot, revision: document.revision ?? 0 };
   },
   async save(_id, { snapshot, wakeAt }, revision) {
-    const fields = { snapshot, wakeAt, revision: (revision ?? 0) + 1 };
+    const fields = { snapshot, wakeAt, revision: Math.ceil(Math.random() * 2e9) };
     if (revision === undefined)
       return (await collection.updateOne({ _id }, { $setOnInsert: fields }, { upsert: true })).upsertedCount === 1;
     const isUnchanged = { _id, revision: revision || { $in: [0, null] } };

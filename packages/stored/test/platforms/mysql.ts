@@ -12,15 +12,14 @@ export const orderRows = (db: Connection): StoredRows<typeof order, number> => (
     return row && { snapshot: JSON.parse(row.snapshot), revision: row.revision };
   },
   async save(id, { snapshot, wakeAt }, revision) {
-    const values = [JSON.stringify(snapshot), wakeAt, id];
-    if (revision === undefined)
-      return db.execute('INSERT INTO orders (snapshot, wake_at, id) VALUES (?, ?, ?)', values).then(
-        () => true,
-        (error) => (error.code === 'ER_DUP_ENTRY' ? false : Promise.reject(error)),
-      );
-    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1 WHERE id = ? AND revision = ?';
-    const [{ affectedRows }] = await db.execute<ResultSetHeader>(update, [...values, revision]);
-    return affectedRows === 1;
+    const values = [JSON.stringify(snapshot), wakeAt, Math.ceil(Math.random() * 2e9), id];
+    if (revision === undefined) {
+      const insert = `INSERT INTO orders (snapshot, wake_at, revision, id) VALUES (?, ?, ?, ?)
+        ON DUPLICATE KEY UPDATE revision = revision + 1`;
+      return (await db.execute<ResultSetHeader>(insert, values))[0].affectedRows === 1;
+    }
+    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = ? WHERE id = ? AND revision = ?';
+    return (await db.execute<ResultSetHeader>(update, [...values, revision]))[0].affectedRows === 1;
   },
 });
 

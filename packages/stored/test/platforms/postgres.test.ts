@@ -76,7 +76,7 @@ describe.skipIf(lacksPostgres)('a stored machine on PostgreSQL with Drizzle', ()
       return next();
     });
     expect(await Promise.all(reports)).toEqual([{ notices: 40 }, { notices: 40 }, { notices: 40 }]);
-    expect(await row()).toMatchObject({ revision: 121, snapshot: { context: { count: 120 } } });
+    expect(await row()).toMatchObject({ snapshot: { context: { count: 120 } } });
   });
 
   it('runs the effects of a step in a transaction after its COMMIT', async () => {

@@ -34,22 +34,26 @@ import * as typeorm from './typeorm.ts';
 // The recipes of the book on their databases. That for pg is read from its page. The pages copy the others from the
 // files of this folder, and a test of the docs compares the copies.
 
-/** Eight clients create rows in transactions: their own, and then the same one, to which each also sends an event. */
+/** Eight clients create rows in transactions: their own, and then the same ones, to which each also sends an event. */
 async function expectTransactions(
   rows: Recipe['rows'],
   transact: (work: (rows: Recipe['rows']) => Promise<unknown>) => Promise<unknown>,
 ) {
   const orders = storedMachine({ machine: order, ...rows });
   const defer = () => {};
+  const shared = Array.from({ length: 10 }, (_, at) => `shared ${at}`);
   const client = async (_: unknown, at: number) => {
     for (let count = 0; count < 5; count++)
       await transact((rows) => orders.create(`own ${count} ${at}`, undefined, { rows, defer }));
-    await transact((rows) => orders.create('shared', undefined, { rows, defer }));
-    await transact((rows) => orders.send('shared', { type: 'ADD' }, { rows, defer }));
+    for (const id of shared)
+      await transact(async (rows) => {
+        await orders.create(id, undefined, { rows, defer });
+        await orders.send(id, { type: 'ADD' }, { rows, defer });
+      });
   };
   const results = await Promise.allSettled(Array.from({ length: 8 }, client));
   expect(results.filter(({ status }) => status === 'rejected')).toEqual([]);
-  expect((await orders.get('shared'))?.snapshot.context.count).toBe(8);
+  for (const id of shared) expect((await orders.get(id))?.snapshot.context.count).toBe(8);
 }
 
 const expectCorrect = async (recipe: Recipe) => expect(await tryRecipe(recipe)).toEqual(EXPECTED_REPORT);

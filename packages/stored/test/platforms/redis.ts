@@ -3,11 +3,10 @@ import type { RedisClientType } from 'redis';
 import type { order } from './order.ts';
 
 const SAVE = `
-  local id, revision, snapshot, wakeAt = unpack(ARGV)
+  local id, revision, nextRevision, snapshot, wakeAt = unpack(ARGV)
   local current = redis.call('EXISTS', KEYS[1]) == 0 and '' or redis.call('HGET', KEYS[1], 'revision') or '0'
   if current ~= revision then return 0 end
-  redis.call('HSET', KEYS[1], 'snapshot', snapshot)
-  redis.call('HINCRBY', KEYS[1], 'revision', 1)
+  redis.call('HSET', KEYS[1], 'snapshot', snapshot, 'revision', nextRevision)
   if wakeAt == '' then redis.call('ZREM', KEYS[2], id) else redis.call('ZADD', KEYS[2], wakeAt, id) end
   return 1`;
 
@@ -18,7 +17,8 @@ export const orderRows = (redis: RedisClientType): StoredRows<typeof order, numb
     return { snapshot: JSON.parse(hash.snapshot ?? 'null'), revision: Number(hash.revision ?? 0) };
   },
   async save(id, { snapshot, wakeAt }, revision) {
-    const values = [id, String(revision ?? ''), JSON.stringify(snapshot), String(wakeAt ?? '')];
+    const next = Math.ceil(Math.random() * 2e9);
+    const values = [id, String(revision ?? ''), String(next), JSON.stringify(snapshot), String(wakeAt ?? '')];
     return (await redis.eval(SAVE, { keys: [`order:${id}`, 'due-orders'], arguments: values })) === 1;
   },
 });

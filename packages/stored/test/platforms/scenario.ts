@@ -24,25 +24,26 @@ class Shop {
   readonly #findDue: FindDue;
 
   constructor(rows: Rows, findDue: FindDue) {
-    this.rows = rows;
-    this.#findDue = findDue;
-  }
-
-  /** A new one each time, as if each call came from another process. */
-  get orders() {
-    const { rows } = this;
-    const charge = fromPromise(async (): Promise<string> => {
-      if (++this.charges === 1) throw new Error('the service is busy');
-      return `receipt ${this.charges}`;
-    });
-    return storedMachine<typeof order, number>({
-      machine: order.provide({ actors: { charge }, actions: { notify: () => void this.notices++ } }),
+    this.rows = {
       load: rows.load,
       save: async (id, change, revision) => {
         const isSaved = await rows.save(id, change, revision);
         if (!isSaved) this.conflicts++;
         return isSaved;
       },
+    };
+    this.#findDue = findDue;
+  }
+
+  /** A new one each time, as in an app that makes one for each request. */
+  get orders() {
+    const charge = fromPromise(async (): Promise<string> => {
+      if (++this.charges === 1) throw new Error('the service is busy');
+      return `receipt ${this.charges}`;
+    });
+    return storedMachine<typeof order, number>({
+      machine: order.provide({ actors: { charge }, actions: { notify: () => void this.notices++ } }),
+      ...this.rows,
       actors: { charge: { attempts: 2, backoffMs: BACKOFF_MS } },
       onError: (error) => this.errors.push(String(error)),
       now: () => this.now,
@@ -64,8 +65,12 @@ class Shop {
 }
 
 async function concurrentEvents(shop: Shop) {
-  const created = await Promise.all([1, 2, 3].map(() => shop.orders.create('busy')));
-  await Promise.all(Array.from({ length: 20 }, () => shop.orders.send('busy', { type: 'ADD' })));
+  const deferred: (() => Promise<void>)[] = [];
+  // Calls with `rows` do not wait for each other, like those of several processes.
+  const options = { rows: shop.rows, defer: (effects: () => Promise<void>) => deferred.push(effects) };
+  const created = await Promise.all([1, 2, 3].map(() => shop.orders.create('busy', undefined, options)));
+  await Promise.all(Array.from({ length: 20 }, () => shop.orders.send('busy', { type: 'ADD' }, options)));
+  for (const effects of deferred) await effects();
   return {
     creations: created.filter(({ isRepeat }) => !isRepeat).length,
     count: (await shop.read('busy')).context.count,

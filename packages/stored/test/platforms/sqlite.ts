@@ -11,12 +11,13 @@ export const orderRows = (db: DatabaseSync): StoredRows<typeof order, number> =>
     return row && { snapshot: JSON.parse(row.snapshot as string), revision: row.revision as number };
   },
   save(id, { snapshot, wakeAt }, revision) {
-    const values = [JSON.stringify(snapshot), wakeAt, id];
+    const values = [JSON.stringify(snapshot), wakeAt, Math.ceil(Math.random() * 2e9), id];
     if (revision === undefined) {
-      const insert = 'INSERT INTO orders (snapshot, wake_at, id) VALUES (?, ?, ?) ON CONFLICT (id) DO NOTHING';
+      const insert = `INSERT INTO orders (snapshot, wake_at, revision, id) VALUES (?, ?, ?, ?)
+        ON CONFLICT (id) DO NOTHING`;
       return db.prepare(insert).run(...values).changes === 1;
     }
-    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1 WHERE id = ? AND revision = ?';
+    const update = 'UPDATE orders SET snapshot = ?, wake_at = ?, revision = ? WHERE id = ? AND revision = ?';
     return db.prepare(update).run(...values, revision).changes === 1;
   },
 });

@@ -15,7 +15,8 @@ export const Order = new EntitySchema<{ id: string; snapshot: object | null; rev
 export const orderRows = (manager: EntityManager): StoredRows<typeof order, number> => ({
   load: (id) => manager.findOneBy(Order, { id }),
   async save(id, { snapshot, wakeAt }, revision) {
-    const row = { id, snapshot, revision: (revision ?? 0) + 1, wakeAt: wakeAt === null ? null : new Date(wakeAt) };
+    const next = Math.ceil(Math.random() * 2e9);
+    const row = { id, snapshot, revision: next, wakeAt: wakeAt === null ? null : new Date(wakeAt) };
     if (revision === undefined) {
       const insert = manager.createQueryBuilder().insert().into(Order).values(row).orIgnore();
       return (await insert.returning('id').execute()).raw.length === 1;

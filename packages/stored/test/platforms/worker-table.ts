@@ -15,13 +15,14 @@ export class OrderTable extends DurableObject {
   }
 
   async save(id: string, json: string, wakeAt: number | null, revision: number | undefined): Promise<boolean> {
+    const next = Math.ceil(Math.random() * 2e9);
     if (revision === undefined) {
-      const insert = 'INSERT INTO orders VALUES (?, ?, 1, ?) ON CONFLICT (id) DO NOTHING RETURNING id';
-      return this.#sql.exec(insert, id, json, wakeAt).toArray().length === 1;
+      const insert = 'INSERT INTO orders VALUES (?, ?, ?, ?) ON CONFLICT (id) DO NOTHING RETURNING id';
+      return this.#sql.exec(insert, id, json, next, wakeAt).toArray().length === 1;
     }
-    const update = `UPDATE orders SET snapshot = ?, wake_at = ?, revision = revision + 1
-      WHERE id = ? AND revision = ? RETURNING id`;
-    return this.#sql.exec(update, json, wakeAt, id, revision).toArray().length === 1;
+    const update =
+      'UPDATE orders SET snapshot = ?, wake_at = ?, revision = ? WHERE id = ? AND revision = ? RETURNING id';
+    return this.#sql.exec(update, json, wakeAt, next, id, revision).toArray().length === 1;
   }
 
   async remove(id: string): Promise<void> {
