@@ -7,12 +7,12 @@ import { busyError, falseAfterWriteError, isLasting, lostChangeError, notCommitt
 import { keyOf, nameOf, randomId } from './ids.ts';
 import type { FieldChange } from './in-place.ts';
 import { Pauses } from './pauses.ts';
+import type { Process } from './process.ts';
 import { callPromise, callWithoutResult } from './promise-call.ts';
 import { storeResult } from './result-saves.ts';
 import { type AnyRows, checkLoaded, checkSaved, withSnapshot } from './rows.ts';
 import type { Settings } from './settings.ts';
 import { type Amendment, isFieldChange, nextStep, type Step, type Task } from './step.ts';
-import type { Turns } from './turns.ts';
 import type { StoredCallOptions, StoredResult, StoredRow } from './types.ts';
 import type { Run, WorkRecord } from './work.ts';
 
@@ -31,16 +31,14 @@ export type CallOptions = StoredCallOptions<AnyStateMachine, unknown, unknown>;
 /** What the calls of one `storedMachine` share. */
 export interface Shared {
   readonly settings: Settings;
-  readonly turns: Turns;
-  /** Names them in the marks of their writes. It is drawn at the first call, because a worker cannot do so earlier. */
-  writer?: string | undefined;
-  /** Set once an action has changed a context in place. From then on, their steps with actions hold the row. */
-  changesInPlace?: true;
+  readonly process: Process;
+  readonly chart: string;
 }
 
 /** One call of the app to a row, with all steps that follow from it. */
 export class Call implements EffectListener {
-  readonly #shared: Shared;
+  readonly #process: Process;
+  readonly #chart: string;
   readonly #settings: Settings;
   readonly #id: unknown;
   readonly #name: string;
@@ -74,9 +72,10 @@ export class Call implements EffectListener {
   /** While the call has tasks: its turn at the row, and the end of its last task. */
   #queue: { readonly turn: Promise<() => void>; last: Promise<unknown> } | undefined;
 
-  constructor(shared: Shared, id: unknown) {
-    this.#shared = shared;
-    this.#settings = shared.settings;
+  constructor({ settings, process, chart }: Shared, id: unknown) {
+    this.#process = process;
+    this.#chart = chart;
+    this.#settings = settings;
     this.#id = id;
     this.#name = nameOf(id);
   }
@@ -151,7 +150,7 @@ export class Call implements EffectListener {
    * task left, so no other call of this process comes between an action and the step of its event.
    */
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const turn = this.#queue?.turn ?? this.#shared.turns.take(keyOf(this.#id));
+    const turn = this.#queue?.turn ?? this.#process.turns.take(`${this.#chart} ${keyOf(this.#id)}`);
     const done = (this.#queue?.last ?? turn).then(work);
     const leave = () => {
       if (this.#queue?.last !== last) return;
@@ -204,8 +203,7 @@ export class Call implements EffectListener {
       try {
         const loaded = checkLoaded(this.#name, await rows.load(this.#id));
         const written = this.#writtenIn(loaded, task);
-        const options = { isInTransaction: !!transaction, beginsEffects, expiredHold: conflicts?.expiredHold };
-        const step = written ?? this.#nextStep(task, withSnapshot(loaded), options);
+        const step = written ?? this.#nextStep(task, withSnapshot(loaded), !!transaction, conflicts?.expiredHold);
         isAmending = this.#amendments.length > 0;
         if ('heldBy' in step) {
           conflicts ??= new Conflicts(this.#name);
@@ -236,12 +234,12 @@ export class Call implements EffectListener {
   #nextStep(
     task: Task,
     row: StoredRow | undefined,
-    options: { isInTransaction: boolean; beginsEffects: boolean; expiredHold: string | undefined },
+    isInTransaction: boolean,
+    expiredHold: string | undefined,
   ): ReturnType<typeof nextStep> {
-    const { isInTransaction, beginsEffects, expiredHold } = options;
     const settings = this.#settings;
     for (const draft of this.#running.values()) draft.findChanges();
-    this.#shared.writer ??= randomId();
+    this.#process.writer ??= randomId();
     const claimsCalls = this.#steps < MAX_STEPS;
     return nextStep({
       settings,
@@ -249,15 +247,14 @@ export class Call implements EffectListener {
       row,
       task,
       amendments: [...this.#amendments],
-      // Deferred actions may run at any time, so nothing waits for them.
-      holds: !!this.#shared.changesInPlace && beginsEffects && claimsCalls,
+      changesInPlace: this.#process.changesInPlace(this.#chart),
       passedHolds: [this.#write, expiredHold],
       now: settings.now(),
       claimsCalls,
       firesTimers: task.kind === 'wake' ? claimsCalls : this.#dueSteps < MAX_STEPS,
       isInTransaction,
-      // A writer's mark replaces its last one, so a writer must make one save at a time.
-      writer: isInTransaction ? randomId() : this.#shared.writer,
+      // A writer's mark replaces its last one, so a writer must make one save of a row at a time.
+      writer: isInTransaction ? randomId() : this.#process.writer,
     });
   }
 
@@ -269,7 +266,7 @@ export class Call implements EffectListener {
       return false;
     } catch (error) {
       // The next write must leave this one's mark in the row.
-      this.#shared.writer = undefined;
+      this.#process.writer = undefined;
       this.#unconfirmed.push({ step, task, hasThrown: true });
       throw error;
     }
@@ -339,7 +336,7 @@ export class Call implements EffectListener {
       if (change && onCommit)
         this.#track((async () => onCommit(this.#id, change))().catch((error) => this.report(error)));
       draft.runEffects(this);
-      if (draft.hasActions && this.#amendments.some(isFieldChange)) this.#shared.changesInPlace = true;
+      if (draft.hasActions && this.#amendments.some(isFieldChange)) this.#process.noteChangeInPlace(this.#chart);
       // Without amendments, the hold needs a step of its own to end.
       if (draft.work.holds && this.#amendments.length === 0) this.#follow({ kind: 'wake' });
     }

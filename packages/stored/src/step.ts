@@ -75,8 +75,8 @@ export interface StepInput {
   readonly row: StoredRow | undefined;
   readonly task: Task;
   readonly amendments: readonly Amendment[];
-  /** Whether a step with actions holds the row. */
-  readonly holds: boolean;
+  /** Whether the process has seen an action of this chart change a context in place. */
+  readonly changesInPlace: boolean;
   /** The writes whose hold does not keep the step waiting. */
   readonly passedHolds: readonly (string | undefined)[];
   readonly now: number;
@@ -166,13 +166,13 @@ function stepOfAmendments(input: StepInput): Step {
   try {
     const draft = open(input, input.amendments.filter(isFieldChange));
     draft.hasChanged = true;
+    if (input.changesInPlace) draft.work.noteChangeInPlace(input.now);
     return finishWithKeys(draft);
   } catch (cause) {
-    const error = isSynodError(cause, 'CONTEXT_MUTATED')
-      ? cause
-      : lostChangeError(input.name, describeError(cause), cause);
     const unchanged = open(input);
-    unchanged.afterSave((listener) => listener.fail(error));
+    // An overlap with another call fails no call, because its caller would repeat a step that is stored.
+    if (isSynodError(cause, 'CONTEXT_MUTATED')) unchanged.effectFailed(cause);
+    else unchanged.afterSave((listener) => listener.fail(lostChangeError(input.name, describeError(cause), cause)));
     return finishWithKeys(unchanged);
   }
 }
@@ -307,7 +307,9 @@ function finish(input: StepInput, draft: Draft, outcome?: EventOutcome): Step {
   const mustWait = input.isInTransaction && (draft.hasEffects || !!input.settings.onCommit);
   const mark = mustWait ? draft.work.addMark() : undefined;
   const write = draft.work.addWrite(input.writer);
-  draft.work.holds = input.holds && draft.hasActions;
+  // The actions of a transaction run at any time after its commit, so nothing waits for them.
+  const mayHold = draft.hasActions && input.claimsCalls && !input.isInTransaction;
+  draft.work.holds = mayHold && (input.changesInPlace || draft.work.changesInPlace);
   return { draft, change: draft.toChange(), write, mark, isOfTask: true, outcome };
 }
 

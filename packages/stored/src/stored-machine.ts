@@ -5,13 +5,15 @@ import { Call, type CallOptions, type Shared } from './call.ts';
 import { Draft } from './draft.ts';
 import { invalidError } from './errors.ts';
 import { nameOf } from './ids.ts';
+import { chartOf, Process } from './process.ts';
 import { checkLoaded, checkRows, withSnapshot } from './rows.ts';
 import { readSettings } from './settings.ts';
 import type { Task } from './step.ts';
-import { Turns } from './turns.ts';
 import type { StoredMachine, StoredMachineOptions, StoredResult } from './types.ts';
 
 const MAX_KEY_LENGTH = 256;
+
+const thisProcess = new Process();
 
 /**
  * Takes the steps of a machine in the app's own rows, through the app's `load` and `save`.
@@ -21,8 +23,16 @@ const MAX_KEY_LENGTH = 256;
 export function storedMachine<TMachine extends AnyStateMachine, TRevision = unknown, TId = string>(
   options: StoredMachineOptions<TMachine, TRevision, TId>,
 ): StoredMachine<TMachine, TRevision, TId> {
+  return storedMachineIn(thisProcess, options);
+}
+
+/** As `storedMachine`. A test can give each a process of its own. */
+export function storedMachineIn<TMachine extends AnyStateMachine, TRevision, TId>(
+  process: Process,
+  options: StoredMachineOptions<TMachine, TRevision, TId>,
+): StoredMachine<TMachine, TRevision, TId> {
   const settings = readSettings(options as never);
-  const shared: Shared = { settings, turns: new Turns() };
+  const shared: Shared = { settings, process, chart: chartOf(settings.machine) };
   const schemas = ArgumentSchemas.of(settings.machine, { code: 'STORED_INVALID' });
   const stored: StoredMachine<AnyStateMachine, unknown, unknown> = {
     async create(id, input, given) {

@@ -14,7 +14,10 @@ import type {
 export interface StoredRow<TRevision = unknown> {
   /** The snapshot that `save` or plain XState has stored, as an object. Null if the row has none yet. */
   readonly snapshot: unknown;
-  /** Any value that changes with each write of the snapshot, such as a counter. `save` gets it back. */
+  /**
+   * Any value that no other write of this id has had, such as a random number. `save` gets it back.
+   * A counter will do if the id of a deleted row is never used again.
+   */
   readonly revision: TRevision;
   /** When a row of plain XState entered its state. Its timers count from then. Default: now. */
   readonly enteredAt?: number | Date | null | undefined;
@@ -133,7 +136,7 @@ export interface StoredSendOptions<
 
 /**
  * Takes the steps of a machine in the app's rows. Each call but `get` first does the row's work that is due.
- * The calls for one id are stored in the order in which they are made, except those with `rows`.
+ * The calls of a process for one id are stored in the order in which they are made, except those with `rows`.
  */
 export interface StoredMachine<TMachine extends AnyStateMachine = AnyStateMachine, TRevision = unknown, TId = string> {
   /** Starts the machine, unless the row has a snapshot. @throws SynodError `EVENT_REFUSED`, `NOT_SERIALISABLE`. */

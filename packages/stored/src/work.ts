@@ -16,6 +16,9 @@ import { Keys, type KeysRecord } from './keys.ts';
 const MAX_MARKS = 100;
 const MAX_WRITERS = 20;
 
+/** How long a row remembers a change in place, in milliseconds. The app may have moved it into `assign` since. */
+const IN_PLACE_MS = 30 * 86_400_000;
+
 /** A promise whose result the machine has not taken. */
 export interface Run {
   /** Tells this invocation from a later one at the same path. */
@@ -46,6 +49,8 @@ export interface WorkRecord extends KeysRecord {
   readonly writes?: readonly string[] | undefined;
   /** Set if the last write holds the row: other calls wait for what its actions change in place. */
   readonly isHeld?: true | undefined;
+  /** When the row last got a change in place. It tells a new process to hold the row. */
+  readonly inPlaceAt?: number | undefined;
 }
 
 const keyOf = ({ source, id, event, dueAt }: HostedTimer): string =>
@@ -69,11 +74,13 @@ export class Work {
   readonly heldBy: string | undefined;
   /** Whether the next write holds the row. */
   holds = false;
+  #inPlaceAt: number | undefined;
   #marks: readonly string[];
   #writes: readonly string[];
 
   constructor(now: number, record: WorkRecord = {}, restored?: RestoreResult) {
-    const { runs = [], failedTimers = [], marks = [], writes = [] } = record;
+    const { runs = [], failedTimers = [], marks = [], writes = [], inPlaceAt = -Infinity } = record;
+    if (now < inPlaceAt + IN_PLACE_MS) this.#inPlaceAt = inPlaceAt;
     this.failedTimers = failedTimers;
     this.keys = new Keys(record, now);
     this.#marks = marks;
@@ -105,6 +112,14 @@ export class Work {
 
   failTimer(timer: HostedTimer, error: string): void {
     this.failedTimers = [...this.failedTimers, { timer: keyOf(timer), error }];
+  }
+
+  get changesInPlace(): boolean {
+    return this.#inPlaceAt !== undefined;
+  }
+
+  noteChangeInPlace(now: number): void {
+    this.#inPlaceAt = now;
   }
 
   addWrite(writer: string): string {
@@ -140,6 +155,7 @@ export class Work {
       marks: orUndefined(this.#marks),
       writes: this.#writes,
       isHeld: this.holds || undefined,
+      inPlaceAt: this.#inPlaceAt,
     };
   }
 }

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { type AnyEventObject, assign, fromPromise, setup } from 'xstate';
-import type { StoredChange } from '../src/index.ts';
+import { type AnyEventObject, type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
+import { type StoredChange, type StoredMachineOptions, storedMachine } from '../src/index.ts';
 import { Table } from './rows.ts';
 
 const HOUR = 3_600_000;
@@ -119,6 +119,55 @@ describe('the calls of one process for one id', () => {
     await Promise.all(later);
     expect(notes()).toEqual(['in a transaction', 'second', 'third']);
     expect(vi.getTimerCount()).toBe(0);
+  });
+});
+
+describe('the calls of one process, with a storedMachine for each', () => {
+  type Options = Partial<StoredMachineOptions<AnyStateMachine, number>>;
+  const open = (table: Table, machine: AnyStateMachine, options?: Options) =>
+    storedMachine({ machine, load: (id) => table.load(id), save: (...args) => table.save(...args), ...options });
+
+  it.each([
+    ['provide', (machine: AnyStateMachine) => machine.provide({})],
+    ['a new machine', () => notebookOf()],
+  ])('are stored in their order, with one load each, after %s', async (_, copyOf) => {
+    const machine = notebookOf();
+    const { table, notes } = await created(machine);
+    let loads = 0;
+    const load = async (id: string) => {
+      if (loads++ % 3 === 0) await nextTurn();
+      return table.load(id);
+    };
+    const texts = Array.from({ length: 40 }, (_, at) => at);
+    await Promise.all(texts.map((text) => open(table, copyOf(machine), { load }).send('1', note(text))));
+    expect(notes()).toEqual(texts);
+    expect(loads).toBe(40);
+  });
+
+  it('store all their changes in place', async () => {
+    const table = new Table();
+    const counter = () =>
+      createMachine({ context: { count: 0 }, on: { ADD: { actions: ({ context }) => void context.count++ } } });
+    await open(table, counter()).create('1');
+    await Promise.all(Array.from({ length: 40 }, () => open(table, counter()).send('1', { type: 'ADD' })));
+    expect(table.snapshotOf('1').context.count).toBe(40);
+  });
+
+  it('let save call another machine with the same id, and the hook and an action even the same machine', async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { table } = await created();
+    const copy = await created();
+    const audits = new Table();
+    const tell = (text: string) => open(copy.table, notebookOf()).send('1', note(text));
+    const machine = notebookOf(() => tell('action'));
+    const save: Table['save'] = async (id, change, revision) => {
+      await nextTurn();
+      await open(audits, createMachine({})).create(id);
+      return table.save(id, change, revision);
+    };
+    await open(table, machine, { save, onCommit: () => tell('hook') }).send('1', note(1));
+    expect([audits.rows.size, copy.notes(), vi.getTimerCount()]).toEqual([1, ['hook', 'action'], 0]);
   });
 });
 

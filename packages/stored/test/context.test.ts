@@ -125,12 +125,12 @@ describe('a change of the context in place', () => {
     ['another field', 'other', ['ann']],
     ['the same field', 'notes', ['bob']],
   ])('meets a step that has changed %s', async (_, field, expected) => {
-    const { rooms, notes } = await room({
+    const { table, rooms, notes } = await room({
       on: { JOIN: { actions: later }, SET: { actions: assign({ [field]: ['bob'] }) } },
     });
-    const [joined] = await Promise.allSettled([rooms.send('1', JOIN), rooms.send('1', { type: 'SET' })]);
-    const refused = { status: 'rejected', reason: { code: 'CONTEXT_MUTATED', definite: false } };
-    expect(joined).toMatchObject(field === 'notes' ? refused : { status: 'fulfilled' });
+    const [joined] = await Promise.all([rooms.send('1', JOIN), rooms.send('1', { type: 'SET' })]);
+    expect(joined.snapshot.context.notes).toEqual(expected);
+    expect(table.codes).toEqual(field === 'notes' ? ['CONTEXT_MUTATED'] : []);
     expect(notes()).toEqual(expected);
   });
 

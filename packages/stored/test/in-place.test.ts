@@ -39,7 +39,7 @@ async function setUp({ isWarm = false } = {}) {
   const two = open();
   await settle(one.create('1'), one.create('other'));
   for (const each of isWarm ? [one, two] : []) await settle(each.send('other', add(0)));
-  return { table, one, two, context: () => table.snapshotOf('1').context };
+  return { table, open, one, two, context: () => table.snapshotOf('1').context };
 }
 
 it.each(['refused', 'lost'] as const)('repeats a save that was %s, before the next call', async (fault) => {
@@ -82,15 +82,44 @@ it.each([0, 1, 2, 3, 4, 5, 6, 7, 8])('keeps the value of the later step, which b
   expect(context().scene).toBe(table.changes.findLast(({ event }) => event)?.event?.scene);
 });
 
-it('reports no success for an increment that has met another, although both give the same value', async () => {
-  const { one, two, context } = await setUp();
+it.each([0, 1, 2, 3])('stores the changes of two new processes, %i ms apart, if the row has had one', async (ms) => {
+  const { table, open, one, context } = await setUp();
+  await settle(one.send('1', add(0)));
+  const later = sleep(ms).then(() => open().send('1', add(2)));
+  await settle(open().send('1', add(1), { defer: (run) => run() }), later);
+  expect([context().items, table.errors]).toEqual([[0, 1, 2], []]);
+});
+
+it('saves once again, a month after the last change in place', async () => {
+  const { table, open, one } = await setUp();
+  await settle(one.send('1', add(0)));
+  table.now += 31 * 86_400_000;
+  table.changes.length = 0;
+  await settle(open().send('1', { type: 'MAIL' }));
+  expect(table.changes).toHaveLength(1);
+});
+
+it('fails no call for an overlap, and reports an increment that has met another with the same value', async () => {
+  const { table, one, two, context } = await setUp();
+
+  const results = await settle(
+    one.send('1', { type: 'COUNT' }),
+    sleep(3).then(() => two.send('1', { type: 'COUNT' })),
+  );
+  expect(results).toMatchObject([{ status: 'fulfilled' }, { value: { snapshot: { context: { count: 1 } } } }]);
+  expect([context().count, table.codes]).toEqual([1, ['CONTEXT_MUTATED']]);
+});
+
+it('fails no repeat of a key whose deferred change has met another', async () => {
+  const { table, one, two, context } = await setUp();
   const effects: (() => Promise<void>)[] = [];
   const count = (key: string, options = {}) =>
     (key === 'a' ? one : two).send('1', { type: 'COUNT' }, { key, ...options });
   for (const key of ['a', 'b']) await settle(count(key, { defer: (run: () => Promise<void>) => effects.push(run) }));
   for (const run of effects) await settle(run());
   expect(context().count).toBe(1);
-  expect(await settle(count('a'), count('b'))).toMatchObject([{ value: { isRepeat: true } }, LOST]);
+  expect(await settle(count('a'), count('b'))).toMatchObject(Array(2).fill({ value: { isRepeat: true } }));
+  expect(table.codes).toEqual(['CONTEXT_MUTATED']);
 });
 
 it('frees the row after actions that change nothing', async () => {

@@ -1,5 +1,7 @@
 import { type AnyEventObject, type AnyStateMachine, createActor } from 'xstate';
-import { type StoredChange, type StoredMachineOptions, storedMachine } from '../src/index.ts';
+import type { StoredChange, StoredMachineOptions } from '../src/index.ts';
+import { Process } from '../src/process.ts';
+import { storedMachineIn } from '../src/stored-machine.ts';
 
 export const START = Date.UTC(2030, 0, 1);
 
@@ -34,10 +36,11 @@ export class Table {
     return true;
   };
 
+  /** Each result stands for another process. */
   open(machine: AnyStateMachine, options: Partial<StoredMachineOptions<AnyStateMachine, number>> = {}) {
     const { load, save } = this;
     const onError = (error: unknown) => void this.errors.push(error);
-    return storedMachine({ machine, load, save, onError, now: () => this.now, ...options });
+    return storedMachineIn(new Process(), { machine, load, save, onError, now: () => this.now, ...options });
   }
 
   /** Writes a row as an app without Synod does. It continues the row, if there is one. */

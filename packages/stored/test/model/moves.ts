@@ -1,5 +1,15 @@
-import { type Model, nextStep } from './step.ts';
-import { type Call, PROCESSES, type ProcessId, type Row, type Run, type Step, type Task, type World } from './world.ts';
+import { type Model, nextStep, stepOfAmendment } from './step.ts';
+import {
+  type Amendment,
+  type Call,
+  PROCESSES,
+  type ProcessId,
+  type Row,
+  type Run,
+  type Step,
+  type Task,
+  type World,
+} from './world.ts';
 
 // The model of `src/call.ts`, and of its surroundings. A move is all that happens between two waits of a process.
 
@@ -24,6 +34,13 @@ const waits = ({ row, now }: World) => (row?.wakeAt ?? now) > now;
 const endsClaim = ({ row, seen }: World) =>
   seen.claims.some(({ run }) => run.invocation === row?.run?.invocation && run.dueAt === row.wakeAt);
 
+const isLoading = (world: World, call: Call | null, id: ProcessId) =>
+  !!call && call.tasks.length > 0 && !call.saving && hasTurn(world, id);
+
+/** Whether the call that holds the row has ended without another write. */
+const isHoldAbandoned = ({ row, processes }: World) =>
+  !!row?.isHeld && PROCESSES.every((id) => processes[id].call?.passedHold !== row.revision);
+
 function advanceClock({ world }: Acting): void {
   world.now = world.row?.wakeAt as number;
   world.seen.claims = world.seen.claims.filter(({ run }) => run.dueAt > world.now);
@@ -42,9 +59,14 @@ const PROCESS_MOVES = {
     isPossible: ({ row, now }, call) => !call && (row?.wakeAt ?? Infinity) <= now,
     apply: (acting) => begin(acting, { kind: 'wake' }),
   },
-  load: {
-    isPossible: (world, call, id) => !!call && call.tasks.length > 0 && !call.saving && hasTurn(world, id),
-    apply: load,
+  load: { isPossible: isLoading, apply: load },
+  /** The call loads the row until it has waited for a second. */
+  outwait: {
+    isPossible: (world, call, id) => isLoading(world, call, id) && isHoldAbandoned(world),
+    apply: (acting) => {
+      acting.call.passedHold = acting.world.row?.revision as number;
+      load(acting);
+    },
   },
   /** The database writes the row, or `save` returns false. */
   write: { isPossible: (_, call) => call?.saving?.isWritten === false, apply: write },
@@ -63,7 +85,10 @@ const PROCESS_MOVES = {
   crash: {
     isFault: true,
     isPossible: (world, call) => !!call && !world.isOneProcess,
-    apply: (acting) => endCall(acting, 'failed'),
+    apply: (acting) => {
+      acting.world.processes[acting.id].hasSeenChange = undefined;
+      endCall(acting, 'failed');
+    },
   },
 } satisfies Record<string, Kind>;
 
@@ -131,15 +156,19 @@ function addTask({ world, call, id, rules }: Acting, task: Task): void {
 }
 
 function load(acting: Acting): void {
-  const { world, call, rules } = acting;
-  const { unconfirmed } = call;
+  const { world, call, id, rules } = acting;
+  const { row, now } = world;
+  const { unconfirmed, amendment } = call;
   const task = call.tasks[0] as Task;
   call.unconfirmed = null;
   if (unconfirmed && rules.isOwnWrite(unconfirmed, world.row)) {
     const isOfTask = unconfirmed.step.isOfTask && JSON.stringify(unconfirmed.task) === JSON.stringify(task);
     return endStep(acting, { ...unconfirmed.step, isOfTask });
   }
-  const step = nextStep(acting, world.row, task, world.now, !!unconfirmed);
+  if (row && rules.waitsForHold(row) && call.passedHold !== row.revision) return;
+  const step = amendment
+    ? stepOfAmendment(row as Row, amendment)
+    : nextStep(acting, row, task, now, !!unconfirmed, !!world.processes[id].hasSeenChange);
   world.seen.actions.push(...rules.actionsBeforeSave(step));
   if (step.row) call.saving = { step, isWritten: false };
   else endStep(acting, step);
@@ -153,7 +182,7 @@ function leaveUnconfirmed({ call }: Acting): void {
 function failSave(acting: Acting): void {
   const { call, rules } = acting;
   const task = call.tasks[0] as Task;
-  const outcome = rules.afterFailedSave(task);
+  const outcome = call.amendment ? 'repeat' : rules.afterFailedSave(task);
   leaveUnconfirmed(acting);
   if (outcome === 'repeat') return;
   if (outcome === 'later') {
@@ -176,6 +205,7 @@ function write(acting: Acting): void {
   }
   world.row = { ...row, revision: (world.row?.revision ?? 0) + 1 };
   saving.isWritten = true;
+  if (row.isHeld) call.passedHold = world.row.revision;
   const [task] = call.tasks;
   const ended = isOfTask && task?.kind === 'result' ? task.claim : undefined;
   seen.claims = seen.claims.filter(({ run }) => run.invocation !== ended?.invocation || run.calls !== ended.calls);
@@ -184,13 +214,29 @@ function write(acting: Acting): void {
   seen.hasOvertakenCall ||= call.isBehind;
 }
 
-function endStep(acting: Acting, { name, claim, row, isOfTask }: Step): void {
-  const { call } = acting;
+function endStep(acting: Acting, { name, claim, row, isOfTask, amends }: Step): void {
+  const { world, call, scenario } = acting;
   call.saving = null;
+  if (amends) {
+    const { name, wasHeld } = call.amendment as Amendment;
+    world.seen.hasDroppedHeldChange ||= wasHeld && !row?.changes.includes(name);
+    call.amendment = undefined;
+  }
+  if (name && row && scenario.changesInPlace) changeInPlace(acting, name, row);
   if (name || claim) call.stored.push({ name, claim });
   call.wakeAt = row?.wakeAt ?? null;
   runEffects(acting);
   if (isOfTask) endTask(acting, 'done');
+}
+
+/** A further step stores the action's change, or only ends the hold. */
+function changeInPlace(acting: Acting, name: string, { changes, isHeld }: Row): void {
+  const { world, call, id } = acting;
+  if (name !== 'unkeyed') {
+    call.amendment = { name, before: changes, wasHeld: isHeld };
+    world.processes[id].hasSeenChange = true;
+  }
+  if (call.amendment || isHeld) addTask(acting, { kind: 'wake' });
 }
 
 function runEffects(acting: Acting): void {

@@ -9,7 +9,9 @@ import {
   fromPromise,
   setup,
 } from 'xstate';
-import { type StoredChange, type StoredMachine, storedMachine } from '../../src/index.ts';
+import type { StoredChange, StoredMachine } from '../../src/index.ts';
+import { Process } from '../../src/process.ts';
+import { storedMachineIn } from '../../src/stored-machine.ts';
 import { hasTurn, type Move } from './moves.ts';
 import { ATTEMPTS, BACKOFF, CLAIM, PROCESSES, type ProcessId, type Scenario, TIMER_AT, type World } from './world.ts';
 
@@ -27,7 +29,7 @@ export function viewOfModel(world: World) {
     return { io, promises: call.running.map(({ invocation }) => invocation) };
   });
   const { acknowledged, actions, calls } = seen;
-  const stored = row && { revision: row.revision, steps: row.steps, wakeAt: row.wakeAt };
+  const stored = row && { revision: row.revision, steps: row.steps, changes: row.changes, wakeAt: row.wakeAt };
   return { row: stored, waitsFor, acknowledged, actions, calls, errors: [] };
 }
 
@@ -49,8 +51,7 @@ export class RealWorld {
   #row: { json: string; revision: number; wakeAt: number | null } | undefined;
   #calls: Partial<Record<ProcessId, RealCall | undefined>> = {};
   #seen = { acknowledged: [] as string[], actions: [] as string[], calls: [] as number[], errors: [] as unknown[] };
-  /** Each process opens its own with its first call, because the abandoned calls of an old one keep their turn. */
-  #stored: Partial<Record<ProcessId, StoredMachine | undefined>> = {};
+  #processes: Partial<Record<ProcessId, Process | undefined>> = {};
   readonly #scenario: Scenario;
   readonly #machine: AnyStateMachine;
   /** Tells `load`, `save` and the promise whose call they belong to, so each must run in its caller's context. */
@@ -71,7 +72,7 @@ export class RealWorld {
     this.#now = 0;
     this.#row = undefined;
     this.#calls = {};
-    this.#stored = {};
+    this.#processes = {};
     this.#seen = { acknowledged: [], actions: [], calls: [], errors: [] };
     vi.clearAllTimers();
   }
@@ -94,8 +95,8 @@ export class RealWorld {
     });
     const { acknowledged, actions, calls, errors } = this.#seen;
     for (const list of [acknowledged, actions, calls]) list.sort();
-    const steps = row && JSON.parse(row.json).context.steps;
-    const stored = row ? { revision: row.revision, steps, wakeAt: row.wakeAt && row.wakeAt / SECOND } : null;
+    const { steps, changes } = row ? JSON.parse(row.json).context : Object();
+    const stored = row ? { revision: row.revision, steps, changes, wakeAt: row.wakeAt && row.wakeAt / SECOND } : null;
     return { row: stored, waitsFor, acknowledged, actions, calls, errors };
   }
 
@@ -103,12 +104,13 @@ export class RealWorld {
   async make({ kind, id }: Move, before: World): Promise<void> {
     if (kind === 'request' || kind === 'wake') await this.#begin(id, kind === 'wake' ? undefined : before);
     const call = this.#calls[id] as RealCall;
-    if (kind === 'request' || kind === 'wake' || kind === 'load') call.load?.();
+    if (kind === 'request' || kind === 'wake' || kind === 'load') await this.#load(call);
+    else if (kind === 'outwait') while (call.load) await this.#load(call);
     else if (kind === 'write') await this.#write(call);
     else if (kind === 'confirm') this.#takeSave(call).resolve(true as never);
     else if (kind === 'deny') await this.#failSave(call);
     else if (kind === 'throw') await this.#failSave(call, LOST);
-    else if (kind === 'crash') this.#calls[id] = this.#stored[id] = undefined;
+    else if (kind === 'crash') this.#calls[id] = this.#processes[id] = undefined;
     else if (kind === 'tick' || kind === 'stall') this.#now = this.#row?.wakeAt as number;
     else {
       const promise = call.promises.shift();
@@ -119,7 +121,9 @@ export class RealWorld {
 
   async #begin(id: ProcessId, before: World | undefined): Promise<void> {
     const process = this.#scenario.isOneProcess ? 'a' : id;
-    const stored = this.#stored[process] ?? this.#open();
+    this.#processes[process] ??= new Process();
+    // As in an app that makes one for each request.
+    const stored = this.#open(this.#processes[process]);
     const request = before?.processes[id].requests[0];
     const call = { promises: [] };
     const end = () => {
@@ -133,12 +137,20 @@ export class RealWorld {
         .send('1', { type: name }, { key, if: isConditional && isNew })
         .then(() => this.#seen.acknowledged.push(name));
     };
-    this.#stored[process] = stored;
     this.#calls[id] = call;
     this.#caller
       .run(call, ask)
       .catch((error) => this.#report(error))
       .then(end);
+    await new Promise(setImmediate);
+  }
+
+  /** If the row is held, the pause before the next load passes. */
+  async #load(call: RealCall): Promise<void> {
+    call.load?.();
+    if (!this.#scenario.changesInPlace) return;
+    await new Promise(setImmediate);
+    vi.advanceTimersByTime(500);
     await new Promise(setImmediate);
   }
 
@@ -169,13 +181,14 @@ export class RealWorld {
     if (error !== LOST && !String(error).includes('but returned false')) this.#seen.errors.push(String(error));
   }
 
-  #open(): StoredMachine {
-    return storedMachine({
+  #open(process: Process): StoredMachine {
+    return storedMachineIn(process, {
       machine: this.#machine,
       // A claim lasts a second longer than the time limit.
       actors: { work: { attempts: ATTEMPTS, backoffMs: BACKOFF * SECOND, timeoutMs: (CLAIM - 1) * SECOND } },
       now: () => this.#now,
-      onError: (error) => this.#report(error),
+      // The model's row shows which changes in place are lost. No call may fail for them.
+      onError: (error) => Object(error).code === 'CONTEXT_MUTATED' || this.#report(error),
       load: () =>
         new Promise((resolve) => {
           const call = this.#call;
@@ -198,7 +211,10 @@ function machineOf(scenario: Scenario, act: (name: string) => void, call: (invoc
     enqueueActions(({ context, event, enqueue }) => {
       const name = nameOf(event, context.invocation);
       enqueue.assign({ steps: [...context.steps, name] });
-      enqueue(() => act(name));
+      enqueue(({ context }) => {
+        act(name);
+        if (scenario.changesInPlace && name !== 'unkeyed') context.changes.push(name);
+      });
     });
   const invoke = {
     src: 'work',
@@ -208,7 +224,7 @@ function machineOf(scenario: Scenario, act: (name: string) => void, call: (invoc
   };
   const named = step(({ type }) => type);
   return setup({ actors: { work: fromPromise(({ input }) => call(input as number)) } }).createMachine({
-    context: { steps: [], invocation: 0 },
+    context: { steps: [], changes: [], invocation: 0 },
     entry: step(() => 'create'),
     after: scenario.hasTimer ? { [TIMER_AT * SECOND]: { target: '.working', actions: step(() => 'timer') } } : {},
     on: {

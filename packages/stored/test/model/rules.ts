@@ -23,6 +23,7 @@ export const rules = {
   waitsForTurn: (_: Task): boolean => true,
   keepsTurn: ({ tasks }: Call): boolean => tasks.length > 0,
   claimsIn: (_: Task): boolean => true,
+  waitsForHold: ({ isHeld }: Row): boolean => isHeld,
 };
 
 export type Rules = typeof rules;
@@ -83,6 +84,12 @@ export const mutants: readonly { name: string; scenario: string; violates: strin
     scenario: 'one process',
     violates: 'Turn Without Promise',
     rules: { keepsTurn: ({ tasks, running }) => tasks.length + running.length > 0 },
+  },
+  {
+    name: 'holds are ignored',
+    scenario: 'in place',
+    violates: 'Held Change Stored',
+    rules: { waitsForHold: () => false },
   },
   { name: 'keys are forgotten', scenario: 'events', violates: 'Event Once', rules: { isRepeat: () => false } },
   {

@@ -1,9 +1,27 @@
 import type { Rules } from './rules.ts';
-import { ATTEMPTS, BACKOFF, CLAIM, type Row, type Scenario, type Step, type Task, TIMER_AT } from './world.ts';
+import {
+  type Amendment,
+  ATTEMPTS,
+  BACKOFF,
+  CLAIM,
+  type Row,
+  type Scenario,
+  type Step,
+  type Task,
+  TIMER_AT,
+} from './world.ts';
 
 export interface Model {
   readonly scenario: Scenario;
   readonly rules: Rules;
+}
+
+/** Stores a change in place, unless another one has come between. */
+export function stepOfAmendment(loaded: Row, { name, before }: Amendment): Step {
+  const fits = loaded.changes.length === before.length;
+  const changes = fits ? [...before, name] : loaded.changes;
+  const row = fits || loaded.isHeld ? { ...loaded, changes, isHeld: false } : null;
+  return { row, name: null, claim: null, amends: true, isOfTask: false, wasTimerDue: false };
 }
 
 /** The model of `src/step.ts`: computes the next step of a loaded row. */
@@ -13,9 +31,20 @@ export function nextStep(
   task: Task,
   now: number,
   hadConflict: boolean,
+  hasSeenChange: boolean,
 ): Step {
   const timerAt = scenario.hasTimer ? now + TIMER_AT : null;
-  const empty: Row = { revision: 0, steps: [], keys: [], invocation: 0, timerAt, run: null, wakeAt: null };
+  const empty: Row = {
+    revision: 0,
+    steps: [],
+    keys: [],
+    invocation: 0,
+    timerAt,
+    run: null,
+    wakeAt: null,
+    changes: [],
+    isHeld: false,
+  };
   const row = structuredClone(loaded) ?? empty;
   const wasTimerDue = row.timerAt !== null && row.timerAt <= now;
   const firesTimer = wasTimerDue && rules.firesTimerBefore(task);
@@ -53,6 +82,7 @@ export function nextStep(
     }
   }
   if (name) row.steps.push(name);
+  row.isHeld = !!name && (hasSeenChange || row.changes.length > 0);
 
   const claimed = row.run && rules.claimsIn(task) && rules.mayClaim(row.run, now) ? row.run : null;
   if (claimed) {

@@ -1,8 +1,9 @@
 // The state of the model: one row, two processes, a clock, and what an observer has seen. Times are in seconds.
-// In a scenario with `isOneProcess`, the two are callers of the same `storedMachine`.
+// In a scenario with `isOneProcess`, the two are callers in the same process.
 //
 // The row's machine has one state, which invokes a promise. The event `again` and the timer enter that state anew, and
 // so begin the next invocation. Each transition appends its name to `steps`, and has an action of that name.
+// In a scenario with `changesInPlace`, each action but that of `unkeyed` appends that name to `changes`, in place.
 
 export const TIMER_AT = 90;
 export const CLAIM = 60;
@@ -28,6 +29,10 @@ export interface Row {
   timerAt: number | null;
   run: Run | null;
   wakeAt: number | null;
+  /** What actions have changed in place. */
+  changes: string[];
+  /** Whether the last write holds the row. */
+  isHeld: boolean;
 }
 
 /** A conditional event is sent only if the row does not have its step yet. */
@@ -43,7 +48,9 @@ export interface Step {
   /** The transition that the machine has taken. */
   readonly name: string | null;
   readonly claim: Run | null;
-  /** False for a timer that goes before the task. */
+  /** Whether the step deals with the call's change in place. */
+  readonly amends?: true;
+  /** False for a timer or a change in place, which go before the task. */
   readonly isOfTask: boolean;
   /** Whether the timer was due when the row was loaded. */
   readonly wasTimerDue: boolean;
@@ -54,6 +61,13 @@ export interface Unconfirmed {
   readonly isWritten: boolean;
   /** Null if its task has ended. */
   readonly task: Task | null;
+}
+
+/** The change in place by the action `name`, whose step has stored `before`. */
+export interface Amendment {
+  readonly name: string;
+  readonly before: readonly string[];
+  readonly wasHeld: boolean;
 }
 
 /** The call of a process. A crash loses all of it. */
@@ -75,12 +89,15 @@ export interface Call {
   answer: 'open' | 'done' | 'failed';
   /** In one process: whether the step of an earlier request is still open. */
   isBehind: boolean;
+  amendment?: Amendment | undefined;
+  /** The revision whose hold does not keep the call waiting: its own, or one that has lasted too long. */
+  passedHold?: number;
 }
 
 export interface World {
   now: number;
   row: Row | null;
-  readonly processes: Record<ProcessId, { call: Call | null; requests: Task[] }>;
+  readonly processes: Record<ProcessId, { call: Call | null; requests: Task[]; hasSeenChange?: true | undefined }>;
   readonly isOneProcess: boolean;
   /** In one process: the caller that has the turn, and the one that waits for it. */
   line: ProcessId[];
@@ -99,6 +116,7 @@ export interface World {
     hasOvertakenCall: boolean;
     hasOwnConflict: boolean;
     hasDroppedResult: boolean;
+    hasDroppedHeldChange: boolean;
   };
 }
 
@@ -109,6 +127,7 @@ export interface Scenario {
   readonly hasTimer: boolean;
   readonly hasPromise: boolean;
   readonly isOneProcess?: true;
+  readonly changesInPlace?: true;
   readonly faults: number;
   /** The number of distinct states. */
   readonly states: number;
@@ -131,6 +150,7 @@ export const initialWorld = ({ requests, faults, isOneProcess }: Scenario): Worl
     hasOvertakenCall: false,
     hasOwnConflict: false,
     hasDroppedResult: false,
+    hasDroppedHeldChange: false,
   },
 });
 
@@ -183,5 +203,14 @@ export const scenarios: readonly Scenario[] = [
     isOneProcess: true,
     faults: 1,
     states: 1_318,
+  },
+  {
+    name: 'in place',
+    requests: { a: [CREATE, KEYED, UNKEYED], b: [AGAIN] },
+    hasTimer: false,
+    hasPromise: false,
+    changesInPlace: true,
+    faults: 1,
+    states: 3_853,
   },
 ];
