@@ -40,7 +40,7 @@ export abstract class Cell {
   readonly snapshots = new ActorStreams();
   /** Set once a failure has ended or parked the actor. */
   failure: { readonly error: unknown } | undefined;
-  /** Set for an actor of the system itself. A full mailbox drops no request of `owner`. */
+  /** Set for an actor of the system itself. */
   service: { readonly owner: Address; readonly restarted: (() => void) | undefined } | undefined;
 
   protected readonly host: CellHost;
@@ -56,6 +56,8 @@ export abstract class Cell {
   readonly #supervision: Supervision | undefined;
   #scheduled = false;
   #starts = 0;
+  /** The receiver in whose mailbox this actor waits for room. */
+  #awaited: Cell | undefined;
   /** The actor as it was when it failed, for snapshots of the system. */
   #lastCopy: RecordedActor | undefined;
 
@@ -89,6 +91,16 @@ export abstract class Cell {
 
   get hasEnded(): boolean {
     return this.phase === 'ended';
+  }
+
+  /** Whether actors and other nodes must wait before they send more. */
+  get isFull(): boolean {
+    return this.mailbox.isFull;
+  }
+
+  /** Whether the app's `send` must throw. */
+  get refusesApp(): boolean {
+    return this.mailbox.refusesApp;
   }
 
   /** Whether the actor refuses an event on which its machine throws, and is parked if it keeps failing. */
@@ -143,9 +155,33 @@ export abstract class Cell {
 
   /** Adds an entry to the mailbox. Returns the message that was dropped if the mailbox was full. */
   post(entry: MailboxEntry | MailboxTask): ArrivedMessage | undefined {
-    const dropped = this.mailbox.push(entry, entry.kind === 'message' && entry.from === this.service?.owner);
+    const dropped = this.mailbox.push(entry);
     this.schedule();
     return dropped;
+  }
+
+  /** Calls back once `isFull` is false, which it also is after the actor has ended or was parked. */
+  whenRoom(callback: () => void): void {
+    this.mailbox.whenRoom(callback);
+  }
+
+  /** Resolves when the app may send one more message. */
+  room(): Promise<void> {
+    return this.mailbox.room();
+  }
+
+  /**
+   * Pauses this actor until the mailbox of `receiver` has room. A protocol goes on, because its peers would take it for
+   * dead. So does an actor for which the receiver itself waits, because neither would ever go on.
+   */
+  waitFor(receiver: Cell): void {
+    if (this.isProtocol || this.#awaited) return;
+    for (let cell: Cell | undefined = receiver; cell; cell = cell.#awaited) if (cell === this) return;
+    this.#awaited = receiver;
+    receiver.whenRoom(() => {
+      this.#awaited = undefined;
+      this.schedule();
+    });
   }
 
   /**
@@ -287,13 +323,20 @@ export abstract class Cell {
       tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
       this.reject(entry, this.isParked ? actorParkedError(to, this.failure?.error) : actorEndedError(to), rejectsAsks);
     }
+    this.mailbox.wake();
   }
 
   #takeTurn(): void {
     this.#scheduled = false;
+    this.#takeSteps();
+    this.mailbox.wake();
+  }
+
+  #takeSteps(): void {
     for (let steps = 0; steps < TURN; steps++) {
       if (this.phase !== 'running' || this.isHeld) return;
       if (this.hasExpired?.()) return void this.stop();
+      if (this.#awaited) return;
       const { outbox } = this.writer;
       if (outbox.length >= MAX_UNSYNCED) return outbox.whenEmpty(() => this.schedule());
       const entry = this.mailbox.shift();

@@ -16,6 +16,11 @@ export interface ArrivedMessage {
   readonly message: Message;
   readonly traceparent?: string | undefined;
   readonly receipt?: DurabilityWaiter | undefined;
+  /**
+   * How the sender is slowed down, so that the message may exceed the capacity: the app's `send` throws, and an actor
+   * or a session waits. Without it, a full mailbox refuses the message.
+   */
+  readonly pacing?: 'throws' | 'waits' | undefined;
 }
 
 /** An entry of a mailbox. */
@@ -41,7 +46,10 @@ export interface MailboxOptions {
    * Nor do messages count that wait only because the actor lets timers and I/O run.
    */
   readonly capacity?: number;
-  /** Default `drop-newest`. The trace shows a dropped message as `drop` with the reason `mailbox-full`. */
+  /**
+   * Drops messages when the mailbox is full, and logs that, so that no sender waits or fails. By default, `send` throws
+   * `MAILBOX_FULL`, and actors and other nodes wait.
+   */
   readonly overflow?: OverflowPolicy;
 }
 
@@ -51,14 +59,19 @@ const NO_ENTRIES: undefined[] = [];
 /** A bounded first-in-first-out queue with amortised constant cost. */
 export class Mailbox {
   readonly #capacity: number;
-  readonly #overflow: OverflowPolicy;
+  readonly #overflow: OverflowPolicy | undefined;
   #entries: (MailboxEntry | MailboxTask | undefined)[] = NO_ENTRIES;
   #head = 0;
   #messages = 0;
   /** The number of messages at the front that do not count against the capacity. */
   #carried = 0;
+  /** The number of messages from the app's `send`. */
+  #own = 0;
+  /** The number of sends for which `room` has promised a place. */
+  #promised = 0;
+  #waiting: { readonly senders: (() => void)[]; readonly app: (() => void)[] } | undefined;
 
-  constructor({ capacity = 10_000, overflow = 'drop-newest' }: MailboxOptions = {}) {
+  constructor({ capacity = 10_000, overflow }: MailboxOptions = {}) {
     this.#capacity = capacity;
     this.#overflow = overflow;
   }
@@ -67,19 +80,53 @@ export class Mailbox {
     return this.#entries.length - this.#head;
   }
 
-  /**
-   * Adds an entry. Returns the message that was dropped, if any; this may be the new one.
-   * An exempt message may exceed the capacity.
-   */
-  push(entry: MailboxEntry | MailboxTask, isExempt = false): ArrivedMessage | undefined {
-    if (entry.kind !== 'message' || isExempt || this.#messages - this.#carried < this.#capacity) {
+  /** Whether senders must wait. */
+  get isFull(): boolean {
+    return this.#overflow === undefined && this.#messages - this.#carried >= this.#capacity;
+  }
+
+  /** Whether the app's `send` throws. Only its own messages count, so that a busy peer cannot make it fail. */
+  get refusesApp(): boolean {
+    return this.#promised === 0 && this.#isFullForApp;
+  }
+
+  get #isFullForApp(): boolean {
+    return this.#own >= this.#capacity && this.isFull;
+  }
+
+  /** Calls back once the mailbox is not full; at once if that is so. */
+  whenRoom(callback: () => void): void {
+    if (this.isFull) this.#waiters().senders.push(callback);
+    else callback();
+  }
+
+  /** Resolves when the app may send. Each call keeps a place for one message, because many may wait together. */
+  async room(): Promise<void> {
+    if (this.#isFullForApp) await new Promise<void>((resolve) => this.#waiters().app.push(resolve));
+    this.#promised++;
+  }
+
+  /** Tells those who wait, if there is room for them. */
+  wake(): void {
+    if (!this.#waiting) return;
+    const { senders, app } = this.#waiting;
+    if (!this.#isFullForApp) for (const resolve of app.splice(0)) resolve();
+    if (this.isFull) return;
+    this.#waiting = undefined;
+    for (const callback of senders) callback();
+  }
+
+  /** Adds an entry. Returns the message that was dropped, if any; this may be the new one. */
+  push(entry: MailboxEntry | MailboxTask): ArrivedMessage | undefined {
+    const mayExceed = entry.kind !== 'message' || (entry.pacing && !this.#overflow);
+    if (mayExceed || this.#messages - this.#carried < this.#capacity) {
       this.#add(entry);
       return undefined;
     }
-    if (this.#overflow === 'drop-newest') return entry;
+    if (this.#overflow !== 'drop-oldest') return entry;
     const index = this.#entries.findIndex((each) => each?.kind === 'message');
     const [oldest] = this.#entries.splice(index, 1) as [ArrivedMessage];
-    this.#messages--;
+    this.#removed(oldest);
     this.#add(entry);
     return oldest;
   }
@@ -104,7 +151,7 @@ export class Mailbox {
     if (!entry) return undefined;
     // Clear the slot, so that a large message can be collected before the array is compacted.
     this.#entries[this.#head++] = undefined;
-    if (entry.kind === 'message') this.#messages--;
+    if (entry.kind === 'message') this.#removed(entry);
     if (entry.kind === 'message' && this.#carried > 0) this.#carried--;
     // An idle actor keeps no slots.
     if (this.#head === this.#entries.length) {
@@ -122,13 +169,27 @@ export class Mailbox {
     const rest = this.messages;
     this.#entries = NO_ENTRIES;
     this.#head = 0;
-    this.#messages = this.#carried = 0;
+    this.#messages = this.#carried = this.#own = 0;
     return rest;
   }
 
   #add(entry: MailboxEntry | MailboxTask): void {
     if (this.#entries === NO_ENTRIES) this.#entries = [entry];
     else this.#entries.push(entry);
-    if (entry.kind === 'message') this.#messages++;
+    if (entry.kind !== 'message') return;
+    this.#messages++;
+    if (entry.pacing !== 'throws') return;
+    this.#own++;
+    if (this.#promised > 0) this.#promised--;
+  }
+
+  #removed({ pacing }: ArrivedMessage): void {
+    this.#messages--;
+    if (pacing === 'throws') this.#own--;
+  }
+
+  #waiters() {
+    this.#waiting ??= { senders: [], app: [] };
+    return this.#waiting;
   }
 }

@@ -72,14 +72,24 @@ export class MessageRouter {
   };
 
   /** Sends from an actor of this node. */
-  send(from: Address, to: Address, message: Message, step?: SpanOfStep, receipt?: DurabilityWaiter): void {
+  send(
+    from: Address,
+    to: Address,
+    message: Message,
+    step?: SpanOfStep,
+    receipt?: DurabilityWaiter,
+    pacing: ArrivedMessage['pacing'] = 'waits',
+  ): void {
     const { node, tracer, instruments, transport, asks } = this.#parts;
     const id = tracer.tick();
     if (tracer.watched) tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
     const traceparent = instruments.spans?.sending(to, message, step);
     const actor = this.#localActor(to);
-    if (actor !== undefined) this.#deliver(actor, { kind: 'message', id, from, to, message, traceparent, receipt });
-    else if (transport) {
+    if (actor !== undefined) {
+      // A request is refused instead, because its caller is told.
+      const paced = receipt || asks.deliveryAt(from) ? undefined : pacing;
+      this.#deliver(actor, { kind: 'message', id, from, to, message, traceparent, receipt, pacing: paced });
+    } else if (transport) {
       const envelope: TrackedEnvelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
       const delivery = asks.deliveryAt(from) ?? messageDeliveries.get(message);
       if (delivery) envelope[DELIVERY] = delivery;
@@ -90,19 +100,27 @@ export class MessageRouter {
     }
   }
 
-  /** Sends from the app. @throws SynodError `MESSAGE_INVALID`. */
+  /** Sends from the app. @throws SynodError `MESSAGE_INVALID`; `MAILBOX_FULL`, unless a request reports it. */
   submit(from: Address, to: Address, message: Message, receipt?: DurabilityWaiter): void {
     if (typeof message?.type !== 'string')
       throw new SynodError(
         'MESSAGE_INVALID',
         `The event for ${to} has no type; send an object such as { type: 'PAY' }.`,
       );
+    const { cells, asks } = this.#parts;
+    const local = this.#localActor(to);
+    const cell = cells.get(local ?? actorOf(to));
+    if (local !== undefined && cell?.refusesApp && !receipt && !asks.deliveryAt(from)) throw mailboxFull(to);
     // Copy the event, because the app may reuse it. Messages to protocols are not copied, because spans track them by
     // identity.
-    const isCopied =
-      this.#parts.cells.get(this.#localActor(to) ?? actorOf(to))?.isProtocol === false &&
-      localPrototypeOf(message) === Object.prototype;
-    this.send(from, to, isCopied ? { ...message } : message, undefined, receipt);
+    const isCopied = cell?.isProtocol === false && localPrototypeOf(message) === Object.prototype;
+    this.send(from, to, isCopied ? { ...message } : message, undefined, receipt, 'throws');
+  }
+
+  /** Resolves when the app can send to `to` without an error or a loss for lack of room. */
+  async room(to: Address): Promise<void> {
+    const actor = this.#localActor(to);
+    if (actor !== undefined) await this.#parts.cells.get(actor)?.room();
   }
 
   /** Handles a message from another node. The transport has verified `from`, but the message is untrusted. */
@@ -129,16 +147,20 @@ export class MessageRouter {
   resume(actor: string): void {
     const { resumed, tracer } = this.#parts;
     if (!resumed) return;
-    for (const envelope of resumed.messagesFor(actor, () => tracer.idOf(tracer.tick()))) this.deliver(envelope);
+    for (const envelope of resumed.messagesFor(actor, () => tracer.idOf(tracer.tick()))) this.deliver(envelope, true);
   }
 
-  /** Validates a message from another node, and delivers it to a local actor. */
-  deliver(envelope: Envelope): void {
+  /**
+   * Validates a message from another node, and delivers it to a local actor. Only with `isKept` may it exceed the
+   * mailbox's capacity.
+   */
+  deliver(envelope: Envelope, isKept = 'session' in envelope): void {
     const { id, from, to, message, traceparent } = envelope;
     const actor = actorOf(to);
     const valid = this.#parts.cells.get(actor)?.validate(message, from) ?? { message };
+    const pacing = isKept ? 'waits' : undefined;
     if (valid.message)
-      return this.#deliver(actor, { kind: 'message', id, from, to, message: valid.message, traceparent });
+      return this.#deliver(actor, { kind: 'message', id, from, to, message: valid.message, traceparent, pacing });
     this.#refuse(envelope, 'invalid-message', valid.error, valid.error.message);
   }
 
@@ -163,6 +185,7 @@ export class MessageRouter {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(entry);
       if (refused) this.#refuse(refused, 'mailbox-full', mailboxFull(to));
+      else if (cell?.isFull && nodeOf(from) === this.#parts.node) cells.get(actorOf(from))?.waitFor(cell);
     } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknownError(to));
   }
 
@@ -238,4 +261,8 @@ export class MessageRouter {
  */
 const isLossLogged = (to: Address): boolean => !isAskName(actorOf(to)) && actorOf(to) !== SYSTEM_ACTOR;
 
-const mailboxFull = (to: Address) => new SynodError('MAILBOX_FULL', `The mailbox of ${to} is full; try again later.`);
+const mailboxFull = (to: Address) =>
+  new SynodError(
+    'MAILBOX_FULL',
+    `The mailbox of ${to} is full; await system.room(address) before each message of a burst, or try again later.`,
+  );

@@ -2,11 +2,13 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import type { Address, Message } from '@synod/protocol';
+import { type Address, type Message, sendToActor } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { assign, createMachine } from 'xstate';
+import { createMemoryStorage } from '../src/index.ts';
 import { Mailbox, type MailboxEntry } from '../src/mailbox.ts';
-import { counter, ofType, traced } from './support.ts';
+import { counter, crashable, ofType, traced } from './support.ts';
 
 const message = (id: string): MailboxEntry => ({
   kind: 'message',
@@ -24,6 +26,69 @@ const contents = (mailbox: Mailbox): (string | number)[] => {
 };
 
 describe('a full mailbox', () => {
+  const mailbox = { capacity: 10 };
+  const range = (length: number) => Array.from({ length }, (_, at) => at);
+
+  /** Notes the number of each message that it takes. */
+  const noting = (taken: number[]) => createMachine({ on: { N: { actions: ({ event }) => taken.push(event.n) } } });
+
+  /** Sends three messages for each that it takes. */
+  const tripling = (to: Address) =>
+    createMachine({
+      on: {
+        N: { actions: range(3).map((at) => sendToActor(to, ({ event }) => ({ type: 'N', n: 3 * event.n + at }))) },
+      },
+    });
+
+  it('makes send throw, and keeps all that send has accepted', async () => {
+    const { system } = await crashable();
+    const taken: number[] = [];
+    const actor = await system.spawn('sink', noting(taken), { mailbox });
+    for (const n of range(10)) actor.send({ type: 'N', n });
+    const full = expect.objectContaining({ code: 'MAILBOX_FULL', definite: true });
+    expect(() => actor.send({ type: 'N', n: 10 })).toThrow(full);
+    expect(() => system.send('sink@a', { type: 'N', n: 10 })).toThrow(full);
+    await expect.poll(() => taken).toEqual(range(10));
+  });
+
+  it('pauses an actor that sends to it, until there is room', async () => {
+    const commits: (() => void)[] = [];
+    let isStuck = false;
+    const storage = createMemoryStorage({ commit: (done) => (isStuck ? commits.push(done) : queueMicrotask(done)) });
+    const { system, clock, log } = await crashable(storage);
+    const taken: number[] = [];
+    const sink = createMachine({
+      on: { N: { actions: [assign({ n: ({ event }) => event.n }), ({ event }) => taken.push(event.n)] } },
+    });
+    await system.spawn('sink', sink, { mailbox, persist: true });
+    const relay = await system.spawn('relay', tripling('sink@a'));
+    let steps = 0;
+    relay.subscribe(() => steps++);
+    isStuck = true;
+    for (const n of range(100)) relay.send({ type: 'N', n });
+    await clock.advance(1_000);
+    expect(steps).toBe(4);
+    isStuck = false;
+    for (const done of commits) done();
+    await expect.poll(() => taken).toEqual(range(300));
+    expect(log).toEqual([]);
+  });
+
+  it('does not pause two actors that fill each other', async () => {
+    const { system, log } = await crashable();
+    let leaves = 0;
+    const splitting = (to: Address) => {
+      const half = sendToActor(to, ({ event }) => ({ type: 'N', n: event.n - 1 }));
+      return createMachine({
+        on: { N: [{ guard: ({ event }) => event.n > 0, actions: [half, half] }, { actions: () => leaves++ }] },
+      });
+    };
+    await system.spawn('left', splitting('right@a'), { mailbox });
+    (await system.spawn('right', splitting('left@a'), { mailbox })).send({ type: 'N', n: 9 });
+    await expect.poll(() => leaves).toBe(512);
+    expect(log).toEqual([]);
+  });
+
   it.each([
     { overflow: 'drop-newest' as const, dropped: ['3', '4'], kept: ['t', '1', '2', 'u'] },
     { overflow: 'drop-oldest' as const, dropped: ['1', '2'], kept: ['t', '3', 'u', '4'] },
