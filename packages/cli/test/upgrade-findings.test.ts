@@ -173,6 +173,32 @@ describe('a renamed field', () => {
     const { kind } = await open(before);
     await expect(checkUpgrade(before, after, { ...by(migration), entities: kind })).rejects.toThrow(text);
   });
+
+  it('fails if it is nested, also where only a real input shows it', async () => {
+    const nested = (field: string) =>
+      holding(({ input = {} }) => (typeof input === 'object' ? { settings: { [field]: true } } : JSON.parse('{')));
+    const text = '"settings.hidden" has gone, and "settings.isPrivate" has appeared';
+    expect(() => checkUpgrade(nested('hidden'), nested('isPrivate'))).toThrow(text);
+    const { kind } = await open(nested('hidden'));
+    await expect(checkUpgrade(nested('hidden'), nested('isPrivate'), { entities: kind })).rejects.toThrow(text);
+  });
+
+  const spreading = (schemas = {}): AnyStateMachine =>
+    setup({ schemas }).createMachine({ context: ({ input }) => ({ text: '', ...input }) });
+
+  it('of a spread fails if the schema of the input shows it', () => {
+    const taking = (field: string) => spreading({ input: v.object({ [field]: v.boolean() }) });
+    expect(() => checkUpgrade(taking('hidden'), taking('isPrivate'))).toThrow('"hidden" has gone, and "isPrivate"');
+    expect(checkUpgrade(taking('hidden'), taking('hidden')).snapshots).toBeGreaterThan(0);
+  });
+
+  it('of a spread fails if the given inputs show it', async () => {
+    const { kind } = await open(spreading());
+    await kind.get('bob').create({ hidden: true });
+    const check = (...inputs: object[]) => checkUpgrade(spreading(), spreading(), { entities: kind, inputs });
+    await expect(check({ isPrivate: true })).rejects.toThrow('lacks isPrivate');
+    expect(await check({ coupon: 'X' }, {})).toMatchObject({ unrestorable: [] });
+  });
 });
 
 it('added has a default of the schema', async () => {

@@ -93,6 +93,51 @@ describe.each([
     await expect(upgrade(before, after)).rejects.toThrow(RENAMED);
   });
 
+  const nested = (settings: object | null, rest = {}) => note({ owner: 'ann', settings, ...rest });
+
+  test('waits if a nested field is renamed or moved, until a migration sets the new one', async () => {
+    const before = nested({ hidden: true });
+    const after = nested({ isPrivate: false });
+    await expect(upgrade(before, after)).rejects.toThrow('"settings.hidden" has gone, and "settings.isPrivate" has');
+    await expect(upgrade(before, nested({}, { isPrivate: false }))).rejects.toThrow('"settings.hidden" has gone');
+    const context = (old: Given['input']) => ({ ...old, settings: { isPrivate: Object(old.settings).hidden } });
+    expect(await upgrade(before, after, to2({ context }))).toMatchObject({ settings: { isPrivate: true } });
+  });
+
+  test('goes on if only the data in an initial object changes', async () => {
+    expect(await upgrade(nested({ '2027-01-04': 1 }), nested({ '2027-01-05': 1 }))).toBeDefined();
+    expect(await upgrade(nested({ hidden: true }), nested(null, { tip: 0 }))).toMatchObject({ tip: 0 });
+    let ids = 0;
+    const withIds = () => note(() => ({ items: { [`id${ids++}`]: 1 } }));
+    expect(await upgrade(withIds(), withIds())).toEqual({ items: { id0: 1 } });
+  });
+
+  const gaining = (more: (input: Given['input']) => object) =>
+    note(({ input }: Given) => ({ owner: input.owner, ...more(input) }));
+
+  test('gets the empty value of a field that a function as context has gained', async () => {
+    const before = gaining(() => ({}));
+    const after = gaining((input) => ({
+      tip: 0,
+      tags: input.tags ?? [],
+      coupon: input.coupon,
+      ...(input.gift ? { wrap: 'red' } : {}),
+    }));
+    expect(await upgrade(before, after)).toEqual({ owner: 'ann', tip: 0, tags: [] });
+  });
+
+  test('waits for any other value, which may depend on its input', async () => {
+    const before = gaining(() => ({}));
+    const after = gaining((input) => ({ isPublic: input.hidden !== true }));
+    await expect(upgrade(before, after)).rejects.toThrow('its context lacks isPublic, which is new');
+    const context = (old: object) => ({ ...old, isPublic: false });
+    expect(await upgrade(before, after, to2({ context }))).toEqual({ owner: 'ann', isPublic: false });
+  });
+
+  test('waits if the entry of its version is missing before an empty one', async () => {
+    await expect(upgrade(hidden, hidden, { version: 3, migrate: { 2: {} } })).rejects.toThrow('no entry for version 1');
+  });
+
   test('waits if a running child machine renames a field', async () => {
     const parent = (child: AnyStateMachine) =>
       createMachine({ id: 'note', invoke: { id: 'page', src: 'child' } }, { actors: { child } });
@@ -175,14 +220,20 @@ test.each([{}, { version: 2 }, to2({})])(
   },
 );
 
-test('a view never gets the old name of a state', async () => {
-  const machineIn = (state: string) => createMachine({ id: 'note', initial: state, states: { [state]: {} } });
+test.each([
+  ['atomic', {}],
+  ['final', {}],
+  ['final', { version: 2 }],
+] as const)('a view never gets the old name of a state that is %s, with %j', async (type, versions) => {
+  const machineIn = (state: string) => createMachine({ id: 'note', initial: state, states: { [state]: { type } } });
   const start = systems();
   const system = await start();
   await (await entities({ system, name: 'note', machine: machineIn('hidden'), shards: 1 })).get('1').create();
   await system.shutdown();
-  const notes = await entities({ system: await start(), name: 'note', machine: machineIn('private') });
+  const notes = await entities({ system: await start(), name: 'note', machine: machineIn('private'), ...versions });
   const api = serveEntities(notes, { caller: () => ({ id: 'eve' }), view: ({ value }) => value !== 'private' });
+  expect((await api(new Request('http://localhost/notes/1'))).status).toBe(409);
+  if (type === 'final') return;
   await expect(notes.get('1').send({ type: 'READ' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
   expect((await api(new Request('http://localhost/notes/1'))).status).toBe(409);
 });

@@ -26,7 +26,7 @@ const order = ({ cart = 'cart', timeout = 1_000, way = 'sent', fields = {} } = {
   });
 
 describe('checkUpgrade', () => {
-  const changed = order({ cart: 'basket', timeout: 2_000, way: 'underWay', fields: { discount: 0 } });
+  const changed = order({ cart: 'basket', timeout: 2_000, way: 'underWay', fields: { discount: 5 } });
 
   it('reports each mismatch with the steps that lead to it', () => {
     const check = () => checkUpgrade(order(), changed, { version: 2 });

@@ -84,7 +84,7 @@ export class FieldSample {
     const { name, version } = this.#settings;
     return new SynodError(
       'ENTITY_QUERY_INCOMPLETE',
-      `No query can use the field ${JSON.stringify(field)}, because the option fields now gives another value than ${entityLabel(name, idOfRow(rowId))} has stored. Pass version: ${version + 1} with migrate: { ${version}: {} }, or call migrateAll(). A field must depend only on the entity.`,
+      `No query can use the field ${JSON.stringify(field)}, because the option fields now gives another value than ${entityLabel(name, idOfRow(rowId))} has stored. Pass version: ${version + 1}, or call migrateAll(). A field must depend only on the entity.`,
     );
   }
 }

@@ -1,4 +1,10 @@
-import { type EventOutcome, initialFieldNamesOf, StorageDecoder, withoutPaths } from '@synod/statechart/internal/host';
+import {
+  type EventOutcome,
+  hasFieldAt,
+  initialFieldNamesOf,
+  StorageDecoder,
+  withoutPaths,
+} from '@synod/statechart/internal/host';
 import { type AnyMachineSnapshot, type EventObject, matchesState, type StateValue } from 'xstate';
 import type { EntityWaiting } from '../api/snapshot-types.ts';
 import type { StoredSnapshot } from '../requests/requests.ts';
@@ -106,12 +112,11 @@ export class SnapshotCopy {
   }
 
   get [IS_UNMIGRATED](): boolean {
+    if (!this.#resolved()) return true;
     if (this.error === undefined) return false;
     const [version = this.#settings.version] = this.#stored.readable ?? [];
-    // A machine may drop a final state without a migration, and its finished entities stay visible.
     const isForeign = () =>
-      (this.status !== 'done' && !this.#resolved()) ||
-      initialFieldNamesOf(this.#settings.machine).some((field) => !(field in Object(this.context)));
+      initialFieldNamesOf(this.#settings.machine).some((field) => hasFieldAt(this.context, field) === false);
     return needsMigration(this.#settings, version, this.value) || (isMismatch(this.error) && isForeign());
   }
 

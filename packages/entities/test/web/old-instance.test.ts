@@ -250,9 +250,9 @@ it('a new instance gives its view no entity whose migration has failed', async (
 });
 
 it.each([
-  ['serves', { cart: 'basket' }, { status: 200, view: { value: 'expired' } }],
-  ['refuses', { expired: 'lapsed' }, { status: 409, code: 'ENTITY_PARKED' }],
-])('a new instance %s a finished entity that does not fit, if its migration maps %j', async (_, states, answer) => {
+  { cart: 'basket' },
+  { expired: 'lapsed' },
+])('a new instance refuses a finished entity that does not fit, if its migration maps %j', async (states) => {
   const world = new TestInstances();
   const first = createMachine({
     id: 'claim',
@@ -265,5 +265,5 @@ it.each([
   await world.shutdown('old');
   const current = await world.open('new', machineWith('basket'), { version: 2, migrate: { 1: { states } } });
   const response = await world.settle(apiOf(current, 'isHidden')(requestOf('ann', 'GET 1')));
-  expect({ ...(await response.json()), status: response.status }).toMatchObject(answer);
+  expect({ ...(await response.json()), status: response.status }).toMatchObject({ status: 409, code: 'ENTITY_PARKED' });
 });

@@ -1,17 +1,24 @@
 import type { AnyMachineSnapshot } from 'xstate';
 import { unlessThrown } from '../errors.ts';
-import { isPlainObject } from '../realms.ts';
+import { isMap, isPlainObject, isSet } from '../realms.ts';
 import { isSame, withAdditions, withDefaults } from './context-parts.ts';
 import { addedNaN, numbersIn } from './fit-numbers.ts';
 import type { SnapshotToRestore } from './fit-states.ts';
 import { copyOfInitial } from './initial-context.ts';
-import { describeRenaming, initialFieldNamesOf } from './initial-fields.ts';
+import { describeRenaming, gainedFieldsOf, hasFieldAt, initialContextOf } from './initial-fields.ts';
 import { convertsContext, hasEntries } from './migration.ts';
 import type { SnapshotRecord } from './record.ts';
 
+function isEmpty(value: unknown): boolean {
+  if (isMap(value) || isSet(value)) return value.size === 0;
+  if (Array.isArray(value)) return value.length === 0;
+  return isPlainObject(value) ? Object.values(value).every(isEmpty) : !value && !Number.isNaN(value);
+}
+
 /**
- * Migrates the context of a machine with `convert`. If the machine's context is an object, its new fields get their
- * initial values. Returns their names, the path of an added NaN, and what may be a renaming since `formerFields`.
+ * Migrates the context of a machine with `convert`, and gives its new fields their initial values. A function may have
+ * computed these from an input that is gone, so only its empty values are used; its other new fields are `unknown`.
+ * It also returns the path of an added NaN, and what may be a renaming since `formerFields`.
  */
 export function fitContext(
   { machine, migrations, snapshot, isPlain, isMigrated }: SnapshotToRestore,
@@ -19,15 +26,22 @@ export function fitContext(
   formerFields: readonly string[],
 ): {
   readonly added: readonly string[];
+  readonly unknown?: readonly string[];
   readonly notNumber?: string | undefined;
   readonly renaming?: string | undefined;
 } {
   const stored = hasEntries(migrations) ? Object.keys(snapshot.context) : [];
   const before = migrations.some(convertsContext) ? numbersIn(snapshot.context) : undefined;
+  // A migration may change the context in place.
+  const had = formerFields.filter((field) => hasFieldAt(snapshot.context, field));
   const context = convert(snapshot.context);
   if (before && (typeof context !== 'object' || context === null))
     throw new Error('"context" of a migration must return the new context');
-  const initial = typeof machine.config.context === 'object' ? machine.config.context : undefined;
+  const gained = gainedFieldsOf(machine, formerFields);
+  const initial =
+    typeof machine.config.context === 'object'
+      ? machine.config.context
+      : Object.fromEntries(gained.filter(([, value]) => isEmpty(value)));
   const added = Object.keys(initial ?? {}).filter((field) => !(field in (context as object)));
   // JSON omits a field that is undefined, and plain XState leaves it so.
   if (isPlain && !isMigrated) {
@@ -38,12 +52,18 @@ export function fitContext(
     (field) => stored.includes(field) && !migrations.some(({ drops }) => drops?.includes(field)),
   );
   if (lost.length > 0) throw new Error(`"context" of a migration drops ${lost.join(', ')}; return the whole context`);
-  const lacks = (field: string) => !(field in Object(context));
-  const renaming = describeRenaming({ before: formerFields, after: initialFieldNamesOf(machine), migrations, lacks });
+  const renaming = describeRenaming({
+    before: formerFields,
+    had: (field) => had.includes(field),
+    initial: initialContextOf(machine).context,
+    migrations,
+    has: (field) => hasFieldAt(context, field),
+  });
   snapshot.context = (
     added.length > 0 ? { ...copyOfInitial(initial), ...(context as object) } : context
   ) as SnapshotRecord['context'];
-  return { added, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
+  const unknown = gained.map(([field]) => field).filter((field) => !(field in snapshot.context));
+  return { added, unknown, renaming, notNumber: before && addedNaN(before, numbersIn(snapshot.context)) };
 }
 
 interface SchemaResult {

@@ -7,7 +7,7 @@ export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
 export { isHostedPromise, type PromiseStart } from './contained-logic.ts';
-export { without as withoutPaths } from './context-parts.ts';
+export { withDefaults, without as withoutPaths } from './context-parts.ts';
 export { copyData } from './copy-data.ts';
 export { StorageDecoder } from './decoder.ts';
 export { deadlineEventsOf } from './delays.ts';
@@ -19,7 +19,7 @@ export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } fr
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';
 export { describeUnhandled } from './fit-timers.ts';
 export { HostedActor } from './hosted-actor.ts';
-export { describeRenaming, hasFormerField, initialFieldNamesOf } from './initial-fields.ts';
+export { describeRenaming, fieldPathsOf, hasFieldAt, hasOtherFields, initialFieldNamesOf } from './initial-fields.ts';
 export { isInterceptedBy } from './interception.ts';
 export {
   DELIVER,

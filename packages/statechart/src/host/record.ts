@@ -21,7 +21,7 @@ export interface ActorRecord {
   readonly timers: readonly TimerRecord[];
   readonly fired?: FiredTimes;
   readonly schedules?: readonly ScheduleRecord[];
-  /** The fields of each machine's initial context: the root's under '', and a child's under its `logicKeyOf`. */
+  /** The paths of each machine's initial fields: the root's under '', and a child's under its `logicKeyOf`. */
   readonly initialFields?: Readonly<Record<string, readonly string[]>> | undefined;
   /** Added by the owner of a sleeping entity. The next record has those timers itself. */
   readonly gained?: GainedTimers | undefined;

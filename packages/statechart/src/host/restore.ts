@@ -118,6 +118,8 @@ interface RestorePlan {
   readonly delays: readonly DelayedTransition[];
   readonly invokes: readonly ActiveInvoke[];
   readonly addedFields?: readonly string[];
+  /** The new fields that need a value from a migration or a schema. */
+  readonly unknownFields?: readonly string[];
 }
 
 const keyOf = (path: ActorIdPath): string => path.join('\0');
@@ -190,6 +192,7 @@ class Restoration implements RestoreResult {
     if (this.#decoder.hasLinks || from < to)
       for (const { actor } of this.#actors.values()) this.#links.linkSnapshot(actor);
     if (from < to) for (const { actor, plan } of this.#actors.values()) this.#fitSchema(actor, plan.path);
+    for (const each of this.#actors.values()) this.#checkFields(each.actor, each.plan);
     for (const each of this.#actors.values()) this.#complete(each.actor, each.plan);
     if (this.#unconverted) throw new UnconvertedError(this.#unconverted);
   }
@@ -210,6 +213,13 @@ class Restoration implements RestoreResult {
 
   #addFields(fields: readonly string[]): void {
     for (const field of fields) this.added.push(`the context field "${field}"`);
+  }
+
+  #checkFields({ _snapshot: snapshot, src }: InternalActor, { path, unknownFields = [] }: RestorePlan): void {
+    const lacking = unknownFields.filter((field) => !(field in (snapshot as AnyMachineSnapshot).context));
+    if (lacking.length === 0) return;
+    const whose = path.length > 0 ? `the context of its actor ${src}` : 'its context';
+    this.#unconverted ??= `${whose} lacks ${lacking.join(', ')}, which is new and may depend on the input; add that in "context" of a migration`;
   }
 
   #fitSchema({ _snapshot: snapshot, _parent }: InternalActor, path: ActorIdPath): void {
@@ -258,11 +268,11 @@ class Restoration implements RestoreResult {
     const active = migrateStateValue(fitting);
     migrateHistory(fitting);
     const formerFields = storedFieldNamesAt(this.#record, path.map(escapeId));
-    const { added, notNumber, renaming } = fitContext(fitting, convert, formerFields);
+    const { added: addedFields, unknown = [], notNumber, renaming } = fitContext(fitting, convert, formerFields);
     // A view may show a finished root, but nothing reads a finished child.
-    if (renaming && (path.length === 0 || snapshot.status === 'active'))
-      this.#unconverted ??= `in ${name}, ${renaming}`;
-    this.#addFields(added);
+    const isRead = path.length === 0 || snapshot.status === 'active';
+    if (renaming && isRead) this.#unconverted ??= `in ${name}, ${renaming}`;
+    this.#addFields(addedFields);
     if (notNumber) this.notNumbers.push(notNumber);
     const { kept, missing: invokes } = migrateChildren(fitting, active);
     const { kept: timers, missing: delays, doubtful } = migrateTimers(fitting, active, this.#timers.storedOf(path));
@@ -285,7 +295,9 @@ class Restoration implements RestoreResult {
       };
       children.push([child, explained(`its actor "${storedId}" does not fit`, fit)]);
     }
-    return { path, owner, children, migrations: fitting.migrations, timers, delays, invokes, addedFields: added };
+    const unknownFields = isRead ? unknown : [];
+    const { migrations } = fitting;
+    return { path, owner, children, migrations, timers, delays, invokes, addedFields, unknownFields };
   }
 
   #collect(actor: InternalActor, plan: RestorePlan, stored: SnapshotRecord): void {

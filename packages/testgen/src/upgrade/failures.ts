@@ -3,7 +3,8 @@ import { type ActorRecord, convertsContext, UnconvertedError } from '@synod/stat
 import type { AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { initialFieldsOf } from './generated.ts';
-import { LackingFieldError, type Release, reasonOfFailure, structuralFailureOf } from './restore.ts';
+import { LackingFieldError } from './left-fields.ts';
+import { type Release, reasonOfFailure, structuralFailureOf } from './restore.ts';
 
 /** The reasons may quote generated values, so their number is limited. */
 const MAX_UNCHECKED = 20;

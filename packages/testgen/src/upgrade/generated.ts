@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
-import { isObject, isPlain } from '@synod/protocol/internal/values';
+import { canonical, isObject, isPlain } from '@synod/protocol/internal/values';
 import { isMachine, unlessThrown } from '@synod/statechart/internal';
+import { withDefaults } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { createPayloads } from '../payloads/create.ts';
 import type { PayloadOptions } from '../payloads/options.ts';
@@ -51,10 +52,14 @@ export interface InitialFields {
   readonly fields: readonly string[];
   /** The other fields that it always has, except those that are always undefined. */
   readonly optional: readonly string[];
-  /** The fields that it has for any input, even if they are undefined. Undefined if no input starts the machine. */
-  readonly names: readonly string[] | undefined;
+  /** Those of `fields` whose value depends on the input. */
+  readonly varying: readonly string[];
+  /** A context with the fields that it has for any input. Undefined if no input starts the machine. */
+  readonly sample: object | undefined;
   /** Whether it takes over any field of the input, as `{ ...input }` does. */
   readonly isOpen: boolean;
+  /** Its contexts for the given inputs. */
+  readonly real: readonly Readonly<Record<string, unknown>>[];
 }
 
 export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOptions): InitialFields {
@@ -66,6 +71,8 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
   const contextsFor = (some: readonly unknown[]) => some.map(contextFor).filter(isObject);
   const contexts = contextsFor(tried);
   const real = contextsFor(given);
+  const unknown = 'a field that no machine names';
+  const isOpen = tried.some((input) => unknown in Object(contextFor({ ...Object(input), [unknown]: 1 })));
   const fields: string[] = [];
   const optional: string[] = [];
   for (const field of Object.keys(contexts[0] ?? {})) {
@@ -74,11 +81,14 @@ export function initialFieldsOf(machine: AnyStateMachine, { inputs }: PayloadOpt
     if (!contexts.some(hasValue) || !all.every((each) => field in each)) continue;
     ((real.length > 0 ? real : all).every(hasValue) ? fields : optional).push(field);
   }
-  const unknown = 'a field that no machine names';
+  // A spread would give the old and the new machine the same fields for a given input.
+  const samples: object[] = isOpen ? contextsFor(generated) : contexts;
   return {
     fields,
     optional,
-    names: contexts.length > 0 ? [...new Set(contexts.flatMap(Object.keys))] : undefined,
-    isOpen: tried.some((input) => unknown in Object(contextFor({ ...Object(input), [unknown]: 1 }))),
+    varying: fields.filter((field) => new Set(contexts.map((context) => canonical(context[field]))).size > 1),
+    sample: samples.length > 0 ? samples.reduce((all, each) => withDefaults(all, each) as object) : undefined,
+    isOpen,
+    real,
   };
 }

@@ -25,7 +25,7 @@ import type { AnyActorRef, AnyMachineSnapshot, AnyStateMachine } from 'xstate';
 import type { PayloadOptions } from '../payloads/options.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { initialFieldsOf } from './generated.ts';
-import { leftFieldsOf } from './left-fields.ts';
+import { LackingFieldError, leftFieldsOf } from './left-fields.ts';
 import { missingTimersOf } from './missing-timers.ts';
 
 export type Restored = RestoreResult;
@@ -48,9 +48,6 @@ export interface Release extends Versions {
 
 /** Matches the reasons why a new delay or invoke cannot start with any context. */
 const LACKS_SOMETHING = /entered the state is not stored|has no logic|is unknown; add it/;
-
-/** A restored context lacks a field that the new machine always has. */
-export class LackingFieldError extends Error {}
 
 interface CheckedRestore {
   readonly restored: Restored;
@@ -139,8 +136,7 @@ const namesOf = ({ states = {}, ids = {}, delays = {}, children = {}, actors = {
 
 /** Returns why a record would not restore whatever its values are: a state, a timer or a child does not fit. */
 export function structuralFailureOf({ machine, version, migrate = {} }: Release, record: ActorRecord) {
-  // An empty entry stays empty, because only such a one may follow a missing entry.
-  const names = Object.entries(migrate).map(([from, each]) => [from, Object.keys(each).length ? namesOf(each) : each]);
+  const names = Object.entries(migrate).map(([from, each]) => [from, namesOf(each)]);
   let isCreated = false;
   const inspect = () => {
     isCreated = true;

@@ -194,7 +194,8 @@ export class EntityService {
    */
   viewOf(id: string, snapshot: EntitySnapshot, caller: unknown, rowView?: ServeOptions['view']): unknown {
     if (snapshot.isTooNew) throw entityTooNewError(this.instance);
-    if (isUnmigrated(snapshot)) throw entityParkedError(entityLabel(this.entities.name, id), String(snapshot.error));
+    if (isUnmigrated(snapshot))
+      throw entityParkedError(entityLabel(this.entities.name, id), snapshot.error ?? 'The machine lacks its state.');
     const view = callView('The option "view"', () => this.options.view(snapshot, caller, id));
     return view && rowView ? callView('The view of a list', () => rowView(snapshot, caller, id)) : view;
   }
