@@ -113,7 +113,7 @@ test('a query that cannot compute a field fails, and names the entity', async ()
   const query = { where: { country: 'UK' } };
   const failing: Options['fields'] = ({ context }) => (context.country === 'FR' ? JSON.parse('') : fields({ context }));
   const claims = await deploy({ fields: failing });
-  const error = { code: 'ENTITY_QUERY_INCOMPLETE', message: expect.stringMatching(/"?2"?, .*"country".*JSON/) };
+  const error = { code: 'ENTITY_QUERY_INCOMPLETE', message: expect.stringMatching(/"?2"? by .*"country".*JSON/) };
   await expect(world.settle(claims.list(query).next())).rejects.toMatchObject(error);
   await expect(world.settle(claims.count(query))).rejects.toMatchObject(error);
   expect(await world.ids(claims.list({ state: 'review' }))).toHaveLength(3);
@@ -237,11 +237,16 @@ test.for(['x'.repeat(5_000), {}])('a field that cannot be stored leaves the othe
   if (typeof bad === 'string') expect(await world.ids(claims.list({ where: { title: bad } }))).toEqual(['2']);
 });
 
-test.for(['list', 'count'])('an empty %s warns of a state that the machine lacks', async (method) => {
+test.for(['list', 'count'])('%s refuses a state that the machine lacks, with the nearest one', async (method) => {
   const { world, claims } = await threeClaims({});
-  for (const state of ['review.second', 'second'])
-    await (method === 'list' ? world.ids(claims.list({ state })) : world.settle(claims.count({ state })));
-  expect(world.logs).toMatchObject([{ code: 'ENTITY_INVALID', text: expect.stringContaining('no state "second"') }]);
+  const ask = (state: string) =>
+    method === 'list' ? world.ids(claims.list({ state })) : world.settle(claims.count({ state }));
+  await ask('review.second');
+  await expect(ask('second')).rejects.toThrow('the closest name is "review.second"');
+  await expect(ask('piad')).rejects.toMatchObject({
+    code: 'ENTITY_INVALID',
+    message: expect.stringContaining('"paid"'),
+  });
 });
 
 test('does not take a new entity without states for an old one', async () => {

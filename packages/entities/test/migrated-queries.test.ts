@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { describe, expect, test, vi } from 'vitest';
-import { type AnyStateMachine, createMachine } from 'xstate';
+import { type AnyStateMachine, createMachine, fromPromise, setup } from 'xstate';
 import type { Entities, EntitiesOptions, EntityListQuery, EntityTable, ListedEntity } from '../src/index.ts';
 import { warningsOf } from '../src/operator/read.ts';
 import { localAccess, openKind, postgresAccess } from '../src/operator/store-access.ts';
@@ -33,7 +33,7 @@ async function read(orders: Entities, query: EntityListQuery) {
   const list = orders.list(query) as ReturnType<Entities['list']>;
   const rows: ListedEntity[] = [];
   for await (const row of list) rows.push(row);
-  return { rows, ids: rows.map(({ id }) => id), incomplete: list.incomplete };
+  return { rows, ids: rows.map(({ id }) => id) };
 }
 
 /** Each state's list and count must agree with the snapshots, before and after `migrateAll`. */
@@ -50,9 +50,9 @@ async function expectAgreement(orders: Entities, machine: AnyStateMachine): Prom
     for (const state of paths) {
       const expected = ids.filter((_, at) => snapshots[at]?.matches(state));
       for (const more of [{}, { updatedAfter: 0 }, { enteredBefore: Infinity }]) {
-        expect(await read(orders, { state, ...more }), state).toMatchObject({ ids: expected, incomplete: undefined });
-        const { total, incomplete } = await orders.count({ state, ...more });
-        expect([total, incomplete], state).toEqual([expected.length, undefined]);
+        expect(await read(orders, { state, ...more }), state).toMatchObject({ ids: expected });
+        const { total } = await orders.count({ state, ...more });
+        expect(total, state).toBe(expected.length);
       }
       const byAge = rows
         .filter(({ id }) => expected.includes(id))
@@ -93,7 +93,7 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     }
     expect([(await read(orders, { state: 'bag' })).ids, logs]).toEqual([['1', '2'], []]);
     await orders.migrateAll();
-    expect((await read(orders, { state: 'cart' })).ids).toEqual([]);
+    await expect(read(orders, { state: 'cart' })).rejects.toThrow('Invalid state "cart"');
   });
 
   test('follows moved substates, new substates and new regions, and keeps the times of renamed states', async () => {
@@ -150,12 +150,12 @@ describe.each(STORES)('on the %s store, a query', (kind) => {
     });
     const page = async () => (await api(new Request('http://localhost/orders/-?list=old&limit=1'))).json();
     const where = { cents: 5 };
-    expect([(await read(orders, { state: 'cart' })).incomplete, logs]).toEqual([undefined, []]);
-    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'], incomplete: undefined });
+    expect([(await read(orders, { state: 'cart' })).ids.length, logs]).toEqual([3, []]);
+    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'] });
     expect(await orders.count({ where })).toMatchObject({ total: 3, versions: { 1: 3 } });
     expect([await page(), logs]).toEqual([{ items: [] }, []]);
     await orders.migrateAll();
-    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'], incomplete: undefined });
+    expect(await read(orders, { where })).toMatchObject({ ids: ['1', '2', '3'] });
     expect(await page()).toEqual({ items: [] });
   });
 });
@@ -180,8 +180,8 @@ test('a query runs the guard that decides the new state', async () => {
   const { deploy } = await deployments('local');
   await put(await deploy(flat('cart')), { 1: 'cart' });
   const orders = await deploy(SPLIT, { version: 2, migrate: { 1: {} } });
-  expect(await read(orders, { state: 'bag' })).toMatchObject({ ids: ['1'], incomplete: undefined });
-  expect(await read(orders, { state: 'cart' })).toMatchObject({ ids: [], incomplete: undefined });
+  expect(await read(orders, { state: 'bag' })).toMatchObject({ ids: ['1'] });
+  expect(await read(orders, { state: 'cart' })).toMatchObject({ ids: [] });
   expect((await orders.count()).states).toEqual({ bag: 1 });
 });
 
@@ -200,11 +200,9 @@ test('beyond 1,000 unmigrated entities, only a field that has changed is compute
     lists: { new: () => ({ where: { cents: 5 } }), shop: () => ({ where: { shop: 'a' } }) },
   });
   const shop = async () => (await api(new Request('http://localhost/orders/-?list=shop&limit=1'))).json();
-  expect(await shop()).toMatchObject({ items: [{ id: '0' }], incomplete: true });
+  expect(await shop()).toEqual({ items: [expect.objectContaining({ id: '0' })], next: expect.any(String) });
   for (const where of [{ shop: 'a' }, { cents: 5 }])
-    expect(await orders.count({ where })).toSatisfy(({ total, incomplete }) => total === 1_001 && !incomplete);
-  expect(await shop()).toMatchObject({ items: [{ id: '0' }] });
-  expect(await shop()).not.toHaveProperty('incomplete');
+    expect(await orders.count({ where })).toMatchObject({ total: 1_001 });
   const status = async () => (await api(new Request('http://localhost/orders/-?list=new'))).status;
   expect(await status()).toBe(500);
   await orders.migrateAll();
@@ -214,22 +212,100 @@ test('beyond 1,000 unmigrated entities, only a field that has changed is compute
 test.each<[string, AnyStateMachine, Partial<EntitiesOptions>]>([
   ['an entry is missing', flat('bag', 'cart'), { version: 3, migrate: { 2: { states: { basket: 'bag' } } } }],
   ['a rename is missing', flat('bag'), { version: 2, migrate: { 1: {} } }],
-])('a query says that it is incomplete if %s', async (_, machine, options) => {
+])('a query by state fails if %s', async (_, machine, options) => {
   const { deploy } = await deployments('local');
   await put(await deploy(flat('cart')), { 1: 'cart' });
   const orders = await deploy(machine, options);
-  expect(await read(orders, { state: 'bag' })).toMatchObject({ ids: [], incomplete: true });
-  expect(await orders.count()).toMatchObject({ total: 1, incomplete: true });
-  expect(await read(orders, {})).toMatchObject({ ids: ['1'], incomplete: undefined });
+  await expect(read(orders, { state: 'bag' })).rejects.toThrow(/"?1"? by its state, because it does not fit/);
+  expect(await orders.count()).toMatchObject({ total: 1, states: { cart: 1 } });
+  for (const query of [{}, { state: 'cart' }]) expect(await read(orders, query)).toMatchObject({ ids: ['1'] });
+});
+
+test('a stranded entity fails only the lists that may have it', async () => {
+  const { deploy } = await deployments('local');
+  const machineWith = (state: string) =>
+    machineOf({ context: ({ input }: { input: object }) => input, initial: state, states: { [state]: {} } });
+  const first = await deploy(machineWith('cart'), {
+    fields: ({ context }) => ({ owner: context.owner, total: context.euros }),
+  });
+  await first.get('1').create({ owner: 'ann', euros: 1 });
+  const orders = await deploy(machineWith('bag'), {
+    version: 2,
+    fields: ({ context }) => ({ owner: context.owner, total: context.cents }),
+  });
+  await orders.get('2').create({ owner: 'bob', cents: 100 });
+  const api = serveEntities(orders, {
+    caller: ({ headers }) => headers.get('user'),
+    view: () => ({}),
+    lists: { own: (owner) => ({ where: { owner } }) },
+  });
+  const page = (user: string) => api(new Request('http://localhost/orders/-?list=own', { headers: { user } }));
+  expect(await read(orders, { state: 'bag', where: { owner: 'bob', total: 100 } })).toMatchObject({ ids: ['2'] });
+  expect(await read(orders, { where: { owner: 'ann' } })).toMatchObject({ ids: ['1'] });
+  await expect(orders.count({ where: { total: 100 } })).rejects.toThrow('by its field "total"');
+  await expect(read(orders, { state: 'bag', where: { owner: 'ann' } })).rejects.toThrow('by its state');
+  expect(await (await page('bob')).json()).toMatchObject({ items: [{ id: '2' }] });
+  expect((await page('ann')).status).toBe(500);
+});
+
+test('a list by state is exact for over 1,000 entities whose guards decide, also over HTTP', async () => {
+  const { deploy } = await deployments('local');
+  const first = await deploy(
+    machineOf({ context: ({ input }: { input: object }) => input, initial: 'cart', states: { cart: {} } }),
+  );
+  await Promise.all(Array.from({ length: 1_002 }, (_, id) => first.get(`${id}`).create({ isFull: id === 999 })));
+  const always = { guard: ({ context }: { context: { isFull: boolean } }) => context.isFull, target: 'bag' };
+  const orders = await deploy(machineOf({ context: {}, initial: 'cart', states: { cart: { always }, bag: {} } }), {
+    version: 2,
+  });
+  const api = serveEntities(orders, {
+    caller: () => 'ann',
+    view: () => ({}),
+    lists: { full: () => ({ state: 'bag' }) },
+  });
+  expect(await (await api(new Request('http://localhost/orders/-?list=full'))).json()).toMatchObject({
+    items: [{ id: '999' }],
+  });
+  expect((await orders.count()).states).toEqual({ bag: 1, cart: 1_001 });
+});
+
+test('an instance without the option fields refuses a query by a field until all entities are migrated', async () => {
+  const t = new TestInstances();
+  await t.settle(put(await t.open('a', flat('cart'), { fields }), { 1: 'cart' }));
+  await t.shutdown('a');
+  const host = await t.open('a', flat('cart'), { fields, version: 2 });
+  const client = await t.open('b', flat('cart'), { host: false, version: 2 });
+  const count = () => t.settle(client.count({ where: { cents: 100 } }));
+  await expect(count()).rejects.toThrow('give it the option fields');
+  await t.settle(host.migrateAll());
+  expect(await count()).toMatchObject({ total: 1 });
+});
+
+test('migrateAll ends the count of the stranded entities', async () => {
+  const t = new TestInstances();
+  await t.settle(put(await t.open('a', flat('cart')), { 1: 'cart' }));
+  await t.shutdown('a');
+  const calling = setup({ actors: { call: fromPromise(async () => {}) } }).createMachine({
+    id: 'order',
+    initial: 'cart',
+    states: { cart: { invoke: { src: 'call' } } },
+  });
+  const host = await t.open('a', calling, { version: 2 });
+  const script = await t.open('b', calling, { host: false, version: 2 });
+  await t.clock.advance(40_000);
+  expect((await t.settle(host.summary())).stranded.count).toBe(1);
+  await t.settle(script.migrateAll());
+  await t.clock.advance(1_000);
+  expect((await t.settle(host.summary())).stranded.count).toBe(0);
 });
 
 describe('on a store with an unknown order of ids', () => {
-  async function renamed() {
+  async function renamed(next: (snapshot: Parameters<typeof fields>[0]) => Record<string, number> = fields) {
     const t = new TestInstances();
     await t.settle(put(await t.open('a', flat('cart', 'paid'), { fields }), { 1: 'cart', 2: 'paid' }));
     await t.shutdown('a');
     const orders = await t.open('a', flat('bag', 'paid'), {
-      fields,
+      fields: next,
       version: 2,
       migrate: { 1: { states: { cart: 'bag' } } },
     });
@@ -248,13 +324,14 @@ describe('on a store with an unknown order of ids', () => {
     expect(list.mock.calls).toMatchObject([[{ state: 'bag' }]]);
   });
 
-  test('the dashboard follows a rename, and says where it cannot', async () => {
-    const { t } = await renamed();
+  test('the dashboard follows a rename, and computes a new field', async () => {
+    const { t } = await renamed((snapshot) => ({ euros: fields(snapshot).cents / 100 }));
     const reader = Reflect.get(t.nodes.system('a').trace$, Symbol.for('synod.entityReaders')).get('order');
     const ask = (kind: string, query = {}) => t.settle(reader[kind]({ kind, limit: 10, ...query }));
     const rows = [{ states: ['bag'] }, { states: ['bag'] }];
     expect(await ask('counts')).toMatchObject({ result: { states: [{ path: 'bag', count: 2 }, { path: 'paid' }] } });
     expect(await ask('search', { filter: { state: 'bag' } })).toMatchObject({ result: rows });
-    expect(await ask('search', { filter: { where: [['cents', '100']] } })).toMatchObject({ isIncomplete: true });
+    const { result } = await ask('search', { filter: { where: [['euros', '1']] } });
+    expect(result.map(({ fields }: { fields: object }) => fields)).toEqual(Array(3).fill({ euros: 1 }));
   });
 });

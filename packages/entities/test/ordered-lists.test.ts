@@ -60,7 +60,7 @@ async function createRuns(ids: readonly string[], first: Partial<EntitiesOptions
       const list = runs.list(query);
       const items: ListedEntity[] = [];
       for await (const item of list) items.push(item);
-      return { items, ids: items.map(({ id }) => id), incomplete: list.incomplete };
+      return { items, ids: items.map(({ id }) => id) };
     });
   async function deploy(state: string, next: Partial<EntitiesOptions>) {
     await world.shutdown('a');
@@ -96,10 +96,9 @@ test.for(['local', 'custom'] as const)('pages follow a renamed state and a rollb
   const moved = ids.filter((_, at) => at % 3 === 0);
   for (const id of moved) await later(() => runs.get(id).send({ type: 'CLEAR' }));
   const newest = { orderBy: 'createdAt', descending: true } as const;
-  expect(await read({ state: 'review', ...newest })).toMatchObject({ ids: ids.toReversed(), incomplete: undefined });
+  expect(await read({ state: 'review', ...newest })).toMatchObject({ ids: ids.toReversed() });
   expect(await read({ state: 'review', orderBy: { field: 'total' } })).toMatchObject({
     ids: [...moved.toSorted(), ...ids.filter((id) => !moved.includes(id)).reverse()],
-    incomplete: undefined,
   });
   await deploy('open', {});
   expect((await read({ status: 'parked', ...newest })).ids).toEqual(moved.toReversed());
@@ -139,7 +138,7 @@ test('a list by a new field has the same order and cursors before and after migr
   await later(() => runs.get('b').send({ type: 'CLEAR' }));
   const query = { orderBy: { field: 'total' }, descending: true };
   const before = await read(query);
-  expect([before.ids, before.incomplete, world.logs]).toEqual([['a', 'c', 'b'], undefined, []]);
+  expect([before.ids, world.logs]).toEqual([['a', 'c', 'b'], []]);
   expect((await read({ ...query, after: before.items[0]?.cursor })).ids).toEqual(['c', 'b']);
   await later(() => runs.migrateAll());
   expect(await read(query)).toEqual(before);

@@ -215,7 +215,7 @@ test.each([{}, { version: 2 }, to2({})])(
     expect((await get('1')).status).toBe(409);
     await expect(notes.get('1').send({ type: 'READ' })).rejects.toMatchObject({ code: 'ENTITY_PARKED' });
     expect((await get('1')).status).toBe(409);
-    expect(await (await get('-?list=all')).json()).toMatchObject({ items: [], incomplete: true });
+    expect((await get('-?list=all')).status).toBe(500);
     expect(view).not.toHaveBeenCalled();
   },
 );

@@ -79,11 +79,7 @@ export interface ListedEntity<TFields = EntityFields> {
 
 /** The result of `list`. */
 export interface EntityList<TFields = EntityFields> extends AsyncGenerator<ListedEntity<TFields>, void> {
-  /**
-   * Set if some entities were judged by their stored states and fields: those that are stranded, or over 1,000 whose
-   * states only their migration can tell. An instance without the option `fields` also sets it for the fields of
-   * earlier versions. In all other cases, a list is exact or fails. Read it after the loop.
-   */
+  /** @deprecated It is never set, because a list is exact or fails. */
   readonly incomplete?: true | undefined;
 }
 
@@ -95,6 +91,6 @@ export interface EntityCounts {
   readonly statuses: Readonly<Record<EntityStatus, number>>;
   /** By the version of the machine. Rows of an early release count as `unknown`. */
   readonly versions: Readonly<Record<number, number>> & { readonly unknown?: number };
-  /** As in `EntityList`. The log has the reason. */
+  /** @deprecated It is never set, because a count is exact or fails. */
   readonly incomplete?: true;
 }

@@ -1,5 +1,6 @@
-import { checkOptions } from '@synod/statechart/internal';
-import type { EntityCounts, EntityList, EntityListQuery } from '../api/list-types.ts';
+import { adviceFor, checkOptions } from '@synod/statechart/internal';
+import { stateIndexOf } from '@synod/statechart/internal/host';
+import type { EntityCounts, EntityListQuery } from '../api/list-types.ts';
 import type { EntityTrouble } from '../api/trouble-types.ts';
 import type { EntitiesApi } from '../api/types.ts';
 import type { EntityCalls } from '../client/calls.ts';
@@ -34,14 +35,19 @@ export type TroublePages = (
   filters: readonly RowFilter[],
 ) => AsyncIterable<readonly EntitySummary[]>;
 
-/** An unknown state is no error, because another version of the machine may have it. */
-async function checkState({ machine, name, warn }: EntitySettings, rows: QueriedTable, { state }: RowFilter) {
-  if (state === undefined || hasStatePath(machine.config as object, state)) return;
-  if ((await rows.list({ state, limit: 1 })).length > 0) return;
-  warn(
-    'ENTITY_INVALID',
-    `A condition of a query selects nothing, because the entities "${name}" have no state ${JSON.stringify(state)}; use a whole path such as "paying.card".`,
-  );
+/** Reads the rows that pass one of the filters, with computed columns in place of outdated ones. */
+export type ExactPages = (filters: readonly RowFilter[]) => Pages;
+
+/** Refuses a state that neither the machine nor a stored entity has. @throws SynodError `ENTITY_INVALID`. */
+async function checkStates({ machine, name }: EntitySettings, rows: QueriedTable, filters: readonly RowFilter[]) {
+  for (const { state } of onePerState(filters)) {
+    if (state === undefined || hasStatePath(machine.config as object, state)) continue;
+    if ((await rows.list({ state, limit: 1 })).length > 0) continue;
+    const paths = [...stateIndexOf(machine).byPath.keys()].filter(Boolean);
+    const whole = paths.find((path) => path.endsWith(`.${state}`));
+    const advice = paths.length > 0 ? adviceFor(whole ?? state, paths, {}) : 'leave it out';
+    throw entityInvalidError(`state ${JSON.stringify(state)}, which the entities "${name}" do not have`, advice);
+  }
 }
 
 function groupAll({ rows, map }: KindRows, filters: readonly RowFilter[], rollback?: Rollback) {
@@ -88,7 +94,7 @@ export function catalogOf(
   parts: { table: BatchedTable; opened: EntityTable; ownership: Ownership; calls: EntityCalls },
   kindRows: KindRows,
 ): Pick<EntitiesApi, 'list' | 'count' | 'summary' | 'migrateAll'> &
-  Pick<EntitiesParts, 'indexList'> & { pagesInTrouble: TroublePages } {
+  Pick<EntitiesParts, 'indexList'> & { pagesInTrouble: TroublePages; exactPages: ExactPages } {
   const { name } = settings;
   const { table, opened, ownership } = parts;
   const { stored, rows } = kindRows;
@@ -125,20 +131,21 @@ export function catalogOf(
     for await (const page of troubled(trouble)) yield page.filter(predicateOfAny(filters));
   }
 
-  async function* listRows(given: EntityListQuery = {}, markIncomplete: () => void) {
+  async function* listRows(given: EntityListQuery = {}) {
     checkOptions('list', given, `${KEYS} after` as const, { countsUndefined: true });
     const { after, trouble, ...query } = given;
     const filters = filtersOfQuery(query);
     const order = orderOfQuery(query);
     if (order && trouble !== undefined) throw entityInvalidError('condition trouble', 'use it without orderBy');
     if (!filters[0]) return;
-    const asker = { use: FOR_PAGE in query ? 'page' : 'list', markIncomplete } as const;
+    await checkStates(settings, rows, filters);
+    const use = FOR_PAGE in query ? 'page' : 'list';
     const plan = order
-      ? await planner.inOrder(filters, order, after, (names) => gaps.prove(names, asker))
+      ? await planner.inOrder(filters, order, after, (names) => gaps.prove(names, use))
       : planner.byId(after);
     const rollback = await findRollback(query.status === 'parked');
     // A caller may leave the list early, so it fails before its first item.
-    const found = await gaps.find({ ...asker, filters, orderField: plan.orderField, hasMisplaced: plan.hasMisplaced });
+    const found = await gaps.find({ use, filters, orderField: plan.orderField, hasMisplaced: plan.hasMisplaced });
     const pagesOf = (filter: RowFilter) =>
       rollback ? correctedPages(rollback, filter, plan.pagesOf) : plan.pagesOf(filter);
     const pages = (): Pages => {
@@ -153,36 +160,30 @@ export function catalogOf(
     const byState = onePerState(filters);
     const stateOf = ({ states }: EntitySummary) => byState.find(({ state }) => states.includes(state as string))?.state;
     for await (const page of pages()) for (const row of page) yield plan.itemOf(row, stateOf(row));
-    for (const filter of byState) await checkState(settings, rows, filter);
   }
 
   async function countRows(filters: readonly RowFilter[]): Promise<EntityCounts> {
-    const flags: { incomplete?: true } = {};
+    await checkStates(settings, rows, filters);
     const rollback = await findRollback(true);
-    const found = await gaps.find({
-      filters,
-      use: 'count',
-      markIncomplete: () => Object.assign(flags, { incomplete: true }),
-    });
+    const found = await gaps.find({ filters, use: 'count' });
     const groups = await (found.ids.size === 0
       ? groupAll(kindRows, filters, rollback)
       : groupPages(pagesToCount(kindRows, filters, found, rollback)));
-    for (const filter of onePerState(filters)) await checkState(settings, rows, filter);
-    return { ...countsOfGroups(groups), ...flags };
+    return countsOfGroups(groups);
   }
 
   return {
     indexList: (query) => planner.serve(query),
-    list(query) {
-      const list: EntityList = listRows(query, () => Object.assign(list, { incomplete: true }));
-      return list;
-    },
+    list: listRows,
     async count(query = {}) {
       if (!query) throw entityInvalidError('query', "use an object such as { state: 'paid' }");
       checkOptions('count', query as Omit<EntityListQuery, 'after'>, KEYS, { countsUndefined: true });
       return countRows(filtersOfQuery(query));
     },
     pagesInTrouble,
+    async *exactPages(filters) {
+      yield* pagesToCount(kindRows, filters, await gaps.find({ filters, use: 'list' }));
+    },
     summary: async () => summarize(await troubleSource()),
     async migrateAll(options) {
       checkOptions('migrateAll', options, 'by onProgress signal');

@@ -78,29 +78,24 @@ export class VersionCensus {
     }
   }
 
-  /** The groups of the rows of earlier versions. It waits only for the first look. */
-  earlier(): Promise<readonly RowGroup[]> {
-    return this.#groupsWith((group) => this.#isEarlier(group), false);
-  }
-
   /** The number of rows that a query may judge wrongly by their stored columns. */
   async doubtsOf(filter: RowFilter, isCount: boolean): Promise<number> {
-    return totalOf((await this.doubtful(filter, isCount, true)).groups);
+    return totalOf((await this.doubtful(filter, isCount)).groups);
   }
 
   /**
    * The rows that a query may judge wrongly until they are migrated. A count also depends on the states of all its
    * rows. It looks again unless there were none, whereas a list waits only for the first look.
-   * With `doubtsFields`, all rows of earlier versions count for a condition on a field.
    */
-  async doubtful(filter: RowFilter, isCount: boolean, doubtsFields = false) {
+  async doubtful(filter: RowFilter, isCount: boolean) {
     const needsStates = isCount || filter.state !== undefined;
     const needsFields = Object.keys(filter.where ?? {}).length > 0;
-    const has = (row: Columns) => this.#isDoubtful(row, filter, needsStates, needsFields, doubtsFields);
-    return { has, groups: needsStates || needsFields ? await this.#groupsWith(has, isCount) : [] };
+    const has = (row: Columns) => this.#isDoubtful(row, filter, needsStates, needsFields);
+    return { has, groups: needsStates || needsFields ? await this.groupsWith(has, isCount) : [] };
   }
 
-  async #groupsWith(has: (group: RowGroup) => boolean, isCount: boolean): Promise<readonly RowGroup[]> {
+  /** Some of the groups of other versions. Unless `isCount`, it waits only for the first look. */
+  async groupsWith(has: (group: RowGroup) => boolean, isCount = false): Promise<readonly RowGroup[]> {
     const hasEarlier = this.#settings.version > 1;
     if (!this.#latest) return hasEarlier ? (await this.take()).filter(has) : [];
     const doubts = this.#latest.groups.filter(has);
@@ -113,21 +108,16 @@ export class VersionCensus {
     return doubts;
   }
 
-  #isDoubtful(group: Columns, filter: RowFilter, needsStates: boolean, needsFields: boolean, doubtsFields: boolean) {
+  #isDoubtful(group: Columns, filter: RowFilter, needsStates: boolean, needsFields: boolean) {
     const { state, status, version } = filter;
     const isDone = group.status === 'done';
     if (version !== undefined && version !== group.details?.version) return false;
     const { states, doubt } = this.#map.fateOf(group);
     // A restore may finish an entity, and may park or resume it.
     if (status !== undefined && isDone !== (status === 'done') && (isDone || doubt !== 'open')) return false;
-    const mayDiffer = doubt || (doubtsFields && this.#isEarlier(group));
-    if (needsFields && mayDiffer && (state === undefined || states.includes(state))) return true;
+    if (needsFields && doubt && (state === undefined || states.includes(state))) return true;
     if (!needsStates || !doubt) return false;
     return state === undefined ? doubt === 'open' || !isDone : !isDone || this.#map.mayBeFinal(state);
-  }
-
-  #isEarlier({ details }: Columns): boolean {
-    return details !== undefined && details.version < this.#settings.version;
   }
 
   async #count(): Promise<Count> {

@@ -1,3 +1,5 @@
+import { unlessThrown } from '@synod/statechart/internal';
+import type { ActorRecord } from '@synod/statechart/internal/host';
 import type { EntityDetails, EntityFields, EntityRow, EntitySummary } from '../contract/store.ts';
 import { callFields } from '../row/details.ts';
 import { entityStatusOf, stateIfReadable, statePathsOf, versionOf } from '../row/state.ts';
@@ -11,14 +13,20 @@ import type { StateMap } from './state-map.ts';
 // Computes the columns of a row from its data, as this instance would store them. It stores nothing.
 
 export interface ComputedRow {
-  /** The stored columns stand in for those that cannot be computed. An old row may have no `updatedAt`. */
+  /**
+   * The stored columns stand in for those that cannot be computed. A stranded entity has only those stored fields that
+   * the option `fields` still gives for it. An old row may have no `updatedAt`.
+   */
   readonly row: EntitySummary;
   /** Whether its fields are those of this instance's option `fields`. */
   readonly hasFields: boolean;
   /** `later`: a later version has stored it. `unfit`: it does not fit the machine. `threw`: `fields` has thrown. */
   readonly obstacle?: 'unreadable' | 'later' | 'unfit' | 'threw';
   readonly error?: unknown;
-  readonly storedFields: EntityFields | null | undefined;
+  /** Set for a stranded entity whose stored states may have other names in this machine. */
+  readonly hasUnknownStates?: boolean;
+  /** The stored columns, with the states that `migrate` renames. */
+  readonly stored: EntitySummary;
 }
 
 /** Loads and computes those of the rows that still have an entity. */
@@ -29,20 +37,42 @@ export async function computedRowsOf(
   page: readonly { readonly id: string }[],
 ): Promise<ComputedRow[]> {
   const rows = await Promise.all(page.map(({ id }) => table.load(id)));
-  return rows.flatMap((row) =>
-    row?.status ? { ...computedRowOf(settings, map, row), storedFields: row.details?.fields } : [],
-  );
+  return rows.flatMap((row) => {
+    if (!row?.status) return [];
+    const { id, status, states, details } = row;
+    const stored = map.migrated({ id, status, states, ...(details && { details }) });
+    return { ...computedRowOf(settings, map, row, stored), stored };
+  });
 }
 
-function computedRowOf(settings: EntitySettings, map: StateMap, loaded: EntityRow): Omit<ComputedRow, 'storedFields'> {
-  const { id, status, states, details } = loaded;
-  const stored = map.migrated({ id, status, states, ...(details && { details }) });
+/** A field that is too large to be stored still decides a condition. */
+const unlimitedFieldsOf = (settings: EntitySettings, actor: ActorRecord) =>
+  storedFieldsOf(callFields(settings, actor), () => {}, Infinity);
+
+function withConfirmedFields(settings: EntitySettings, row: EntitySummary, actor: ActorRecord): EntitySummary {
+  if (!row.details) return row;
+  const computed = unlessThrown(() => unlimitedFieldsOf(settings, actor));
+  const confirmed = Object.entries(row.details.fields ?? {}).filter(([name, value]) => computed?.[name] === value);
+  return { ...row, details: { ...row.details, fields: Object.fromEntries(confirmed) } };
+}
+
+function computedRowOf(
+  settings: EntitySettings,
+  map: StateMap,
+  loaded: EntityRow,
+  stored: EntitySummary,
+): Omit<ComputedRow, 'stored'> {
+  const { id } = loaded;
   const state = stateIfReadable(loaded);
   if (!state?.actor) return { row: stored, hasFields: false, obstacle: 'unreadable' };
   const version = versionOf(state.actor);
-  if (version > settings.version) return { row: stored, hasFields: false, obstacle: 'later' };
+  const record = state.actor;
+  const stranded = (obstacle: 'later' | 'unfit', hasUnknownStates: boolean) =>
+    ({ row: withConfirmedFields(settings, stored, record), hasFields: false, obstacle, hasUnknownStates }) as const;
+  const { doubt } = map.fateOf(loaded);
+  if (version > settings.version) return stranded('later', doubt !== undefined);
   const { actor, mismatch } = viewOf(settings, idOfRow(id), state.actor, state.dropped);
-  if (mismatch !== undefined) return { row: stored, hasFields: false, obstacle: 'unfit' };
+  if (mismatch !== undefined) return stranded('unfit', doubt === 'unfit');
   const { createdAt, updatedAt, enteredAt = [], error } = state;
   const known = stored.details ?? ({ createdAt, updatedAt, enteredAt, version, error, fields: null } as EntityDetails);
   const current = { ...state, actor };
@@ -57,8 +87,7 @@ function computedRowOf(settings: EntitySettings, map: StateMap, loaded: EntityRo
   });
   if (!settings.fields) return { row: rowWith(known.fields), hasFields: false };
   try {
-    // A field that is too large to be stored still decides a condition.
-    return { row: rowWith(storedFieldsOf(callFields(settings, actor), () => {}, Infinity)), hasFields: true };
+    return { row: rowWith(unlimitedFieldsOf(settings, actor)), hasFields: true };
   } catch (error) {
     return { row: rowWith(null), hasFields: false, obstacle: 'threw', error };
   }

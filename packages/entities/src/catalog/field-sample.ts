@@ -72,8 +72,8 @@ export class FieldSample {
     const { version } = this.#settings;
     const current = page.filter(({ details }) => details?.fields && details.version === version);
     const computed = await computedRowsOf(this.#settings, this.#rows.map, this.#table, current);
-    return computed.map(({ row, hasFields, storedFields }) => {
-      const differing = Object.entries(storedFields ?? {}).filter(
+    return computed.map(({ row, hasFields, stored }) => {
+      const differing = Object.entries(stored.details?.fields ?? {}).filter(
         ([name, value]) => hasFields && hasField(row, name) && row.details?.fields?.[name] !== value,
       );
       return { id: row.id, names: differing.map(([name]) => name) };

@@ -1,20 +1,21 @@
 import { SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
-import { needsDetails } from '../contract/filter.ts';
-import type { EntitySummary, RowFilter, RowGroup } from '../contract/store.ts';
+import { needsDetails, predicateOf } from '../contract/filter.ts';
+import type { EntitySummary, RowFilter } from '../contract/store.ts';
 import { withoutClients } from '../hosts/members.ts';
 import type { Ownership } from '../hosts/ownership.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import { entityLabel } from '../shared/errors.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
 import { idOfRow } from '../values/ids.ts';
-import { onePerState, predicateOfAny } from './any-of.ts';
+import { onePerState } from './any-of.ts';
 import { type ComputedRow, computedRowsOf } from './computed-rows.ts';
-import { EarlierFields } from './earlier-fields.ts';
 import { FieldSample } from './field-sample.ts';
 import type { KindRows } from './kind-rows.ts';
 import { LaterVersions } from './later-versions.ts';
-import { checkFieldsExist, hasField, isMissingField, LOAD_PAGE, SAMPLE_ROWS, searchPages, totalOf } from './rows.ts';
+import { OutdatedRows } from './outdated-rows.ts';
+import { checkFieldsExist, hasField, isMissingField, SAMPLE_ROWS, searchPages } from './rows.ts';
+import type { Columns } from './state-map.ts';
 import { runningVersionOf } from './stranded.ts';
 import { tokenSumOf } from './stranded-record.ts';
 
@@ -33,8 +34,6 @@ export interface GapQuery {
   readonly orderField?: string | undefined;
   readonly hasMisplaced?: boolean | undefined;
   readonly use: 'list' | 'count' | 'page';
-  /** Says that the result leaves some entities to their stored columns. */
-  markIncomplete(): void;
 }
 
 /** The gaps of one query. */
@@ -47,7 +46,6 @@ export interface Gaps {
 /** A query at work. `names` are the fields that it uses. */
 interface Search extends GapQuery, Gaps {
   readonly names: readonly string[];
-  passes(row: EntitySummary): boolean;
 }
 
 /** A look that has found no row without its fields. `seal` is set if this instance was the only host. */
@@ -70,18 +68,25 @@ export class QueryGaps {
   readonly #table: BatchedTable;
   readonly #ownership: Ownership;
   readonly #rows: KindRows;
-  readonly #earlier: EarlierFields;
+  /** The rows of earlier versions, those of them whose states are in doubt, and the rows of later versions. */
+  readonly #outdated: Readonly<Record<'earlier' | 'doubtful' | 'later', OutdatedRows>>;
   readonly #later: LaterVersions;
   readonly #looks = new Map<string, CleanLook>();
   /** The fields that some entity is known to have, and that are thus not misspelt. */
   readonly #proven = new Set<string>();
+  readonly #isEarlier = ({ details }: Columns): boolean => !!details && details.version < this.#settings.version;
 
   constructor(settings: EntitySettings, table: BatchedTable, ownership: Ownership, rows: KindRows) {
     this.#settings = settings;
     this.#table = table;
     this.#ownership = ownership;
     this.#rows = rows;
-    this.#earlier = new EarlierFields(settings, table, rows);
+    const among = (covers: (row: Columns) => boolean) => new OutdatedRows(settings, table, rows, covers);
+    this.#outdated = {
+      earlier: among(this.#isEarlier),
+      doubtful: among((row) => this.#isEarlier(row) && rows.map.fateOf(row).doubt !== undefined),
+      later: among(({ details }) => (details?.version ?? 0) > settings.version),
+    };
     this.#later = new LaterVersions(settings, ownership, table, rows);
     this.sample = new FieldSample(settings, table, rows);
   }
@@ -91,15 +96,15 @@ export class QueryGaps {
     const { filters, orderField, hasMisplaced, use } = query;
     const conditions = Object.keys(filters[0]?.where ?? {});
     const names = [...new Set(conditions.concat(orderField ?? []))];
-    const search: Search = { ...query, names, ids: new Set(), matches: new Map(), passes: predicateOfAny(filters) };
+    const search: Search = { ...query, names, ids: new Set(), matches: new Map() };
     if (!filters[0]) return search;
     const withOrder = (filter: RowFilter): RowFilter =>
       orderField === undefined ? filter : { ...filter, where: { [orderField]: null, ...filter.where } };
-    if (await this.#later.mayHide(withOrder(filters[0]), use === 'page')) this.#meetLaterVersion(search);
+    if (await this.#later.mayHide(withOrder(filters[0]), use === 'page')) await this.#findLater(search);
     await this.sample.check(names);
-    if (names.length > 0) await this.#findOutdated(search);
+    await this.#findEarlier(search);
     for (const filter of onePerState(filters)) {
-      await this.#findUnmigrated(search, withOrder(filter));
+      await this.#findUnversioned(search, withOrder(filter));
       if (hasMisplaced) await this.#findLacking(search, filter, names);
       else if (needsDetails(filter) && !this.#isClean(search, filter, conditions))
         await this.#findLacking(search, filter, conditions);
@@ -111,7 +116,7 @@ export class QueryGaps {
    * Checks the spelling of fields. Returns false if no entity tells, or if a served list is to go on without one.
    * @throws SynodError `ENTITY_INVALID`, `ENTITY_UNSUPPORTED`.
    */
-  async prove(names: readonly string[], query: Pick<GapQuery, 'use' | 'markIncomplete'>): Promise<boolean> {
+  async prove(names: readonly string[], use: GapQuery['use']): Promise<boolean> {
     const unproven = (rows: readonly EntitySummary[] = []) => {
       for (const name of names) if (rows.some((row) => hasField(row, name))) this.#proven.add(name);
       return names.filter((name) => !this.#proven.has(name));
@@ -124,51 +129,49 @@ export class QueryGaps {
     try {
       if (unseen.length > 0) await checkFieldsExist(this.#rows.rows, unseen, 'order or condition');
     } catch (error) {
-      if (query.use !== 'page' || !isMissingField(error)) throw error;
-      this.#flag(query, error.message);
+      if (use !== 'page' || !isMissingField(error)) throw error;
+      this.#settings.warn(error.code, error.message);
       return false;
     }
     for (const name of unseen) this.#proven.add(name);
     return true;
   }
 
-  /** Any new version may have changed `fields`, so the stored fields of earlier ones need a check. */
-  async #findOutdated(search: Search): Promise<void> {
-    const groups = await this.#rows.census.earlier();
-    if (!this.#settings.fields) {
-      if (groups.length > 0) this.#flag(search, 'Some have the fields of an earlier version; pass the option fields.');
-      return;
-    }
-    const isForPage = search.use === 'page';
-    const updated = this.#earlier.update(groups, isForPage);
-    if (isForPage && totalOf(groups) > MAX_COMPUTED && !this.#earlier.hasRead(groups)) {
-      // The first pass may take longer than a request. If it fails, the next query begins it again.
-      updated.catch(() => {});
-      return this.#flag(search, 'The fields that an earlier version has stored are still being checked.');
-    }
-    await updated;
-    for (const filter of onePerState(search.filters))
-      for await (const computed of this.#earlier.outdated(filter, search.names)) this.#decide(search, computed);
+  /** While a later version runs, that one can answer. After a rollback, its entities are stranded. */
+  async #findLater(search: Search): Promise<void> {
+    const { name, version } = this.#settings;
+    const running = runningVersionOf(this.#ownership.table$.value, version);
+    if (running > version)
+      throw new SynodError(
+        'ENTITY_TOO_NEW',
+        `Version ${version} cannot select the entities "${name}" by state or field, because version ${running} may have changed these; query on that version.`,
+      );
+    await this.#findIn(this.#outdated.later, search);
   }
 
-  async #findUnmigrated(search: Search, filter: RowFilter): Promise<void> {
-    const { census, map, stored } = this.#rows;
-    const { groups, has } = await census.doubtful(filter, search.use === 'count');
-    const isLater = ({ details }: RowGroup) => (details?.version ?? 0) > this.#settings.version;
-    const isUnfit = (group: Parameters<typeof has>[0]) => map.fateOf(group).doubt === 'unfit';
-    if (groups.some(isLater)) this.#meetLaterVersion(search);
-    if (groups.some(isUnfit)) this.#meetUnfit(search);
-    const open = groups.filter((group) => !isLater(group) && !isUnfit(group));
-    const count = totalOf(open);
-    // A large app would otherwise have no lists until `migrateAll` has ended.
-    if (count > MAX_COMPUTED)
-      return this.#flag(search, `It has judged ${count} of them without their migration; call migrateAll().`);
-    for (const version of new Set(open.map(({ details }) => details?.version)))
-      for await (const page of searchPages(stored, version === undefined ? { lacks: [] } : { version }))
-        await this.#judge(
-          search,
-          page.filter((row) => has(row) && !isUnfit(row)),
-        );
+  /** Any new version may have changed `fields`, so a query by a field needs a check of all earlier rows. */
+  async #findEarlier(search: Search): Promise<void> {
+    const { census } = this.#rows;
+    if (search.names.length === 0) {
+      for (const filter of onePerState(search.filters))
+        if (await census.doubtsOf(filter, search.use === 'count')) return this.#findIn(this.#outdated.doubtful, search);
+    } else if (this.#settings.fields) await this.#findIn(this.#outdated.earlier, search);
+    else if ((await census.groupsWith(this.#isEarlier, true)).length > 0)
+      throw incompleteError(
+        `This instance cannot select the entities "${this.#settings.name}" by a field, because some have the fields of an earlier version; give it the option fields of the hosts, or call migrateAll().`,
+      );
+  }
+
+  async #findIn(rows: OutdatedRows, search: Search): Promise<void> {
+    for await (const page of rows.find(search.filters, search.names, search.use === 'page')) this.#decide(search, page);
+  }
+
+  /** Judges the rows of an early release, which do not tell their version. */
+  async #findUnversioned(search: Search, filter: RowFilter): Promise<void> {
+    const { census, stored } = this.#rows;
+    const { groups, has } = await census.doubtful(filter, false);
+    if (groups.every(({ details }) => details)) return;
+    for await (const page of searchPages(stored, { lacks: [] })) await this.#judge(search, page.filter(has));
   }
 
   async #findLacking(search: Search, { state, status }: RowFilter, names: readonly string[]): Promise<void> {
@@ -188,12 +191,7 @@ export class QueryGaps {
       if (isFirst && !this.#table.keepsDetails) await checkFieldsExist(rows, [], 'condition');
       const computed = await this.#judge(search, page);
       const hasGains = computed.some(({ row }) => names.every((name) => hasField(row, name)));
-      if (isFirst && !hasGains) {
-        if (!(await this.prove(names, search))) return;
-        // `fields` returns these names only for some entities, so `migrateAll` would never end a failure.
-        if (search.use === 'page' && computed.length === LOAD_PAGE)
-          return this.#flag(search, 'Let the option fields return the same names for every entity.');
-      }
+      if (isFirst && !hasGains) await this.prove(names, search.use);
       isFirst = false;
     }
   }
@@ -234,63 +232,45 @@ export class QueryGaps {
     const fresh = computed.filter(({ row }) => !ids.has(row.id));
     if (use === 'page' && ids.size + fresh.length > MAX_COMPUTED)
       throw incompleteError(
-        `A served list cannot be read, because over ${MAX_COMPUTED} of the entities "${this.#settings.name}" have missing or outdated fields; call migrateAll().`,
+        `A served list cannot be read, because over ${MAX_COMPUTED} of the entities "${this.#settings.name}" have missing or outdated states or fields; call migrateAll(), and let the option fields return the same names for every entity.`,
       );
     for (const each of fresh) {
-      const { row, obstacle } = each;
-      if (obstacle === 'later') {
-        this.#meetLaterVersion(search);
-        continue;
-      }
-      this.#checkDecides(search, each);
-      if (obstacle === 'unfit') this.#meetUnfit(search);
+      const { row } = each;
+      const unknown = search.filters.map((filter) => this.#unknownFor(filter, search, each));
+      // One filter that surely selects the row decides.
+      const isSelected = search.filters.some((filter, at) => !unknown[at] && predicateOf(filter)(row));
+      const what = unknown.find(Boolean);
+      if (what !== undefined && !isSelected) throw this.#undecidedError(each, what);
       ids.add(row.id);
-      if (search.passes(row)) matches.set(row.id, row);
+      if (isSelected) matches.set(row.id, row);
     }
   }
 
-  /** @throws SynodError `ENTITY_QUERY_INCOMPLETE` if a row lacks what the query needs, even after its computation. */
-  #checkDecides({ filters, names }: Search, { row, hasFields, obstacle, error }: ComputedRow): void {
-    const [filter = {}] = filters;
-    const lacking = hasFields ? undefined : names.find((name) => !hasField(row, name));
-    const lacksDetails = needsTimes(filter)
-      ? row.details?.updatedAt === undefined
-      : needsDetails(filter) && !row.details;
-    if (lacking === undefined && !lacksDetails) return;
-    const what = lacking === undefined ? 'its times and version' : `the field ${JSON.stringify(lacking)}`;
+  /** Names what a filter needs and a computed row lacks, unless the filter's other conditions rule the row out. */
+  #unknownFor(filter: RowFilter, { names }: Search, { row, hasFields, hasUnknownStates }: ComputedRow) {
+    if (needsTimes(filter) ? row.details?.updatedAt === undefined : needsDetails(filter) && !row.details)
+      return 'its times and version';
+    const { map } = this.#rows;
+    const { state } = filter;
+    const mayBeIn = (path: string) => !map.isForeign(path) && (row.status !== 'done' || map.mayBeFinal(path));
+    const lacksState = !!hasUnknownStates && state !== undefined && !row.states.includes(state) && mayBeIn(state);
+    const lacking = hasFields ? [] : names.filter((name) => !hasField(row, name));
+    if (!lacksState && lacking.length === 0) return undefined;
+    const where = Object.fromEntries(Object.entries(filter.where ?? {}).filter(([name]) => !lacking.includes(name)));
+    if (!predicateOf({ ...filter, where, ...(lacksState && { state: undefined, enteredBefore: undefined }) })(row))
+      return undefined;
+    return lacksState ? 'its state' : `its field ${JSON.stringify(lacking[0])}`;
+  }
+
+  #undecidedError({ row, obstacle, error }: ComputedRow, what: string): SynodError {
     const advice = {
-      threw: `, and the option fields fails for it (${describeError(error)}); correct that function`,
-      unfit: ', and does not fit the machine; add a migration, or delete it',
-      unreadable: ', and cannot be read; repair or delete it',
-      later: '; query on a later version',
-      none: '; call migrateAll() on an instance with the options of the hosts',
+      threw: `the option fields fails for it (${describeError(error)}); correct that function`,
+      unfit: 'it does not fit the machine; add or correct a migration, or delete it',
+      unreadable: 'it cannot be read; repair or delete it',
+      later: 'a later version has stored it; deploy that version, or delete it',
+      none: 'it was stored without that; call migrateAll() on an instance with the options of the hosts',
     }[obstacle ?? 'none'];
     const label = entityLabel(this.#settings.name, idOfRow(row.id));
-    throw incompleteError(
-      `A query cannot judge the entity ${label}, which was stored without ${what}${advice}.`,
-      error,
-    );
-  }
-
-  /** While a later version runs, that one can answer. After a rollback, its entities are stranded. */
-  #meetLaterVersion(search: Search): void {
-    const { name, version } = this.#settings;
-    const running = runningVersionOf(this.#ownership.table$.value, version);
-    if (running > version && search.use !== 'page')
-      throw new SynodError(
-        'ENTITY_TOO_NEW',
-        `Version ${version} cannot select the entities "${name}" by state or field, because version ${running} may have changed these; query on that version.`,
-      );
-    this.#flag(search, `A later version than ${version} may have changed their states or fields; query on that one.`);
-  }
-
-  #meetUnfit(search: Search): void {
-    this.#flag(search, 'Some do not fit the machine, and count with their stored states and fields; add a migration.');
-  }
-
-  #flag({ markIncomplete }: Pick<GapQuery, 'markIncomplete'>, why: string): void {
-    const { name, warn } = this.#settings;
-    warn('ENTITY_QUERY_INCOMPLETE', `A query of the entities "${name}" may be incomplete. ${why}`);
-    markIncomplete();
+    return incompleteError(`A query cannot judge the entity ${label} by ${what}, because ${advice}.`, error);
   }
 }

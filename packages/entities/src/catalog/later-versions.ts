@@ -50,21 +50,31 @@ export class LaterVersions {
       this.#refreshAt = clock.now() + REFRESH_MS;
     }
     const running = runningVersionOf(this.#ownership.table$.value, version);
-    const newest = running > version ? running : await this.#newestStored();
-    return newest > version && !pathsAddedAfter(this.#settings, await this.#readersOf(newest));
+    if (running > version && !(await this.#isUnreadable(running))) return false;
+    // A version that runs hides nothing until it has stored a row.
+    const newest =
+      this.#readers.has(running) && running > version ? running : await this.#newestStored(running > version);
+    return newest > version && this.#isUnreadable(newest);
   }
 
-  /** The highest version that has left rows behind after a rollback, or else this instance's own. */
-  async #newestStored(): Promise<number> {
+  async #isUnreadable(version: number): Promise<boolean> {
+    return !pathsAddedAfter(this.#settings, await this.#readersOf(version));
+  }
+
+  /** The highest version that has stored a row, and at least this instance's own. */
+  async #newestStored(isRunning: boolean): Promise<number> {
     const { clock, version } = this.#settings;
     const { shards } = this.#ownership.table$.value;
     if (!shards.some((shard) => shard.version > version)) return version;
     const tokens = shards.reduce((sum, { token }) => sum + token, 0);
     const last = this.#counted;
-    if (last?.tokens === tokens && (last.newest === version || clock.now() < last.at + RECOUNT_MS)) return last.newest;
+    if (!isRunning && last?.tokens === tokens && (last.newest === version || clock.now() < last.at + RECOUNT_MS))
+      return last.newest;
     const groups = await this.#rows.census.take();
     const newest = groups.reduce((highest, { details }) => Math.max(highest, details?.version ?? 0), version);
-    this.#counted = { tokens, at: clock.now(), newest };
+    this.#counted = isRunning ? undefined : { tokens, at: clock.now(), newest };
+    // The pause must not hide a row that the count has found.
+    if (isRunning && newest > version) this.#searchAt = -Infinity;
     return newest;
   }
 

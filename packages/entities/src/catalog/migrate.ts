@@ -7,7 +7,7 @@ import { type EntityState, isParkedAsUnfit, stateIfReadable, versionOf } from '.
 import { silentView } from '../row/view.ts';
 import type { EntitySettings } from '../settings/settings.ts';
 import type { BatchedTable } from '../table/batched-table.ts';
-import { idOfRow } from '../values/ids.ts';
+import { idOfRow, rowIdOf, shardOfRow } from '../values/ids.ts';
 import { packCaller } from '../values/values.ts';
 import { pagesOfRows, type QueriedTable, requestPageOf } from './rows.ts';
 import { StateMap } from './state-map.ts';
@@ -86,6 +86,12 @@ export async function migrateEntities(
     await migratePage(page, after);
     after = page.at(-1)?.id;
     await onProgress?.({ ...progress });
+  }
+  if (progress.migrated > 0) {
+    let id = 0;
+    while (shardOfRow(rowIdOf(String(id)), settings.shards) !== 0) id++;
+    // The owner of shard 0 counts the stranded entities. Without this request, it only does so later.
+    await calls.request(String(id), { type: 'read', isMigration: true, endsMigration: true }).catch(() => {});
   }
   if (awaitingResume > 0)
     settings.warn(

@@ -89,7 +89,7 @@ export async function groupRows(table: QueriedTable, filter: RowFilter): Promise
 export const totalOf = (groups: readonly RowGroup[]): number => groups.reduce((sum, { count }) => sum + count, 0);
 
 /** Selects the rows in the filter's state and status that lack a column for its other conditions. */
-const unknownRowsOf = ({ state, status, where = {} }: RowFilter) => ({
+export const unknownRowsOf = ({ state, status, where = {} }: RowFilter) => ({
   state,
   status,
   lacks: Object.keys(where),
@@ -107,7 +107,7 @@ export async function countUnknownRows(table: QueriedTable, filter: RowFilter): 
   return unknown;
 }
 
-/** Marks the query of a list in a page. A field that no entity has makes that list incomplete, instead of failing. */
+/** Marks the query of a list in a page. It may use a field that no entity has yet, and computes only so many rows. */
 export const FOR_PAGE = Symbol.for('synod.listForPage');
 
 export const isMissingField = (error: unknown): error is SynodError =>

@@ -30,7 +30,7 @@ const MAX_CACHED = 10_000;
 
 const isWithin = (path: string, ancestor: string): boolean => `${path}.`.startsWith(`${ancestor}.`);
 
-const areSame = (a: readonly string[], b: readonly string[]): boolean =>
+export const areSame = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((path) => b.includes(path));
 
 const hasWork = ({ after, invoke, always = [] }: AnyStateNode): boolean =>

@@ -107,6 +107,13 @@ export class StrandedMonitor {
     this.#schedule(SETTLE_MS);
   }
 
+  /** Call it when entities may have ceased to be stranded. */
+  recount(): void {
+    if (Object.values(this.counts).some(Boolean)) this.#schedule(0);
+    // A look in progress may have counted them.
+    else if (this.#restingTokens === undefined) this.lookSoon();
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#found = nothingStranded();

@@ -134,12 +134,16 @@ async function startInstance(
   const keptMessages = keptMessagesOf(kind, { server, ownership, isClosed: () => peers.get(name)?.table !== table });
   const changes = new ChangeFeed(settings, server, ownership);
   const rows = kindRowsOf(settings, table, opened, ownership, changes.shapes);
-  const { indexList, pagesInTrouble, ...catalog } = catalogOf(settings, { table, opened, ownership, calls }, rows);
+  const { indexList, pagesInTrouble, exactPages, ...catalog } = catalogOf(
+    settings,
+    { table, opened, ownership, calls },
+    rows,
+  );
   const { summary } = catalog;
   const get = (id: string) => api.get(id);
   // A client sends no heartbeats that would renew its table.
   const refreshOwnership = () => settings.isHost || ownership.refresh();
-  const inspected = { status, peers, keptMessages, summary, pagesInTrouble, get, refreshOwnership };
+  const inspected = { status, peers, keptMessages, summary, pagesInTrouble, exactPages, get, refreshOwnership };
   cleanUps.push(exposeEntitiesToInspector(settings, kind, rows, inspected), () => changes.close());
   cleanUps.push(await listen().catch(abort));
   const monitor = new StrandedMonitor(server, rows, opened);
@@ -234,6 +238,7 @@ function addPeer(server: EntityServer, calls: EntityCalls, ownership: Ownership,
       return runningVersionOf(ownership.table$.value, version);
     },
     versionsChanged: () => monitor.lookSoon(),
+    migrationEnded: () => monitor.recount(),
     request: (id, operation) => calls.request(id, operation),
   });
   const following = ownership.table$.subscribe((each) => monitor.follow(each));

@@ -4,7 +4,7 @@ import type { EntityTrouble } from '../api/trouble-types.ts';
 import { countsOfGroups } from '../catalog/results.ts';
 import { groupRows, pagesOfRows, searchRows } from '../catalog/rows.ts';
 import { entryTimeOf, longestStays } from '../contract/filter.ts';
-import type { EntityFields, EntityRow, RowFilter, SearchQuery } from '../contract/store.ts';
+import type { EntityFields, EntityRow, EntitySummary, RowFilter, SearchQuery } from '../contract/store.ts';
 import { decodeRecord } from '../history/format.ts';
 import { callFailureOf } from '../row/marks.ts';
 import { type EntityState, stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
@@ -85,9 +85,8 @@ function rowFiltersOf({ settings }: InspectedEntities, filter: DashboardFilter):
 async function* matchingPages(entities: InspectedEntities, filter: DashboardFilter) {
   const causeOf = createCauseFinder(entities.settings);
   const filters = rowFiltersOf(entities, filter);
-  const sources = filter.trouble
-    ? [entities.pagesInTrouble(filter.trouble, filters)]
-    : filters.map((each) => pagesOfRows(entities.rows, each));
+  const pagesOf = (each: RowFilter) => (each.where ? entities.exactPages([each]) : pagesOfRows(entities.rows, each));
+  const sources = filter.trouble ? [entities.pagesInTrouble(filter.trouble, filters)] : filters.map(pagesOf);
   for (const pages of sources)
     for await (const page of pages)
       yield page.filter((row) => filter.cause === undefined || causeOf(row) === filter.cause);
@@ -102,7 +101,7 @@ export async function searchEntities(
   async function* firstPages() {
     for (const each of rowFiltersOf(entities, filter)) yield searchRows(entities.rows, { ...each, ...query });
   }
-  const storeCanSearch = (filter.cause ?? filter.trouble) === undefined;
+  const storeCanSearch = (filter.cause ?? filter.trouble ?? filter.where?.[0]) === undefined;
   const found = await longestStays(storeCanSearch ? firstPages() : matchingPages(entities, filter), query);
   const shown = [];
   const ids = found.map(({ id }) => id);
@@ -110,7 +109,7 @@ export async function searchEntities(
   for (const summary of found) {
     // The store may have postponed a large row.
     const row = rows.find(({ id }) => id === summary.id) ?? (await table.load([summary.id]))[0];
-    const fields = shownFields(entities, row);
+    const fields = shownFields(entities, row, summary);
     if (searchesHiddenField(filter, fields)) continue;
     shown.push({
       id: idOfRow(summary.id),
@@ -125,9 +124,13 @@ export async function searchEntities(
 }
 
 /** A field may copy a secret under another name. Only the entity's state tells. */
-function shownFields({ settings }: InspectedEntities, row: EntityRow | undefined): EntityFields {
+function shownFields(
+  { settings }: InspectedEntities,
+  row: EntityRow | undefined,
+  { details }: EntitySummary,
+): EntityFields {
   const actor = stateIfReadable(row)?.actor;
-  return actor ? (shownValue(settings, row?.details?.fields ?? {}, actor) as EntityFields) : {};
+  return actor ? (shownValue(settings, details?.fields ?? {}, actor) as EntityFields) : {};
 }
 
 /** Such a row is left out, because it would confirm a guess of the secret. */
@@ -185,9 +188,10 @@ export async function findParked(entities: InspectedEntities, filter: DashboardF
   let total = 0;
   let bytes = 0;
   for await (const page of matchingPages(entities, { ...filter, status: 'parked' }))
-    for (const { id } of page) {
+    for (const summary of page) {
+      const { id } = summary;
       const [row] = filter.where?.length ? await entities.table.load([id]) : [];
-      if (searchesHiddenField(filter, shownFields(entities, row))) continue;
+      if (searchesHiddenField(filter, shownFields(entities, row, summary))) continue;
       total++;
       bytes += Buffer.byteLength(JSON.stringify(id)) + 1;
       if (bytes <= MAX_IDS_BYTES) ids.push(idOfRow(id));

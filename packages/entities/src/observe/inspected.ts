@@ -1,7 +1,7 @@
 import { isExemption, redactValue, SecretPolicy, secretsIn } from '@synod/protocol/internal/secrets';
 import { plainJson, unredactedJson, VIEWER_LIMITS } from '@synod/protocol/internal/trace';
 import type { ActorRecord } from '@synod/statechart/internal/host';
-import type { TroublePages } from '../catalog/catalog.ts';
+import type { ExactPages, TroublePages } from '../catalog/catalog.ts';
 import type { QueriedTable } from '../catalog/rows.ts';
 import type { EntityTable } from '../contract/store.ts';
 import { Redactor } from '../history/redact.ts';
@@ -18,6 +18,7 @@ export interface InspectedEntities {
   readonly rows: QueriedTable;
   readonly peers: OwnerContext['peers'];
   readonly pagesInTrouble: TroublePages;
+  readonly exactPages: ExactPages;
   /** Runs a read of the store. @throws SynodError `ENTITY_BUSY` if the inspector has too many open. */
   limited<T>(read: () => Promise<T>): Promise<T>;
 }

@@ -31,7 +31,7 @@ const ACTION_TIMEOUT_MS = 4_000;
 const COUNTS = { kind: 'counts' };
 
 type Instance = Pick<EntitiesApi, 'status' | 'get' | 'keptMessages' | 'summary'> &
-  Pick<InspectedEntities, 'peers' | 'pagesInTrouble'> & { refreshOwnership(): unknown };
+  Pick<InspectedEntities, 'peers' | 'pagesInTrouble' | 'exactPages'> & { refreshOwnership(): unknown };
 
 /** Lets `publishTrace` reach the entities. Reads wake none of them. Returns a function that removes this access. */
 export function exposeEntitiesToInspector(
@@ -41,7 +41,7 @@ export function exposeEntitiesToInspector(
   instance: Instance,
 ) {
   const { system, name, machine } = settings;
-  const { status, get, peers, pagesInTrouble } = instance;
+  const { status, get, peers, pagesInTrouble, exactPages } = instance;
   const table = kind.opened;
   let reads = 0;
   const limited = <T>(read: () => Promise<T>): Promise<T> => {
@@ -51,7 +51,7 @@ export function exposeEntitiesToInspector(
     return result.finally(() => reads--);
   };
   const rows = map.hasMigrations ? migratedRows(table, map, () => census.isCurrent) : table;
-  const inspected = { settings, table, rows, peers, pagesInTrouble, limited };
+  const inspected = { settings, table, rows, peers, pagesInTrouble, exactPages, limited };
   const scans = new PacedScans();
   const scan = async (query: object, run: () => Promise<unknown>, pace = scans) => {
     const { failure, ...latest } = await pace.read(JSON.stringify(query), run);
@@ -100,7 +100,8 @@ export function exposeEntitiesToInspector(
       const { result, ...answer } = await scan(query, async () => {
         const found = await searchEntities(inspected, query);
         if (!query.filter.trouble) checkCounts(found, query);
-        const doubts = await census.doubtsOf({ state, status, version, where: Object.fromEntries(where) }, false);
+        // A search by a field is exact, or fails.
+        const doubts = where.length > 0 ? 0 : await census.doubtsOf({ state, status, version }, false);
         return { result: found, ...(doubts > 0 && { isIncomplete: true }) };
       });
       return { ...answer, ...(result as object | undefined) };

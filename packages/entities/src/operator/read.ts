@@ -6,7 +6,15 @@ import type { EntityTrouble, TroubleSummary } from '../api/trouble-types.ts';
 import { filterOfQuery } from '../catalog/conditions.ts';
 import { countsOfGroups, listedEntityOf } from '../catalog/results.ts';
 import { correctedPages, correctedRow, type Rollback } from '../catalog/rollback.ts';
-import { countUnknownRows, groupPages, groupRows, pagesOfRows, totalOf } from '../catalog/rows.ts';
+import {
+  countUnknownRows,
+  groupPages,
+  groupRows,
+  pagesOfRows,
+  searchRows,
+  totalOf,
+  unknownRowsOf,
+} from '../catalog/rows.ts';
 import { summarize } from '../catalog/summary.ts';
 import type { TroubleSource } from '../catalog/trouble-source.ts';
 import { troubledPages } from '../catalog/troubled-rows.ts';
@@ -20,7 +28,7 @@ import { stateIfReadable, stateOfRow, versionOf } from '../row/state.ts';
 import { storedSnapshotOf } from '../row/stored-snapshot.ts';
 import { loadWaiting } from '../row/waiting.ts';
 import { entityLabel, entityNotFoundError } from '../shared/errors.ts';
-import { checkEntityId, rowIdOf } from '../values/ids.ts';
+import { checkEntityId, idOfRow, rowIdOf } from '../values/ids.ts';
 import { decodeStored } from '../values/values.ts';
 import type { StoredKind } from './store-access.ts';
 
@@ -95,12 +103,17 @@ export async function* listStored(kind: StoredKind, { trouble, ...query }: Entit
 export async function warningsOf(kind: StoredKind, query: EntityListQuery): Promise<string[]> {
   const { name, opened } = kind;
   const warnings: string[] = [];
-  const unknown = await countUnknownRows(opened, filterOfQuery({ ...query, trouble: undefined }));
-  if (unknown > 0)
+  const filter = filterOfQuery({ ...query, trouble: undefined });
+  const unknown = await countUnknownRows(opened, filter);
+  if (unknown > 0) {
+    const ids = (await searchRows(opened, { ...unknownRowsOf(filter), limit: 3 })).map(({ id }) =>
+      JSON.stringify(idOfRow(id)),
+    );
     throw new SynodError(
       'ENTITY_QUERY_INCOMPLETE',
-      `The filter cannot judge ${unknown} of the entities "${name}", which lack its fields or times; migrate them.`,
+      `The filter cannot judge ${unknown} of the entities "${name}", such as ${ids.join(', ')}, which lack its fields or times; migrate them. If that fails for one, correct its migration or the option fields, delete it, or leave it out with --state or --status.`,
     );
+  }
   const rollback = await rollbackOf(kind);
   const isByContent = (query.state ?? query.where) !== undefined && query.version === undefined;
   const current = isByContent ? (rollback?.running ?? (await kind.access.newestVersion?.(name)) ?? 0) : 0;

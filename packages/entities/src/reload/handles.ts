@@ -2,7 +2,6 @@ import { isSynodError } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import { describeError, processWide } from '@synod/statechart/internal';
 import { Observable } from 'rxjs';
-import type { EntityList } from '../api/list-types.ts';
 import type { EntitiesApi, EntityApi } from '../api/types.ts';
 import { type EntitiesParts, partsOfEntities } from '../client/parts.ts';
 import { checkNumericOption, type EntitySettings } from '../settings/settings.ts';
@@ -22,13 +21,8 @@ export async function openReloadable(settings: EntitySettings, open: OpenInstanc
   const following: EntitiesApi = {
     name,
     get: (id) => followingEntity(kind, clock, id),
-    list(query) {
-      let current: EntityList | undefined;
-      async function* read() {
-        current = await kind.call((api) => api.list(query));
-        yield* current;
-      }
-      return Object.defineProperty(read(), 'incomplete', { get: () => current?.incomplete });
+    async *list(query) {
+      yield* await kind.call((api) => api.list(query));
     },
     count: (query) => kind.call((api) => api.count(query)),
     summary: () => kind.call((api) => api.summary()),

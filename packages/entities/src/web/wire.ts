@@ -73,8 +73,6 @@ export interface ListFacts {
   readonly countExceeds?: number;
   /** Says that an item or the count could not be shown. */
   readonly error?: EntityProblem;
-  /** Set if the list may lack entities, or have wrong ones, until they are migrated. */
-  readonly incomplete?: true;
 }
 
 /** One page of a list. `next` is the cursor of the next page. */

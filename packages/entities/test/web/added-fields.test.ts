@@ -68,7 +68,7 @@ describe.each([true, false])('after a migration with adds, an old instance with 
     expect(await (await request('GET -?list=open')).json()).toEqual({
       items: [expect.objectContaining({ id: '1', view })],
     });
-    expect(await world.settle(old.count({ state: 'open' }))).not.toHaveProperty('incomplete');
+    expect(await world.settle(old.count({ state: 'open' }))).toMatchObject({ total: 1 });
     const next = messagesOf(await request('POST -', { ids: ['1'] }));
     expect(await world.settle(next())).toEqual(expect.objectContaining({ id: '1', view }));
     expect(await (await request('POST 1', PAY)).json()).toHaveProperty('view', { ...view, value: 'paid' });

@@ -100,10 +100,9 @@ describe('a list', () => {
     [{ where: { team: 'a' } }, []],
     [{ where: { team: 'a' }, orderBy: 'createdAt' }, []],
     [{ orderBy: { field: 'team' }, descending: true }, [2, 0]],
-  ])('%j is incomplete while no entity has its field', async (query, ids) => {
+  ])('%j is served while no entity has its field', async (query, ids) => {
     const { get, logs } = await servedLists(4, { lists: { all: () => query } });
-    for (const _ of range(2))
-      expect(await get('ann', 'list=all')).toMatchObject({ status: 200, ids, incomplete: true });
+    for (const _ of range(2)) expect(await get('ann', 'list=all')).toMatchObject({ status: 200, ids });
     expect(logs.map(({ text }) => text)).toContainEqual(expect.stringContaining('"team", because no entity has'));
   });
 

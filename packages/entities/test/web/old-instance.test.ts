@@ -61,10 +61,10 @@ describe.each([true, false])('an old instance with host: %s', (host) => {
     expect(world.logs).toContainEqual(expect.objectContaining({ ...TOO_NEW, node: 'old' }));
   });
 
-  it('marks its served lists as incomplete, and refuses its own queries by state', async () => {
+  it('refuses its served lists, and its own queries by state', async () => {
     const { world, old, call } = await deployment(host);
     for (const list of ['toReview', 'all'])
-      expect(await call(`GET -?list=${list}`)).toEqual({ status: 200, items: [], incomplete: true });
+      expect(await call(`GET -?list=${list}`)).toMatchObject({ ...TOO_NEW, status: 503 });
     await expect(world.settle(old.count({ state: 'review' }))).rejects.toMatchObject(TOO_NEW);
   });
 
@@ -215,11 +215,26 @@ it('a page does not back off while its streams reach old instances', async () =>
   await vi.waitFor(check, { timeout: 25_000, interval: 20 });
 }, 30_000);
 
-it('a query stays incomplete after a rollback', async () => {
+it('a list fails after a rollback, until the stranded entity that it may have is gone', async () => {
   const { world, old, call } = await deployment(true);
   await world.shutdown('new');
   await world.settle(old.get('2').create({}));
-  expect(await call('GET -?list=toReview')).toMatchObject({ items: [{ id: '2' }], incomplete: true });
+  expect(await call('GET -?list=toReview')).toMatchObject({ status: 500 });
+  await world.settle(old.get('1').delete());
+  expect(await call('GET -?list=toReview')).toMatchObject({ items: [{ id: '2' }] });
+});
+
+it('an old instance serves its lists until the new version has stored an entity', async () => {
+  const world = new TestInstances();
+  const old = await world.open('old', machineWith('review'));
+  await world.settle(old.get('1').create({}));
+  const current = await world.open('new', machineWith('waiting'), RENAMING);
+  await world.clock.advance(20_000);
+  const api = apiOf(old, 'isPrivate');
+  const status = async () => (await world.settle(api(requestOf('ann', 'GET -?list=toReview')))).status;
+  expect(await status()).toBe(200);
+  await world.settle(current.migrateAll());
+  expect(await status()).toBe(503);
 });
 
 it('a new instance gives its view no entity whose migration has failed', async () => {
@@ -241,7 +256,7 @@ it('a new instance gives its view no entity whose migration has failed', async (
     expect(await call('GET secret')).toMatchObject(parked);
     expect(await call('POST secret', APPROVE)).toMatchObject(parked);
     expect(await call('GET open')).toMatchObject({ view: { value: 'review' }, status: 200 });
-    expect(await call('GET -?list=all')).toMatchObject({ items: [{ id: 'open' }], incomplete: true });
+    expect(await call('GET -?list=all')).toMatchObject({ status: 500 });
   };
   await check();
   // An event stores the entity as parked.
@@ -249,21 +264,24 @@ it('a new instance gives its view no entity whose migration has failed', async (
   await check();
 });
 
-it.each([
-  { cart: 'basket' },
-  { expired: 'lapsed' },
-])('a new instance refuses a finished entity that does not fit, if its migration maps %j', async (states) => {
-  const world = new TestInstances();
-  const first = createMachine({
-    id: 'claim',
-    initial: 'cart',
-    states: { cart: { on: { APPROVE: 'expired' } }, expired: { type: 'final' } },
-  });
-  const old = await world.open('old', first);
-  await world.settle(old.get('1').create());
-  await world.settle(old.get('1').send(APPROVE));
-  await world.shutdown('old');
-  const current = await world.open('new', machineWith('basket'), { version: 2, migrate: { 1: { states } } });
-  const response = await world.settle(apiOf(current, 'isHidden')(requestOf('ann', 'GET 1')));
-  expect({ ...(await response.json()), status: response.status }).toMatchObject({ status: 409, code: 'ENTITY_PARKED' });
-});
+it.each([{ cart: 'basket' }, { expired: 'lapsed' }])(
+  'a new instance refuses a finished entity that does not fit, if its migration maps %j',
+  async (states) => {
+    const world = new TestInstances();
+    const first = createMachine({
+      id: 'claim',
+      initial: 'cart',
+      states: { cart: { on: { APPROVE: 'expired' } }, expired: { type: 'final' } },
+    });
+    const old = await world.open('old', first);
+    await world.settle(old.get('1').create());
+    await world.settle(old.get('1').send(APPROVE));
+    await world.shutdown('old');
+    const current = await world.open('new', machineWith('basket'), { version: 2, migrate: { 1: { states } } });
+    const response = await world.settle(apiOf(current, 'isHidden')(requestOf('ann', 'GET 1')));
+    expect({ ...(await response.json()), status: response.status }).toMatchObject({
+      status: 409,
+      code: 'ENTITY_PARKED',
+    });
+  },
+);

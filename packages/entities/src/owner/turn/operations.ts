@@ -37,8 +37,9 @@ type Performed = Promise<StoredSnapshot | null | undefined> | undefined;
 export function performRequest(entity: LoadedEntity, work: QueuedWork, request: NumberedRequest): Performed {
   const { row } = entity;
   const { receipt, isAlone } = work;
-  const { type, event, sender, isMigration, storesWakeTime } = request.operation;
+  const { type, event, sender, isMigration, storesWakeTime, endsMigration } = request.operation;
   if (type === 'read' || type === 'watch') {
+    if (endsMigration) row.host.context.peers.get(row.host.context.name)?.migrationEnded();
     entity.checkUsable();
     if (storesWakeTime) storeWakeTime(entity);
     return isMigration ? migrateEntity(entity, request.operation) : undefined;

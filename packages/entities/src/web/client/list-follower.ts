@@ -177,7 +177,6 @@ export class ListFollower implements FollowedList {
       isLoadingMore: this.#request.limit > this.#answeredLimit,
       count: content?.count,
       countExceeds: content?.countExceeds,
-      incomplete: content?.incomplete,
       connection,
       error: this.#error,
     });

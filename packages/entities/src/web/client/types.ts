@@ -120,7 +120,7 @@ export interface LiveListState<TTypes extends ServedTypes = ServedTypes, TRow = 
   readonly count: number | undefined;
   /** Replaces `count` if there are more items than this number, which is 1,000. */
   readonly countExceeds?: number | undefined;
-  /** Set if the list may lack items, or have wrong ones, until the server has migrated its entities. */
+  /** @deprecated It is never set, because a list is exact or has an `error`. */
   readonly incomplete?: true | undefined;
   /** `live` while the items follow the changes of all users. */
   readonly connection: LiveEntityState['connection'];

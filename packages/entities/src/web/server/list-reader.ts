@@ -2,7 +2,7 @@ import { inspect } from 'node:util';
 import { unlessThrown } from '@synod/statechart/internal';
 import type { EntitySnapshot } from '../../api/snapshot-types.ts';
 import { isUnmigrated } from '../../client/snapshot-copy.ts';
-import { entityTooNewError } from '../../shared/errors.ts';
+import { entityLabel, entityTooNewError } from '../../shared/errors.ts';
 import { fingerprint } from '../../values/ids.ts';
 import { type EntityProblem, type ListFacts, MAX_PAGE_ITEMS, type TaggedItem } from '../wire.ts';
 import type { Listing, ListQuery, ListStore, StoredEntity } from './list-store.ts';
@@ -43,10 +43,6 @@ interface Verdict {
   readonly snapshot?: EntitySnapshot;
   readonly item?: TaggedItem;
   readonly error?: EntityProblem;
-  /** Set if only a later version can tell whether the caller may see the entity. */
-  readonly isTooNew?: true;
-  /** Set if that can be told only after a corrected migration. */
-  readonly isUnmigrated?: true;
 }
 
 /**
@@ -108,12 +104,8 @@ export class ListReader {
     const { verdicts, isCutOff } = await this.#scan(read);
     const visible = verdicts.filter(({ isVisible }) => isVisible);
     let error = verdicts.find((verdict) => verdict.error)?.error;
-    const hasTooNew = verdicts.some(({ isTooNew }) => isTooNew);
-    const isIncomplete = hasTooNew || verdicts.some((verdict) => verdict.isUnmigrated) || this.#listing?.incomplete;
     if (isCutOff) {
-      const failure = hasTooNew
-        ? entityTooNewError(this.#service.instance)
-        : appError(query.label, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
+      const failure = appError(query.label, `"view" hides over ${MAX_HIDDEN} of its entities; narrow its query.`);
       if (visible.length <= limit) throw failure;
       error = this.#service.report(failure);
     }
@@ -123,7 +115,6 @@ export class ListReader {
       hasMore: visible.length > limit,
       ...(this.#options.count && !isCutOff && count),
       ...(error && { error }),
-      ...(isIncomplete && { incomplete: true }),
     };
   }
 
@@ -197,9 +188,15 @@ export class ListReader {
       if (this.#service.report(cause).status !== 500) throw cause;
       return { isVisible: false };
     }
-    if (stored?.snapshot.isTooNew) return { isVisible: false, isTooNew: true };
+    if (stored?.snapshot.isTooNew) throw entityTooNewError(this.#service.instance);
     if (!stored || !query.mayMatch(stored.row)) return undefined;
-    if (isUnmigrated(stored.snapshot)) return { isVisible: false, isUnmigrated: true };
+    if (isUnmigrated(stored.snapshot)) {
+      const label = entityLabel(this.#service.instance.name, id);
+      throw appError(
+        query.label,
+        `Its entity ${label} does not fit the machine; add or correct a migration, or delete it.`,
+      );
+    }
     if (isShown) return this.#show(id, stored.snapshot);
     try {
       return { isVisible: this.#service.viewOf(id, stored.snapshot, caller, this.#options.view) !== undefined };

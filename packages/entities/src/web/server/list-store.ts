@@ -7,6 +7,8 @@ import { SnapshotCopy } from '../../client/snapshot-copy.ts';
 import type { EntityRow, EntitySummary, RowOrder } from '../../contract/store.ts';
 import { appError, type EntityService } from './service.ts';
 
+const TEMPORARY = ['ENTITY_STORE_UNAVAILABLE', 'ENTITY_TOO_NEW', 'SYSTEM_STOPPED'];
+
 /** A checked query of a list. */
 export interface ListQuery {
   /** Names the list in the log. */
@@ -24,7 +26,6 @@ export interface Listing {
   readonly entities: readonly Pick<ListedEntity, 'id' | 'cursor'>[];
   /** Whether the query has no further ones. */
   readonly isWhole: boolean;
-  readonly incomplete: true | undefined;
 }
 
 export interface StoredEntity {
@@ -70,10 +71,10 @@ export class ListStore {
         if (!found.has(id)) found.set(id, cursor === undefined ? { id } : { id, cursor });
         if (found.size >= size) break;
       }
-      return { entities: [...found.values()], isWhole: found.size < size, incomplete: list.incomplete };
+      return { entities: [...found.values()], isWhole: found.size < size };
     } catch (error) {
       // Any other failure is a mistake in the app's query.
-      const isTemporary = isSynodError(error, 'ENTITY_STORE_UNAVAILABLE') || isSynodError(error, 'SYSTEM_STOPPED');
+      const isTemporary = isSynodError(error) && TEMPORARY.includes(error.code);
       throw isTemporary ? error : appError(label, error);
     }
   }

@@ -93,9 +93,8 @@ export class ListWatch implements ListFollower {
     return this.#state !== this.#sentState;
   }
 
-  /** Whether the last read has failed, or may lack entities. */
-  get isIncomplete(): boolean {
-    return !!this.#outcome && ('error' in this.#outcome || !!this.#outcome.result.incomplete);
+  get hasFailed(): boolean {
+    return !!this.#outcome && 'error' in this.#outcome;
   }
 
   /** The difference from the last message. A slow reader skips the states in between. */
@@ -124,8 +123,8 @@ export class ListWatch implements ListFollower {
     if (!query) return;
     if (!isComplete) this.#noteChange(undefined);
     for (const { id, before, after } of changes) {
-      // The query cannot judge the row of a later version, which makes the list incomplete.
-      const isNewer = !this.isIncomplete && (after?.details?.version ?? 0) > this.#instance.version;
+      // The query may be unable to judge the row of a later version.
+      const isNewer = (after?.details?.version ?? 0) > this.#instance.version;
       // The reader may know the entity from an earlier query.
       if (isNewer || query.mayMatch(before) || query.mayMatch(after) || this.#reader?.has(id)) this.#noteChange(id);
     }

@@ -146,7 +146,7 @@ export class ViewStream {
     const hasNewerHost = newestStayingVersion(ownership()) > version;
     const isOld = ageMs > HEARTBEAT_MS;
     if ([...this.#watches.values()].some(({ snapshot }) => snapshot?.isTooNew)) return hasNewerHost || isOld;
-    return hasNewerHost && isOld && [...this.#lists.values()].some(({ isIncomplete }) => isIncomplete);
+    return hasNewerHost && isOld && [...this.#lists.values()].some(({ hasFailed }) => hasFailed);
   }
 
   #leaveSoon(): void {
