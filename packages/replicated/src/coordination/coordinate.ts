@@ -15,6 +15,7 @@ import type { ElectOptions, LeaderJob } from './elections.ts';
 import { LeaseExpiry } from './expiry.ts';
 import type { Lock, LockOptions } from './locks.ts';
 import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableGroup } from './names.ts';
+import { SingletonRoutes } from './singleton-routes.ts';
 import { type Singleton, singleton } from './singletons.ts';
 
 /** The options of `coordinate`. */
@@ -98,10 +99,14 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   });
   const { elections } = coordinator;
   const local$ = new BehaviorSubject<readonly string[]>([]);
+  const routes = new SingletonRoutes({ system, clock, gate: `${name}:singletons` }, log.state$);
   let closing: Promise<void> | undefined;
   const close = () => {
     expiry.close();
-    closing ??= coordinator.close().then(() => log.close());
+    closing ??= coordinator.close().then(() => {
+      routes.close();
+      return log.close();
+    });
     return closing;
   };
   system.beforeShutdown(close);
@@ -119,10 +124,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
       return coordinator.lock(lock, ...given);
     },
     singleton: (actor, logic, ...[spawn = {}]) =>
-      singleton(
-        { system, clock, elections, state$: log.state$, local$ },
-        { name: actor, logic, options: spawn as SpawnOptions },
-      ),
+      singleton({ system, clock, elections, routes, local$ }, { name: actor, logic, options: spawn as SpawnOptions }),
     changeMembers: (...call) => log.changeMembers(...call),
     members$: log.members$,
     status: () => log.status(),

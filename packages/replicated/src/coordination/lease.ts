@@ -10,6 +10,11 @@ const RENEWALS = 3;
 /** A process counts as blocked if a timer is late by this part of the lease. */
 const BLOCKED_PART = 0.1;
 
+const leases = new WeakMap<AbortSignal, Lease>();
+
+/** The lease behind the signal of a job. The signal cannot show a loss that follows an abort for another reason. */
+export const leaseOf = (signal: AbortSignal): Lease => leases.get(signal) as Lease;
+
 interface Grant {
   readonly name: string;
   readonly token: number;
@@ -53,6 +58,7 @@ export class Lease {
     this.#renewal = this.#renewLater(requestedAt);
     // Nothing has begun under a lease that expires before it arrives, so that is no loss to log.
     if (this.#remainingMs <= 0) this.#stop(leaseLostError(name));
+    leases.set(this.signal, this);
     checkBeforeRead(this.#controller.signal, () => this.#check());
   }
 

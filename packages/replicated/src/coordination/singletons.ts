@@ -18,19 +18,25 @@ import { BehaviorSubject, filter, firstValueFrom, type Observable } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
 import { checkSingletonArguments } from './arguments.ts';
 import type { Elections, Leadership } from './elections.ts';
-import type { LeaseTable } from './names.ts';
+import { leaseOf } from './lease.ts';
 import { RETRY_MS } from './parts.ts';
+import { routeFullError } from './singleton-route.ts';
+import { leaseKeyOf, type SingletonRoutes } from './singleton-routes.ts';
 import { TOGETHER_MS } from './times.ts';
 import { interruptibleSleep, raceWithAbort } from './waiting.ts';
 
 /** A handle on an actor that runs on one node of the cluster. */
 export interface Singleton<TMachine extends AnyStateMachine = AnyStateMachine> {
   /**
-   * Emits the actor's address as known to this node, starting with the current one.
-   * Null while the actor moves and after it ends.
+   * Emits the actor's address once it runs, starting with the current one. Null while the actor moves and after it
+   * ends.
    */
   readonly address$: Observable<Address | null>;
-  /** Sends a message, at most once. */
+  /**
+   * Sends a message. While the actor moves, the message waits for up to a minute.
+   * An orderly move loses none.
+   * @throws SynodError as `send` of a system; `MAILBOX_FULL` if 10,000 messages wait.
+   */
   send(message: EventOf<TMachine>): void;
   /**
    * Sends a message and waits for the first reply. While the actor moves, the message waits.
@@ -49,7 +55,7 @@ export interface SingletonDeps {
   readonly system: System;
   readonly clock: Clock;
   readonly elections: Elections;
-  readonly state$: Observable<LeaseTable>;
+  readonly routes: SingletonRoutes;
   /** The names of the singletons that run on this node. */
   readonly local$: BehaviorSubject<readonly string[]>;
 }
@@ -76,7 +82,7 @@ const HEALTHY_MS = 300_000;
  * @throws SynodError `NAME_INVALID`, `OPTION_INVALID`; what `spawn` throws on this node.
  */
 export async function singleton(parts: SingletonDeps, definition: SingletonDefinition): Promise<Singleton> {
-  const { system, clock, elections, state$, local$ } = parts;
+  const { system, clock, elections, routes, local$ } = parts;
   const { name, logic, options } = definition;
   if (typeof name !== 'string' || !isActorName(name)) throw nameInvalid(String(name));
   checkSingletonArguments(logic, options, ({ code, message }) => logOf(system)?.warn(code, message));
@@ -88,13 +94,9 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
     !isKept,
     'a singleton keeps nothing on the disk of one node, where it would be out of date when the actor comes back',
   );
-  const key = `actor/${name}`;
   const address$ = new BehaviorSubject<Address | null>(null);
-  const following = state$.subscribe(({ held }) => {
-    const node = held.get(key)?.node;
-    const present = node === undefined ? null : address(name, node);
-    if (present !== address$.value) address$.next(present);
-  });
+  const route = routes.to(name);
+  const following = route.address$.subscribe((present) => present === address$.value || address$.next(present));
   const leaving = new AbortController();
   let hasBegun = false;
   let begin = () => {};
@@ -121,10 +123,10 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
     return pauseMs;
   };
   const running = elections
-    .elect(key, job, { signal: leaving.signal, once: true, togetherMs: TOGETHER_MS }, retry)
+    .elect(leaseKeyOf(name), job, { signal: leaving.signal, once: true, togetherMs: TOGETHER_MS }, retry)
     .finally(() => {
       following.unsubscribe();
-      address$.next(null);
+      if (address$.value !== null) address$.next(null);
       address$.complete();
     });
   // Once the actor has started somewhere, the call has returned, so report errors to the system.
@@ -136,7 +138,12 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
   const present = () => address$.value ?? address(name, system.node);
   return {
     address$: address$.asObservable(),
-    send: (message) => system.send(present(), message),
+    send(message) {
+      if (following.closed || address$.value !== null || typeof message?.type !== 'string')
+        return system.send(present(), message);
+      if (route.isFull) throw routeFullError(name);
+      route.send(address('system', system.node), message);
+    },
     async ask(message, limits) {
       checkOptions('ask', limits, 'timeoutMs');
       return ask(parts, { address$, present }, message, limits);
@@ -150,14 +157,13 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
 
 /** Runs the actor on this node until it ends or the node stops leading. Throws if it cannot start, or is parked. */
 async function runActor(
-  { system, local$ }: SingletonDeps,
+  { system, routes, local$ }: SingletonDeps,
   { name, logic, options }: SingletonDefinition,
-  { signal }: Leadership,
+  { signal, token }: Leadership,
   hasBegun: boolean,
 ): Promise<void> {
-  const lease = {
-    hasExpired: () => signal.aborted && isSynodError(signal.reason, 'LEASE_LOST'),
-  } satisfies LeasedCellOptions;
+  const held = leaseOf(signal);
+  const lease = { hasExpired: () => held.isOver } satisfies LeasedCellOptions;
   const actor = await system.spawn(name, logic, { ...options, ...lease }).catch((error: unknown) => {
     if (hasBegun && !signal.aborted) internalsOf(system).host.crashed(address(name, system.node), error, 'restart');
     throw error;
@@ -166,11 +172,14 @@ async function runActor(
   const parked = new Promise<never>((_, reject) => {
     actor.subscribe({ error: (error) => system.parked.some((each) => each.name === name) && reject(error) });
   });
+  const hosted = routes.host(name, token);
   local$.next([...local$.value, name]);
   const ended = raceWithAbort(firstValueFrom(system.watch(actor.address)), signal).catch(() => {});
   try {
     await Promise.race([parked, ended]);
+    if (signal.aborted && !held.isOver) await Promise.race([hosted.quiesce(), held.ended]);
   } finally {
+    hosted.ended();
     local$.next(local$.value.filter((each) => each !== name));
     await actor.stop();
   }

@@ -1,0 +1,88 @@
+/** @module-tag slow */
+
+import { createMemoryNetwork, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
+import { expect, it, onTestFinished } from 'vitest';
+import { createMachine } from 'xstate';
+import { coordinate } from '../../src/coordination/coordinate.ts';
+
+const NODES = ['a', 'b', 'c'];
+
+/** Three nodes offer to run a singleton that notes its messages. Each message takes `latencyMs`. */
+async function start(latencyMs: number) {
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork({ schedule: (deliver) => void clock.setTimer(deliver, latencyMs) });
+  const log: LogEntry[] = [];
+  const taken: string[] = [];
+  const machine = createMachine({ on: { Note: { actions: ({ event }) => taken.push(event.text) } } });
+  const starting = NODES.map(async (node, seed) => {
+    const options = { node, seed, clock, transport: network.transport() };
+    const system = await createSystem({ ...options, log: (entry) => log.push(entry) });
+    onTestFinished(() => system.kill());
+    const cluster = await coordinate({ system, clock, peers: NODES.filter((other) => other !== node) });
+    const handle = await cluster.singleton('one', machine);
+    const addresses: (string | null)[] = [];
+    handle.address$.subscribe((address) => addresses.push(address));
+    return { system, handle, addresses };
+  });
+  await clock.advance(10_000);
+  const nodes = await Promise.all(starting);
+  const hosts = ({ system, addresses }: (typeof nodes)[number]) => addresses.at(-1) === `one@${system.node}`;
+  const host = nodes.find(hosts) ?? expect.fail('no node runs the singleton');
+  return { clock, log, taken, host, others: nodes.filter((node) => node !== host) };
+}
+
+const lossesOf = (log: LogEntry[]) => log.filter(({ text }) => /\bNote\b|one@/.test(text));
+
+it.each([
+  ['shutdown', 1],
+  ['shutdown', 20],
+  ['stop', 20],
+])('an orderly move by %s, with %i ms for each message, loses and reorders nothing', async (how, latencyMs) => {
+  const { clock, log, taken, host, others } = await start(latencyMs);
+  const sent: string[] = [];
+  for (let count = 0; count < 600; count++) {
+    if (count === 20) void (how === 'stop' ? host.handle.stop() : host.system.shutdown());
+    for (const { system, handle } of others) {
+      sent.push(`${system.node} ${count}`);
+      handle.send({ type: 'Note', text: `${system.node} ${count}` });
+    }
+    await clock.advance(5);
+  }
+  await clock.advance(10_000);
+  for (const { system, addresses } of others) {
+    const own = (text: string) => text.startsWith(system.node);
+    expect(taken.filter(own)).toEqual(sent.filter(own));
+    expect(addresses).toEqual([`one@${host.system.node}`, null, expect.not.stringContaining(`@${host.system.node}`)]);
+  }
+  expect(lossesOf(log)).toEqual([]);
+});
+
+it('announces an address only when the actor runs there', async () => {
+  const { clock, taken, host, others } = await start(1);
+  for (const { system, handle } of others) {
+    const spawn = system.spawn.bind(system);
+    system.spawn = (async (...given: Parameters<typeof spawn>) => {
+      await new Promise<void>((resolve) => clock.setTimer(resolve, 1_000));
+      return spawn(...given);
+    }) as typeof spawn;
+    handle.address$.subscribe((to) => to && system.send(to, { type: 'Note', text: system.node }));
+  }
+  void host.system.shutdown();
+  await clock.advance(10_000);
+  expect(taken.sort()).toEqual(others.flatMap(({ system }) => [system.node, system.node]));
+});
+
+it('keeps at most 10,000 messages, and logs those that have waited for a minute', async () => {
+  const { clock, log, host, others } = await start(1);
+  const [survivor, third] = others as [typeof host, typeof host];
+  await third.system.kill();
+  void host.system.shutdown();
+  await clock.advance(100);
+  const send = () => survivor.handle.send({ type: 'Note', text: 'late' });
+  for (let count = 0; count < 10_000; count++) send();
+  expect(send).toThrow(expect.objectContaining({ code: 'MAILBOX_FULL' }));
+  await clock.advance(59_000);
+  expect(lossesOf(log)).toEqual([]);
+  await clock.advance(1_000);
+  expect(lossesOf(log).at(-1)).toMatchObject({ code: 'MESSAGE_UNDELIVERED', count: 10_000 });
+});
