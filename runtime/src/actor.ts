@@ -1,4 +1,4 @@
-import { type Address, actorOf, type Message } from '@synod/protocol';
+import { type Address, type AddressOf, actorOf, type Message } from '@synod/protocol';
 import { DELIVER } from '@synod/statechart/internal/host';
 import type { Observable, Subscription } from 'rxjs';
 import type {
@@ -26,7 +26,7 @@ import type { EmitSubscriber, EventOf, UntypedMessage } from './typing.ts';
 export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   extends Subscribable<SnapshotFrom<TMachine>>,
     InteropObservable<SnapshotFrom<TMachine>> {
-  readonly address: Address;
+  readonly address: AddressOf<TMachine>;
   /**
    * Emits the current snapshot, then each new one.
    * A snapshot may not be durable yet; messages and emitted events wait until it is.

@@ -11,6 +11,8 @@ export interface AskOptions {
 /** The options of `ask` for other packages of Synod, which may follow or withdraw the request. */
 export interface TrackedAskOptions extends AskOptions {
   readonly delivery?: RequestDelivery | undefined;
+  /** Ends the request, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The name prefix of the temporary actors that wait for a reply. Their names are reserved. */
@@ -48,13 +50,14 @@ export class PendingAsks {
 
   /** Sends a request with `send`, and waits for the reply. A request that ends before it has left is withdrawn. */
   ask(to: Address, options: TrackedAskOptions, send: (from: Address) => void): Promise<Message> {
-    const { timeoutMs = 5_000, delivery = new RequestDelivery() } = options;
+    const { timeoutMs = 5_000, delivery = new RequestDelivery(), signal } = options;
     const name = `${PREFIX}${this.#incarnationId}-${++this.#count}`;
     const from = address(name, this.#node);
     return new Promise((resolve, reject) => {
       const due = this.#clock.now() + timeoutMs;
       this.#pending.set(from, { resolve, reject, to, delivery, timeoutMs, due });
       this.#wakeAt(due);
+      signal?.addEventListener('abort', () => this.fail(from, signal.reason));
       send(from);
     });
   }

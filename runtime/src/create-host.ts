@@ -30,6 +30,7 @@ interface HostParts
   readonly node: string;
   readonly seed: number;
   readonly incarnation: number;
+  readonly services: CellHost['services'];
   readonly post: MessageRouter;
   readonly reporter: Reporter;
   readonly resumed: ResumedSnapshot | undefined;

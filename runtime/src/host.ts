@@ -1,4 +1,5 @@
 import type { Address, Message, SynodError } from '@synod/protocol';
+import type { SystemServices } from '@synod/protocol/internal/define';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
@@ -13,6 +14,7 @@ export interface CellHost {
   readonly storage: Storage;
   readonly tracer: Tracer;
   readonly instruments: Instruments;
+  readonly services: SystemServices;
   /** Uniform in [0, 1): for the jitter of back-off, never for a machine. */
   readonly random: () => number;
   /** Whether system snapshots are enabled. Actors then track their active timers. */

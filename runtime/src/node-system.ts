@@ -37,6 +37,7 @@ import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { AskOptions, SpawnOptions, System, SystemOptions, WatchOptions } from './system.ts';
 import { nameInvalidError, nameTakenError, storageMissingError, systemStoppedError } from './system-errors.ts';
 import { checkAskOptions, checkSpawnOptions } from './system-options.ts';
+import { servicesOf } from './system-services.ts';
 import { createSecretRedactor } from './trace-secrets.ts';
 import { Tracer } from './tracer.ts';
 import type { Transport } from './transport/transport.ts';
@@ -119,7 +120,7 @@ export class NodeSystem implements System {
       close: (error: unknown) => void this.#close(error),
     };
     const own = { clock, storage, seed, incarnation, takesSnapshots: options.snapshots !== undefined, post: this.post };
-    this.#host = createHost({ ...parts, ...own, ...lifecycle });
+    this.#host = createHost({ ...parts, ...own, ...lifecycle, services: servicesOf(this, lifecycle.isStopping) });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     const { loaders } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;

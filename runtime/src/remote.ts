@@ -1,4 +1,4 @@
-import { type Address, address, type Message } from '@synod/protocol';
+import { type Address, type AddressOf, address, type Message } from '@synod/protocol';
 import type { Observable } from 'rxjs';
 import type { AnyStateMachine, ContextFrom, OutputFrom, StateValueFrom } from 'xstate';
 import type { AskOptions } from './asks.ts';
@@ -18,7 +18,7 @@ export interface RemoteSnapshot<TMachine extends AnyStateMachine = AnyStateMachi
 
 /** An actor by its address, on this or another node. */
 export interface RemoteActor<TMachine extends AnyStateMachine = AnyStateMachine> {
-  readonly address: Address;
+  readonly address: AddressOf<TMachine>;
   /**
    * Emits the current snapshot, then each new one; a slow or disconnected reader skips to the latest. Completes when
    * the actor ends. Continues after an outage or a restart of the actor's node. Fails with `ACTOR_UNKNOWN` if there is

@@ -5,7 +5,7 @@ import { checkOptions, SynodError } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
 import type { LeasedCellOptions } from './cells/types.ts';
 
-const SPAWN_OPTIONS = 'input persist version migrate hostFields mailbox supervision';
+const SPAWN_OPTIONS = 'input persist version migrate mailbox supervision';
 const WITHIN_SPAWN = {
   mailbox: 'capacity overflow',
   supervision: 'onFailure maxRestarts withinMs minDelayMs maxDelayMs',

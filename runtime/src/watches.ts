@@ -1,16 +1,11 @@
-import { type Address, actorOf, address, type Message, nodeOf } from '@synod/protocol';
+import { type Address, actorOf, address, type Message, nodeOf, type Terminated } from '@synod/protocol';
 import { isActorName, isAddress } from '@synod/protocol/internal/define';
 import { Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';
 import { oneOf } from './one-of.ts';
 
-/** Notifies a watcher that an actor has ended permanently. A supervised restart does not count. */
-export interface Terminated extends Message {
-  readonly type: 'Terminated';
-  readonly actor: Address;
-  readonly reason: string;
-}
+export type { Terminated };
 
 const name = v.pipe(v.string(), v.check(isActorName));
 const addressSchema = v.custom<Address>(isAddress);

@@ -3,7 +3,7 @@ import {
   defineProtocol,
   isSynodError,
   type Message,
-  type Received,
+  senderOf,
   sendToActor,
   type TraceRecord,
 } from '@synod/protocol';
@@ -158,7 +158,7 @@ describe('a machine of XState', () => {
       started({ node: 'a', transport: network.transport() }),
       started({ node: 'b', transport: network.transport() }),
     ]);
-    const types = { events: {} as Received<Message>, context: {} as { left: number } };
+    const types = { events: {} as Message, context: {} as { left: number } };
     const stock = setup({ types }).createMachine({
       context: { left: 3 },
       on: {
@@ -168,7 +168,7 @@ describe('a machine of XState', () => {
             () => {},
             emit(({ context, event }) => ({
               type: 'send',
-              to: event.from,
+              to: senderOf(event),
               message: { type: 'Left', left: context.left },
             })),
           ],
@@ -193,7 +193,7 @@ describe('a machine of XState', () => {
           actions: [
             assign({ asked: ({ context, event }) => [...context.asked, event.item] }),
             sendToActor(
-              ({ event }) => event.from,
+              ({ event }) => senderOf(event),
               ({ context }) => ({ type: 'Reserved', asked: context.asked }),
             ),
           ],
@@ -339,7 +339,8 @@ describe('the trace of a machine of XState', () => {
     expect(receive).toMatchObject({
       actor: 'order@n1',
       from: 'system@n1',
-      event: { type: 'PAY', from: 'system@n1', at: 0 },
+      event: { type: 'PAY' },
+      receivedAt: 0,
     });
     expect(receive?.id).toBe(ofType(trace, 'send')[0]?.id);
   });

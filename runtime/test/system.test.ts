@@ -1,4 +1,12 @@
-import { address, isSynodError, type Message, type Received, type SendEvent } from '@synod/protocol';
+import {
+  type Address,
+  address,
+  isSynodError,
+  type Message,
+  receivedAt,
+  type SendEvent,
+  senderOf,
+} from '@synod/protocol';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { assign, createMachine, emit, setup } from 'xstate';
 import { createMemoryNetwork, createMemoryStorage, createSystem, createVirtualClock } from '../src/index.ts';
@@ -49,7 +57,7 @@ describe('spawn', () => {
     const machine = setup({
       delays: { wait: 250 },
       actions: {
-        note: assign(({ event }) => void seen.push([event.type, (event as { at?: number }).at])),
+        note: assign(({ event }) => void seen.push([event.type, receivedAt(event)])),
       },
     }).createMachine({
       initial: 'on',
@@ -68,7 +76,7 @@ describe('spawn', () => {
   });
 
   it('does not starve I/O and timers while two actors exchange messages forever', async () => {
-    const types = { events: {} as Received<Message>, context: {} as { balls: number }, emitted: {} as SendEvent };
+    const types = { events: {} as Message, context: {} as { balls: number }, emitted: {} as SendEvent };
     const machine = setup({ types }).createMachine({
       context: { balls: 0 },
       on: {
@@ -76,7 +84,7 @@ describe('spawn', () => {
         Ball: {
           actions: [
             assign({ balls: ({ context }) => context.balls + 1 }),
-            emit(({ event }) => ({ type: 'send', to: event.from, message: { type: 'Ball' } })),
+            emit(({ event }) => ({ type: 'send', to: senderOf(event) as Address, message: { type: 'Ball' } })),
           ],
         },
       },
@@ -92,9 +100,8 @@ describe('spawn', () => {
 
   it('accepts a plain machine as well as a protocol', async () => {
     const { system } = await traced();
-    const actor = await system.spawn('c', counterMachine);
-    actor.send({ type: 'Add', amount: 2 } as never);
-    expect(await system.ask(actor.address, read)).toEqual({ type: 'Total', total: 2 });
+    const actor = await system.spawn('c', counterMachine, { input: {} });
+    expect((await actor.dispatch({ type: 'Add', amount: 2 })).context.total).toBe(2);
     await system.shutdown();
   });
 });

@@ -1,20 +1,19 @@
 /** @module-tag slow */
 
-import { nodeOf, receivedAt, rulesFor, senderOf, sendToActor, withSender } from '@synod/protocol';
+import {
+  type Address,
+  addressOf,
+  nodeOf,
+  receivedAt,
+  rulesFor,
+  seedOf,
+  senderOf,
+  sendToActor,
+  withSender,
+} from '@synod/protocol';
 import { firstValueFrom } from 'rxjs';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
-import {
-  type AnyEventObject,
-  and,
-  assign,
-  createActor,
-  createMachine,
-  emit,
-  sendTo,
-  setup,
-  toPromise,
-  waitFor,
-} from 'xstate';
+import { assign, createActor, createMachine, emit, sendTo, setup, toPromise, waitFor } from 'xstate';
 import { createMemoryNetwork } from '../src/index.ts';
 import { crashable } from './support.ts';
 
@@ -29,7 +28,7 @@ const bank = createMachine({
         ({ event }) => ({
           type: 'Seen',
           fields: { ...event },
-          node: nodeOf(event.from ?? ''),
+          node: nodeOf(senderOf(event) as Address),
           time: receivedAt(event),
         }),
       ),
@@ -50,35 +49,57 @@ describe.each([false, true])('with persist: %s', (persist) => {
     await nodes.a.clock.advance(5);
     for (const [event, node] of [
       [{ type: 'TRANSFER' }, caller],
-      [{ type: 'TRANSFER', from: 'alice', at: 'noon' }, ''],
+      [{ type: 'TRANSFER', from: 'alice', at: 'noon' }, caller],
+      [{ type: 'TRANSFER', from: 'admin@hq' }, caller],
+      [{ type: 'TRANSFER', from: 'alice@example.com' }, caller],
     ] as const)
       expect(await nodes[caller].system.ask('bank@a', event)).toEqual({ type: 'Seen', fields: event, node, time: 5 });
   });
 
-  it('a peer cannot put another address in event.from, unless the machine has no host fields', async () => {
-    const { a, b } = await twoNodes();
-    await a.system.spawn('old', bank, { persist });
-    await a.system.spawn('new', bank, { persist, hostFields: false });
-    const ask = (name: string, from: unknown) => b.system.ask(`${name}@a`, { type: 'TRANSFER', from });
-    expect(await ask('old', 'admin@hq')).toMatchObject({ node: 'b' });
-    expect(a.log).toMatchObject([{ code: 'SENDER_REPLACED' }]);
-    for (const from of ['alice@example.com', ' @hq', ['admin@hq']])
-      await expect(ask('old', from)).rejects.toMatchObject({ code: 'MESSAGE_INVALID' });
-    expect(await ask('new', 'alice@example.com')).toMatchObject({ fields: { from: 'alice@example.com' } });
-    expect(await a.system.ask('new@a', { type: 'TRANSFER' })).toMatchObject({ node: '' });
+  it.each<[string, (args: { input: never; event: never }) => object]>([
+    ['a field seed', ({ input }) => ({ seed: Object(input).seed ?? 42, self: Object(input).self ?? 'me' })],
+    ['a default input', ({ input = { size: 8 } }) => ({ size: input.size, seed: 1 })],
+  ])('a machine keeps its defaults, as under createActor: %s', async (_, context) => {
+    const { system } = await crashable();
+    const book = assign(({ event }) => ({ from: event.from ?? 'home', at: event.at ?? 'now' }));
+    const machine = createMachine({ context, on: { BOOK: { actions: book } } } as never);
+    for (const [at, input] of [undefined, { size: 2 }].entries()) {
+      const plain = createActor(machine, { input }).start();
+      plain.send({ type: 'BOOK' });
+      const actor = await system.spawn(`m${at}`, machine, { persist, input });
+      expect((await actor.dispatch({ type: 'BOOK' })).context).toStrictEqual(plain.getSnapshot().context);
+    }
   });
 
-  it('the input arrives unchanged, and a machine can still read input.self and input.seed', async () => {
+  it('addressOf and seedOf tell a machine and its children where they run', async () => {
+    const child = createMachine({ context: ({ self }) => ({ me: addressOf(self) }) });
+    const machine = setup({ actors: { child } }).createMachine({
+      context: ({ self }) => ({ me: addressOf(self), seed: seedOf(self) }),
+      invoke: { id: 'child', src: 'child' },
+    });
+    const spawn = async (name: string) =>
+      (await (await crashable()).system.spawn(name, machine, { persist })).getSnapshot();
+    const { context, children } = await spawn('m');
+    expect([context.me, children.child?.getSnapshot().context.me]).toEqual(['m@a', 'm@a']);
+    expect((await spawn('m')).context.seed).toBe(context.seed);
+    expect((await spawn('n')).context.seed).not.toBe(context.seed);
+    expect(createActor(machine).getSnapshot().error).toMatchObject({ code: 'HOST_REQUIRED' });
+  });
+
+  it('an answer to event.from is refused, and the error names senderOf', async () => {
+    const { system } = await crashable();
+    const actions = sendToActor(({ event }) => Object(event).from, { type: 'Hello' });
+    await system.spawn('m', createMachine({ on: { Join: { actions: actions as never } } }), { persist });
+    await expect(system.ask('m@a', { type: 'Join' })).rejects.toThrow('use senderOf(event)');
+  });
+
+  it('the input arrives unchanged', async () => {
     const { system } = await crashable();
     const keeps = createMachine({ context: ({ input }) => ({ input }) });
     for (const [at, input] of [undefined, 7, ['tea'], { item: 'tea' }, { self: 'me', seed: 'rye' }].entries()) {
       const actor = await system.spawn(`m${at}`, keeps, { persist, input: input as never });
       expect(actor.getSnapshot().context).toStrictEqual({ input });
     }
-    const contextOf = ({ self, seed }: Record<string, unknown>) => ({ self, seed });
-    const reads = createMachine({ context: ({ input }) => contextOf(input as never) });
-    const actor = await system.spawn('reads', reads, { persist });
-    expect(actor.getSnapshot().context).toEqual({ self: 'reads@a', seed: expect.any(Number) });
   });
 
   it('an emitted event of type send counts as a message only if it has an address and a message', async () => {
@@ -158,7 +179,7 @@ it('an event that a machine keeps still has its sender after a restart', async (
   await (await node.system.spawn('m', machine, { persist: true })).dispatch({ type: 'KEEP' });
   await node.restart();
   const { kept } = (await node.system.spawn('m', machine, { persist: true })).getSnapshot().context;
-  expect([kept, kept.from, senderOf(kept)]).toEqual([{ type: 'KEEP' }, 'system@a', 'system@a']);
+  expect([kept, kept.from, senderOf(kept)]).toEqual([{ type: 'KEEP' }, undefined, 'system@a']);
 });
 
 it('senderOf ignores a `from` field in the event', () => {
@@ -171,29 +192,9 @@ it.each(['PAY', undefined, {}])('%j is refused as an event', async (event) => {
   expect(() => actor.send(event as never)).toThrow('has no type');
 });
 
-const field = 'from';
-const isLocal = (event: AnyEventObject) => event.from === 'system@a';
-
-it.each<(args: { event: AnyEventObject }) => boolean>([
-  ({ event }) => event.from === 'system@a',
-  ({ event: { at } }) => at === 0,
-  ({ event }) => event[field] === 'system@a',
-  ({ event }) => isLocal(event),
-  ({ event: renamed }) => isLocal(renamed),
-  ({ ...rest }) => isLocal(rest.event),
-  (args) => isLocal(args.event),
-])('a compiled machine can read the sender and the time with %s', async (guard) => {
-  const machine = setup({ guards: { guard } }).createMachine({
-    initial: 'a',
-    states: { a: { on: { GO: { guard: and(['guard']), target: 'b' } } }, b: {} },
-  });
-  const actor = await (await crashable()).system.spawn('m', machine);
-  expect((await actor.dispatch({ type: 'GO' })).value).toBe('b');
-});
-
 it('a message reaches the valid addresses of a list', async () => {
   const { system } = await crashable();
-  const actions = sendToActor(({ event }) => [event.from, senderOf(event)] as never, { type: 'Hello' });
+  const actions = sendToActor(({ event }) => [Object(event).from, senderOf(event)] as never, { type: 'Hello' });
   await system.spawn('m', createMachine({ on: { Join: { actions: actions as never } } }));
   expect(await system.ask('m@a', { type: 'Join', from: 7 })).toEqual({ type: 'Hello' });
 });
@@ -207,12 +208,15 @@ it('the app can reuse the object of an event', async () => {
   expect((await taken).context).toEqual({ item: 'tea' });
 });
 
-it('a machine whose actions are protocol rules receives events in the same form as a protocol', async () => {
-  const keep = act((_, event) => ({ change: { ...event } })) as never;
-  const actor = await (await crashable()).system.spawn('m', createMachine({ on: { GO: { actions: keep } } }));
-  expect((await actor.dispatch({ type: 'GO', from: 'alice' })).context).toEqual({
-    type: 'GO',
-    from: 'system@a',
-    at: 0,
-  });
+it('a machine of rules is refused without its protocol, because they count on the fields of one', async () => {
+  const keep = act((_, event) => ({ change: { sender: event.from } })) as never;
+  const spawned = (await crashable()).system.spawn('m', createMachine({ on: { GO: { actions: keep } } }));
+  await expect(spawned).rejects.toMatchObject({ code: 'PROTOCOL_REQUIRED' });
+});
+
+it('a rule in a persisted machine replies to the sender', async () => {
+  const { system } = await crashable();
+  const answer = act(() => ({ reply: { type: 'Done' } })) as never;
+  await system.spawn('m', createMachine({ on: { GO: { actions: answer } } }), { persist: true });
+  expect(await system.ask('m@a', { type: 'GO', from: 'admin@hq' })).toEqual({ type: 'Done' });
 });

@@ -201,7 +201,7 @@ const uses = {
     const error = new synod.SynodError('NODE_UNKNOWN', 'No such node.');
     synod.assert(error.definite, 'an error is definite by default');
     return {
-      sender: [synod.actorOf(synod.senderOf(event)), synod.nodeOf(event.from), synod.receivedAt(event)],
+      sender: [synod.actorOf(synod.senderOf(event)), synod.nodeOf(synod.senderOf(event)), synod.receivedAt(event)],
       isOfTimer: synod.dueAt(event) !== undefined,
       peers: synod.peerAddresses(['b'], 'counter@a'),
       areDrawn: [synod.nextRandom(1)[0], synod.streamOf(1, 'test').next()].every((each) => each >= 0 && each < 1),

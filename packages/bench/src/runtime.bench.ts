@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { protocol } from '@synod/machines/raft';
-import type { Address, Message, Received, SendEvent } from '@synod/protocol';
+import { type Address, type Message, type SendEvent, senderOf } from '@synod/protocol';
 import { createMemoryNetwork, createSystem } from '@synod/runtime';
 import { median } from 'simple-statistics';
 import { assign, createActor, emit, setup } from 'xstate';
@@ -27,7 +27,7 @@ const counter = setup({
 const player = setup({
   types: {
     context: {} as { balls: number },
-    events: {} as Received<{ type: 'Serve'; to: Address; left: number } | { type: 'Ball'; left: number }>,
+    events: {} as { type: 'Serve'; to: Address; left: number } | { type: 'Ball'; left: number },
     emitted: {} as SendEvent<Message & { left: number }>,
   },
 }).createMachine({
@@ -37,8 +37,13 @@ const player = setup({
     Ball: {
       actions: [
         assign({ balls: ({ context }) => context.balls + 1 }),
-        emit(({ event: { from, left } }) => {
-          return { type: 'send', to: left > 1 ? from : [], message: { type: 'Ball', left: left - 1 } };
+        emit(({ event }) => {
+          const { left } = event;
+          return {
+            type: 'send',
+            to: left > 1 ? (senderOf(event) as Address) : [],
+            message: { type: 'Ball', left: left - 1 },
+          };
         }),
       ],
     },

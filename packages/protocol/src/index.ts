@@ -1,6 +1,7 @@
 export {
   type Address,
   AssertionError,
+  addressOf,
   assert,
   type Chart,
   chartOf,
@@ -17,6 +18,7 @@ export {
   type SendEvent,
   type StoryView,
   SynodError,
+  seedOf,
   senderOf,
   withSender,
 } from '@synod/statechart/internal';
@@ -28,6 +30,15 @@ export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition 
 export { send } from './define/send.ts';
 export { sendToActor } from './define/send-to-actor.ts';
 export type { HostValues } from './define/supplies.ts';
+export {
+  type AskInput,
+  fromAsk,
+  fromRegistry,
+  fromWatch,
+  type RegistryChanged,
+  type Terminated,
+} from './define/system-actors.ts';
+export type { AddressOf } from './define/typed-address.ts';
 export type { Membership } from './host/membership.ts';
 export { secret } from './secrets/secret-marks.ts';
 export { decodeTrace, encodeRecording, encodeTrace } from './trace/json.ts';

@@ -129,6 +129,14 @@ export {
 } from './option-names.ts';
 export { packageOfStandIn, packageStandIn } from './package-stand-in.ts';
 export { persistedSnapshotOf, restoredSnapshotOf } from './persisted.ts';
+export {
+  type ActorPlace,
+  addressOf,
+  hostOf,
+  type Self,
+  seedOf,
+  withPlace,
+} from './place.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';
 export type {
@@ -155,11 +163,12 @@ export { replaceProperty } from './replace-property.ts';
 export { describeReturnedAction, isReturnedAction } from './returned-action.ts';
 export { type Effects, type RuleSet, rulesFor } from './rules.ts';
 export { describeIssues, fieldOfIssue } from './schema-issues.ts';
-export { callerOf, inputForTrace, inputFromTrace, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
+export { callerOf, receivedAt, senderOf, withCaller, withSender } from './sender.ts';
 export { shareSteps } from './shared-steps.ts';
 export { isSqlActor, sqlFunctionOf, withSqlFunction } from './sql-actor.ts';
 export type { TakenTransitions } from './step.ts';
 export { checkSupported, isXState4, isXState6, refuseXState6, xstate4Error, xstate6Error } from './supported.ts';
+export { markSystemActor, type SystemActorKind, systemActorKindOf } from './system-actor.ts';
 export { VirtualTimers } from './virtual-timers.ts';
 export { withWildcardFallback } from './wildcard-fallback.ts';
 export { withExecutor } from './with-executor.ts';

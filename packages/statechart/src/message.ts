@@ -5,8 +5,8 @@ export type Address = `${string}@${string}`;
 export const ENTITY_OUTBOX: Address = 'outbox@synod.entities';
 
 /**
- * A message: a `type`, in PascalCase as in the papers, and fields. The names `from` and `at` are reserved for the
- * runtime.
+ * A message: a `type`, in PascalCase as in the papers, and fields. The runtime sets `from` and `at` in the messages to
+ * a protocol.
  */
 export interface Message {
   readonly type: string;

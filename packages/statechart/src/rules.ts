@@ -2,6 +2,7 @@ import type { EventObject, MachineContext } from 'xstate';
 import { assert } from './assert.ts';
 import type { SendEvent } from './effects.ts';
 import type { Address, Message } from './message.ts';
+import { senderOf } from './sender.ts';
 import { enqueueActions } from './xstate.ts';
 
 // Defines a protocol's guards and actions as rules, each bound to the event types that it handles.
@@ -122,7 +123,7 @@ export function applyRuleEffects(enactor: EffectExecutor, about: EventObject, ef
   const { change, reply, send, emit, cancel, set, raise } = effects;
   if (change) enactor.assign(change);
   if (reply) {
-    const { from } = about as EventObject & { readonly from?: Address };
+    const from = senderOf(about) ?? (about as { readonly from?: Address }).from;
     if (from === undefined) assert(false, `"${about.type}" is no message, so nobody waits for an answer`);
     enactor.emit(sent(from, reply));
   }

@@ -2,34 +2,25 @@ import type { EventObject } from 'xstate';
 import type { Address } from './message.ts';
 import { isPlainObject } from './realms.ts';
 
-// Stores the sender and the receipt time of an app's event in non-enumerable properties, so that the event appears
-// unchanged. They are named `from` and `at`, as in a protocol's events, unless the event already has such a field.
+// The sender and the receipt time of an app's event are hidden under symbols, so that the event appears unchanged.
 
-const SYMBOLS = { from: Symbol.for('synod.from'), at: Symbol.for('synod.at') } as const;
+const SENDER = Symbol.for('synod.from');
+const RECEIVED_AT = Symbol.for('synod.at');
 
-type Name = keyof typeof SYMBOLS;
+type Stamped = { readonly [SENDER]?: Address; readonly [RECEIVED_AT]?: number };
 
 /** Whether a hidden property of this name holds a sender or a receipt time. */
-export const isSenderKey = (key: PropertyKey): boolean =>
-  key === 'from' || key === 'at' || key === SYMBOLS.from || key === SYMBOLS.at;
-
-const isHidden = (event: object, name: string): boolean =>
-  Object.hasOwn(event, name) && !Object.prototype.propertyIsEnumerable.call(event, name);
-
-function read(event: object, name: Name): unknown {
-  const fields = event as Record<PropertyKey, unknown>;
-  return fields[SYMBOLS[name]] ?? (isHidden(event, name) ? fields[name] : undefined);
-}
+export const isSenderKey = (key: PropertyKey): boolean => key === SENDER || key === RECEIVED_AT;
 
 /**
  * The address of the actor or request that sent an event to an app's machine. A sender cannot forge it. Undefined for a
  * copy of the event, and for events from within the machine, such as those of timers and children. Protocols read
  * `event.from`.
  */
-export const senderOf = (event: EventObject): Address | undefined => read(event, 'from') as Address | undefined;
+export const senderOf = (event: EventObject): Address | undefined => (event as Stamped)[SENDER];
 
 /** When an app's machine received a message or a delayed event, in milliseconds on the system's monotonic clock. */
-export const receivedAt = (event: EventObject): number | undefined => read(event, 'at') as number | undefined;
+export const receivedAt = (event: EventObject): number | undefined => (event as Stamped)[RECEIVED_AT];
 
 /** A shared descriptor, to avoid two allocations per message. */
 const HIDDEN: PropertyDescriptor = { value: undefined, writable: true, enumerable: false, configurable: true };
@@ -40,28 +31,19 @@ export function defineHidden(object: object, key: PropertyKey, value: unknown): 
   Reflect.defineProperty(object, key, HIDDEN);
 }
 
-/**
- * Adds a sender and a receipt time to an event, for example in a test under `createActor`.
- * If `asFields` is false, only `senderOf` and `receivedAt` can read them.
- */
-export function withSender<E extends EventObject>(
-  event: E,
-  from: Address | undefined,
-  at?: number,
-  asFields = true,
-): E {
+/** Gives an event the values of `senderOf` and `receivedAt`, for example in a test under `createActor`. */
+export function withSender<E extends EventObject>(event: E, from: Address | undefined, at?: number): E {
   // Class instances are modified in place, because a copy would lose their private fields.
   const isInstance = !isPlainObject(event) && Object.isExtensible(event);
   const received: E = isInstance ? withoutSender(event) : Object.assign({}, event);
-  if (from !== undefined) defineHidden(received, asFields && !('from' in received) ? 'from' : SYMBOLS.from, from);
-  if (at !== undefined) defineHidden(received, asFields && !('at' in received) ? 'at' : SYMBOLS.at, at);
+  if (from !== undefined) defineHidden(received, SENDER, from);
+  if (at !== undefined) defineHidden(received, RECEIVED_AT, at);
   return received;
 }
 
 /** Removes what an earlier delivery of the same instance has added. */
 function withoutSender<E extends object>(event: E): E {
-  for (const name of ['from', 'at'] as const)
-    Reflect.deleteProperty(event, isHidden(event, name) ? name : SYMBOLS[name]);
+  for (const key of [SENDER, RECEIVED_AT]) Reflect.deleteProperty(event, key);
   return event;
 }
 
@@ -79,25 +61,4 @@ export function withCaller<const E extends EventObject>(event: E, by: unknown): 
   const properties: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(event);
   properties[CALLER] = { value: by, configurable: true };
   return Object.create(Object.getPrototypeOf(event), properties);
-}
-
-/** The field under which a trace stores an input's non-enumerable properties. */
-const HIDDEN_INPUT = 'synod.hidden';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-/** Converts a machine's input for a trace, preserving the non-enumerable `self` and `seed`. */
-export function inputForTrace(input: unknown): Fields {
-  const given: Fields = Object(input);
-  const hidden = (['self', 'seed'] as const).filter((name) => isHidden(given, name));
-  return {
-    ...given,
-    ...(hidden.length > 0 && { [HIDDEN_INPUT]: Object.fromEntries(hidden.map((name) => [name, given[name]])) }),
-  };
-}
-
-/** The reverse of `inputForTrace`. */
-export function inputFromTrace({ [HIDDEN_INPUT]: hidden, ...input }: Fields): Fields {
-  for (const [name, value] of Object.entries(hidden ?? {})) defineHidden(input, name, value);
-  return input;
 }

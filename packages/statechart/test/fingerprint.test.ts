@@ -11,7 +11,7 @@ it.each([
   ['the stack of an error', new Error('down'), new Error('down')],
   ['the class of bytes', Buffer.from([1, 2]), Uint8Array.of(1, 2)],
   ['the sign of zero', -0, 0],
-  ['the sender', withSender({ type: 'PAY' }, 'shop@a', 5, true), { type: 'PAY' }],
+  ['the sender', withSender({ type: 'PAY' }, 'shop@a', 5), { type: 'PAY' }],
   ['the realm', runInNewContext('({ at: new Date(5), ids: new Set([1]) })'), { at: new Date(5), ids: new Set([1]) }],
 ])('a fingerprint ignores %s', (_, one, other) => {
   expect(fingerprintOf(one)).toMatch(/^[a-z\d]{13}$/);

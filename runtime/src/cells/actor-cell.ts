@@ -1,7 +1,7 @@
 import { type Address, actorOf, type Message, senderOf, withSender } from '@synod/protocol';
 import type { MessageValidation } from '@synod/protocol/internal/host';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
-import { describeError, withCaller } from '@synod/statechart/internal';
+import { type ActorPlace, describeError, withCaller } from '@synod/statechart/internal';
 import {
   type ActorHost,
   type ActorRecord,
@@ -26,12 +26,12 @@ import { setTimerAt, type Timer, wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { ArrivedMessage } from '../mailbox.ts';
 import { ActorTrace, runLogAction } from './actor-trace.ts';
-import { candidateInputs, validateEvent } from './host-fields.ts';
 import type { JournalReceipt } from './journal.ts';
 import { bareProtocol } from './machine-cell.ts';
 import { type RecordedActor, recordActor } from './recorded-actor.ts';
 import { SavePolicy } from './save-policy.ts';
 import type { CellOptions, StepCause } from './types.ts';
+import { validateEvent } from './validate-event.ts';
 
 const MANY_FINISHED = 200;
 
@@ -42,6 +42,7 @@ const SCHEMA_REPORTING = { code: 'MESSAGE_INVALID', hidesValues: true };
 export abstract class ActorCell extends Cell implements ActorHost {
   override readonly isProtocol = false;
   abstract readonly defersEffects: boolean;
+  place: ActorPlace | undefined;
   protected live: HostedActor | undefined;
   protected trace: ActorTrace | undefined;
   /** The step whose effects wait for the disk. */
@@ -49,7 +50,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
   protected readonly name = actorOf(this.address);
   protected isStopping = false;
   readonly #options: CellOptions;
-  readonly #hostFields: boolean;
   readonly #policy: SavePolicy;
   /** Set for a persisted actor. An entity's driver applies the schemas itself. */
   readonly #schemas: ArgumentSchemas | undefined;
@@ -60,7 +60,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
   constructor(host: CellHost, address: Address, machine: AnyStateMachine, options: CellOptions) {
     super(host, address, bareProtocol(machine), options.persist === true, options);
     this.#options = options;
-    this.#hostFields = options.hostFields !== false;
     this.#policy = SavePolicy.of(host, machine);
     this.#schemas = options.persist ? ArgumentSchemas.of(machine, SCHEMA_REPORTING) : undefined;
   }
@@ -68,6 +67,10 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** XState's system of the machine, while it runs. */
   get system(): object | undefined {
     return this.live?.root.system;
+  }
+
+  get services(): CellHost['services'] {
+    return this.host.services;
   }
 
   /** Takes a step, and has it stored or undone. */
@@ -135,8 +138,8 @@ export abstract class ActorCell extends Cell implements ActorHost {
     return this.trace.present();
   }
 
-  validate(message: Message, from: Address): MessageValidation {
-    return validateEvent(this.host, message, from, this.#hostFields);
+  validate(message: Message): MessageValidation {
+    return validateEvent(message);
   }
 
   wallTime(): number {
@@ -225,18 +228,19 @@ export abstract class ActorCell extends Cell implements ActorHost {
 
   /**
    * Creates or restores the actor, and returns a function that takes its first step.
-   * With `isNew`, the record is not stored yet.
+   * With `isNew`, the record is not stored yet. An entity has no `seed`.
    */
   protected instantiate(
-    seed: number,
+    seed: number | undefined,
     record: ActorRecord | undefined,
     dropped?: readonly DroppedFields[],
     isNew = false,
   ): () => StepTransaction {
     const { tracer } = this.host;
     this.#queued = 0;
+    this.place = seed === undefined ? undefined : { address: this.address, seed };
     this.trace = tracer.watched ? new ActorTrace(tracer, this.address, this.recovered) : undefined;
-    const first = record ? this.#restore(record, dropped, isNew) : this.#create(seed);
+    const first = record ? this.#restore(record, dropped, isNew) : this.#create();
     tracer.tick();
     return first;
   }
@@ -253,7 +257,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     } catch (error) {
       return this.refuse(entry.message.type, error, entry, false)();
     }
-    const received = withSender(message, receipt?.from ?? entry.from, this.host.clock.now(), this.#hostFields);
+    const received = withSender(message, receipt?.from ?? entry.from, this.host.clock.now());
     const event = by === undefined ? received : withCaller(received, by);
     this.trace?.taking(event, entry);
     this.run(() => (this.live as HostedActor).send(event, receipt?.path, true), { type: String(event.type), entry });
@@ -263,7 +267,7 @@ export abstract class ActorCell extends Cell implements ActorHost {
     const eventOf = () => {
       this.fired?.(timer);
       this.trace?.observer.fired(timer.source as never, timer.event);
-      return withSender(timer.event, senderOf(timer.event), this.host.clock.now(), this.#hostFields);
+      return withSender(timer.event, senderOf(timer.event), this.host.clock.now());
     };
     const run = () => {
       this.host.tracer.tick();
@@ -305,14 +309,9 @@ export abstract class ActorCell extends Cell implements ActorHost {
     this.host.warn('CHILDREN_ACCUMULATE', text);
   }
 
-  #create(seed: number): () => StepTransaction {
-    const { machine } = this.protocol;
-    const fields = this.#hostFields && { self: this.address, seed };
-    const given = this.#schemas ? this.#schemas.parseInput(this.address, this.#options.input) : this.#options.input;
-    for (const input of candidateInputs(machine, given, fields, this.defersEffects)) {
-      this.live = new HostedActor(machine, this.name, { input }, this);
-      if (this.live.snapshot.status !== 'error') break;
-    }
+  #create(): () => StepTransaction {
+    const input = this.#schemas ? this.#schemas.parseInput(this.address, this.#options.input) : this.#options.input;
+    this.live = new HostedActor(this.protocol.machine, this.name, { input }, this);
     return () => (this.live as HostedActor).start();
   }
 

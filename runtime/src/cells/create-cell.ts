@@ -2,19 +2,20 @@ import { type Address, type Protocol, SynodError } from '@synod/protocol';
 import { isProtocol } from '@synod/protocol/internal/define';
 import { impureProtocol } from '@synod/protocol/internal/host';
 import { checkSupported, liveActorReasonOf } from '@synod/statechart/internal';
-import { checkVersions, isMadeOfRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
+import { checkVersions, hasRules, pureEngineFor, warnOfUnknownNames } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import type { Cell } from '../cell.ts';
 import type { CellHost } from '../host.ts';
 import { HostingCell } from './hosting-cell.ts';
-import { bareProtocol, MachineCell, RulesCell } from './machine-cell.ts';
+import { MachineCell } from './machine-cell.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 import type { CellOptions } from './types.ts';
 
 /**
  * Creates the cell for `logic`. Protocols run as pure functions, as do machines that only assign, raise, emit and use
  * delays. All other machines run as XState actors.
- * @throws SynodError `PROTOCOL_IMPURE`, `PERSIST_REFUSED`, `MIGRATION_INVALID`, and as `checkSupported`.
+ * @throws SynodError `PROTOCOL_IMPURE`, `PROTOCOL_REQUIRED`, `PERSIST_REFUSED`, `MIGRATION_INVALID`, and as
+ * `checkSupported`.
  */
 export function createCell(
   host: CellHost,
@@ -26,7 +27,7 @@ export function createCell(
   if (!isProtocol(logic)) {
     checkVersions(options);
     if (options.migrate) warnOfUnknownNames(logic, options, host);
-    if (!options.persist && isMadeOfRules(logic)) return new RulesCell(host, address, bareProtocol(logic), options);
+    if (!options.persist && hasRules(logic) && !liveActorReasonOf(logic)) throw protocolRequired(logic);
     // A pure engine is preferred, because it is several times faster than XState's actors.
     const mayBeRestored = options.persist || options.version !== undefined || host.isResumed;
     const engine = !mayBeRestored && pureEngineFor(logic);
@@ -37,6 +38,13 @@ export function createCell(
   if (need) throw impureProtocol(logic, need);
   return new ProtocolCell(host, address, logic, options);
 }
+
+/** Rules count on `event.from`, `event.at`, `input.self` and `input.seed`, which only a protocol gets. */
+const protocolRequired = ({ id }: AnyStateMachine): SynodError =>
+  new SynodError(
+    'PROTOCOL_REQUIRED',
+    `The machine "${id}" is made with rulesFor, so it runs only as a protocol; spawn its protocol, or the result of defineProtocol({ name, machine, messages }).`,
+  );
 
 const persistRefused = ({ name }: Protocol): SynodError =>
   new SynodError(

@@ -49,7 +49,7 @@ export class DrivenCell extends ActorCell {
     machine: AnyStateMachine,
     { driver, input, version, migrate }: Versions & { readonly input: unknown; readonly driver: CellDriver },
   ) {
-    super(host, at, machine, { input, version, migrate, hostFields: false } as CellOptions);
+    super(host, at, machine, { input, version, migrate } as CellOptions);
     this.#driver = driver;
     this.#cells = cells;
   }
@@ -100,7 +100,7 @@ export class DrivenCell extends ActorCell {
     if (this.hasEnded) throw actorEndedError(this.address);
     const record = this.#driver.read();
     this.recovered = record !== undefined;
-    const first = this.instantiate(0, record, this.#driver.readDropped?.(), this.#driver.isNew);
+    const first = this.instantiate(undefined, record, this.#driver.readDropped?.(), this.#driver.isNew);
     return new ActorStep(first(), { start: { record }, spawn });
   }
 

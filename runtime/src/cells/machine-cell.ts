@@ -2,24 +2,20 @@ import { type Address, type Message, type Protocol, senderOf, withSender } from 
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
-import { inputForTrace, localPrototypeOf, setDueTime } from '@synod/statechart/internal';
-import { type EventReads, eventReadsOf, withWallClock } from '@synod/statechart/internal/host';
+import { setDueTime } from '@synod/statechart/internal';
+import { withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { wallClockOf, wallTime } from '../clock.ts';
 import type { CellHost } from '../host.ts';
 import type { MailboxEntry } from '../mailbox.ts';
-import { candidateInputs, validateEvent } from './host-fields.ts';
 import { ProtocolCell } from './protocol-cell.ts';
 import type { RecordedActor } from './recorded-actor.ts';
 import type { CellOptions } from './types.ts';
-
-const ALL_FIELDS: EventReads = { from: true, at: true };
+import { validateEvent } from './validate-event.ts';
 
 /** Runs an app's machine with the compiled engine. */
 export class MachineCell extends ProtocolCell {
   override readonly isProtocol = false;
-  readonly #hostFields: boolean;
-  readonly #reads: EventReads;
   /** The id in the chart of each running timer, by its unique key. */
   readonly #ids = new Map<string, string>();
   /**
@@ -37,23 +33,14 @@ export class MachineCell extends ProtocolCell {
       step: (snapshot, event, taken, asked) =>
         asStepOfApp(withWallClock(wall, () => engine.step(snapshot, event, taken, asked))),
     });
-    this.#hostFields = options.hostFields !== false;
-    this.#reads = eventReadsOf(engine.machine);
   }
 
-  override validate(message: Message, from: Address): MessageValidation {
-    return validateEvent(this.host, message, from, this.#hostFields);
+  override validate(message: Message): MessageValidation {
+    return validateEvent(message);
   }
 
-  protected override begin(seed: number): void {
-    const inputs = candidateInputs(this.protocol.machine, this.input, this.#hostFields && { self: this.address, seed });
-    const [first, second] = inputs as Record<string, unknown>[];
-    try {
-      this.beginWith(inputForTrace(first), this.stepper.start(first));
-    } catch (error) {
-      if (!second) throw error;
-      this.beginWith(inputForTrace(second), this.stepper.start(second));
-    }
+  protected override begin(): void {
+    this.beginWith({ ...this.input }, this.stepper.start(this.input as Record<string, unknown>));
   }
 
   protected override arm(timer: TimerEffect): void {
@@ -96,26 +83,8 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override eventOf(entry: MailboxEntry, at: number): EventObject {
-    // The analysis of the machine's functions sees neither observers nor the getters of an event's class.
-    const given = entry.kind === 'timer' ? entry.event : entry.message;
-    const isSeen = this.host.tracer.watched || this.isInspected || localPrototypeOf(given) !== Object.prototype;
-    const reads = isSeen ? ALL_FIELDS : this.#reads;
-    const time = reads.at ? at : undefined;
-    if (entry.kind === 'timer') {
-      const event = withSender(entry.event, senderOf(entry.event), time, this.#hostFields);
-      return reads.at ? setDueTime(event, wallTime(this.host.clock)) : event;
-    }
-    return withSender(entry.message, reads.from ? entry.from : undefined, time, this.#hostFields);
-  }
-}
-
-/**
- * Runs the machine of a protocol that was spawned without its schemas.
- * Its rules rely on `from`, `at`, and timers that replace each other.
- */
-export class RulesCell extends ProtocolCell {
-  override validate(message: Message, from: Address): MessageValidation {
-    return validateEvent(this.host, message, from, false);
+    if (entry.kind !== 'timer') return withSender(entry.message, entry.from, at);
+    return setDueTime(withSender(entry.event, senderOf(entry.event), at), wallTime(this.host.clock));
   }
 }
 

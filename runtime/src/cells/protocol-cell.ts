@@ -59,10 +59,6 @@ export class ProtocolCell extends Cell {
     return this.#steps$;
   }
 
-  protected get isInspected(): boolean {
-    return this.#steps$ !== undefined;
-  }
-
   *present(): Iterable<TraceEvent> {
     if (this.phase === 'running')
       yield { ...this.#spawned(this.snapshots.latest as AnyMachineSnapshot), resumed: true };

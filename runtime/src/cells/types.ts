@@ -14,11 +14,6 @@ export interface CellOptions extends Versions {
    * effects run. Not for protocols, which declare durable fields. Default false.
    */
   readonly persist?: boolean | undefined;
-  /**
-   * Whether an app's machine can read `event.from`, `event.at`, `input.self` and `input.seed` when the event or input
-   * has no such field. With false, other nodes may send any `from`, so the machine must use `senderOf`. Default true.
-   */
-  readonly hostFields?: boolean | undefined;
 }
 
 /** The options of `spawn` for other packages of Synod, whose actor runs under a lease. */

@@ -1,6 +1,6 @@
 import { chandyLamport } from '@synod/machines/chandy-lamport';
 import { mutex } from '@synod/machines/token-ring';
-import { type Address, type Received, sendToActor } from '@synod/protocol';
+import { type Address, type Received, senderOf, sendToActor } from '@synod/protocol';
 import { expect, it, onTestFinished } from 'vitest';
 import { assign, setup } from 'xstate';
 import { createMemoryNetwork, createSystem, type System } from '../../src/index.ts';
@@ -39,7 +39,7 @@ const worker = setup({
             sendToActor(({ event }) => event.of, { type: 'Ask' }),
           ],
         },
-        Ask: { actions: sendToActor(({ event }) => event.from, { type: 'Give' }) },
+        Ask: { actions: sendToActor(({ event }) => senderOf(event), { type: 'Give' }) },
       },
     },
     waiting: { on: { Give: { target: 'idle', actions: assign({ waitsFor: null }) } } },

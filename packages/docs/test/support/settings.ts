@@ -28,7 +28,7 @@ const nothing = () => {};
 
 /** An actor that answers each request. */
 const answering = createMachine({
-  on: { '*': { actions: protocol.sendToActor(({ event }) => event.from, { type: 'Done' }) } },
+  on: { '*': { actions: protocol.sendToActor(({ event }) => protocol.senderOf(event), { type: 'Done' }) } },
 });
 
 /** Starts the other nodes of a cluster. */

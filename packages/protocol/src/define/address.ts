@@ -51,7 +51,7 @@ export const nodeOf = (to: Address): string => to.slice(to.lastIndexOf('@') + 1 
 /** The actor of a well-formed address. Does not validate. */
 export const actorOf = (to: Address): string => to.slice(0, to.lastIndexOf('@'));
 
-const invalidAddress = (text: string) =>
+export const invalidAddress = (text: string) =>
   new SynodError(
     'ADDRESS_INVALID',
     `Invalid address "${text.slice(0, 200)}"; write actor@node, without spaces, and with only letters, digits, ".", "-" or "_" in the name of the node.`,

@@ -21,7 +21,7 @@ export interface Envelope<M extends Message = Message> {
   readonly traceparent?: string;
 }
 
-/** A message as a machine receives it: with its sender and the time of receipt. */
+/** A message as a protocol receives it: with its sender and the time of receipt. */
 export type Received<M extends Message> = M & {
   /** The sender. The runtime sets it; a field of this name in the payload is ignored. */
   readonly from: Address;

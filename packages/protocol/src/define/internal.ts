@@ -14,3 +14,4 @@ export {
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
 export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
+export type { SystemServices } from './system-actors.ts';

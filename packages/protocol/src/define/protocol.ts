@@ -13,7 +13,7 @@ import type { Property } from './property.ts';
 import type { HostValues } from './supplies.ts';
 
 /**
- * The fields that the runtime adds to the input of every machine. After a restart, `recovered` holds the durable
+ * The fields that the runtime adds to the input of a protocol. After a restart, `recovered` holds the durable
  * fields; fields that were never written are absent.
  */
 export interface HostInput<TDurable = Readonly<Record<string, unknown>>> {

@@ -1,4 +1,4 @@
-import { type Address, describeError, GuardRecorder, inputForTrace } from '@synod/statechart/internal';
+import { type Address, describeError, GuardRecorder } from '@synod/statechart/internal';
 import type { AnyEventObject, EventObject } from 'xstate';
 import { actorOf } from '../define/address.ts';
 import type { TraceEvent } from '../trace/trace.ts';
@@ -249,7 +249,7 @@ export class ActorObserver {
         this.#host,
         observed,
         isRunning,
-        this.#host.system && !parent && !this.#host.system.recovered ? inputForTrace(event.input) : event.input,
+        this.#host.system && !parent && !this.#host.system.recovered ? { ...Object(event.input) } : event.input,
       ),
     );
     // Check the actor again later: XState reports no snapshot if it fails during its start.

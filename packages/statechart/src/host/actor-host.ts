@@ -1,11 +1,12 @@
 import type { EventObject, InspectionEvent } from 'xstate';
+import type { MachineHost } from '../place.ts';
 import type { PromiseStart } from './contained-logic.ts';
 import type { ActorTree } from './save.ts';
 import type { TimerHost } from './scheduler.ts';
 import type { StepTransaction } from './transaction.ts';
 
 /** The code that runs a `HostedActor`. */
-export interface ActorHost extends TimerHost {
+export interface ActorHost extends TimerHost, MachineHost {
   /** The time of day that `Date` shows to the machine's own functions. Default: the real time. */
   readonly wallClock?: (() => number) | undefined;
   /** Set for entities. Restored children skip the `onSnapshot` event that XState sends when they start. */

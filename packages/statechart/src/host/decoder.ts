@@ -82,7 +82,7 @@ export class StorageDecoder {
     if (BUFFER in fields) return NodeBuffer?.from(fields[BUFFER]) ?? fields[BUFFER];
     if (SENDER in fields) {
       const { [SENDER]: stamp, ...event } = fields;
-      return withSender(event as unknown as EventObject, ...(stamp as [Address, number, boolean]));
+      return withSender(event as unknown as EventObject, ...(stamp as [Address, number]));
     }
     if (!(ACTOR in fields || CHILD in fields)) return fields;
     this.hasLinks = true;

@@ -40,7 +40,7 @@ const ERROR_BYTES = 4_000_000;
 const AUDITED_BYTES = 1_024;
 
 /** The hidden fields that a host adds to events and inputs. */
-const HOST_FIELD = /^(from|at|self|seed|Symbol\(synod\..*)$/;
+const HOST_FIELD = /^Symbol\(synod\./;
 
 /** A field, an index, the entry of a Map for its value, or the index of an entry for its key. */
 type PathKey = string | number | readonly [key: unknown, value: unknown] | { readonly keyAt: number };
@@ -193,7 +193,7 @@ export class StorageEncoder {
     }
     const event = fields as unknown as EventObject;
     const from = 'type' in fields && senderOf(event);
-    if (from) copy[SENDER] = [from, receivedAt(event), 'from' in fields];
+    if (from) copy[SENDER] = [from, receivedAt(event)];
     return copy;
   }
 

@@ -40,7 +40,7 @@ export function migrateValues(
 
 /** The converted event keeps its sender. */
 export const migratedTimerEvent = (event: EventObject, migrations: readonly Migration[]): EventObject =>
-  withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event), 'from' in event);
+  withSender(migratedEvent(event, migrations), senderOf(event), receivedAt(event));
 
 /** Stands for the event that entered a state, which is not stored. It has every field and method, to some depth. */
 function anyEvent(type: string, onRead: () => void, depth = 0): unknown {

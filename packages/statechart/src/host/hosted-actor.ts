@@ -3,6 +3,7 @@ import { nameUnnamed } from '../actor.ts';
 import { assert } from '../assert.ts';
 import { setDueTime } from '../due-time.ts';
 import { SynodError } from '../errors.ts';
+import { setHost } from '../place.ts';
 import { MAX_HOSTED_STEPS } from '../step.ts';
 import { createActor } from '../xstate.ts';
 import type { ActorHost } from './actor-host.ts';
@@ -376,6 +377,7 @@ export class HostedActor implements Interceptor, ActorTree {
   #adopt(actor: InternalActor): void {
     const { unnamed } = this;
     if (!actor._parent) interceptSystem(actor.system, this);
+    if (!actor._parent) setHost(actor.system, this.#host);
     if (actor._parent && actor.options.input !== undefined) this.keeper?.noteRead(actor._parent);
     interceptActor(actor, this.keeper);
     nameUnnamed(actor as unknown as AnyActorRef, () => ++this.unnamed);

@@ -1,8 +1,7 @@
 // For Synod's other packages. This entry is not published.
 
 export { builtInStartOf } from '../built-in-start.ts';
-export { isMadeOfRules } from '../live/needs-actor.ts';
-export { defineHidden } from '../sender.ts';
+export { hasRules } from '../live/needs-actor.ts';
 export type { ActorHost } from './actor-host.ts';
 export { ArgumentSchemas } from './argument-schemas.ts';
 export { compileHostedSteps } from './compiled-steps.ts';
@@ -13,7 +12,6 @@ export { StorageDecoder } from './decoder.ts';
 export { deadlineEventsOf } from './delays.ts';
 export { unexpired } from './dropped.ts';
 export { type EncoderOptions, StorageEncoder } from './encoder.ts';
-export { type EventReads, eventReadsOf } from './event-reads.ts';
 export { dropFinishedChildren } from './finished-children.ts';
 export { eventDescriptorsOf, handlesEvent, unknownNames, warnOfUnknownNames } from './fit-names.ts';
 export { migrateStateValue, stateIndexOf } from './fit-states.ts';

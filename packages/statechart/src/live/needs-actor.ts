@@ -83,39 +83,24 @@ function mayUseActor(fn: unknown): boolean {
  * Returns a function's source up to the end of its parameters, if they are empty or a simple destructuring without
  * rest, computed keys or defaults.
  */
-export function simpleParameterSource(text: string): string | undefined {
+function simpleParameterSource(text: string): string | undefined {
   if (/\b(arguments|native code)\b/.test(text)) return undefined;
   return /^(?:function\b[^(]*|[\w$]+\s*)?\(\s*(?:\{[\w$\s,:{}]*)?\)/.exec(text)?.[0];
 }
 
 const ofRules = new WeakMap<AnyStateMachine, boolean>();
 
-/**
- * Whether `machine` has actions created with `rulesFor`, as a protocol does, and no other action that may need an
- * XState actor.
- */
-export function isMadeOfRules(machine: AnyStateMachine): boolean {
-  let known = ofRules.get(machine);
-  if (known === undefined) {
-    const nodes = liveActorReasonOf(machine) ? [] : [...nodesOf(machine.root as unknown as Node)];
-    const actions = nodes.flatMap((node) =>
-      Array.from(
-        actionsOf(machine, node),
-        ([, action]) => action as { rule?: unknown; collect?: unknown; assignment?: object },
-      ),
-    );
-    const others = actions.filter((action) => !('rule' in action));
-    const functions = [
-      machine.config.context,
-      ...others.flatMap(({ assignment = {} }) => [assignment, ...Object.values(assignment)]),
-    ];
-    const maySpawn =
-      Object.keys(machine.implementations.actors).length > 0 ||
-      functions.some((each) => mayUseActor(each) && /\bspawn\b/.test(String(each)));
-    known = others.length < actions.length && !maySpawn && !others.some(({ collect }) => collect);
-    ofRules.set(machine, known);
-  }
-  return known;
+function findRule(machine: AnyStateMachine): boolean {
+  for (const node of nodesOf(machine.root as unknown as Node))
+    for (const [, action] of actionsOf(machine, node))
+      if (typeof action === 'function' && 'rule' in action) return true;
+  return false;
+}
+
+/** Whether `machine` has an action that was created with `rulesFor`, as a protocol does. */
+export function hasRules(machine: AnyStateMachine): boolean {
+  if (!ofRules.has(machine)) ofRules.set(machine, findRule(machine));
+  return ofRules.get(machine) === true;
 }
 
 /** Whether an action of `machine` may stop its child `id`. Any `enqueueActions` may. */

@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import type { DurableState, HostStep } from '@synod/protocol/internal/host';
 import { plainJson } from '@synod/protocol/internal/trace';
-import { describeError, inputFromTrace } from '@synod/statechart/internal';
+import { describeError } from '@synod/statechart/internal';
 import type { AnyMachineSnapshot } from 'xstate';
 import { Mismatch } from '../misfit.ts';
 import { jsonDifference, shortValueText } from '../same.ts';
@@ -35,7 +35,7 @@ export function replayStart(record: TraceRecordOf<'spawn'>, role: ReplayRole, ou
       `The trace says that ${actor} ${record.recovered ? 'recovered' : 'did not recover'}, but its input has ${stable ? 'recovered fields' : 'no recovered fields'}.`,
       { actor },
     );
-  const step = start(record, role, stable ? { ...input, recovered: stable } : inputFromTrace(input));
+  const step = start(record, role, stable ? { ...input, recovered: stable } : input);
   const { value, context } = step.snapshot;
   const state = jsonDifference(record.state, value);
   const field = jsonDifference(plainJson(record.context, {}), plainJson(context, {}));

@@ -1,18 +1,14 @@
 import { type Address, actorOf, nodeOf } from '@synod/protocol';
-import { isPlainObject } from '@synod/protocol/internal/values';
 import {
-  inputFromTrace,
   type PureActorRef,
   type PureActorState,
   type PureStepResult,
   parentOf,
-  seedFrom,
   withSender,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { CheckPayloads } from '../../payloads/create.ts';
 import { chartIndexOf } from '../../targets/chart-index.ts';
-import { asRecord } from '../../values/as-record.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { MachineModel, type ModelInput } from '../../world/model.ts';
 import type { LazySubjectState } from '../../world/world.ts';
@@ -90,13 +86,6 @@ export class AppMember extends MachineModel<MemberInput> {
     const { sender, atMs } = input;
     const copy = super.prepare(input);
     if (this.name === '' || this.isEntity) return copy;
-    if (copy.kind === 'send') return { ...copy, event: withSender(copy.event, sender as Address, atMs) };
-    if (copy.kind !== 'start' || !isPlainObject(copy.input ?? {})) return copy;
-    if (copy.input === undefined && !/\bself\b|\bseed\b/.test(String(this.machine.config.context))) return copy;
-    const given = asRecord(copy.input);
-    const hidden = Object.entries({ self: this.name, seed: seedFrom(this.name) }).filter(
-      ([field]) => !(field in given),
-    );
-    return { ...copy, input: inputFromTrace({ ...given, 'synod.hidden': Object.fromEntries(hidden) }) };
+    return copy.kind === 'send' ? { ...copy, event: withSender(copy.event, sender as Address, atMs) } : copy;
   }
 }
