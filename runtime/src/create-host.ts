@@ -1,10 +1,12 @@
 import { nodeOf } from '@synod/protocol';
+import { isSingletonAddress } from '@synod/protocol/internal/define';
 import { describeError, seedFrom } from '@synod/statechart/internal';
 import type { CellRegistry } from './cells/cells.ts';
 import type { CellHost } from './host.ts';
 import type { Reporter } from './log.ts';
 import { createSeededRandom } from './random.ts';
 import type { MessageRouter } from './router.ts';
+import type { SingletonPost } from './singleton-post.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import type { Transport } from './transport/transport.ts';
 import { TurnScheduler } from './turns.ts';
@@ -19,6 +21,7 @@ export interface SystemInternals {
   readonly cells: CellRegistry;
   readonly transport: Transport | undefined;
   readonly loaders: MessageRouter['loaders'];
+  readonly singletons: SingletonPost;
   /** The option `reuse`. */
   readonly reuse: string | undefined;
   /** Whether the system has begun to shut down, or has stopped. */
@@ -33,6 +36,7 @@ interface HostParts
   readonly services: CellHost['services'];
   readonly post: MessageRouter;
   readonly reporter: Reporter;
+  readonly singletons: SingletonPost;
   readonly resumed: ResumedSnapshot | undefined;
   isStopping(): boolean;
   /** Ends the system with an error. */
@@ -41,11 +45,12 @@ interface HostParts
 
 /** Connects the parts of a system to the interface that its cells use. */
 export function createHost(parts: HostParts): CellHost {
-  const { node, seed, incarnation, post, reporter, resumed, isStopping, close, ...shared } = parts;
+  const { node, seed, incarnation, post, reporter, singletons, resumed, isStopping, close, ...shared } = parts;
   return {
     ...shared,
     ...new TurnScheduler(parts.clock),
-    send: post.send.bind(post),
+    send: (from, to, message, step, receipt) =>
+      isSingletonAddress(to) ? singletons.send(from, to, message) : post.send(from, to, message, step, receipt),
     isResumed: resumed !== undefined,
     recorded: (actor) => resumed?.stateOf(actor),
     spawned: (actor) => resumed?.forget(actor),

@@ -15,6 +15,7 @@ export type { LeasedCellOptions } from './cells/types.ts';
 export { wallTime } from './clock.ts';
 export { storeHalt } from './halt.ts';
 export { logOf } from './log-of.ts';
+export type { SingletonAccess } from './singleton-post.ts';
 export { isFromBackup, setFromBackup } from './storage/backup-record.ts';
 export type { LagCheck } from './storage/replica-lags.ts';
 export { changePages, keysBefore, readerOfPages, type SortedPages, sortableKey } from './storage/sorted-pages.ts';

@@ -1,6 +1,6 @@
 import type { Address, Envelope, Message, Protocol, TraceRecord } from '@synod/protocol';
 import { address, assert, isSynodError } from '@synod/protocol';
-import { isActorName } from '@synod/protocol/internal/define';
+import { isActorName, isSingletonAddress } from '@synod/protocol/internal/define';
 import type { SnapshotRecipe } from '@synod/protocol/internal/host';
 import type { FaultEvent } from '@synod/protocol/internal/trace';
 import { checkOptions, describeError } from '@synod/statechart/internal';
@@ -28,6 +28,7 @@ import { handleRefusal } from './refusals.ts';
 import { type RemoteNode, remoteNode } from './remote.ts';
 import { RemoteSnapshots } from './remote-snapshots.ts';
 import { MessageRouter } from './router.ts';
+import { SingletonPost } from './singleton-post.ts';
 import { snapshotUnavailableError } from './snapshot/errors.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import type { SnapshotOptions, SnapshotService } from './snapshot/service.ts';
@@ -66,6 +67,7 @@ export class NodeSystem implements System {
   readonly #host: CellHost;
   readonly #embedder: Address;
   readonly #incarnationId: string;
+  readonly #singletons = new SingletonPost((code, text) => this.#reporter.warn(code, text));
   readonly #fromHandle = (to: Address, message: Message, receipt?: DurabilityWaiter) =>
     this.post.submit(this.#embedder, to, message, receipt);
   #cluster: NodeCluster | undefined;
@@ -120,13 +122,25 @@ export class NodeSystem implements System {
       close: (error: unknown) => void this.#close(error),
     };
     const own = { clock, storage, seed, incarnation, takesSnapshots: options.snapshots !== undefined, post: this.post };
-    this.#host = createHost({ ...parts, ...own, ...lifecycle, services: servicesOf(this, lifecycle.isStopping) });
+    const singletons = this.#singletons;
+    const services = servicesOf(this, lifecycle.isStopping);
+    this.#host = createHost({ ...parts, ...own, ...lifecycle, services, singletons });
     this.#persistHost = { ...this.#host, storage: this.storage as unknown as Storage };
     const { loaders } = this.post;
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
     const lacksStorage = !options.storage && !(VIRTUAL in clock);
     const { reuse } = options;
-    this.internals = { host: this.#host, cells, transport, loaders, reuse, isStopping, incarnation, lacksStorage };
+    this.internals = {
+      host: this.#host,
+      cells,
+      transport,
+      loaders,
+      singletons,
+      reuse,
+      isStopping,
+      incarnation,
+      lacksStorage,
+    };
   }
 
   async spawn<TMachine extends AnyStateMachine>(
@@ -182,12 +196,14 @@ export class NodeSystem implements System {
   }
 
   send(to: Address, message: Message): void {
-    this.post.submit(this.#embedder, to, message);
+    if (isSingletonAddress(to)) this.#singletons.submit(to, message);
+    else this.post.submit(this.#embedder, to, message);
   }
 
   async ask<TReply extends Message>(to: Address, message: Message, options: AskOptions = {}): Promise<TReply> {
     checkAskOptions(options);
     if (this.#stopping) throw systemStoppedError();
+    if (isSingletonAddress(to)) return (await this.#singletons.ask(to, message, options)) as TReply;
     return (await this.#asks.ask(to, options, (from) => this.post.submit(from, to, message))) as TReply;
   }
 
@@ -198,7 +214,7 @@ export class NodeSystem implements System {
   watch(actor: Address, options: WatchOptions = {}): Observable<Terminated> {
     checkOptions('watch', options, 'notify');
     const { notify } = options;
-    const watched$ = this.#watches.watch(actor);
+    const watched$ = isSingletonAddress(actor) ? this.#singletons.watch(actor) : this.#watches.watch(actor);
     if (notify) watched$.subscribe((terminated) => this.post.send(this.#embedder, notify, terminated));
     return watched$;
   }

@@ -29,6 +29,7 @@ export { type Evidence, inRole, type NodeView, type Property, restrictToRole } f
 export { defineProtocol, type HostInput, type Protocol, type ProtocolDefinition } from './define/protocol.ts';
 export { send } from './define/send.ts';
 export { sendToActor } from './define/send-to-actor.ts';
+export { singletonAddress } from './define/singleton-address.ts';
 export type { HostValues } from './define/supplies.ts';
 export {
   type AskInput,

@@ -13,5 +13,6 @@ export {
   viewOf,
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
+export { isSingletonAddress, singletonNodeOf } from './singleton-address.ts';
 export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
 export type { SystemServices } from './system-actors.ts';

@@ -15,6 +15,7 @@ import type { ElectOptions, LeaderJob } from './elections.ts';
 import { LeaseExpiry } from './expiry.ts';
 import type { Lock, LockOptions } from './locks.ts';
 import { type LeaseAnswer, type LeaseCommand, type LeaseTable, leaseTableGroup } from './names.ts';
+import { offerSingletons } from './singleton-access.ts';
 import { SingletonRoutes } from './singleton-routes.ts';
 import { type Singleton, singleton } from './singletons.ts';
 
@@ -100,6 +101,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const { elections } = coordinator;
   const local$ = new BehaviorSubject<readonly string[]>([]);
   const routes = new SingletonRoutes({ system, clock, gate: `${name}:singletons` }, log.state$);
+  offerSingletons({ system, clock, routes }, name);
   let closing: Promise<void> | undefined;
   const close = () => {
     expiry.close();

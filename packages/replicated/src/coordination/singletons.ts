@@ -146,7 +146,7 @@ export async function singleton(parts: SingletonDeps, definition: SingletonDefin
     },
     async ask(message, limits) {
       checkOptions('ask', limits, 'timeoutMs');
-      return ask(parts, { address$, present }, message, limits);
+      return askSingleton(parts, { address$, present }, message, limits);
     },
     async stop() {
       leaving.abort(WITHDRAWN);
@@ -195,17 +195,18 @@ function logRetry(system: System, name: string, error: unknown, pauseMs: number)
  * Asks the actor at its current address.
  * Retries only if no actor has got the message: it has not left, or it has found no actor.
  */
-async function ask<TReply extends Message>(
-  { system, clock }: SingletonDeps,
+export async function askSingleton<TReply extends Message>(
+  { system, clock }: Pick<SingletonDeps, 'system' | 'clock'>,
   { address$, present }: { address$: Observable<unknown>; present: () => Address },
   message: Message,
-  { timeoutMs = 5_000 }: AskOptions = {},
+  { timeoutMs = 5_000, signal }: TrackedAskOptions = {},
 ): Promise<TReply> {
   const deadline = clock.now() + timeoutMs;
   for (;;) {
+    signal?.throwIfAborted();
     const to = present();
     const delivery = new RequestDelivery();
-    const options: TrackedAskOptions = { timeoutMs: deadline - clock.now(), delivery };
+    const options: TrackedAskOptions = { timeoutMs: deadline - clock.now(), delivery, signal };
     const moves = address$.subscribe(() => present() !== to && delivery.withdraw());
     try {
       return await system.ask<TReply>(to, message, options);
