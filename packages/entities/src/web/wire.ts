@@ -17,6 +17,9 @@ export const MAY_REPEAT_HEADER = 'synod-may-repeat';
  */
 export const USER_FIELD = 'synod-user';
 
+/** Stands for the user of a page that has had no answer. It is no user's hash. */
+export const UNKNOWN_USER = 'unknown';
+
 /** The most ids of one stream. */
 export const MAX_STREAM_IDS = 1_000;
 

@@ -131,6 +131,21 @@ describe('writes', () => {
       expect(await stored()).toBe('e');
     });
 
+    it('are refused if the client has had no answer, even after the next user has got one', async () => {
+      const { net, note, client, stored, thenSignIn, settled } = await shared();
+      net.writes = [thenSignIn('bob', offline)];
+      const ofAnn = note.send(add('a'));
+      await setImmediate();
+      expect(await settled(client.get('2').send(add('b')), ofAnn)).toMatchObject(['taken', cancelled]);
+      expect(await stored()).toBe('');
+    });
+
+    it('are repeated without an earlier answer if they have the same authorization', async () => {
+      const { net, note, settled } = await shared();
+      net.writes = [offline];
+      expect(await settled(note.send(add('a')))).toEqual(['taken']);
+    });
+
     it('are refused behind another write', async () => {
       const { net, note, stored, thenSignIn, settled } = await shared();
       net.writes = [thenSignIn('bob', (forward) => forward())];

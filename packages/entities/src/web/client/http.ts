@@ -32,7 +32,7 @@ export interface Call {
   /** A stream has no id. */
   readonly id?: string;
   /** Returns a further parameter, at the moment at which a request goes out. */
-  readonly query?: () => string | undefined;
+  readonly query?: (headers: Headers) => string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
 }
@@ -41,13 +41,13 @@ export interface Call {
  * Routers and proxies rewrite slashes and dots in a path, so only plain ids go there.
  * React Native's `URLSearchParams` would damage the query.
  */
-function urlOf(base: string, { id, query }: Call): string {
+function urlOf(base: string, { id, query }: Call, headers: Headers): string {
   const [path, search = ''] = base.split('?') as [string, string?];
   const isInPath = id !== undefined && /^\w[\w-]*$/.test(id);
   let parameters = search.split('&');
   if (id && !isInPath)
     parameters = [...parameters.filter((each) => !/^id(=|$)/.test(each)), `id=${encodeURIComponent(id)}`];
-  parameters = [...parameters, query?.() ?? ''].filter(Boolean);
+  parameters = [...parameters, query?.(headers) ?? ''].filter(Boolean);
   const url = `${path.replace(/\/$/, '')}/${isInPath ? id : NO_ID}`;
   return parameters.length > 0 ? `${url}?${parameters.join('&')}` : url;
 }
@@ -63,7 +63,7 @@ export async function prepare(
   if (signal.aborted) throw signal.reason;
   for (const [name, value] of Object.entries({ 'content-type': 'application/json', ...call.headers }))
     headers.set(name, value);
-  return [urlOf(url, call), { method: call.method, headers, body: call.body ?? null, signal }];
+  return [urlOf(url, call, headers), { method: call.method, headers, body: call.body ?? null, signal }];
 }
 
 export async function request(endpoint: Endpoint, call: Call, signal: AbortSignal): Promise<Response> {

@@ -8,7 +8,7 @@ import { reusedKeyError, warnOfOtherPurpose } from '../../owner/step/used-keys.t
 import { isOtherUse, requestFingerprintOf } from '../../requests/fingerprints.ts';
 import { entityLabel, withDefinite } from '../../shared/errors.ts';
 import { packCaller } from '../../values/values.ts';
-import { USER_FIELD, type ViewedEntity } from '../wire.ts';
+import { UNKNOWN_USER, USER_FIELD, type ViewedEntity } from '../wire.ts';
 import { callerKey, storedReceipt, userTagOf } from './keys.ts';
 import { Preconditions } from './preconditions.ts';
 import { HttpRefusal, invalidField, NOT_VISIBLE } from './problems.ts';
@@ -54,7 +54,8 @@ async function earlierReceipt({ instance }: EntityService, { id, key, alias, fin
 export async function refuseOtherUser(service: EntityService, write: HttpWrite): Promise<void> {
   // Keys belong to their user, so a receipt shows that the first try was this caller's.
   if (write.madeBy === null || write.madeBy === userTagOf(write.by) || (await earlierReceipt(service, write))) return;
-  throw new HttpRefusal(409, 'ENTITY_WRITE_CANCELLED', 'The write was cancelled, because the user has changed.');
+  const why = write.madeBy === UNKNOWN_USER ? 'may have changed while it waited; make it again' : 'has changed';
+  throw new HttpRefusal(409, 'ENTITY_WRITE_CANCELLED', `The write was cancelled, because the user ${why}.`);
 }
 
 export async function sendForCaller(service: EntityService, write: HttpWrite): Promise<Written> {
