@@ -10,6 +10,7 @@ import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise 
 import { type EntitiesApi, type EntityApi, exportEntities, sendToEntity, sqlSender } from '../src/index.ts';
 import { SoughtTexts } from '../src/operator/erase/sought-texts.ts';
 import { storesOf } from '../src/stores/open-stores.ts';
+import { autocommit } from './autocommit.ts';
 import { deployments, STORES } from './deployments.ts';
 import { claim, HOUR, historyOf, set, start, storedRecords, storedRow } from './history-support.ts';
 import { range, TestInstances } from './instances.ts';
@@ -453,7 +454,7 @@ it.skipIf(lacksPostgres)('erases the messages that wait in the inbox, and those 
 
   await sendSql('later', set({ email: ADDRESS }), 2);
   const sender = sqlSender({ name: 'claim', machine: claim as AnyStateMachine, version: 2 });
-  await sender.send(pool as never, 'later', set({ note: `to ${ADDRESS}`, at: new Date(5) }));
+  await sender.send(autocommit(pool as never), 'later', set({ note: `to ${ADDRESS}`, at: new Date(5) }));
   await expect(claims.erase('later', EMAIL)).rejects.toMatchObject({ code: 'ENTITY_HAS_COPIES' });
   expect((await claims.erase('later', WITH_COPIES)).erased).toEqual([{ field: 'email', places: 2, records: 0 }]);
   const next: EntitiesApi = await deploy(claim, { version: 2, migrate: { 1: {} } });

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createMachine, fromPromise, setup, spawnChild } from 'xstate';
 import type { Entities, EntitiesOptions, HistoryRecord } from '../src/index.ts';
+import { sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { range, TestInstances } from './instances.ts';
 
@@ -280,3 +281,21 @@ it('logs the code of a mismatch once, and does not advise to resume', async () =
     message: expect.not.stringContaining('until it is resumed'),
   });
 });
+
+it.each(['atomic', 'final'] as const)(
+  'a message to a kind that is not open is a trouble of its %s sender',
+  async (type) => {
+    const paid = { type, entry: sendToEntity('acount', '1', { type: 'CREDIT' }, { input: {} }) };
+    const machine = createMachine({ id: 'order', initial: 'cart', states: { cart: { on: { PAY: 'paid' } }, paid } });
+    const orders: Entities = (await test.open('a', machine)) as never;
+    await create(orders);
+    await test.settle(orders.get('1').send({ type: 'PAY' }));
+    await test.clock.advance(120_000);
+    expect((await test.settle(orders.summary())).retrying.count).toBe(1);
+    const { value } = await test.settle(orders.list({ trouble: 'retrying' }).next());
+    expect(value?.retrying).toMatchObject([{ actor: 'sendToEntity', error: expect.stringContaining('"acount"') }]);
+    await test.open('a', createMachine({ id: 'acount', on: { CREDIT: {} } }));
+    await test.clock.advance(120_000);
+    expect((await test.settle(orders.summary())).retrying.count).toBe(0);
+  },
+);

@@ -36,6 +36,7 @@ import { openKind, reportEntity } from '../src/operator/index.ts';
 import { postgresStore } from '../src/stores/postgres/index.ts';
 import { SCHEMA_VERSION } from '../src/stores/postgres/version.ts';
 import type { BatchedInbox } from '../src/table/batched-inbox.ts';
+import { autocommit } from './autocommit.ts';
 
 const machine = setup({
   types: {
@@ -150,7 +151,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       await sender.create(whole, '1', ['first']);
       for (const item of range(80)) await sender.send(whole, '1', add(item));
       await whole.query('COMMIT');
-      await sender.send(admin, '1', add('next'));
+      await sender.send(autocommit(admin), '1', add('next'));
       await delivered();
       await undone.query('ROLLBACK');
       await late.query(`PREPARE TRANSACTION 'late'`);
@@ -165,7 +166,9 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
 
   describe.for(['create', 'send'])('whose %s has committed', (way) => {
     const commit = (sender: SqlSender<typeof machine>, id: string) =>
-      way === 'create' ? sender.create(admin, id, [1]) : sender.send(admin, id, add(1), { input: [] });
+      way === 'create'
+        ? sender.create(autocommit(admin), id, [1])
+        : sender.send(autocommit(admin), id, add(1), { input: [] });
 
     it('is not overtaken by any request for its new entity', async () => {
       const { sender, lists, itemsOf, kept } = await start();
@@ -212,7 +215,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
   describe('that no running host can deliver', () => {
     it('holds up no read of a client, but its watchers', async () => {
       const { sender, lists, itemsOf } = await start({ host: false });
-      await sender.create(admin, '1', [1]);
+      await sender.create(autocommit(admin), '1', [1]);
       const watched = lists.get('1').waitFor(() => true);
       expect(await itemsOf('1')).toBeUndefined();
       await start();
@@ -225,7 +228,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       const { rows } = await admin.query('SELECT * FROM synod.entity_members');
       await host.system.shutdown();
       await admin.query('INSERT INTO synod.entity_members VALUES ($1, $2, $3, $4)', Object.values(rows[0]));
-      await host.sender.create(admin, '1', [1]);
+      await host.sender.create(autocommit(admin), '1', [1]);
       const readOnly = new URL(server.url);
       readOnly.searchParams.set('options', '-c default_transaction_read_only=on');
       const { lists, itemsOf } = await start({ host: false }, readOnly.href);
@@ -238,7 +241,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       const { itemsOf } = host ? owner : await start({ host });
       await admin.query(`SELECT synod.entity_create('list', 'later', version => 2)`);
       await send(`'list', 'behind', '{"type": "END"}', version => 2`);
-      await owner.sender.create(admin, 'behind', [1]);
+      await owner.sender.create(autocommit(admin), 'behind', [1]);
       expect(await itemsOf('later')).toBeUndefined();
       expect(await itemsOf('behind')).toBeUndefined();
     });
@@ -286,13 +289,15 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
 
   it('is kept if it is rejected, and a resend respects its key', async () => {
     const { sender, lists, itemsOf, kept } = await start();
-    for (const _ of range(2)) await sender.send(admin, '1', add(1), { key: 'once' });
-    for (const key of ['a', 'a', 'b']) await sender.create(admin, '1', [key], { key });
-    expect(() => sender.send(admin, '1', add('text'))).toThrow(expect.objectContaining({ code: 'ENTITY_INVALID' }));
+    for (const _ of range(2)) await sender.send(autocommit(admin), '1', add(1), { key: 'once' });
+    for (const key of ['a', 'a', 'b']) await sender.create(autocommit(admin), '1', [key], { key });
+    expect(() => sender.send(autocommit(admin), '1', add('text'))).toThrow(
+      expect.objectContaining({ code: 'ENTITY_INVALID' }),
+    );
     await send(`'list', '1', '{"type": "ADD", "item": "text"}'`);
     await send(`'list', '1', '{"type": "ADD"}', packed => '\\x81', packed_for => ${SCHEMA_VERSION}`);
-    for (const type of ['CRASH', 'UNLOCK'] as const) await sender.send(admin, '1', { type });
-    await sender.send(admin, '1', { type: 'UNLOCK' }, { optional: true });
+    for (const type of ['CRASH', 'UNLOCK'] as const) await sender.send(autocommit(admin), '1', { type });
+    await sender.send(autocommit(admin), '1', { type: 'UNLOCK' }, { optional: true });
     await delivered();
     const messages = await kept();
     expect(messages.map(({ from, event, code }) => `${from}${event.type} ${code}`)).toEqual([
@@ -317,7 +322,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     const { sender, lists, itemsOf, kept } = await start();
     await lists.get('1').create([]);
     await lists.get('1').send(add(1), { key: 'k' });
-    for (const item of [1, 2]) await sender.send(admin, '1', add(item), { key: 'k' });
+    for (const item of [1, 2]) await sender.send(autocommit(admin), '1', add(item), { key: 'k' });
     await delivered();
     const messages = await kept();
     expect([messages, await itemsOf('1')]).toMatchObject([[{ event: add(2), code: 'KEY_REUSED' }], [1]]);
@@ -327,9 +332,9 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
 
   it('takes effect once if its row outlives the step', async () => {
     const first = await start({ host: false });
-    await first.sender.send(admin, '1', add('too early'));
-    await first.sender.create(admin, '1');
-    for (const item of range(20)) await first.sender.send(admin, '1', add(item));
+    await first.sender.send(autocommit(admin), '1', add('too early'));
+    await first.sender.create(autocommit(admin), '1');
+    for (const item of range(20)) await first.sender.send(autocommit(admin), '1', add(item));
     await admin.query('CREATE TABLE synod.sent AS TABLE synod.entity_inbox');
     const second = await start();
     await delivered();
@@ -347,8 +352,8 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     await other.lists.close();
     const { sender, lists, itemsOf, system, store } = await start();
     await admin.query(`SELECT synod.entity_create('list', n::text, version => 2) FROM generate_series(1, 600) n`);
-    for (const item of range(2)) await sender.send(admin, 'parked', add(item), { input: [] });
-    await sender.send(admin, 'free', add(1), { input: [] });
+    for (const item of range(2)) await sender.send(autocommit(admin), 'parked', add(item), { input: [] });
+    await sender.send(autocommit(admin), 'free', add(1), { input: [] });
     await delivered(602);
     const metrics = await observeEntities(lists).metrics();
     expect(metrics).toContain('synod_entities_inbox_messages{name="list"} 602');
@@ -370,8 +375,8 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     await first.lists.get('stored').create();
     await first.lists.close();
     const { sender, lists } = await start({ host: false });
-    await sender.create(admin, '1', [1]);
-    await sender.send(admin, '1', add(2));
+    await sender.create(autocommit(admin), '1', [1]);
+    await sender.send(autocommit(admin), '1', add(2));
     const events = { ADD: ({ item }: { item: number }) => add(100 * item) };
     const next = { version: 2, migrate: { 1: { events, input: ([item = 0]: number[]) => [100 * item] } } };
     await send(`'list', '1', '{"type": "ADD", "item": 3}'`);
@@ -388,7 +393,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     const { sender, system, store } = await start({ host: false });
     const large = 'x'.repeat(900_000);
     for (const id of ['1', '2', '3', '4'])
-      for (const item of [1, large, 2]) await sender.send(admin, id, add(item), { input: [] });
+      for (const item of [1, large, 2]) await sender.send(autocommit(admin), id, add(item), { input: [] });
     const to = new PassThrough();
     const [bytes] = await Promise.all([buffer(to), exportEntities({ system, store, to })]);
     const other = await createSystem({ node: 'b', storage: createMemoryStorage() });
@@ -415,7 +420,7 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
       [`'list', '1', jsonb_build_object('type', 'ADD', 'item', repeat('x', 500000))`, 'ENTITY_TOO_LARGE'],
     ] as const)
       await expect(send(args)).rejects.toThrow(message);
-    expect(() => sender.send(admin, '1', add('x'.repeat(1e6)))).toThrow(
+    expect(() => sender.send(autocommit(admin), '1', add('x'.repeat(1e6)))).toThrow(
       expect.objectContaining({ code: 'ENTITY_TOO_LARGE' }),
     );
     await delivered();
@@ -439,8 +444,13 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     await expect.poll(() => logs, SLOWLY).toMatchObject([{ level: 'error', code: 'POSTGRES_PUBLIC_SEND' }]);
     await admin.query(String(/REVOKE .*/.exec(String(logs[0]?.text))));
     const pool = postgresPool(server.url, { options: `-c role=${name}` }).on('error', () => {});
-    await expect(sender.create(pool, '1')).rejects.toThrow('permission denied');
-    await expect(sender.send(pool, '1', add(0))).rejects.toThrow('permission denied');
+    await expect(sender.create(autocommit(pool), '1')).rejects.toThrow('permission denied');
+    await expect(sender.send(autocommit(pool), '1', add(0))).rejects.toThrow('permission denied');
+  });
+
+  it('refuses a pool, whose statement would be outside the transaction', async () => {
+    const { sender } = await start();
+    expect(() => sender.send(postgresPool(server.url), '1', add(0))).toThrow('not a pool');
   });
 
   it('needs a grant, which allows nothing else', async () => {
@@ -448,10 +458,10 @@ describe.skipIf(lacksPostgres)('a message from SQL', { timeout: 90_000 }, () => 
     const { sender, itemsOf } = await start();
     await admin.query('GRANT USAGE ON SCHEMA synod TO sender');
     const pool = postgresPool(server.url, { options: '-c role=sender' }).on('error', () => {});
-    await expect(sender.create(pool, '1')).rejects.toThrow('permission denied');
-    await expect(sender.send(pool, '1', add(0))).rejects.toThrow('permission denied');
+    await expect(sender.create(autocommit(pool), '1')).rejects.toThrow('permission denied');
+    await expect(sender.send(autocommit(pool), '1', add(0))).rejects.toThrow('permission denied');
     await admin.query('GRANT EXECUTE ON FUNCTION synod.entity_send TO sender');
-    await sender.send(pool, '1', add(1), { input: [] });
+    await sender.send(autocommit(pool), '1', add(1), { input: [] });
     for (const source of [
       'entities',
       'entities_view',

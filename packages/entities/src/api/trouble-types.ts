@@ -3,7 +3,8 @@
  * - `stranded`: no host has a version of the machine that can run it. It counts for no other trouble.
  * - `failed`: its last call of a promise has failed, and nothing will try again. A promise's success ends that, and so
  *   does an event from outside that it takes.
- * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again.
+ * - `retrying`: a call of its promise has failed, and a retry policy, a restart or a timer will try again. Or its
+ *   message waits for a kind that is not open.
  * - `overdue`: it is active, and its timer is more than a minute late.
  */
 export type EntityTrouble = 'parked' | 'stranded' | 'failed' | 'retrying' | 'overdue';

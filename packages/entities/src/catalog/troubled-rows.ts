@@ -2,9 +2,9 @@ import { SynodError } from '@synod/protocol';
 import type { EntityTrouble, FailedCall, RetryingPromise } from '../api/trouble-types.ts';
 import { compareIds } from '../contract/order.ts';
 import type { DueRow, EntitySummary, FailedRow } from '../contract/store.ts';
-import { marksOfRow } from '../row/marks.ts';
+import { marksOfRow, retriesOf } from '../row/marks.ts';
 import { entityStatusOf, stateIfReadable } from '../row/state.ts';
-import { firstTimerOf, retryingOf } from '../row/unfinished.ts';
+import { firstTimerOf } from '../row/unfinished.ts';
 import { entityInvalidError } from '../shared/errors.ts';
 import { isSideRowId } from '../values/ids.ts';
 import { correctedRow } from './rollback.ts';
@@ -30,10 +30,10 @@ export interface TroubledRow extends EntitySummary {
 async function inspect(source: TroubleSource, stranding: Stranding, id: string): Promise<TroubledRow | undefined> {
   const row = await source.table.load(id);
   const state = stateIfReadable(row);
-  if (!row || !state?.actor || entityStatusOf(state) !== 'active' || (await stranding.has(row))) return undefined;
+  if (!row || !state?.actor || entityStatusOf(state) === 'parked' || (await stranding.has(row))) return undefined;
   const { status, states, details } = row;
-  const retrying = retryingOf(state.actor, state);
-  const dueAt = firstTimerOf(state);
+  const retrying = retriesOf(state);
+  const dueAt = status === 'active' ? firstTimerOf(state) : Infinity;
   return {
     id,
     status,

@@ -87,6 +87,12 @@ function receiverOf(kind: object): Receiver {
 
 /** All parameters are text, because drivers and ORMs convert other types in different ways. */
 function execute<TResult>(client: SqlExecutor<TResult>, text: string, values: (string | null)[]): TResult {
+  // A pool would send on another connection, and commit whatever becomes of the app's transaction.
+  if (typeof client === 'object' && 'idleCount' in Object(client))
+    throw entityInvalidError(
+      'client of sqlSender',
+      'pass the client of your transaction, not a pool; without a transaction, take one from pool.connect()',
+    );
   const strings = text.split(/\$\d/);
   const result =
     typeof client === 'function'

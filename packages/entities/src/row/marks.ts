@@ -1,3 +1,4 @@
+import type { RetryingPromise } from '../api/trouble-types.ts';
 import type { CallFailure, EntityDetails, EntityWrite } from '../contract/store.ts';
 import { storableText } from '../values/values.ts';
 import { type EntityState, entityStatusOf, stateIfReadable } from './state.ts';
@@ -7,14 +8,26 @@ import { firstTimerOf, retryingOf } from './unfinished.ts';
 
 export type Marks = Pick<EntityDetails, 'failure' | 'timerAt'>;
 
-/** Only a row whose data has the name of this field can have a failure. */
+/** Only a row whose data has this text can have a failure. The name of `failuresToSend` has it too. */
 export const FAILURES_FIELD = 'failures' satisfies keyof EntityState;
 
-/** The failure that an active entity is retrying, or else the one that nothing has followed. */
+export const describeUnopened = (name: string): string =>
+  `this instance has no entities "${name}"; correct the name, or call entities() for them on every instance.`;
+
+/** The promises that an active entity tries again, and the sending of a message, which a finished one does too. */
+export function retriesOf(state: EntityState): RetryingPromise[] {
+  const status = entityStatusOf(state);
+  const promises = state.actor && status === 'active' ? retryingOf(state.actor, state) : [];
+  if (!state.failuresToSend || status === 'parked') return promises;
+  const { name, since } = state.failuresToSend;
+  return [...promises, { id: name, actor: 'sendToEntity', failures: 1, error: describeUnopened(name), since }];
+}
+
+/** The failure that an entity is retrying, or else the one of an active entity that nothing has followed. */
 export function callFailureOf(state: EntityState): CallFailure | undefined {
-  if (!state.actor || !state.failures?.length || entityStatusOf(state) !== 'active') return undefined;
-  const [retried] = retryingOf(state.actor, state).sort((a, b) => (a.since ?? 0) - (b.since ?? 0));
-  const last = state.failures.at(-1);
+  if (!state.actor || !(state.failures?.length || state.failuresToSend)) return undefined;
+  const [retried] = retriesOf(state).sort((a, b) => (a.since ?? 0) - (b.since ?? 0));
+  const last = entityStatusOf(state) === 'active' ? state.failures?.at(-1) : undefined;
   const failed = retried ?? (last?.markedActor === undefined ? undefined : { ...last, actor: last.markedActor });
   if (!failed) return undefined;
   const { actor, error, since } = failed;
@@ -39,7 +52,7 @@ type MarkedRow = Pick<EntityWrite, 'status' | 'data'> & Partial<Pick<EntityWrite
 
 /** The marks of a stored row. Without `wakeAt`, it gives only the failure. */
 export function marksOfRow({ status, data, wakeAt = null }: MarkedRow): Marks {
-  if (status !== 'active' || !data) return {};
+  if (!data || !status || status === 'parked') return {};
   // The search is much faster than decoding.
   if (wakeAt !== 0 && !Buffer.from(data.buffer, data.byteOffset, data.length).includes(FAILURES_FIELD)) return {};
   const state = stateIfReadable({ data });

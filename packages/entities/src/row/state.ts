@@ -204,6 +204,8 @@ export interface EntityState {
   readonly runs?: readonly RunRecord[] | undefined;
   /** The messages of the outbox that are about to be kept. Their sender no longer gets a report. */
   readonly unclaimed?: readonly (readonly [key: string, code: string])[] | undefined;
+  /** Set while a message waits for the kind `name`, which its owner has not opened, since this time. */
+  readonly failuresToSend?: { readonly name: string; readonly since: number } | undefined;
   /** The key of the message whose `input` has created the entity. */
   readonly createdBy?: string | undefined;
   /** The number of kinds that the app opens at its start. The entity's promises wait for that many. */

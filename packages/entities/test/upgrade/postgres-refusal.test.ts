@@ -15,6 +15,7 @@ import {
 import type pg from 'pg';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as postgres from '../../src/stores/postgres/index.ts';
+import { autocommit } from '../autocommit.ts';
 import { assignment, entityWrite, MEMBER, SHARDS } from '../stores/support.ts';
 import { type Build, loadOldBuild, NEW_BUILD } from './builds.ts';
 
@@ -166,16 +167,16 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
     const stopped = await openNotes(old, 'old', pool);
     await stopped.close();
     await (await startSystem(old, 'old', pool)).shutdown();
-    await senderOf(old).create(pool, '1');
-    await expect(senderOf(TODAY).create(pool, '2')).rejects.toThrow('does not exist');
+    await senderOf(old).create(autocommit(pool), '1');
+    await expect(senderOf(TODAY).create(autocommit(pool), '2')).rejects.toThrow('does not exist');
 
     const notes = await openNotes(TODAY, 'new', newPool, { hasTransport: true });
     const refused = { code: 'POSTGRES_SCHEMA_VERSION' };
     await expect(openNotes(old, 'old', pool)).rejects.toMatchObject(refused);
     await expect(openNotes(old, 'script', pool, { host: false })).rejects.toMatchObject(refused);
     await expect(startSystem(old, 'old', pool)).rejects.toThrow(refused.code);
-    await expect(senderOf(old).create(pool, '2')).rejects.toThrow(refused.code);
-    await expect(senderOf(old).send(pool, '1', { type: 'ADD', item: 'old' })).rejects.toThrow(refused.code);
+    await expect(senderOf(old).create(autocommit(pool), '2')).rejects.toThrow(refused.code);
+    await expect(senderOf(old).send(autocommit(pool), '1', { type: 'ADD', item: 'old' })).rejects.toThrow(refused.code);
     const system = await startSystem(old, 'tool');
     const store = old.postgresStore(pool);
     await expect(store.dump?.(system)[Symbol.asyncIterator]().next()).rejects.toMatchObject(refused);
@@ -183,7 +184,7 @@ describe.skipIf(lacksPostgres)('the last release on the same database', NEEDS_LA
 
     await pool.query(old.postgresSchema() + old.postgresTransportSchema());
     await pool.query(`SELECT synod.entity_send('note', '1', '{"type": "ADD", "item": "SQL"}')`);
-    await senderOf(TODAY).send(pool, '1', { type: 'ADD', item: 'new' });
+    await senderOf(TODAY).send(autocommit(pool), '1', { type: 'ADD', item: 'new' });
     await expect.poll(async () => (await notes.get('1').getSnapshot())?.context.items, SLOWLY).toEqual(['SQL', 'new']);
   });
 });

@@ -7,6 +7,7 @@ import { lacksPostgres, postgresPool } from '@synod/test-support/postgres';
 import { unpack } from 'msgpackr';
 import { describe, expect, it } from 'vitest';
 import { importEntities } from '../../src/index.ts';
+import { autocommit } from '../autocommit.ts';
 import { type Build, NEW_BUILD } from './builds.ts';
 import type { Instance } from './deployment.ts';
 import { storedDeployment } from './stored-deployment.ts';
@@ -50,9 +51,9 @@ const storedBy = (release: OldRelease, kind: 'postgres' | 'restricted postgres')
     const [host] = await restart(old);
     const notes = await host.open('note', noteOf(old), SHORT_LEASE);
     const sender = old.sqlSender(notes);
-    await sender.create(pool, 'typed', 'input');
-    await sender.send(pool, 'typed', { type: 'ADD', item: 'delivered' }, { key: 'first' });
-    await sender.send(pool, 'missing', { type: 'ADD', item: 'rejected' });
+    await sender.create(autocommit(pool), 'typed', 'input');
+    await sender.send(autocommit(pool), 'typed', { type: 'ADD', item: 'delivered' }, { key: 'first' });
+    await sender.send(autocommit(pool), 'missing', { type: 'ADD', item: 'rejected' });
     await expect.poll(async () => (await pool.query('SELECT FROM synod.entity_inbox')).rowCount).toBe(0);
     await notes.close();
 
@@ -63,8 +64,8 @@ const storedBy = (release: OldRelease, kind: 'postgres' | 'restricted postgres')
       });
       jobs.then((opened) => opened.get('1').create()).catch(() => {});
     });
-    await sender.send(pool, 'typed', { type: 'ADD', item: 'repeated' }, { key: 'first' });
-    await sender.send(pool, 'typed', { type: 'ADD', item: RECEIPT }, { by: 'ann' });
+    await sender.send(autocommit(pool), 'typed', { type: 'ADD', item: 'repeated' }, { key: 'first' });
+    await sender.send(autocommit(pool), 'typed', { type: 'ADD', item: RECEIPT }, { by: 'ann' });
     await pool.query(`SELECT synod.entity_create('note', 'json', '"input"', version => 1);
       SELECT synod.entity_send('note', 'json', '{"type": "ADD", "item": [1.5]}', key => 'k', version => 1)`);
     const [{ system }] = await restart(old);

@@ -6,6 +6,7 @@ import type { EntityMessage } from '../../api/send-to-entity.ts';
 import { requestFingerprintOf } from '../../requests/fingerprints.ts';
 import type { EntityOperation, OperationOf } from '../../requests/requests.ts';
 import { APP } from '../../row/app-messages.ts';
+import { describeUnopened } from '../../row/marks.ts';
 import { type OutboxMessage, versionOf } from '../../row/state.ts';
 import { entityLabel, entityTooLargeError } from '../../shared/errors.ts';
 import { Slots } from '../../shared/slots.ts';
@@ -160,8 +161,8 @@ export class OutboxDelivery {
     try {
       if (this.#sender.isClosed) return false;
       if (code) return await keepMessage(this.#sender, { from, message, code, at: this.#nextKeptAt() });
-      if (!peer)
-        throw new Error(`this instance has no entities "${name}"; call entities() for them on every instance.`);
+      this.#markUnopened(message, !peer);
+      if (!peer) throw new Error(describeUnopened(name));
       if (message.version === UNKNOWN_VERSION) this.#findVersion(message);
       const backlog = row.outbox?.weight ?? 0;
       const isRepeat = isLoaded || pauseMs > RETRY_MS;
@@ -181,6 +182,15 @@ export class OutboxDelivery {
     } finally {
       this.#slots.release();
     }
+  }
+
+  /** Makes the sender count as retrying while it waits for a kind that was not open at its step either. */
+  #markUnopened({ name, version }: OutboxMessage, isUnopened: boolean): void {
+    const { row } = this.#sender;
+    const marked = row.state.failuresToSend;
+    if (isUnopened ? marked || version !== UNKNOWN_VERSION : marked?.name !== name) return;
+    row.note({ failuresToSend: isUnopened ? { name, since: Math.floor(row.now) } : undefined });
+    this.#sender.flush();
   }
 
   /**

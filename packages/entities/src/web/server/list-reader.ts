@@ -5,7 +5,7 @@ import { isUnmigrated } from '../../client/snapshot-copy.ts';
 import { entityLabel, entityTooNewError } from '../../shared/errors.ts';
 import { fingerprint } from '../../values/ids.ts';
 import { type EntityProblem, type ListFacts, MAX_PAGE_ITEMS, type TaggedItem } from '../wire.ts';
-import type { Listing, ListQuery, ListStore, StoredEntity } from './list-store.ts';
+import type { Listing, ListQuery, ListStore } from './list-store.ts';
 import { appError, type EntityService } from './service.ts';
 import type { ListOptions } from './types.ts';
 
@@ -180,14 +180,7 @@ export class ListReader {
   /** Returns undefined for an entity that has left the list since the listing. */
   async #judge(id: string, isShown: boolean, read: Read): Promise<Verdict | undefined> {
     const { store, countStore = store, query, caller } = read;
-    let stored: StoredEntity | undefined;
-    try {
-      stored = await (isShown ? store : countStore).load(id);
-    } catch (cause) {
-      // A damaged entity must not take the others with it. No view can say who may see it, so only the log names it.
-      if (this.#service.report(cause).status !== 500) throw cause;
-      return { isVisible: false };
-    }
+    const stored = await (isShown ? store : countStore).load(id);
     if (stored?.snapshot.isTooNew) throw entityTooNewError(this.#service.instance);
     if (!stored || !query.mayMatch(stored.row)) return undefined;
     if (isUnmigrated(stored.snapshot)) {
