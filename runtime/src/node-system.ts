@@ -179,6 +179,7 @@ export class NodeSystem implements System {
         const cell = await this.#start(name, protocol, { input: { ...input } }, emitted);
         cell.service = { owner: this.#embedder, restarted };
       },
+      stop: (actor) => void this.stop(actor),
       send: (to, message) => this.#host.send(this.#embedder, to, message),
       post: this.post,
       isAlive: (actor) => this.#cells.has(actor),

@@ -9,6 +9,8 @@ const isMessage = (value: unknown): value is Message =>
   !Array.isArray(value) &&
   typeof (value as Partial<Message>).type === 'string';
 
+const life = v.pipe(v.string(), v.maxLength(256));
+
 const control = oneOf('type', [
   /** Forwards a published message to the topic's subscribers on the receiving node. */
   v.object({
@@ -17,7 +19,14 @@ const control = oneOf('type', [
     message: v.custom<Message>(isMessage),
   }),
   /** The surviving side of a partition has declared this incarnation of the receiver down. */
-  v.object({ type: v.literal('Down'), life: v.pipe(v.string(), v.maxLength(256)) }),
+  v.object({ type: v.literal('Down'), life }),
+  /** This incarnation of the receiver has joined a side of a partition that is about to stop. */
+  v.object({
+    type: v.literal('Defeat'),
+    life,
+    without: v.pipe(v.array(v.pipe(v.string(), v.check(isName))), v.nonEmpty(), v.readonly()),
+    inMs: v.pipe(v.number(), v.finite(), v.minValue(0)),
+  }),
 ]);
 
 /** A cluster control message between the `system` actors of two nodes. */

@@ -22,6 +22,8 @@ export interface ClusterHost {
     emitted: (event: EventObject) => void,
     restarted?: () => void,
   ): Promise<void>;
+  /** Stops an internal actor. */
+  stop(actor: string): void;
   /** Sends from the node's `system` address. */
   send(to: Address, message: Message): void;
   readonly post: Pick<MessageRouter, 'deliver' | 'isDuplicate'>;

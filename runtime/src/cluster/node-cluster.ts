@@ -149,6 +149,11 @@ export class NodeCluster implements ClusterHandle {
         this.#host.post.deliver({ ...envelope, to: address(actor, this.#host.node), message: control.message });
       return true;
     }
+    if (control?.type === 'Defeat') {
+      const isForThisLife = control.life === this.#host.incarnationId && !this.#leaving;
+      if (isForThisLife) this.#partitions.toldOfDefeat(nodeOf(from), control);
+      return true;
+    }
     const isMember = this.#members.has(nodeOf(from)) || this.#members.endOf(nodeOf(from)) !== undefined;
     if (control?.type !== 'Down' || control.life !== this.#host.incarnationId || !this.#options.splitBrain || !isMember)
       return false;
@@ -265,8 +270,10 @@ export class NodeCluster implements ClusterHandle {
     this.#host.note(error.message, error.code);
     this.events$.next({ type: 'downed', code: error.code, text: error.message });
     const { onDown } = this.#options.splitBrain ?? {};
-    if (onDown) onDown(error);
-    else this.#host.fail(error);
+    if (!onDown) return this.#host.fail(error);
+    // The membership actor would keep admitting nodes, to a cluster that no longer exists.
+    this.#host.stop(this.#options.membership.member.name);
+    onDown(error);
   }
 
   #sendControl(node: string, message: ControlMessage): void {

@@ -1,9 +1,10 @@
-import type { MemberHeard, MembershipRequest, Metadata } from '@synod/protocol/internal/host';
+import type { MemberHeard, MembershipRequest, MemberView, Metadata } from '@synod/protocol/internal/host';
 import type { MemberEvent } from './cluster.ts';
 import type { ControlMessage } from './control.ts';
+import type { Defeat } from './defeat.ts';
 import type { ClusterHost } from './host.ts';
 import type { MemberTable } from './members.ts';
-import { joinOrderOf, METADATA_KEYS, nextJoinOrder } from './metadata.ts';
+import { incarnationIdOf, joinOrderOf, METADATA_KEYS, nextJoinOrder } from './metadata.ts';
 import { type ClusterOptions, splitBrainWarning } from './options.ts';
 import { Reconnector } from './reconnector.ts';
 import { SplitBrainResolver } from './resolver.ts';
@@ -31,6 +32,8 @@ export class Partitions {
   #rivals: readonly string[] = [];
   readonly #hasAges: boolean;
   #hasMetOthers = false;
+  /** A defeat that has overtaken the table with which its sender admits this node. */
+  #earlyDefeat: { readonly by: string; readonly defeat: Defeat } | undefined;
 
   constructor(options: ClusterOptions, members: MemberTable, host: PartitionsHost) {
     this.#host = host;
@@ -44,7 +47,9 @@ export class Partitions {
       if (decision === 'down') return host.down('this side of a split must stop');
       for (const node of dead) host.remove(node);
     };
-    const resolverHost = { ...host, members: () => members.all(), self: () => members.self, decided };
+    const tell = (member: MemberView, defeat: Defeat) =>
+      host.sendControl(member.node, { type: 'Defeat', life: incarnationIdOf(member) ?? '', ...defeat });
+    const resolverHost = { ...host, members: () => members.all(), self: () => members.self, decided, tell };
     if (calls) this.#rollCall = new RollCallResolver(splitBrain, calls, resolverHost);
     else this.#resolver = new SplitBrainResolver(splitBrain, resolverHost);
     const warning = splitBrainWarning(splitBrain, calls);
@@ -56,6 +61,7 @@ export class Partitions {
     for (const event of events) this.#reconnector?.update(event);
     const member = this.#members.get(node);
     if (member) this.#rollCall?.update(member);
+    if (member && this.#earlyDefeat?.by === node) this.toldOfDefeat(node, this.#earlyDefeat.defeat);
     for (const { type } of events) if (type === 'left' || type === 'died') this.#rollCall?.[type](node);
     this.#resolver?.update();
     if (!member || node === this.#host.node || this.#hasMetOthers) return;
@@ -97,6 +103,12 @@ export class Partitions {
       if (lead > 0 || (lead === 0 && hasLowestName)) return;
     }
     this.#host.down(`${by} is on the side that continued`);
+  }
+
+  /** Handles a member's word that this node has joined a losing side. */
+  toldOfDefeat(by: string, defeat: Defeat): void {
+    this.#earlyDefeat = this.#members.has(by) ? undefined : { by, defeat };
+    if (!this.#earlyDefeat) this.#rollCall?.inherit(defeat);
   }
 
   close(): void {

@@ -2,6 +2,7 @@ import type { MembershipCalls, MembershipRequest, MemberView } from '@synod/prot
 import { seedFrom } from '@synod/statechart/internal';
 import type { Timer } from '../clock.ts';
 import { type Attendance, hasLeft, NEVER, sidesOf } from './attendance.ts';
+import { type Defeat, InheritedDefeat } from './defeat.ts';
 import { inTurn } from './in-turn.ts';
 import { incarnationIdOf } from './metadata.ts';
 import type { ResolverHost } from './resolver.ts';
@@ -27,6 +28,8 @@ interface RollCallHost extends Omit<ResolverHost, 'members'> {
   /** Returns this node with its current metadata. */
   self(): MemberView;
   ask(request: MembershipRequest): void;
+  /** Tells a member that it has joined a losing side. */
+  tell(member: MemberView, defeat: Defeat): void;
 }
 
 /**
@@ -36,7 +39,7 @@ interface RollCallHost extends Omit<ResolverHost, 'members'> {
  * The winning side waits for another `stableAfterMs` before it removes a member.
  *
  * A node need not wait for a stable view before it stops: under each strategy, a side that loses also loses with more
- * unreachable members.
+ * unreachable members. Nodes that join a losing side stop with it.
  */
 export class RollCallResolver {
   readonly #options: SplitBrainOptions;
@@ -45,6 +48,7 @@ export class RollCallResolver {
   /** The rounds of silence after which a member counts as being on another side. */
   readonly #patience: number;
   readonly #roll = new Map<string, Attendance>();
+  readonly #inherited: InheritedDefeat;
   #round = 0;
   /** When this node was last on a losing side. The silent members may have had no reason to stop until then. */
   #losingAt = 0;
@@ -55,6 +59,7 @@ export class RollCallResolver {
     this.#host = host;
     this.#roundMs = (options.stableAfterMs ?? DEFAULT_STABLE_MS) / STABLE_ROUNDS;
     this.#patience = Math.max(STABLE_ROUNDS, Math.ceil(suspicionMs / this.#roundMs));
+    this.#inherited = new InheritedDefeat(host.clock, () => host.decided('down', []));
     this.update(host.self());
     this.#schedule(host.clock.now());
   }
@@ -66,12 +71,9 @@ export class RollCallResolver {
     const known = this.#roll.get(node);
     if (!known) {
       const times = { arrivedAt: now, statusSince: now, answeredAt: -STABLE_ROUNDS, calledAt: 0, silentSince: NEVER };
-      return void this.#roll.set(node, {
-        member,
-        rank: seedFrom(`${node}/${this.#host.node}`),
-        absences: [],
-        ...times,
-      });
+      const arrival = { member, rank: seedFrom(`${node}/${this.#host.node}`), absences: [], ...times };
+      this.#roll.set(node, arrival);
+      return this.#tellOfDefeat([arrival]);
     }
     const hasRestarted = incarnationIdOf(member) !== incarnationIdOf(known.member);
     if (hasRestarted && known.silentSince < now) this.left(node);
@@ -80,6 +82,7 @@ export class RollCallResolver {
     const hasRecovered = member.status === 'alive' && known.member.status !== 'alive';
     if (hasRecovered || hasRestarted) known.silentSince = NEVER;
     known.member = member;
+    if (hasRestarted) this.#tellOfDefeat([known]);
   }
 
   left(node: string): void {
@@ -99,6 +102,7 @@ export class RollCallResolver {
    * A call shows that the caller may have got an answer, and keeps running.
    */
   heard(node: string, isAnswer: boolean): void {
+    if (isAnswer && this.#inherited.awaits(node)) this.#inherited.cancel();
     const known = this.#roll.get(node);
     if (!known) return;
     if (isAnswer) {
@@ -107,8 +111,19 @@ export class RollCallResolver {
     } else known.calledAt = this.#round;
   }
 
+  /**
+   * Takes a member's word that this side loses. Only a node does so that has joined during the split, and has had no
+   * answer from the other side. Any other node counts for itself.
+   */
+  inherit(defeat: Defeat): void {
+    const isNewcomer = this.#others().every((each) => this.#isRecent(each));
+    const hasAnswered = (node: string) => node === this.#host.node || (this.#roll.get(node)?.answeredAt ?? -1) >= 0;
+    if (isNewcomer && !defeat.without.some(hasAnswered)) this.#inherited.accept(defeat);
+  }
+
   close(): void {
     this.#timer?.cancel();
+    this.#inherited.cancel();
   }
 
   /** The round after a late one is shorter, so that delays of timers do not add up. */
@@ -126,6 +141,7 @@ export class RollCallResolver {
       // One lost message does not make a losing side.
       if (this.#losesWithout(this.#silentFor(2))) this.#losingAt = this.#round;
       if (!this.#losesWithout(this.#silentFor(1))) this.#removeSilent();
+      this.#tellOfDefeat(this.#others().filter((each) => this.#isRecent(each) || each.absences.length > 0));
       this.#call();
     }, dueAt - clock.now());
   }
@@ -136,6 +152,30 @@ export class RollCallResolver {
 
   #losesWithout(silent: readonly Attendance[]): boolean {
     return silent.length > 0 && resolveSplitBrain(this.#options, sidesOf([...this.#roll.values()], silent)) === 'down';
+  }
+
+  #others(): readonly Attendance[] {
+    return [...this.#roll.values()].filter((each) => each.member.node !== this.#host.node && !hasLeft(each));
+  }
+
+  /** Whether a member may have arrived during a split that is still undecided. */
+  #isRecent({ arrivedAt }: Attendance): boolean {
+    return this.#round - arrivedAt <= this.#patience + STABLE_ROUNDS;
+  }
+
+  /** The defeat that this node expects by its own count. It names the members that have been silent longest. */
+  #ownDefeat(): Defeat | undefined {
+    if (!this.#losesWithout(this.#silentFor(1))) return undefined;
+    let rounds = this.#patience;
+    while (!this.#losesWithout(this.#silentFor(rounds))) rounds--;
+    // A newcomer gets one round more than this node, in which it can notice that the partition has healed.
+    return { without: namesOf(this.#silentFor(rounds)), inMs: (this.#patience + 2 - rounds) * this.#roundMs };
+  }
+
+  #tellOfDefeat(newcomers: readonly Attendance[]): void {
+    const reachable = newcomers.filter(({ silentSince }) => silentSince >= this.#round);
+    const defeat = reachable.length > 0 && (this.#inherited.current ?? this.#ownDefeat());
+    if (defeat) for (const { member } of reachable) this.#host.tell(member, defeat);
   }
 
   /** Forgets the leaves and restarts that precede every silence. */
@@ -170,8 +210,9 @@ export class RollCallResolver {
   #call(): void {
     const now = this.#round;
     const silent = this.#silentFor(1);
-    const others = [...this.#roll.values()].filter((each) => each.member.node !== this.#host.node && !hasLeft(each));
-    const isInDoubt = ({ member, silentSince }: Attendance) => member.status !== 'alive' || silentSince !== NEVER;
+    const others = this.#others();
+    const isInDoubt = ({ member, silentSince }: Attendance) =>
+      member.status !== 'alive' || silentSince !== NEVER || this.#inherited.awaits(member.node);
     const witnesses = others
       .filter((each) => !isInDoubt(each))
       .sort((a, b) => a.answeredAt - b.answeredAt || a.rank - b.rank)

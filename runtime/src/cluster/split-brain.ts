@@ -102,8 +102,7 @@ export interface SplitBrainLimits {
  * found without a clock: a member is younger than all that it knew when it joined, and a restart is a new join. A
  * member that leaves within about 4 s of a cut or crash may count for no side, and every member may then stop. A link
  * that fails between only two members stops nobody, but a member with links to only a few of a large cluster may count
- * as cut off. Nodes that join through a losing member before it stops may outnumber the winning side, and stop it
- * later.
+ * as cut off. Nodes that join a losing side stop with it.
  */
 export type SplitBrainOptions = SplitBrainStrategy &
   SplitBrainLimits & {

@@ -34,8 +34,6 @@ export class Deployment {
   readonly pods: string[] = [];
   /** `storm`: faults overlap. `outage`: the faults began at one moment and last. `idle`: apps have stopped work. */
   phase: 'calm' | 'storm' | 'outage' | 'idle' = 'calm';
-  /** The minority that the current outage has cut off. Each outage has its own array. */
-  cutOff: readonly string[] | undefined;
   readonly #random: RandomStream;
   #podCount = 0;
   #starts = 0;

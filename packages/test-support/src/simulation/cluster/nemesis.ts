@@ -36,13 +36,10 @@ export class Nemesis {
     const majority = random.shuffle(plan.nodes);
     const minority = majority.splice(0, random.integer(1, Math.floor((majority.length - 1) / 2)));
     world.count('outage of a minority');
-    const stops = random.chance(0.5);
-    if (!stops) this.#deployment.cutOff = minority;
-    const repairs: (Repair | undefined)[] = [stops ? this.#restart(minority) : this.#partition(minority)];
+    const repairs: (Repair | undefined)[] = [random.chance(0.5) ? this.#restart(minority) : this.#partition(minority)];
     if (plan.faults.includes('full disk') && random.chance(0.5))
       repairs.push(this.#inject('full disk', random.pick(majority), Number.POSITIVE_INFINITY));
     await check(majority);
-    this.#deployment.cutOff = undefined;
     await Promise.all(repairs.map((repair) => repair?.()));
   }
 

@@ -9,36 +9,16 @@ export const clusterOf = ({ system }: Incarnation): ClusterHandle => system.clus
 /** Names one run of a node, by the metadata that the deployment gave it. */
 const runOf = ({ node, metadata }: MemberView): string => `${node}#${metadata.start}`;
 
-/** The manual's default of `stableAfterMs`. */
-const STABLE_MS = 20_000;
-
 /** Apps watch the members of their cluster. */
 export function membership(deployment: Deployment): Workload {
   const { world, plan, running } = deployment;
   const runs = new WeakMap<Incarnation, string>();
   const downed = new WeakSet<Incarnation>();
-  /** When each node last stopped on a losing side, and in which partition. */
-  const losses = new Map<string, { readonly at: number; readonly cutOff: Deployment['cutOff'] }>();
-  const startedAt = new WeakMap<Incarnation, number>();
-
-  /**
-   * Whether the observer lost the current partition and restarted within `stableAfterMs`, and `node` is on the other
-   * side. The manual says that such a process can form a second cluster, which announces the deaths of the other side.
-   */
-  function mayBeInSecondCluster(observer: Incarnation, node: string): boolean {
-    const { cutOff } = deployment;
-    const loss = losses.get(observer.node);
-    if (!cutOff || loss?.cutOff !== cutOff || cutOff.includes(observer.node) === cutOff.includes(node)) return false;
-    const waitedMs = (startedAt.get(observer) as number) - loss.at;
-    return waitedMs > 0 && waitedMs < (plan.splitBrain?.stableAfterMs ?? STABLE_MS);
-  }
 
   function died(observer: Incarnation, member: MemberView): void {
     if (!plan.splitBrain || deployment.phase !== 'outage' || !deployment.isRunning(observer)) return;
     const subject = running.get(member.node);
     const isRunning = subject && runs.get(subject) === runOf(member) && !downed.has(subject);
-    if (isRunning && mayBeInSecondCluster(observer, member.node))
-      return world.count('death announced by a second cluster');
     world.check(
       'a member stops before its death is announced',
       isRunning && `${observer.node} announces the death of ${member.node}, which still runs`,
@@ -62,13 +42,9 @@ export function membership(deployment: Deployment): Workload {
     start(incarnation) {
       const { members, events$ } = clusterOf(incarnation);
       runs.set(incarnation, runOf(members.find(({ node }) => node === incarnation.node) as MemberView));
-      startedAt.set(incarnation, world.time.now());
       events$.subscribe((event) => {
         world.note(`${incarnation.node} sees: ${event.type} ${'member' in event ? runOf(event.member) : event.text}`);
-        if (event.type === 'downed') {
-          downed.add(incarnation);
-          losses.set(incarnation.node, { at: world.time.now(), cutOff: deployment.cutOff });
-        }
+        if (event.type === 'downed') downed.add(incarnation);
         if (event.type === 'died') died(incarnation, event.member);
       });
     },
