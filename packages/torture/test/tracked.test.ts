@@ -97,6 +97,7 @@ const ALL = 'a1 b2 -a3 b4 c4';
 
 describe('the judge of watches', () => {
   const compacted = { outcome: 'error', error: 'KV_COMPACTED' } as const;
+  const unreachable = { outcome: 'error', error: 'KV_UNREACHABLE', endedAt: 12_000 } as const;
   const kill = fault('kill', 50, 60);
   const unknownPut = [write(50, 'b5', 'unknown'), write(60, 'c6')];
   judges(
@@ -109,6 +110,7 @@ describe('the judge of watches', () => {
       'the absence of a write with an unknown outcome': [...unknownPut, watch(`${ALL} c6`)],
       'a write with an unknown outcome that takes effect late': [write(5, 'b9', 'unknown'), watch(`${ALL} b9`)],
       'silence while no majority is up': [{ type: 'majority', at: 50, up: false }, watch('a1', { endedAt: 99_000 })],
+      'KV_UNREACHABLE if no node has answered anybody since the watch began': [kill, watch('', unreachable)],
       'KV_COMPACTED if no node has the missed changes': [
         kill,
         watch('a1', { ...compacted, probes: [{ node: 'n2', changes: [] }] }),
@@ -141,6 +143,8 @@ describe('the judge of watches', () => {
       'a change that is a minute late': ['late', watch('', { changes: deliveries('a1', 61_000) })],
       'silence at the end': ['stayed silent', { ...watchFromNow(''), outcome: 'silent' }],
       'any other error': ['ended with KV_UNREACHABLE', kill, watch(ALL, { outcome: 'error', error: 'KV_UNREACHABLE' })],
+      'KV_UNREACHABLE while a node answers': ['KV_UNREACHABLE', kill, write(5_000, 'b5'), watch('', unreachable)],
+      'KV_UNREACHABLE without a fault': ['KV_UNREACHABLE', watch('', unreachable)],
       'KV_COMPACTED for an unchanged key': [
         'had not changed',
         kill,

@@ -114,7 +114,12 @@ async function handle(all: Entities, request: InstanceRequest): Promise<Instance
     for await (const record of account.history()) records.push(accountRecordOf(record));
     return { records };
   }
-  if (request.type === 'pay') return { context: (await account.send(request.event, { key: request.key })).context };
+  if (request.type === 'pay') {
+    const snapshot = await account.send(request.event, { key: request.key }).catch((error: unknown) => {
+      if (!request.mayDiffer || !isSynodError(error, 'KEY_REUSED')) throw error;
+    });
+    return { context: snapshot?.context };
+  }
   return { context: (await (request.type === 'open' ? account.getOrCreate() : account.getSnapshot()))?.context };
 }
 

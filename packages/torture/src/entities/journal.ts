@@ -18,7 +18,7 @@ export interface AccountEntry {
   readonly kind: 'accepted' | 'sent' | 'received';
   /** The id of the payment. */
   readonly id: number;
-  /** For `accepted`: the index of the attempt that took effect. */
+  /** For `accepted`: the index of the first attempt with the event that took effect. */
   readonly attempt: number;
   /** The Unix time of the step, in milliseconds. */
   readonly at: number;

@@ -32,7 +32,14 @@ export interface InstanceConfig {
 
 export type InstanceRequest =
   | { readonly type: 'open' | 'read' | 'history'; readonly account: string }
-  | { readonly type: 'pay'; readonly account: string; readonly event: PayEvent; readonly key: string | undefined }
+  | {
+      readonly type: 'pay';
+      readonly account: string;
+      readonly event: PayEvent;
+      readonly key: string | undefined;
+      /** Whether it counts as a success that another event with this key is in effect. */
+      readonly mayDiffer?: boolean;
+    }
   | { readonly type: 'list'; readonly query: EntityListQuery }
   | { readonly type: 'status' }
   | { readonly type: 'tell wallet'; readonly wallet: string; readonly event: WalletEvent }

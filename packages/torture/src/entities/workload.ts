@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { EntityListQuery } from '@synod/entities';
 import { SeededRandom } from '../draw.ts';
 import { sleep } from '../nemesis.ts';
+import type { PayEvent } from './account.ts';
 import type { InstanceFleet } from './fleet.ts';
 import type { InstanceProcess } from './instance.ts';
 import { AccountJournal, hashWithEntry, type Payment } from './journal.ts';
@@ -141,7 +142,7 @@ export class PaymentWorkload {
     // An account runs one promise at a time, and may have lost many.
     const payment = { id, mode, from, to, amount, delayMs: mode === 'promise' ? 0 : recorded.delayMs };
     const event = { type: 'PAY', payment, attempt: attempts.length, throws: false, collected: ALL_ENTRIES } as const;
-    const { error } = await this.#retry({ type: 'pay', account: from, event, key: `payment-${id}` });
+    const { error } = await this.#retry({ type: 'pay', account: from, event, key: `payment-${id}`, mayDiffer: true });
     recorded.isRepeated = !error;
     return !error;
   }
@@ -199,7 +200,10 @@ export class PaymentWorkload {
     return accounts.length === this.#journals.size ? accounts : undefined;
   }
 
-  /** A payment with a key is repeated at another instance after each error, and sometimes after a success. */
+  /**
+   * A payment with a key is repeated at another instance after each error, and sometimes after a success.
+   * Its event stays the same once it may have taken effect, because a used key refuses any other.
+   */
   async #pay(payment: Payment, hasKey: boolean, isDormant: boolean): Promise<void> {
     const account = payment.from;
     if (isDormant && (await this.#request({ type: 'open', account })).error) return;
@@ -207,10 +211,12 @@ export class PaymentWorkload {
     const recorded: RecordedPayment = { ...payment, at: Date.now(), hasKey, isDormant, attempts };
     this.payments.push(recorded);
     const key = hasKey ? `payment-${payment.id}` : undefined;
+    let event: PayEvent | undefined;
     for (let instance = this.#pick(); instance; instance = this.#pick(instance)) {
       const attempt = attempts.length;
       const throws = attempt === 0 && payment.id % THROW_EVERY === 0;
-      const event = { type: 'PAY', payment, attempt, throws, collected: this.#collected(account) } as const;
+      if (!event || attempts.every((outcome) => outcome === 'failed'))
+        event = { type: 'PAY', payment, attempt, throws, collected: this.#collected(account) };
       const { error, context } = await this.#request({ type: 'pay', account, event, key }, instance);
       const journal = this.#journals.get(account);
       if (attempt === 0 && context && journal && !this.#isLossy)

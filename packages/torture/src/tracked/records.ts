@@ -45,6 +45,8 @@ const watch = v.strictObject({
   from: v.picklist(['now', 'position', 'revision']),
   read: v.exactOptional(snapshot),
   invokedAt: timeSchema,
+  /** When the client last subscribed again, from its position. */
+  resumedAt: v.exactOptional(timeSchema),
   endedAt: timeSchema,
   /** `closed`: the client unsubscribed. `silent`: the final writes did not arrive. */
   outcome: v.picklist(['closed', 'silent', 'error']),

@@ -6,6 +6,10 @@ import { formatSeconds, matchesFilter, type WatchRecord } from './records.ts';
 /** Longest delay of a change while a majority is up. It exceeds the 45 s after which a client leaves a silent node. */
 export const MAX_WATCH_DELAY_MS = 60_000;
 
+/** The client's defaults: the time in which a new watch must connect, and the time for one attempt. */
+const CONNECT_MS = 10_000;
+const ATTEMPT_MS = 3_000;
+
 /** Whether a change comes before or after the start of a watch; undefined if the history allows both. */
 type SideOfStart = (change: TrackedChange) => 'before' | 'after' | undefined;
 
@@ -17,6 +21,8 @@ export class WatchJudge {
   readonly #changes: readonly TrackedChange[];
   readonly #shards: ReadonlyMap<string, number>;
   readonly #faults: readonly HistoryRecordOf<'fault'>[];
+  /** The requests that a node has answered. */
+  readonly #answered: readonly { readonly invokedAt: number; readonly returnedAt: number }[];
   /** The time spans without a majority. */
   readonly #outages: readonly { readonly from: number; readonly to: number }[];
 
@@ -27,6 +33,8 @@ export class WatchJudge {
     this.#changes = [...index.byKey.values()].flatMap((changes) => [...changes.values()]);
     this.#shards = new Map([...index.byKey.keys()].map((key) => [key, shardOf(key)]));
     this.#faults = recordsOfType(history, 'fault');
+    const writes = recordsOfType(history, 'write').filter(({ outcome }) => outcome === 'done');
+    this.#answered = [...writes, ...recordsOfType(history, 'snapshot')];
     this.#outages = recordsOfType(history, 'majority').flatMap(({ at, up }, place, all) =>
       up ? [] : { from: at, to: all[place + 1]?.at ?? lengthMs },
     );
@@ -68,9 +76,19 @@ export class WatchJudge {
     }
     if (watch.outcome === 'closed') return undefined;
     if (watch.outcome === 'silent') return 'stayed silent after all faults had ended';
+    if (watch.error === 'KV_UNREACHABLE' && this.#foundNoNode(watch)) return undefined;
     if (watch.error !== 'KV_COMPACTED') return `ended with ${watch.error}`;
     const objection = this.#objectionToCompaction(watch, missed, possiblyMissed.length > 0);
     return objection && `ended with KV_COMPACTED, although ${objection}`;
+  }
+
+  /** Whether the watch began during a fault, and no node answered any other client either until it gave up. */
+  #foundNoNode({ invokedAt, resumedAt: from = invokedAt, endedAt }: WatchRecord): boolean {
+    const hasFault = this.#faults.some(({ at, until = Infinity }) => at <= endedAt && until >= from);
+    const hasAnswer = this.#answered.some(
+      (each) => each.invokedAt >= from + ATTEMPT_MS && each.returnedAt <= endedAt - ATTEMPT_MS,
+    );
+    return endedAt - from >= CONNECT_MS && hasFault && !hasAnswer;
   }
 
   /**

@@ -96,6 +96,7 @@ export class Watcher {
         this.#position = change.position ?? change.revision;
         if (!this.#options.isShort || draw.between(0, 1) >= RESUME_CHANCE) return;
         this.#subscription?.unsubscribe();
+        watch.resumedAt = context.now();
         this.#subscribe(watch);
       },
       error: (error) => fail(isSynodError(error) ? error.code : String(error)),
