@@ -1,8 +1,11 @@
 /** @module-tag slow */
 
+import fc from 'fast-check';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
+import { itemsOfState } from '../src/compare/items.ts';
 import type { StateMachine } from '../src/index.ts';
+import { hashOf, StateHasher } from '../src/replay/state-hasher.ts';
 import { type Name, ReplicatedTestCluster } from './cluster.ts';
 
 interface Till {
@@ -81,8 +84,48 @@ it('closing a replica keeps its state too', async () => {
   expect(await total()).toBe(990);
 });
 
-it('a state that is too large to hash with each command is hashed within seconds', async () => {
-  const large = { total: 0, other: [...Array(6_000).keys()] };
+/** Charges a higher fee only for a sale of 7 cents. */
+const dearSevens = (initial: Till): Code => ({
+  initial,
+  apply: (state, cents, index) => till(cents === 7 ? 2 : 1).apply(state, cents, index),
+});
+
+it.each([
+  { what: 'a small state under load', values: 3_000, sales: 40 },
+  { what: 'a large state', values: 6_000, sales: 0 },
+])('the last command before a crash is tested with $what', async ({ values, sales }) => {
+  const initial = { total: 0, other: [...Array(values).keys()] };
+  const { cluster, total, expectRefusal } = await start(till(1, initial));
+  await cluster.clock.advance(500);
+  for (const cents of [...Array<number>(sales).fill(1), 7]) await cluster.settle(cluster.node('a').execute(cents));
+  await expectRefusal(dearSevens(initial));
+  await cluster.start('a');
+  expect(await total()).toBe(996);
+});
+
+it('the hash of the changes of a state equals the hash of the whole state', () => {
+  const value = fc.anything({ withMap: true, withSet: true, withSparseArray: true, key: fc.constantFrom('a', 'b') });
+  const hasher = new StateHasher<unknown>(itemsOfState);
+  let commands = 0;
+  const hashes = (state: unknown) => {
+    hasher.refill();
+    expect(hasher.hash({ state, isFrozen: true, commands: ++commands })).toBe(hashOf(itemsOfState(state)));
+  };
+  fc.assert(
+    fc.property(value, value, (one, other) => {
+      const map = new Map([[one, other]]);
+      const shapes = [
+        ...[one, other, [one], [one, other], [other], [undefined], []],
+        ...[{ one }, { one, other }, { one: undefined, other }, { constructor: one }, {}],
+        ...[map, new Map(map).set(other, undefined), new Map([[other, one]]), new Set([one]), new Set([one, other])],
+      ];
+      for (const state of shapes) hashes(state);
+    }),
+  );
+});
+
+it('a large state that cannot be frozen is hashed within seconds', async () => {
+  const large = { total: 0, other: [new Date(0), ...Array(6_000).keys()] };
   const { cluster, total, expectRefusal } = await start(till(1, large));
   await cluster.clock.advance(6_000);
   await expectRefusal(till(2, large));

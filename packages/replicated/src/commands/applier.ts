@@ -44,6 +44,7 @@ export class CommandApplier<State, Command, Answer> {
   readonly #results: RehearsedResults<State, Command, CommandOutcome<Answer>>;
   readonly #spare: SpareState<State, Command, CommandOutcome<Answer>>;
   #bytes = 0;
+  #rehearsals = 0;
   /** The kept state after the last command. Undefined if none has followed the last restore. */
   #latest: { readonly state: State; readonly index: number } | undefined;
 
@@ -93,9 +94,19 @@ export class CommandApplier<State, Command, Answer> {
     return { index, state: () => state, isUnchanged: () => this.#latest === latest };
   }
 
-  /** The state after the last rehearsal, which has returned `result`. Undefined if it is large, or not at hand. */
-  rehearsedState(result: State): { readonly state: State } | undefined {
-    return this.#bytes <= MAX_TESTED_BYTES ? this.#spare.resolve(result) : undefined;
+  /** Whether all states so far are plain data that never changes. */
+  get isFrozen(): boolean {
+    return !this.#machine.snapshots && !this.#mayChangeInPlace;
+  }
+
+  /**
+   * The state after the last rehearsal, which has returned `result`.
+   * Undefined if it is not at hand, or is large and not frozen.
+   */
+  rehearsedState(result: State) {
+    const { isFrozen } = this;
+    const rehearsed = isFrozen || this.#bytes <= MAX_TESTED_BYTES ? this.#spare.resolve(result) : undefined;
+    return rehearsed && { state: rehearsed.state, isFrozen, commands: this.#rehearsals };
   }
 
   /** Call when replicas differ, because the spare then may differ too. The next snapshot replaces it. */
@@ -150,6 +161,7 @@ export class CommandApplier<State, Command, Answer> {
   };
 
   rehearse(state: State, command: Command, index: number): readonly [State, CommandOutcome<Answer>] {
+    this.#rehearsals++;
     return (this.#copies ? this.#spare : this.#results).rehearse(state, command, index);
   }
 

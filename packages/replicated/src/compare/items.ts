@@ -49,6 +49,40 @@ function* itemsOf(value: unknown, path: string): Generator<string> {
     yield* itemsOf(item, `${path}/${canonicalText(key)}`);
 }
 
+const ABSENT = Symbol('absent');
+
+/** Reads the entries of a container by their keys. Undefined for any other value. */
+function readerOf(value: unknown): { readonly kind: string; at(key: never): unknown } | undefined {
+  if (typeof value !== 'object' || value === null) return undefined;
+  if (Array.isArray(value)) return { kind: 'array', at: (key) => (key < value.length ? value[key] : ABSENT) };
+  if (isMap(value)) return { kind: 'map', at: (key) => (value.has(key) ? value.get(key) : ABSENT) };
+  if (isSet(value)) return { kind: 'set', at: (key) => value.has(key) || ABSENT };
+  if (!isPlain(value)) return undefined;
+  const has = (key: never) => Object.prototype.propertyIsEnumerable.call(value, key) && value[key] !== undefined;
+  return { kind: 'record', at: (key) => (has(key) ? value[key] : ABSENT) };
+}
+
+/**
+ * The items to take out (-1) and to add (1), so that those of `before` become those of `after`.
+ * It does not visit the objects that both share.
+ */
+export function* changedItems(before: unknown, after: unknown, path = ''): Generator<readonly [string, 1 | -1]> {
+  if (before === after) return;
+  const was = readerOf(before);
+  const is = readerOf(after);
+  if (!was || !is || was.kind !== is.kind) {
+    if (before !== ABSENT) for (const item of itemsOf(before, path)) yield [item, -1];
+    if (after !== ABSENT) for (const item of itemsOf(after, path)) yield [item, 1];
+    return;
+  }
+  for (const [key, item] of entriesOf(after as object) ?? []) {
+    const former = was.at(key as never);
+    if (former !== item) yield* changedItems(former, item, `${path}/${canonicalText(key)}`);
+  }
+  for (const [key, item] of entriesOf(before as object) ?? [])
+    if (is.at(key as never) === ABSENT) yield* changedItems(item, ABSENT, `${path}/${canonicalText(key)}`);
+}
+
 /** Returns whether all parts of a value can be read. It yields for each object, so that the caller can pause. */
 function* isTransparent(value: unknown, depth: number): Generator<undefined, boolean> {
   if (typeof value !== 'object' || value === null) return typeof value !== 'function';

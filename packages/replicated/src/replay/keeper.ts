@@ -63,13 +63,13 @@ export class PastKeeper<State, Command, Answer> {
 
   start(replica: Replica<State, Command, unknown>): void {
     this.#replica = replica;
-    this.#schedule(INTERVAL_MS);
+    this.#schedule(this.#lacksBase ? 0 : INTERVAL_MS);
     void this.#parts.system.closed.then(() => this.#stop());
   }
 
   readonly hashRehearsed = (result: State): string | undefined => {
     const rehearsed = this.#isInDoubt ? undefined : this.#parts.machine.applier.rehearsedState(result);
-    return rehearsed && this.#hasher.hash(rehearsed.state);
+    return rehearsed && this.#hasher.hash(rehearsed);
   };
 
   /** Replaces the log with a snapshot, unless that is known to lose a part of the state. */
@@ -86,6 +86,11 @@ export class PastKeeper<State, Command, Answer> {
   /** Whether this code has got a command that its own schema refuses. Newer code must be free to apply that again. */
   get #isInDoubt(): boolean {
     return this.#parts.checker.doubtfulCommands > 0;
+  }
+
+  /** Whether the leader's steps could hash just their changes, if only one whole state had been hashed. */
+  get #lacksBase(): boolean {
+    return this.#parts.machine.applier.isFrozen && !this.#hasher.hasBase;
   }
 
   #stop(): void {
@@ -108,7 +113,10 @@ export class PastKeeper<State, Command, Answer> {
   async #storeHash(): Promise<number> {
     const { system, clock, name, machine } = this.#parts;
     const replica = this.#replica;
-    if (!replica || replica.problem || this.#isInDoubt || !lacksHash(replica.context, this.#hashedIndex)) return 0;
+    if (!replica || replica.problem || this.#isInDoubt) return 0;
+    const isNeeded = lacksHash(replica.context, this.#hashedIndex);
+    if (!isNeeded && !this.#lacksBase) return 0;
+    const { state } = replica;
     const pin = () => machine.applier.pinKept(replica.state);
     const checkpoint = new Checkpoint(
       { replica, machine: machine as RaftStateMachine<State>, itemsOf: this.#itemsOf, pin },
@@ -117,7 +125,9 @@ export class PastKeeper<State, Command, Answer> {
     this.#checkpoint = checkpoint;
     const { index } = checkpoint;
     const hash = await checkpoint.hashAt(index).finally(() => checkpoint.close());
-    if (hash === undefined || this.#isClosed || replica.status().disk.state !== 'ready') return checkpoint.slices;
+    if (hash === undefined || this.#isClosed) return checkpoint.slices;
+    if (machine.applier.isFrozen) this.#hasher.continueFrom(state, hash);
+    if (!isNeeded || replica.status().disk.state !== 'ready') return checkpoint.slices;
     const value: HashedState = { index, hash };
     const { storage } = internalsOf(system).host;
     await storage.write(name, [{ field: HASHED_STATE, kind: 'value', value }]);
