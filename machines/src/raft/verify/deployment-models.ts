@@ -19,6 +19,7 @@ import {
   SECOND_SERVER,
   type Server,
   sameOutcomes,
+  silentFoundersAreAsked,
   sometimes,
   type Values,
   valuesOf,
@@ -117,6 +118,25 @@ export const deploymentModels: readonly Model[] = [
       ],
     }),
     expected: [{ nodes: 3, distinct: 38_192, depth: 42 }],
+  },
+  {
+    name: 'silent-founder',
+    about: 'Two empty servers ask each other, while their third founder never answers.',
+    nodes: { default: 3, min: 3, max: 3 },
+    configure: (count) => ({
+      ...oneElection([]),
+      members: safeguarded(count).slice(1),
+      properties: [
+        foundersAreHeard,
+        silentFoundersAreAsked,
+        sometimes(
+          'A Majority Has Met',
+          'In some run, the two know each other.',
+          ({ context }) => silentFounders(context).join() === FIRST_SERVER,
+        ),
+      ],
+    }),
+    expected: [{ nodes: 3, distinct: 10, depth: 7 }],
   },
   {
     name: 'overlooked-founder',

@@ -3,7 +3,7 @@ import type { Mutant } from '@synod/protocol/internal/verify';
 import type { StateMachine } from '../../_shared/replicated/index.ts';
 import { membershipActions } from '../extensions/members.ts';
 import { sendSnapshotPart } from '../extensions/snapshots.ts';
-import { cannotApply, isEmptyServer, profileOf } from '../group.ts';
+import { cannotApply, isEmptyServer, mustYield, profileOf } from '../group.ts';
 import { act, guard } from '../rules.ts';
 import { rehearsedKeyValue } from './deployment-models.ts';
 import {
@@ -17,6 +17,7 @@ import {
   recoveredGroupWaits,
   recoveredGroupYields,
   sameOutcomes,
+  silentFoundersAreAsked,
   versionWaitsForVoters,
 } from './deployment-properties.ts';
 import { featureMutant } from './feature-mutants.ts';
@@ -55,6 +56,13 @@ export const deploymentMutants: readonly Mutant[] = [
         return server.group && isEmptyServer(server) ? { change: { group: { ...server.group, profiles } } } : {};
       }),
     },
+  ),
+  mutant(
+    'never-asks-silent-founder',
+    'Each answer restarts the timer of a server that waits for a founder, so it never asks that one again.',
+    'silent-founder',
+    silentFoundersAreAsked,
+    { showsRival: guard(mustYield) },
   ),
   mutant(
     'leads-beside-earlier-group',

@@ -44,6 +44,21 @@ export const foundersAreHeard = always(
   (servers) => servers.every((server) => !isLeader(server)),
 );
 
+export const silentFoundersAreAsked: Property = {
+  name: 'Silent Founders Are Asked Again',
+  about: 'While a founder is silent, the answers of the others do not put off the timeout at which a server asks it.',
+  source: '§5.2: only a leader or a granted vote resets the election timer',
+  kind: 'step',
+  holds(before: NodeView, after: NodeView) {
+    const was = before.context as RaftContext;
+    const is = after.context as RaftContext;
+    const hasHeardFounder =
+      Object.keys(is.group?.profiles ?? {}).length > Object.keys(was.group?.profiles ?? {}).length;
+    // A server draws a random number whenever it starts its election timer.
+    return !hasHeardFounder || is.random === was.random;
+  },
+};
+
 export const newGroupYields = always(
   'A New Group Yields',
   'A server does not lead once it knows that one of its founders has the data of an earlier group.',

@@ -11,6 +11,8 @@ type WriteFault = () => 'lost' | 'stored' | undefined;
 export class SimulatedDisk {
   /** The duration of a sync, in milliseconds. */
   syncMs = 1;
+  /** By actor, what a backup asks first: why the replica may lack writes of its group, or null. */
+  readonly lagChecks = new Map<string, () => Promise<string | null>>();
   readonly #data = createMemoryStorage({ commit: (done) => this.#sync(done) });
   #mounted: { readonly process: VirtualProcess; readonly storage: FaultyStorage } | undefined;
   readonly #tables = new Map<string, StorageTable>();
@@ -28,7 +30,8 @@ export class SimulatedDisk {
     this.#mounted = { process, storage };
     this.setFull(this.#isFull);
     const table = storage.table as (name: string) => StorageTable;
-    return Object.assign(storage, { table: (name: string) => this.#watched(name, table(name)) });
+    const { lagChecks } = this;
+    return Object.assign(storage, { lagChecks, table: (name: string) => this.#watched(name, table(name)) });
   }
 
   /** Copies the Raft groups of a stopped node to a new disk. */

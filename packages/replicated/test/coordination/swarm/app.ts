@@ -91,8 +91,10 @@ export class RandomCallers {
       if (blocks) oracle.count('job blocked');
       await (blocks ? blockFor(incarnation.process, BLOCK_MS) : this.#work(signal));
       if (!isStubborn) signal.throwIfAborted();
-      if (once) oracle.ran(key);
-      if (stream.chance(0.1)) throw JOB_FAILED;
+      const fails = stream.chance(0.1);
+      // A job that returns after its signal may have stopped early.
+      if (once && (fails || !signal.aborted)) oracle.ran(key);
+      if (fails) throw JOB_FAILED;
       return time.now();
     };
     const endedAt = await coordination

@@ -114,6 +114,12 @@ export const mistakes: readonly Mistake[] = [
     },
   },
   {
+    mistake: 'a job that returns after it has seen its signal aborted counts as done',
+    violates: 'no job is skipped',
+    inject: () =>
+      vi.spyOn(runs, 'runJob').mockImplementation(async (...call) => ({ ...(await runJob(...call)), wasTold: false })),
+  },
+  {
     mistake: 'a job that blocks its process is repeated for ever',
     firstSeed: 19,
     violates: 'repeats end',

@@ -1,7 +1,7 @@
 import type { RandomStream } from '@synod/protocol/internal/values';
 import { type Coordination, coordinate, type Replicated, replicate } from '@synod/replicated';
 import type { LogEntry } from '@synod/runtime';
-import { type Incarnation, type SimulatedWorld, STOPS } from '../world.ts';
+import { type Incarnation, type SimulatedWorld, STOPS, type Stop } from '../world.ts';
 import { JournalHistory } from './history.ts';
 import { type Booking, type Command, journalOf, ONE_EURO } from './journal.ts';
 import type { Plan } from './plan.ts';
@@ -14,6 +14,8 @@ export interface Setup {
   /** All nodes of the option `peers`, this one included. */
   readonly nodes: readonly string[];
   readonly join: boolean;
+  /** The id of a command for which this code books another amount than all other code. */
+  readonly rewrites?: string | undefined;
 }
 
 /** A replica at which old code has thrown differs until its next deployment, which comes within this time. */
@@ -91,7 +93,11 @@ export class Fleet {
       peers: setup.nodes.filter((peer) => peer !== node),
     };
     const around = { draw: () => this.#random.integer(1, 2 ** 31), checked: (id: string) => this.#checked(id, setup) };
-    const journal = await replicate({ ...group, stateMachine: journalOf(setup.release, plan, around) });
+    const stateMachine = journalOf(setup.release, plan, { ...around, rewrites: setup.rewrites });
+    const journal = await replicate({ ...group, stateMachine }).catch((error: unknown) => {
+      world.kill(incarnation);
+      throw error;
+    });
     const locks = plan.hasLocks ? await coordinate(group) : undefined;
     const running = { incarnation, journal, locks };
     this.running.set(node, running);
@@ -104,10 +110,10 @@ export class Fleet {
     });
   }
 
-  async stop(node: string): Promise<void> {
+  async stop(node: string, how?: Stop): Promise<void> {
     const running = this.running.get(node);
     this.running.delete(node);
-    if (running) await this.world.stop(running.incarnation, this.#random.pick(STOPS), 5_000);
+    if (running) await this.world.stop(running.incarnation, how ?? this.#random.pick(STOPS), 5_000);
   }
 
   async restart(node: string, changes?: Partial<Setup>, moves?: boolean): Promise<void> {

@@ -24,6 +24,8 @@ interface Surroundings {
   readonly draw: () => number;
   /** Called for each run of the schema. Like a test of a deadline, it accepts a command only at first. */
   readonly checked: (id: string) => boolean;
+  /** The command for which `apply` books another amount. */
+  readonly rewrites: string | undefined;
 }
 
 function schemaOf(release: number, { schema }: Plan, { checked }: Surroundings) {
@@ -52,7 +54,7 @@ export function journalOf(release: number, plan: Plan, around: Surroundings): St
       if (kind > release && (hasVersions || hasSchema)) return [journal, null];
       if (kind > release) throw new Error(`unknown command ${kind}`);
       const next = changesInPlace ? journal : [...journal];
-      next.push({ id, amount, drawn: draws ? around.draw() : 0 });
+      next.push({ id, amount: id === around.rewrites ? 99 : amount, drawn: draws ? around.draw() : 0 });
       if (id.endsWith('7')) throw new Error('the app refuses this command');
       return [next, null];
     },

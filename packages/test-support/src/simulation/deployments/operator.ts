@@ -5,6 +5,7 @@ import { injectNodeFault } from '../faults.ts';
 import type { SimulatedWorld } from '../world.ts';
 import { repairRandomApply } from './differences.ts';
 import type { Fleet } from './fleet.ts';
+import { backUpLagging, changeApply } from './guards.ts';
 import type { Change } from './plan.ts';
 import { Restores } from './restores.ts';
 import { checkService, succeeds } from './service.ts';
@@ -55,6 +56,8 @@ export class Operator {
       'copy to staging': () => restores.toStaging(),
       'recovery of several nodes': () => restores.onSeveralNodes(),
       'recovery beside a majority': () => restores.besideMajority(),
+      'changed apply': () => changeApply(this.#fleet, this.#members, this.#random),
+      'backup of a lagging node': () => backUpLagging(this.#fleet, this.#members, this.#random),
     };
     // A change returns false if the group has the wrong size for it.
     if ((await changes[change]()) !== false) this.#world.count(change);

@@ -6,6 +6,8 @@ const RESTORES = ['restore from one disk', 'restore from a backup', 'copy to sta
 
 const WRONG_RESTORES = ['recovery of several nodes', 'recovery beside a majority'] as const;
 
+const REFUSED = ['changed apply', 'backup of a lagging node'] as const;
+
 /** The actions of an operator on a group of replicas. */
 export const CHANGES = [
   'deployment',
@@ -22,7 +24,7 @@ export const CHANGES = [
   'burst',
   ...RESTORES,
 ] as const;
-export type Change = (typeof CHANGES | typeof WRONG_RESTORES)[number];
+export type Change = (typeof CHANGES | typeof WRONG_RESTORES | typeof REFUSED)[number];
 
 /** The choices of a seed that stay the same during its run. */
 export interface Plan {
@@ -48,6 +50,7 @@ export interface Plan {
 export const REQUIRED = [
   ...CHANGES,
   ...WRONG_RESTORES,
+  ...REFUSED,
   'a rival stops a recovered node',
   'outage of a dependency',
   'only a member admits a joiner',
@@ -58,6 +61,7 @@ export const REQUIRED = [
   'tokens rise',
   'refused: REPLICATED_CODE_OUTDATED',
   'refused: REPLICATED_GROUP_MISMATCH',
+  'refused: REPLICATED_REPLAY_DIFFERS',
   'refused: REPLICATED_VERSION_PENDING',
 ];
 
@@ -70,6 +74,7 @@ export function drawPlan(seed: number): Plan {
   const choices = ['deployment', ...(hasLocks ? RESTORES : CHANGES)] as const;
   const rivals = streamOf(seed, 'rivals');
   const last = rivals.chance(0.5) ? [rivals.pick(WRONG_RESTORES)] : [];
+  const refused = streamOf(seed, 'refused').pick(REFUSED);
   return {
     seed,
     schema: code.pick(['none', 'number', 'text'] as const),
@@ -78,7 +83,7 @@ export function drawPlan(seed: number): Plan {
     app,
     size: app === 'singleton' ? 3 : random.pick([1, 1, 2, 3, 3, 3, 5]),
     hasVersions: random.chance(0.5),
-    changes: [...Array.from({ length: random.integer(2, 4) }, () => random.pick(choices)), ...last],
+    changes: [...Array.from({ length: random.integer(2, 4) }, () => random.pick(choices)), ...last, refused],
     hasFaults: random.chance(0.5),
     links: { megabits: random.pick([8, 1_000]), roundTripMs: random.pick([1, 1, 20, 80]) },
     raft: {

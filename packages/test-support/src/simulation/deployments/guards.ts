@@ -1,0 +1,39 @@
+import type { RandomStream } from '@synod/protocol/internal/values';
+import type { Fleet } from './fleet.ts';
+import type { Booking } from './journal.ts';
+import { succeeds } from './service.ts';
+
+// Mistakes of an operator that a node must refuse.
+
+/** A node crashes, and gets code that books another amount for the last command that the node has applied. */
+export async function changeApply(fleet: Fleet, members: readonly string[], random: RandomStream): Promise<void> {
+  const { world } = fleet;
+  const node = random.pick(members);
+  let rewrites: string | undefined;
+  const see = (journal: readonly Booking[]) => {
+    rewrites = journal.at(-1)?.id;
+  };
+  await succeeds(world, 'each replica catches up', () => fleet.read(node, see));
+  // A leader may answer before its own disk has an entry.
+  await world.sleep(100);
+  await fleet.stop(node, 'crash');
+  const refusal = await fleet.start(node, { rewrites }).catch((error: { code?: string }) => error);
+  if (refusal && refusal.code !== 'REPLICATED_REPLAY_DIFFERS') throw refusal;
+  // A node that has the command in its snapshot may start. Each read checks the amounts.
+  if (refusal) world.count(`refused: ${refusal.code}`);
+  else await succeeds(world, 'each replica catches up', () => fleet.read(node));
+  await fleet.restart(node, { rewrites: undefined });
+}
+
+/** Asks a member for a backup, while it is cut off from a group that has acknowledged a command. */
+export async function backUpLagging(fleet: Fleet, members: readonly string[], random: RandomStream): Promise<unknown> {
+  const { world } = fleet;
+  if (members.length < 3) return false;
+  const [node, other] = random.shuffle(members) as [string, string];
+  const lag = () => world.disk(node).lagChecks.get('replicated')?.();
+  const heal = world.network.cut((from, to) => (from === node) !== (to === node));
+  await succeeds(world, 'a command succeeds', () => fleet.write(other));
+  world.check('a backup has all acknowledged commands', !(await lag()) && `${node} gives one while it is cut off`);
+  heal();
+  return succeeds(world, 'a node that has caught up gives a backup', async () => (await lag()) ?? undefined);
+}
