@@ -6,6 +6,7 @@ import { createRequire } from 'node:module';
 import { join, posix } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { rolldown } from 'rolldown';
 import { parseSync, Visitor } from 'rolldown/utils';
 import { libraryOf } from './bundle/libraries.mjs';
 import { root } from './run.mjs';
@@ -45,16 +46,45 @@ function importsOf(path, text) {
   return found;
 }
 
-function withoutComments(path, text) {
+function withoutComments(path) {
+  const text = read(path);
   const { comments } = parseSync(path, text);
   const starts = [0, ...comments.map(({ end }) => end)];
   return starts.map((start, at) => text.slice(start, comments[at]?.start)).join('');
 }
 
+/** The names that a module takes from `import * as v from 'valibot'`. */
+function valibotNamesOf(path, text) {
+  const { program } = parseSync(path, text);
+  const [{ type, local }] = program.body.find(({ source }) => source?.value === 'valibot').specifiers;
+  if (type !== 'ImportNamespaceSpecifier') throw new Error(`${path} must import valibot as a namespace.`);
+  const names = [];
+  const MemberExpression = ({ object, property }) => object.name === local.name && names.push(property.name);
+  new Visitor({ MemberExpression }).visit(program);
+  return names;
+}
+
+/** Adds valibot with only these functions. No app can import this copy, so none reads its comments. */
+async function addValibot(files, names) {
+  const code = `export { ${[...names].sort()} } from ${JSON.stringify(join(root, VALIBOT.from, 'dist/index.mjs'))};`;
+  const entry = {
+    name: 'entry',
+    resolveId: (id) => (id === 'entry' ? id : null),
+    load: (id) => (id === 'entry' ? code : null),
+  };
+  const bundle = await rolldown({ input: 'entry', cwd: root, plugins: [entry] });
+  for (const [format, file] of Object.entries({ esm: 'index.mjs', cjs: 'index.cjs' }))
+    files.set(`${VALIBOT.to}/${file}`, (await bundle.generate({ format })).output[0].code);
+  await bundle.close();
+  files.set(`${VALIBOT.to}/index.d.mts`, withoutComments(`${VALIBOT.from}/dist/index.d.mts`));
+  files.set(`${VALIBOT.to}/LICENSE.md`, read(`${VALIBOT.from}/LICENSE.md`));
+}
+
 /** The files that the entries reach, by their paths, and the names of the libraries that these import. */
-function reachedFiles(exports) {
+async function reachedFiles(exports) {
   const files = new Map();
   const libraries = new Set();
+  const valibotNames = new Set();
   const paths = new Set(OWN_PATHS.flatMap((path) => filesOf(exports[path])).map(posix.normalize));
   // The loop also visits the paths that it adds.
   for (const path of paths) {
@@ -73,17 +103,15 @@ function reachedFiles(exports) {
         const file = posix.normalize(exports[value.replace('synod', '.')].types);
         paths.add(file);
         pointTo(file.replace(/\.d\.ts$/, '.js'));
-      } else if (value === 'valibot') pointTo(`${VALIBOT.to}/index.${path.endsWith('.cjs') ? 'cjs' : 'mjs'}`);
-      else libraries.add(libraryOf(value));
+      } else if (value === 'valibot') {
+        if (path.endsWith('.js')) for (const name of valibotNamesOf(path, text)) valibotNames.add(name);
+        pointTo(`${VALIBOT.to}/index.${path.endsWith('.cjs') ? 'cjs' : 'mjs'}`);
+      } else libraries.add(libraryOf(value));
     }
     files.set(path, text);
     if (existsSync(join(root, `${path}.map`))) files.set(`${path}.map`, read(`${path}.map`));
   }
-  for (const file of ['dist/index.mjs', 'dist/index.cjs', 'LICENSE.md'])
-    files.set(`${VALIBOT.to}/${posix.basename(file)}`, read(`${VALIBOT.from}/${file}`));
-  // Only Synod's declarations import these types, so no app reads their comments, which are half of the file.
-  const types = `${VALIBOT.from}/dist/index.d.mts`;
-  files.set(`${VALIBOT.to}/index.d.mts`, withoutComments(types, read(types)));
+  await addValibot(files, valibotNames);
   return { files, libraries };
 }
 
@@ -116,7 +144,7 @@ under the name \`${TOOLS}\`, as its page \`packages/docs/book/install.md\` shows
 /** `full` is the manifest of the full package. */
 export async function writeStoredPackage(full) {
   const { name, version, license, type, engines } = full;
-  const { files, libraries } = reachedFiles(full.exports);
+  const { files, libraries } = await reachedFiles(full.exports);
   const undeclared = [...libraries].filter((library) => !full.dependencies[library]);
   if (undeclared.length > 0) throw new Error(`The small package imports ${undeclared}, which is no dependency.`);
   const exported = Object.entries(full.exports).flatMap(([path, target]) => {
