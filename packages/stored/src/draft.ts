@@ -83,7 +83,8 @@ export class Draft implements ActorHost {
   #saved: PersistedSnapshot | undefined;
   readonly #settings: Settings;
   readonly #now: number;
-  readonly #restored: RestoreResult | undefined;
+  /** Dropped by `start`, because it holds the loaded row. */
+  #restored: RestoreResult | undefined;
   readonly #dropped: readonly DroppedFields[] = [];
   readonly #emitted: EventObject[] = [];
   #event: EventObject | undefined;
@@ -134,15 +135,17 @@ export class Draft implements ActorHost {
 
   /** Starts the actors. It throws the machine's error. */
   start(): void {
-    if (this.#restored) this.#warnOf(this.#restored);
+    const restored = this.#restored;
+    this.#restored = undefined;
+    if (restored) this.#warnOf(restored);
     // XState would throw the stored error of a machine that has failed.
     if (this.before?.status === 'error') return;
-    this.#isRestoring = !!this.#restored;
-    const step = this.#restored?.start() ?? this.live.start();
+    this.#isRestoring = !!restored;
+    const step = restored?.start() ?? this.live.start();
     this.#isRestoring = false;
     this.#add(step);
     // A restore takes a step only for an eventless transition that the machine has gained.
-    this.hasChanged ||= !this.#restored || step.triggers.some(({ selected }) => selected) || step.deliveries > 0;
+    this.hasChanged ||= !restored || step.triggers.some(({ selected }) => selected) || step.deliveries > 0;
   }
 
   /** Adds the step of an event, a timer or a result. It throws the machine's error. */

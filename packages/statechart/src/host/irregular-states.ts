@@ -9,15 +9,17 @@ import type { MachineStateNode, SnapshotRecord } from './record.ts';
 
 const ADVICE = 'Check the targets of its transitions, also to history states.';
 
-/** A compiled machine shares its arrays of active states, so each is examined once. */
-const regularSets = new WeakSet<readonly MachineStateNode[]>();
+const isRegion = ({ type }: MachineStateNode): boolean => type !== 'history';
 
 function isRegular(active: readonly MachineStateNode[]): boolean {
-  return active.every((state) => {
+  for (const state of active) {
     if (state.parent && !active.includes(state.parent)) return false;
-    const regions = Object.values(state.states).filter(({ type }) => type !== 'history');
-    return active.filter(({ parent }) => parent === state).length === (state.type === 'compound' ? 1 : regions.length);
-  });
+    if (state.type !== 'compound' && state.type !== 'parallel') continue;
+    let missing = state.type === 'compound' ? 1 : Object.values(state.states).filter(isRegion).length;
+    for (const { parent } of active) if (parent === state) missing--;
+    if (missing !== 0) return false;
+  }
+  return true;
 }
 
 /**
@@ -30,8 +32,7 @@ export function checkActiveStates(
   place: string,
   options: EncoderOptions | undefined,
 ): void {
-  if (status !== 'active' || regularSets.has(active)) return;
-  if (isRegular(active)) return void regularSets.add(active);
+  if (status !== 'active' || isRegular(active)) return;
   try {
     const snapshot = { status, value } as SnapshotRecord;
     migrateStateValue({ machine, migrations: [], snapshot, isOld: false, isMigrated: false });
