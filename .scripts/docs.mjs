@@ -19,7 +19,9 @@ for (const name of specificationNames()) {
     ...Object.entries(specification.roles).map(([role, { machine }]) => [role, machine]),
     ...Object.entries(specification.charts ?? {}),
   ]);
-  const messages = messageTable(await readFile(new URL('messages.ts', folder), 'utf8'));
+  // The runtime runs the charts of a session, so they are in a package that it can import.
+  const source = name === 'session' ? new URL('../packages/protocol/src/session/', machines) : folder;
+  const messages = messageTable(await readFile(new URL('messages.ts', source), 'utf8'));
   checkListed(
     name,
     await write(new URL('README.md', folder), { ...all, messages, exercises: exerciseList(specification) }),
@@ -102,7 +104,7 @@ function messageTable(source) {
   const declaration =
     /\/\*\*((?:(?!\*\/)[\s\S])*?)\*\/\s*export const (\w+) =([\s\S]*?)(?=\n\/\*\*|\nexport type|\nconst )/g;
   for (const [, comment, , schema] of source.matchAll(declaration)) {
-    const type = schema.match(/type: v\.literal\('(\w+)'\)/)?.[1];
+    const type = schema.match(/type: v\.literal\('([\w.]+)'\)/)?.[1];
     if (!type) continue;
     const text = comment.replace(/\s*\n?\s*\*\s?/g, ' ').trim();
     const [, sender, receiver, section] = text.match(/: (\S[^:→]*?) → (.+?) \(([^)]*)\)/) ?? [];

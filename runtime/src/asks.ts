@@ -13,6 +13,8 @@ export interface TrackedAskOptions extends AskOptions {
   readonly delivery?: RequestDelivery | undefined;
   /** Ends the request, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
+  /** Set by a caller that repeats the request itself. It then bypasses the session. */
+  readonly isLossy?: true;
 }
 
 /** The name prefix of the temporary actors that wait for a reply. Their names are reserved. */
@@ -51,6 +53,7 @@ export class PendingAsks {
   /** Sends a request with `send`, and waits for the reply. A request that ends before it has left is withdrawn. */
   ask(to: Address, options: TrackedAskOptions, send: (from: Address) => void): Promise<Message> {
     const { timeoutMs = 5_000, delivery = new RequestDelivery(), signal } = options;
+    delivery.isLossy = options.isLossy === true;
     const name = `${PREFIX}${this.#incarnationId}-${++this.#count}`;
     const from = address(name, this.#node);
     return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-import { nodeOf } from '@synod/protocol';
+import { type Address, actorOf, type Message, nodeOf } from '@synod/protocol';
 import { isSingletonAddress } from '@synod/protocol/internal/define';
 import { describeError, seedFrom } from '@synod/statechart/internal';
 import type { CellRegistry } from './cells/cells.ts';
@@ -22,6 +22,8 @@ export interface SystemInternals {
   readonly transport: Transport | undefined;
   readonly loaders: MessageRouter['loaders'];
   readonly singletons: SingletonPost;
+  /** Sends from the node's `system` address, outside the session: the message, or its request, is repeated. */
+  readonly sendLossy: (to: Address, message: Message) => void;
   /** The option `reuse`. */
   readonly reuse: string | undefined;
   /** Whether the system has begun to shut down, or has stopped. */
@@ -60,7 +62,10 @@ export function createHost(parts: HostParts): CellHost {
     failRequest: (from, error) => !(isStopping() && nodeOf(from) === node) && post.failRequest(from, error),
     warn: (code, text, error) => reporter.warn(code, text, error),
     logError: (code, text) => reporter.error(code, text),
-    crashed: (actor, error, directive) => reporter.crashed(actor, error, directive),
+    crashed: (actor, error, directive) => {
+      post.gaps.forget(actorOf(actor));
+      reporter.crashed(actor, error, directive);
+    },
     escalate: (error) => {
       parts.tracer.record({ type: 'crash', reason: `escalated: ${describeError(error)}` });
       close(error);

@@ -36,7 +36,12 @@ async function startSystem(options: SystemOptions | ClusterSystemOptions): Promi
   const storage = options.storage ?? createMemoryStorage();
   const { incarnation } = await storage.open(options.node);
   const system = new NodeSystem(options, storage, incarnation, incarnation === 1 ? resumed : undefined);
-  const owner = { host: system.internals.host, incarnation, hasRules: Boolean(options.rules) };
+  const owner = {
+    host: system.internals.host,
+    incarnation,
+    hasRules: Boolean(options.rules),
+    allows: system.post.allows,
+  };
   const events = { ...system.post.events, [OWNER]: owner };
   try {
     if (options.snapshots) await system.record(options.snapshots);

@@ -52,10 +52,12 @@ const AFTER: Readonly<Record<Directive, string>> = {
 interface Route {
   readonly from: Address;
   readonly to: Address;
+  /** Present if the message has travelled in a session. */
+  readonly session?: unknown;
 }
 
-/** Actors with the same name on different nodes run the same protocol. */
-const areMembers = ({ from, to }: Route): boolean => actorOf(from) === actorOf(to) && from !== to;
+/** Actors with the same name that bypass the sessions run the same protocol, and repeat their messages. */
+const areMembers = ({ from, to, session }: Route): boolean => !session && actorOf(from) === actorOf(to) && from !== to;
 
 /** Logs failures: the first occurrence of each, then repeats at powers of ten. */
 export class Reporter {

@@ -108,12 +108,18 @@ export class NodeSystem implements System {
     const instruments = this.instruments;
     const rules = options.rules;
     const parts = { node, tracer, instruments, transport, cells, asks, reporter, control, resumed, rules };
-    this.post = new MessageRouter(parts);
+    this.post = new MessageRouter({ ...parts, clock, incarnationId: this.#incarnationId });
     const send = this.post.send.bind(this.post);
     this.#diskNotifier = new DiskNotifier(storage, cells, (to, event) => this.send(to, event));
     this.disk$ = this.#diskNotifier.condition$;
     const isAlive = (actor: string) => cells.has(actor);
-    this.#remote = new RemoteSnapshots({ node, clock, incarnationId: this.#incarnationId, cells, send });
+    this.#remote = new RemoteSnapshots({
+      node,
+      clock,
+      incarnationId: this.#incarnationId,
+      cells,
+      send: this.post.sendLossy.bind(this.post),
+    });
     this.#watches = new ActorWatches({ node, clock, send, isAlive, endOf: (other) => this.#cluster?.endOf(other) });
     const lifecycle = {
       isStopping: () => this.#stopping !== undefined,
@@ -130,6 +136,7 @@ export class NodeSystem implements System {
     const isStopping = () => (this.#working ?? this.#stopping) !== undefined;
     const lacksStorage = !options.storage && !(VIRTUAL in clock);
     const { reuse } = options;
+    const sendLossy = (to: Address, message: Message) => this.post.sendLossy(this.#embedder, to, message);
     this.internals = {
       host: this.#host,
       cells,
@@ -140,6 +147,7 @@ export class NodeSystem implements System {
       isStopping,
       incarnation,
       lacksStorage,
+      sendLossy,
     };
   }
 
@@ -181,9 +189,13 @@ export class NodeSystem implements System {
       },
       stop: (actor) => void this.stop(actor),
       send: (to, message) => this.#host.send(this.#embedder, to, message),
+      sendLossy: this.internals.sendLossy,
       post: this.post,
       isAlive: (actor) => this.#cells.has(actor),
-      nodeEnded: (node, reason) => this.#watches.nodeEnded(node, reason),
+      nodeEnded: (node, reason) => {
+        this.post.sessions?.nodeEnded(node, reason, (life) => this.#cluster?.hasEnded(node, life) !== false);
+        this.#watches.nodeEnded(node, reason);
+      },
       note: this.post.events.note,
       warn: (code, text) => this.#reporter.warn(code, text),
       fail: (error) => {
@@ -283,6 +295,7 @@ export class NodeSystem implements System {
       this.#remote.leave();
       await Promise.all([...this.#cells.values()].map((cell) => cell.stop()));
       this.#asks.close();
+      await this.post.sessions?.close(this.#host.later);
       await this.#transport?.stop();
       this.#release();
       await this.#host.storage.close();
@@ -307,6 +320,7 @@ export class NodeSystem implements System {
 
   #release(): void {
     this.#cells.clear();
+    this.post.sessions?.stop();
     const parts = [this.#diskNotifier, this.#cluster, this.#snapshots, this.#asks, this.#watches, this.#remote];
     for (const part of parts) part?.close();
     this.storage.close();
@@ -315,6 +329,7 @@ export class NodeSystem implements System {
 
   #terminated(actor: string, reason: string): void {
     this.#cells.delete(actor);
+    this.post.gaps.forget(actor);
     this.#cluster?.ended(actor);
     this.#watches.terminated(actor, reason);
   }

@@ -3,11 +3,15 @@ import type { DropReason } from '@synod/protocol/internal/trace';
 import { localPrototypeOf } from '@synod/statechart/internal';
 import { isAskName, type PendingAsks } from './asks.ts';
 import type { Cell } from './cell.ts';
+import type { Clock } from './clock.ts';
 import type { Instruments, SpanOfStep } from './instruments.ts';
 import type { Reporter } from './log.ts';
 import type { ArrivedMessage, DurabilityWaiter } from './mailbox.ts';
 import { refusalMessageFor } from './refusals.ts';
-import { type PeerRules, readRules, refuseByRules } from './rules.ts';
+import { type PeerRules, readRules, refuseByRules, refuseRelayed } from './rules.ts';
+import { isOfSession, isSessionControl } from './session/envelopes.ts';
+import { GapGuard } from './session/gap-guard.ts';
+import { Sessions } from './session/sessions.ts';
 import type { ResumedSnapshot } from './snapshot/resumed.ts';
 import { actorParkedError, actorUnknownError } from './system-errors.ts';
 import type { Tracer } from './tracer.ts';
@@ -18,6 +22,8 @@ import { SYSTEM_ACTOR } from './watches.ts';
 
 interface RouterParts {
   readonly node: string;
+  readonly incarnationId: string;
+  readonly clock: Clock;
   readonly tracer: Tracer;
   readonly instruments: Instruments;
   readonly transport: Transport | undefined;
@@ -45,6 +51,11 @@ const MAX_CACHED_NAMES = 4_096;
 export class MessageRouter {
   /** Called for each message from another node that has reached the mailbox of its actor. */
   arrived: ((envelope: Envelope) => void) | undefined;
+  /** The actor whose messages mark a snapshot. No other message may overtake them. */
+  recorder: string | undefined;
+  /** Undefined without a transport. */
+  readonly sessions: Sessions | undefined;
+  readonly gaps = new GapGuard();
   /** The number of messages that the peer rules refused. */
   forbidden = 0;
   /** Whether a node has refused this one as a duplicate, and no connection has opened since. */
@@ -58,18 +69,38 @@ export class MessageRouter {
   constructor(parts: RouterParts) {
     this.#parts = parts;
     this.#allows = parts.rules && readRules(parts.rules);
+    const { transport, reporter } = parts;
+    this.sessions =
+      transport &&
+      new Sessions({
+        ...parts,
+        transport,
+        deliver: (envelope) => this.#receive(envelope),
+        lose: (reason, envelope, detail) => this.#lost(reason, envelope, detail),
+        warn: (code, text) => reporter.warn(code, text),
+      });
   }
 
   /** The callbacks for the transport. */
   readonly events: TransportEvents = {
-    receive: (envelope) => this.#receive(envelope),
-    drop: (reason, envelope, detail) => this.#lost(reason, envelope, detail),
+    receive: (envelope) => void (this.sessions?.receive(envelope) || this.#receive(envelope)),
+    drop: (reason, envelope, detail) => {
+      if (!envelope || !isOfSession(envelope)) return this.#lost(reason, envelope, detail);
+      const { tracer } = this.#parts;
+      if (!this.sessions?.dropped(reason, envelope, detail) || !tracer.watched || isSessionControl(envelope)) return;
+      const text = `${envelope.message.type} ${envelope.id} to ${envelope.to} will be sent again (${reason})`;
+      tracer.record({ type: 'note', code: 'RESENT', text });
+    },
     note: (text, code) => {
       this.#parts.tracer.record({ type: 'note', text, ...(code === undefined ? {} : { code }) });
       if (code === 'HANDSHAKE_DUPLICATE' || code === 'CONNECTION_OPEN') this.isDuplicate = code !== 'CONNECTION_OPEN';
       if (code !== undefined && isRefusal(code)) this.#parts.reporter.refused(code, text);
     },
   };
+
+  /** Whether the rules of this node allow an envelope, or what a session sends about it. */
+  readonly allows = (envelope: Envelope): boolean =>
+    !this.#allows || isSessionControl(envelope) || !refuseByRules(this.#allows, this.#parts.asks, envelope);
 
   /** Sends from an actor of this node. */
   send(
@@ -80,7 +111,7 @@ export class MessageRouter {
     receipt?: DurabilityWaiter,
     pacing: ArrivedMessage['pacing'] = 'waits',
   ): void {
-    const { node, tracer, instruments, transport, asks } = this.#parts;
+    const { node, tracer, instruments, cells, asks } = this.#parts;
     const id = tracer.tick();
     if (tracer.watched) tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
     const traceparent = instruments.spans?.sending(to, message, step);
@@ -89,15 +120,37 @@ export class MessageRouter {
       // A request is refused instead, because its caller is told.
       const paced = receipt || asks.deliveryAt(from) ? undefined : pacing;
       this.#deliver(actor, { kind: 'message', id, from, to, message, traceparent, receipt, pacing: paced });
-    } else if (transport) {
-      const envelope: TrackedEnvelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
-      const delivery = asks.deliveryAt(from) ?? messageDeliveries.get(message);
-      if (delivery) envelope[DELIVERY] = delivery;
-      transport.send(traceparent === undefined ? envelope : { ...envelope, traceparent });
+    } else if (this.sessions) {
+      const envelope = this.#envelopeOf(id, from, to, message, traceparent);
+      const sender = actorOf(from);
+      const channels = cells.get(sender)?.protocol.channels;
+      if (channels === 'lossy' || envelope[DELIVERY]?.isLossy) return this.sessions.bypass(envelope);
+      const isCounted = channels === 'reliable' && isLossLogged(to);
+      this.sessions.send(
+        isCounted ? { ...envelope, nth: this.gaps.next(sender, to) } : envelope,
+        sender === this.recorder,
+      );
     } else {
       const text = `${node} has no transport and cannot reach ${to}; pass a transport to createSystem.`;
       this.#refuse({ id, from, to, message }, 'unreachable', new SynodError('ACTOR_UNKNOWN', text));
     }
+  }
+
+  /** Sends a message that is repeated if it gets lost, or whose request is. It bypasses the session. */
+  sendLossy(from: Address, to: Address, message: Message): void {
+    const { tracer, instruments } = this.#parts;
+    if (!this.sessions || this.#localActor(to) !== undefined) return this.send(from, to, message);
+    const id = tracer.tick();
+    if (tracer.watched) tracer.record({ type: 'send', id: tracer.idOf(id), from, to, message });
+    this.sessions.bypass(this.#envelopeOf(id, from, to, message, instruments.spans?.sending(to, message, undefined)));
+  }
+
+  #envelopeOf(id: number, from: Address, to: Address, message: Message, traceparent?: string): TrackedEnvelope {
+    const { tracer, asks } = this.#parts;
+    const envelope: TrackedEnvelope = { id: tracer.idOf(id), from, to, message, clock: tracer.clock };
+    const delivery = asks.deliveryAt(from) ?? messageDeliveries.get(message);
+    if (delivery) envelope[DELIVERY] = delivery;
+    return traceparent === undefined ? envelope : { ...envelope, traceparent };
   }
 
   /** Sends from the app. @throws SynodError `MESSAGE_INVALID`; `MAILBOX_FULL`, unless a request reports it. */
@@ -120,27 +173,38 @@ export class MessageRouter {
   /** Resolves when the app can send to `to` without an error or a loss for lack of room. */
   async room(to: Address): Promise<void> {
     const actor = this.#localActor(to);
-    if (actor !== undefined) await this.#parts.cells.get(actor)?.room();
+    await (actor === undefined ? this.sessions?.room(nodeOf(to)) : this.#parts.cells.get(actor)?.room());
   }
 
-  /** Handles a message from another node. The transport has verified `from`, but the message is untrusted. */
-  #receive(envelope: Envelope): void {
-    const { tracer, control, asks, reporter } = this.#parts;
+  /**
+   * Handles a message from another node. The transport has verified `from`, but the message is untrusted.
+   * Returns its receiver if that has no more room.
+   */
+  #receive(envelope: Envelope): Cell | undefined {
+    const { tracer, control, asks, reporter, cells, resumed } = this.#parts;
     const { id, from, to, message } = envelope;
-    const refusal = this.#allows && refuseByRules(this.#allows, asks, envelope);
+    const refusal =
+      (envelope.via !== undefined && refuseRelayed(this.#allows, asks, envelope)) ||
+      (this.#allows && refuseByRules(this.#allows, asks, envelope));
     if (refusal) {
       this.forbidden++;
       reporter.refused(refusal.code, refusal.message);
-      return this.#refuse(envelope, 'forbidden', refusal, refusal.message);
+      return void this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
     tracer.receive(envelope.clock, from);
-    if (actorOf(to) === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {
+    const actor = actorOf(to);
+    if (actor === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {
       // The node's services answer at once, and the trace must show the cause before its effects.
       tracer.record({ type: 'deliver', id, from, to, message: message.type });
-      if (control(envelope)) return;
+      if (control(envelope)) return undefined;
     }
+    const cell = cells.get(actor);
+    // A node that starts from a snapshot keeps the messages for actors that do not run yet.
+    const gap = envelope.nth !== undefined && (cell || resumed) && this.gaps.check(actor, envelope);
+    if (gap) return void this.#refuse(envelope, 'invalid-message', gap, gap.message);
     this.deliver(envelope);
     this.arrived?.(envelope);
+    return cell?.isFull ? cell : undefined;
   }
 
   /** Delivers to a newly spawned actor the messages that were in flight to it in the snapshot. */
@@ -206,7 +270,9 @@ export class MessageRouter {
     if (nodeOf(from) === node) return asks.fail(from, error);
     if (!isAskName(actorOf(from))) return false;
     const refusal = refusalMessageFor(from, error);
-    this.send(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
+    // Without a session, the request was one that its sender repeats.
+    if (this.sessions?.hearsFrom(nodeOf(from))) this.send(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
+    else this.sendLossy(address(SYSTEM_ACTOR, node), refusal.to, refusal.message);
     return true;
   }
 
@@ -215,7 +281,7 @@ export class MessageRouter {
    * it.
    */
   #refuse(
-    { id, from, to, message, receipt }: Omit<ArrivedMessage, 'kind'>,
+    { id, from, to, message, receipt, pacing, session }: Omit<ArrivedMessage, 'kind'> & Pick<Envelope, 'session'>,
     reason: DropReason,
     error: SynodError,
     detail?: string,
@@ -225,10 +291,11 @@ export class MessageRouter {
     tracer.record({ type: 'drop', reason, id: tracer.idOf(id), from, to, message: message.type, ...why });
     if (receipt) return receipt.reject(error);
     if (!this.failRequest(from, error) && isLossLogged(to) && reason !== 'forbidden')
-      reporter.lost(error.code, `${error.message} ${message.type.slice(0, 100)} from ${from} to ${to} was lost.`, {
-        from,
-        to,
-      });
+      reporter.lost(
+        error.code,
+        `${error.message} ${message.type.slice(0, 100)} from ${from} to ${to} was lost.`,
+        pacing || session ? undefined : { from, to },
+      );
   }
 
   /** Handles an unreadable frame, or a message that the transport gave up on and that may still have arrived. */

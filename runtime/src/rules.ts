@@ -1,6 +1,6 @@
-import { actorOf, type Envelope, nodeOf, SynodError } from '@synod/protocol';
+import { actorOf, address, type Envelope, nodeOf, SynodError } from '@synod/protocol';
 import { isActorName } from '@synod/protocol/internal/define';
-import type { PendingAsks } from './asks.ts';
+import { isAskName, type PendingAsks } from './asks.ts';
 import { printable } from './transport/text.ts';
 import { SYSTEM_ACTOR } from './watches.ts';
 
@@ -65,4 +65,25 @@ export function refuseByRules(
     todo = 'the function rules failed, so handle its errors there';
   }
   return new SynodError('ACTOR_FORBIDDEN', `${peer} may not reach ${printable(actor)} on ${nodeOf(to)}; ${todo}.`);
+}
+
+/**
+ * Returns an error if a message must be refused because a member has passed it on. That member's rules apply to its
+ * page, and it cannot give a page more rights here than it has itself.
+ */
+export function refuseRelayed(
+  allows: Allows | undefined,
+  asks: PendingAsks,
+  envelope: Envelope,
+): SynodError | undefined {
+  const { from, to, via = '', isForbidden } = envelope;
+  const isAnswer = isAskName(actorOf(to));
+  if (isAnswer ? !asks.mayAnswer(to, nodeOf(from)) : isForbidden)
+    return new SynodError(
+      'ACTOR_FORBIDDEN',
+      `${nodeOf(from)} may not reach ${printable(to)}; add a rule on ${via} if it should.`,
+    );
+  return isAnswer
+    ? undefined
+    : allows && refuseByRules(allows, asks, { ...envelope, from: address(SYSTEM_ACTOR, via) });
 }

@@ -1,5 +1,5 @@
 // Checks the names of a system's options.
-// Only other packages of Synod pass `hasExpired` and `delivery`, so no error offers them.
+// Only other packages of Synod pass `hasExpired`, `delivery` and `isLossy`, so no error offers them.
 import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { checkOptions, SynodError } from '@synod/statechart/internal';
 import type { AskOptions } from './asks.ts';
@@ -29,5 +29,5 @@ function checkChoice(name: string, value: unknown, choices: readonly string[]): 
 }
 
 export function checkAskOptions(options: AskOptions): void {
-  if (!('delivery' in Object(options))) checkOptions('ask', options, 'timeoutMs');
+  if (!('delivery' in Object(options) || 'isLossy' in Object(options))) checkOptions('ask', options, 'timeoutMs');
 }

@@ -1,4 +1,4 @@
-import { sendToActor } from '@synod/protocol';
+import { defineProtocol, sendToActor } from '@synod/protocol';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { createMachine } from 'xstate';
 import {
@@ -68,7 +68,8 @@ describe('the log', () => {
   it('reports losses between members of a protocol only if they persist', async () => {
     const network = createMemoryNetwork();
     const { system, entries } = await start({ transport: network.transport() });
-    const member = createMachine({ on: { Beat: { actions: sendToActor('member@n2', { type: 'Heartbeat' }) } } });
+    const machine = createMachine({ on: { Beat: { actions: sendToActor('member@n2', { type: 'Heartbeat' }) } } });
+    const member = defineProtocol({ name: 'member', channels: 'lossy', machine, messages: {} });
     const actor = await system.spawn('member', member);
     const beat = async (times: number) => {
       for (let count = 0; count < times; count++) actor.send({ type: 'Beat' });

@@ -46,7 +46,7 @@ describe('watch', () => {
     await stop();
   });
 
-  it('survives the loss of its messages: a watch is renewed', async () => {
+  it('survives the loss of its messages', async () => {
     const { clock, lost, one, two, stop } = await pair();
     const actor = await two.system.spawn('c', counter);
     const ends: Terminated[] = [];
@@ -58,7 +58,7 @@ describe('watch', () => {
     expect(ends).toEqual([]);
     lost.clear();
     await clock.advance(WATCH_RENEWAL_MS);
-    expect(ends).toMatchObject([{ reason: 'unknown' }]);
+    expect(ends).toMatchObject([{ reason: 'stopped' }]);
     await stop();
   });
 

@@ -107,6 +107,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
 /** Ben-Or's randomised consensus: a process that agrees with its peers on one bit. */
 export const benOr = defineProtocol({
   name: 'ben-or',
+  channels: 'lossy',
   machine,
   messages: { Report: report, Proposal: proposal, Decision: decision, Reminder: reminder },
   durable: ['initial', 'round', 'x', 'proposal', 'decision'],

@@ -36,6 +36,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
 /** A member of a group in which messages are delivered after their causes. */
 export const causal = defineProtocol({
   name: 'causal-broadcast',
+  channels: 'lossy',
   machine,
   messages: { Broadcast: messages.broadcast, Probe: messages.probe, Known: messages.known },
   durable: ['delivered', 'log'],

@@ -48,6 +48,7 @@ const machine = setup({
 /** A replica that answers reads and writes at once, and applies the writes of others in causal order. */
 export const causalStore = defineProtocol({
   name: 'causal-store',
+  channels: 'lossy',
   machine,
   messages: { Read: read, Write: write, Broadcast: broadcast, Probe: probe, Known: known },
   durable: ['delivered', 'log', 'journal'],

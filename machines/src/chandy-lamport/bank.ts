@@ -61,6 +61,7 @@ const machine = setup({
 /** A process of the example. */
 export const bank = defineProtocol({
   name: 'chandy-lamport-bank',
+  channels: 'reliable',
   machine,
   messages: { Marker: marker, Transfer: transfer },
   view: {

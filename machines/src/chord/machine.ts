@@ -148,6 +148,7 @@ const machine = setup({
 /** A node of a Chord ring. */
 export const chord = defineProtocol({
   name: 'chord',
+  channels: 'lossy',
   machine,
   messages: {
     FindSuccessor: messages.findSuccessor,

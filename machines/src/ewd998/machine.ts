@@ -119,6 +119,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** A node of Dijkstra, *Shmuel Safra's version of termination detection* (EWD998). */
 export const safra = defineProtocol({
   name: 'ewd998',
+  channels: 'reliable',
   machine,
   messages: { Work: messages.work, Token: messages.token },
   view: {

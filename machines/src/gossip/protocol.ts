@@ -7,6 +7,7 @@ import { replicaStory, rumorStory } from './story.ts';
 /** Rumor mongering, one rumor at one site: Demers et al. (1987) §1.4. It has no durable state. */
 export const rumorProtocol = defineProtocol({
   name: 'gossip-rumor',
+  channels: 'lossy',
   machine: rumorMachine,
   messages: {
     Rumor: messages.rumor,
@@ -28,6 +29,7 @@ export const rumorProtocol = defineProtocol({
 /** Anti-entropy between replicas: Demers et al. (1987) §1.3. */
 export const replicaProtocol = defineProtocol({
   name: 'gossip-replica',
+  channels: 'lossy',
   machine: replicaMachine,
   messages: {
     Hashes: messages.hashes,

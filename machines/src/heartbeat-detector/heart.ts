@@ -58,6 +58,7 @@ export const heartMachine = setup({
 /** The protocol of a monitored process. */
 export const heartProtocol = defineProtocol({
   name: 'heart',
+  channels: 'lossy',
   machine: heartMachine,
   messages: {},
   durable: ['life'],

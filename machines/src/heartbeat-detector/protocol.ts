@@ -8,6 +8,7 @@ import { detectorProperties } from './verify/properties.ts';
 /** The heartbeat failure detector. It has no durable state: after a restart it trusts the process and learns again. */
 export const detectorProtocol = defineProtocol({
   name: 'heartbeat-detector',
+  channels: 'lossy',
   machine: detectorMachine,
   messages: { Heartbeat: messages.heartbeat, Suspicion: messages.suspicion, Withdrawal: messages.withdrawal },
   properties: detectorProperties,

@@ -128,6 +128,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** Gives a ticket-granting ticket to a user who proves knowledge of the user's key. */
 export const authenticationServer = defineProtocol({
   name: 'kerberos-authentication-server',
+  channels: 'lossy',
   machine,
   messages: { KRB_AS_REQ: asReq },
   ...SHARED_PROTOCOL_OPTIONS,

@@ -89,6 +89,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
 /** Logs a user in, and authenticates the user and services to each other. It has one exchange at a time. */
 export const client = defineProtocol({
   name: 'kerberos-client',
+  channels: 'lossy',
   machine,
   messages: replies,
   durable: ['sessions'],

@@ -154,6 +154,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** A service, which authenticates clients by their tickets. */
 export const service = defineProtocol({
   name: 'kerberos-service',
+  channels: 'lossy',
   machine,
   messages: { KRB_AP_REQ: apReq },
   durable: ['replayCache', 'accepted'],

@@ -163,6 +163,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** Gives tickets for services to the holder of a ticket-granting ticket, and renews that ticket. */
 export const ticketGrantingServer = defineProtocol({
   name: 'kerberos-ticket-granting-server',
+  channels: 'lossy',
   machine,
   messages: { KRB_TGS_REQ: tgsReq },
   ...SHARED_PROTOCOL_OPTIONS,

@@ -135,6 +135,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** Lamport's mutual exclusion: a process that shares one resource with its peers. */
 export const mutex = defineProtocol({
   name: 'lamport-mutex',
+  channels: 'reliable',
   machine,
   messages: { Request: messages.request, Acknowledge: messages.acknowledge, Release: messages.release },
   view: {

@@ -75,6 +75,7 @@ const machine = setup({
 /** Maekawa's mutual exclusion: a process that shares one resource with its peers, and asks only some of them. */
 export const mutex = defineProtocol({
   name: 'maekawa',
+  channels: 'reliable',
   machine,
   messages: {
     Request: messages.request,

@@ -10,6 +10,7 @@ import { multiPaxosProperties } from './verify/properties.ts';
 export const multiPaxos = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>
   defineProtocol({
     name: 'multi-paxos',
+    channels: 'lossy',
     // The chart never reads states, commands or responses. The schema has already validated commands.
     machine: replicaMachine(stateMachine as unknown as StateMachine),
     messages: {

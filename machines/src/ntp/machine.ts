@@ -89,6 +89,7 @@ const machine = setup({
 /** A clock that is synchronised by NTP. */
 export const ntp = defineProtocol({
   name: 'ntp',
+  channels: 'lossy',
   machine,
   messages: { Request: messages.request, Response: messages.response },
   view: {

@@ -9,6 +9,7 @@ import { acceptorStory, learnerStory, proposerStory } from './story.ts';
 /** The proposer of single-decree Paxos. */
 export const proposer = defineProtocol({
   name: 'paxos-proposer',
+  channels: 'lossy',
   machine: proposerMachine,
   messages: {
     Promise: messages.promise,
@@ -28,6 +29,7 @@ export const proposer = defineProtocol({
 /** The acceptor of single-decree Paxos. */
 export const acceptor = defineProtocol({
   name: 'paxos-acceptor',
+  channels: 'lossy',
   machine: acceptorMachine,
   messages: { Prepare: messages.prepare, Accept: messages.accept },
   durable: ['promised', 'accepted'],
@@ -41,6 +43,7 @@ export const acceptor = defineProtocol({
 /** The learner of single-decree Paxos. */
 export const learner = defineProtocol({
   name: 'paxos-learner',
+  channels: 'lossy',
   machine: learnerMachine,
   messages: { Accepted: messages.accepted, Chosen: messages.chosen, Inquire: messages.inquire },
   durable: ['chosen'],

@@ -9,6 +9,7 @@ import { phiProperties } from './verify/properties.ts';
 /** The φ accrual failure detector. It has no durable state, so a restart discards the sampled intervals. */
 export const phiProtocol = defineProtocol({
   name: 'phi-accrual',
+  channels: 'lossy',
   machine: phiMachine,
   messages: { Heartbeat: heartbeat },
   properties: phiProperties,

@@ -101,6 +101,7 @@ const machine = setup({
 /** A server that is primary, backup or idle, as the view service says. Clients may ask any server. */
 export const server = defineProtocol({
   name: 'primary-backup',
+  channels: 'lossy',
   machine,
   messages: { Read: read, Write: write, View: view, Forward: forward, Update: update, State: state, Ack: ack },
   durable: ['view', 'log', 'journal', 'serials'],

@@ -106,6 +106,7 @@ const machine = setup({
 /** Decides which server is the primary, and which are its backups: the master of Lamport, Malkhi and Zhou (2009). */
 export const viewService = defineProtocol({
   name: 'view-service',
+  channels: 'lossy',
   machine,
   messages: { Ping: ping },
   durable: ['view', 'eligible'],

@@ -73,6 +73,7 @@ const machine = setup({
 /** Carries out reads and writes on the replicas, one at a time. Any number of coordinators may share the replicas. */
 export const coordinator = defineProtocol({
   name: 'quorum-coordinator',
+  channels: 'lossy',
   machine,
   messages: { Read: read, Write: write, QueryReply: queryReply, PropagateReply: propagateReply },
   durable: ['life', 'timestamp'],

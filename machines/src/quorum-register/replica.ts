@@ -52,6 +52,7 @@ const machine = setup({
 /** One of the N copies. It only answers, and knows no other replica. */
 export const replica = defineProtocol({
   name: 'quorum-replica',
+  channels: 'lossy',
   machine,
   messages: { Query: query, Propagate: propagate },
   durable: ['journal'],

@@ -25,6 +25,7 @@ const serverView = {
 export const raft = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>
   defineProtocol({
     name: 'raft',
+    channels: 'lossy',
     // The chart never reads states, commands or responses. The schema has already validated commands.
     machine: raftMachine(stateMachine as unknown as StateMachine),
     messages: {
@@ -85,6 +86,7 @@ export const raft = <State, Command, Response>(stateMachine: StateMachine<State,
 export const figure2 = <State, Command, Response>(stateMachine: StateMachine<State, Command, Response>) =>
   defineProtocol({
     name: 'raft-figure-2',
+    channels: 'lossy',
     machine: withWildcardFallback(figure2Machine(stateMachine as unknown as StateMachine)),
     messages: {
       RequestVote: messages.requestVote,

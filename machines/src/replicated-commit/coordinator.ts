@@ -209,6 +209,7 @@ export const coordinatorMachine = setup({
 /** The role that collects the votes on a transaction and decides its outcome. */
 export const coordinator = defineProtocol({
   name: 'replicated-commit-coordinator',
+  channels: 'lossy',
   machine: coordinatorMachine,
   messages: toCoordinator,
   view: { story: coordinatorStory, ...coordinatorFigure },

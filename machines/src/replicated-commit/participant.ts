@@ -128,6 +128,7 @@ export const participantMachine = setup({ types, guards, actions, delays: { retr
 /** The role that prepares its part of a transaction, votes, and applies the decision. */
 export const participant = defineProtocol({
   name: 'replicated-commit-participant',
+  channels: 'lossy',
   machine: participantMachine,
   messages: toParticipant,
   view: { story: participantStory, ...participantFigure },

@@ -105,6 +105,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** Ricart and Agrawala's mutual exclusion: a process that shares one resource with its peers. */
 export const mutex = defineProtocol({
   name: 'ricart-agrawala',
+  channels: 'reliable',
   machine,
   messages: { Request: messages.request, Reply: messages.reply },
   view: {

@@ -82,6 +82,7 @@ const machine = setup({ types, guards, actions }).createMachine({
 /** The server's side of one activity, which is a caller that makes one call at a time. */
 export const callee = defineProtocol({
   name: 'rpc-callee',
+  channels: 'lossy',
   machine,
   messages: toCallee,
   durable: ['generation', 'runs'],

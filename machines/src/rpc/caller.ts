@@ -83,6 +83,7 @@ const machine = setup({ types, guards, actions, delays }).createMachine({
 /** The caller protocol. It makes one call at a time, like an "activity" in the paper. */
 export const caller = defineProtocol({
   name: 'rpc-caller',
+  channels: 'lossy',
   machine,
   messages: toCaller,
   durable: ['seq'],

@@ -113,6 +113,7 @@ const machine = setup({
 /** A process that holds a lease, and owns its share of the shards. */
 export const instance = defineProtocol({
   name: 'shard-ownership',
+  channels: 'lossy',
   machine,
   messages: { Table: table, Drained: drained },
   durable: ['incarnation'],

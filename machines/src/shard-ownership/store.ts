@@ -75,6 +75,7 @@ const machine = setup({
 /** A linearizable store as one actor. In production, a database has this role. */
 export const ownershipStore = defineProtocol({
   name: 'ownership-store',
+  channels: 'lossy',
   machine,
   messages: { Update: messages.update, Load: messages.load, Commit: messages.commit },
   durable: ['members', 'shards', 'entities'],

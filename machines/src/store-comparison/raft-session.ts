@@ -136,6 +136,7 @@ const machine = setup({
 /** Forwards the requests of one client to Raft, in a session. */
 export const raftSession = defineProtocol({
   name: 'raft-session',
+  channels: 'lossy',
   machine,
   messages: { Read: read, Write: write, RegisterClientReply: registerClientReply, ClientReply: clientReply },
 });

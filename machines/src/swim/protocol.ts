@@ -9,6 +9,7 @@ import { swimProperties } from './verify/properties.ts';
 /** The SWIM membership protocol. */
 export const swimProtocol = defineProtocol({
   name: 'swim',
+  channels: 'lossy',
   machine: swimMachine,
   messages: {
     Ping: messages.ping,

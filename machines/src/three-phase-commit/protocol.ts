@@ -66,6 +66,7 @@ export const participant = defineProtocol({
 /** The first coordinator of three-phase commit by quorums. */
 export const quorumCoordinator = defineProtocol({
   name: 'quorum-commit-coordinator',
+  channels: 'lossy',
   machine: quorumCoordinatorMachine,
   messages: {
     Vote: messages.vote,
@@ -82,6 +83,7 @@ export const quorumCoordinator = defineProtocol({
 /** A participant of three-phase commit by quorums. */
 export const quorumParticipant = defineProtocol({
   name: 'quorum-commit-participant',
+  channels: 'lossy',
   machine: quorumParticipantMachine,
   messages: {
     VoteRequest: messages.voteRequest,

@@ -95,6 +95,7 @@ const machine = setup({
 /** A member of a token ring, which shares one resource with the others. */
 export const mutex = defineProtocol({
   name: 'token-ring',
+  channels: 'reliable',
   machine,
   messages: { Request: messages.request, Token: messages.token, Election: messages.election },
   view: {

@@ -94,6 +94,7 @@ const machine = setup({ types, guards, actions, delays: { dawn: delay(({ nightMs
  */
 export const general = defineProtocol({
   name: 'two-generals',
+  channels: 'lossy',
   machine,
   messages: { Messenger: messages.messenger },
   view: {

@@ -14,6 +14,7 @@ const forgetMessages = {
 /** The coordinator of one transaction. */
 export const coordinator = defineProtocol({
   name: 'two-phase-commit-coordinator',
+  channels: 'lossy',
   machine: coordinatorMachine,
   messages: { Vote: messages.vote, Ack: messages.ack, DecisionRequest: messages.decisionRequest, ...forgetMessages },
   durable: ['committed', 'aborted', 'ended'],
@@ -32,6 +33,7 @@ export const coordinator = defineProtocol({
 /** A participant of one transaction. */
 export const participant = defineProtocol({
   name: 'two-phase-commit-participant',
+  channels: 'lossy',
   machine: participantMachine,
   messages: {
     Prepare: messages.prepare,

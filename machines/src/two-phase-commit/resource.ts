@@ -95,6 +95,7 @@ const resourceMachine = setup({ types, guards, actions }).createMachine({
 /** The accounts of one node. */
 export const resource = defineProtocol({
   name: 'two-phase-commit-resource',
+  channels: 'lossy',
   machine: resourceMachine,
   messages: { Lock: lock, Apply: apply, Release: release },
   durable: ['balances', 'held'],

@@ -42,6 +42,7 @@ const machine = setup({
 /** Uses the resource while it is `holding`. */
 export const client = defineProtocol({
   name: 'my-protocol-client',
+  channels: 'lossy',
   machine,
   messages: { Granted: granted },
   durable: ['request'],

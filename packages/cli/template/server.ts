@@ -50,6 +50,7 @@ const machine = setup({
 /** Grants one resource to one client after the other. */
 export const server = defineProtocol({
   name: 'my-protocol-server',
+  channels: 'lossy',
   machine,
   messages: { Acquire: acquire, Release: release },
   durable: ['queue'],

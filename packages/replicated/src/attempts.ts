@@ -82,7 +82,11 @@ export class RequestAttempts<R extends LeaderReply> {
       wait();
       this.#wake = end;
       for (const signal of this.#signals) signal.addEventListener('abort', withdraw);
-      const options: TrackedAskOptions = { timeoutMs: Math.min(this.#remainingMs, LONGEST_MS), delivery };
+      const options: TrackedAskOptions = {
+        timeoutMs: Math.min(this.#remainingMs, LONGEST_MS),
+        delivery,
+        isLossy: true,
+      };
       system.ask<R>(to, this.#message, options).then(
         (reply) => {
           if (reply.status === 'NOT_LEADER') return end(reply);

@@ -3,6 +3,7 @@ import type { ChangeMembersReply, RaftContext, ReadReply } from '@synod/machines
 import { type Address, actorOf, isSynodError, type Message, nodeOf } from '@synod/protocol';
 import type { Clock, System } from '@synod/runtime';
 import { logOf } from '@synod/runtime/internal/hosting';
+import type { TrackedAskOptions } from '@synod/runtime/internal/wire';
 import { checkOptions } from '@synod/statechart/internal';
 import type { RequestOptions } from './client.ts';
 import type { RequestErrors } from './errors.ts';
@@ -180,7 +181,8 @@ async function ask<R extends Message>(
     const restMs = deadline - clock.now();
     if (restMs <= 0 || isNeedless()) throw errors.memberSilent(nodeOf(server), timeoutMs, cause);
     try {
-      return await system.ask<R>(server, question, { timeoutMs: Math.min(patienceMs, restMs) });
+      const options: TrackedAskOptions = { timeoutMs: Math.min(patienceMs, restMs), isLossy: true };
+      return await system.ask<R>(server, question, options);
     } catch (error) {
       if (!isSynodError(error) || error.code === 'SYSTEM_STOPPED') throw error;
       if (!error.definite) patienceMs += PATIENCE_MS;

@@ -1,5 +1,6 @@
 import { type Address, defineProtocol, isSynodError, type Received, rulesFor, SynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import { internalsOf } from '@synod/runtime/internal/hosting';
 import type { RequestDelivery, TrackedAskOptions } from '@synod/runtime/internal/wire';
 import * as v from 'valibot';
 import { setup } from 'xstate';
@@ -39,7 +40,7 @@ export function requestHandlerProtocol(question: v.GenericSchema = v.unknown()) 
   const messages = { Question: v.object({ type: v.literal('Question'), question }) };
   // The inspector's narrator treats these questions as routine.
   const view = { story: { steps: { pass: '' }, emits: { asked: '' } } };
-  return defineProtocol({ name: 'desk', machine, messages, view });
+  return defineProtocol({ name: 'desk', channels: 'lossy', machine, messages, view });
 }
 
 /** Starts the actor `name`, which validates each request and replies with the result of `answer`. */
@@ -50,11 +51,12 @@ export async function startRequestHandler<Q>(
   answer: (question: Q, from: Address) => Promise<unknown>,
 ): Promise<{ stop(): Promise<void> }> {
   const actor = await system.spawn(name, requestHandlerProtocol(question), { input: {} });
+  const reply: (to: Address, message: Answer) => void = internalsOf(system).sendLossy;
   actor.on('asked', async ({ from, question }) => {
     try {
-      system.send<Answer>(from, { type: 'Answer', answer: await answer(question as Q, from) });
+      reply(from, { type: 'Answer', answer: await answer(question as Q, from) });
     } catch (error) {
-      if (isSynodError(error)) system.send<Answer>(from, { type: 'Refusal', code: error.code, text: error.message });
+      if (isSynodError(error)) reply(from, { type: 'Refusal', code: error.code, text: error.message });
       else system.failed(name, error);
     }
   });
@@ -69,7 +71,7 @@ export async function askRequestHandler(
   timeoutMs: number,
   delivery?: RequestDelivery,
 ): Promise<unknown> {
-  const options: TrackedAskOptions = { timeoutMs, delivery };
+  const options: TrackedAskOptions = { timeoutMs, delivery, isLossy: true };
   const reply = await system.ask<Answer, Question>(handler, { type: 'Question', question }, options);
   if (reply.type === 'Answer') return reply.answer;
   throw new SynodError(String(reply.code), String(reply.text));

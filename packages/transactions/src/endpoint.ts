@@ -27,6 +27,7 @@ const actions = { passIn: act('Batch', (_, received) => ({ emit: { type: 'receiv
 const endpointProtocol = () =>
   defineProtocol({
     name: 'transactions-endpoint',
+    channels: 'lossy',
     machine: setup({ types, actions }).createMachine({ id: NAME, context: {}, on: { Batch: { actions: 'passIn' } } }),
     messages: { Batch: batch },
     secrets: ['items'],

@@ -26,6 +26,8 @@ export interface ClusterHost {
   stop(actor: string): void;
   /** Sends from the node's `system` address. */
   send(to: Address, message: Message): void;
+  /** Sends a message that is repeated if it gets lost, outside the session. */
+  sendLossy(to: Address, message: Message): void;
   readonly post: Pick<MessageRouter, 'deliver' | 'isDuplicate'>;
   isAlive(actor: string): boolean;
   /** Reports that all actors of a node have ended. */

@@ -18,7 +18,7 @@ import * as errors from './errors.ts';
 import { GossipedFacts } from './facts.ts';
 import type { ClusterHost } from './host.ts';
 import { type MembershipChange, MemberTable } from './members.ts';
-import { checkMetadata, METADATA_KEYS, startsOf } from './metadata.ts';
+import { checkMetadata, incarnationIdOf, METADATA_KEYS, startsOf } from './metadata.ts';
 import { OneTimeEvent } from './milestone.ts';
 import type { ClusterOptions } from './options.ts';
 import { Partitions } from './partitions.ts';
@@ -67,7 +67,7 @@ export class NodeCluster implements ClusterHandle {
     this.#partitions = new Partitions(options, this.#members, {
       ...host,
       ask: (request) => this.#askMember(request),
-      sendControl: (other, message) => this.#sendControl(other, message),
+      sendControl: (other, message) => host.sendLossy(address(SYSTEM_ACTOR, other), message),
       remove: (other) => this.#apply(other, this.#members.markDown(other)),
       describe: (metadata) => this.#describe(metadata),
       down: (why) => this.#down(why),
@@ -168,6 +168,14 @@ export class NodeCluster implements ClusterHandle {
   /** Returns why a node's actors have ended, if it is a former member. */
   endOf(node: string): string | undefined {
     return this.#members.endOf(node);
+  }
+
+  /** Whether the incarnation `life` of a node is the one that is gone, or has been replaced. */
+  hasEnded(node: string, life: string): boolean {
+    const member = this.#members.get(node);
+    if (member) return incarnationIdOf(member) !== life;
+    const gone = this.gone.find((each) => each.node === node);
+    return !gone || (incarnationIdOf(gone) ?? life) === life;
   }
 
   /** Must be called when an actor of this node has ended. */

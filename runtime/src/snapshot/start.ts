@@ -14,6 +14,7 @@ interface Parts extends Pick<SnapshotHost, 'node' | 'incarnationId' | 'recipe' |
 export async function startSnapshots(host: CellHost, post: MessageRouter, parts: Parts): Promise<SnapshotService> {
   const { node, cells, recipe } = parts;
   const service = new SnapshotService({ ...host, ...parts, services: cells.services });
+  post.recorder = recipe.name;
   post.arrived = (envelope) => service.arrived(envelope);
   const cell = new RecorderCell(host, address(recipe.name, node), recipe.protocol, {});
   await cells.start(recipe.name, cell, (event) => service.emitted(event as SnapshotEvent));

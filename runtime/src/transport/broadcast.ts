@@ -43,6 +43,7 @@ export const ANYBODY: Pick<PeerDirectory, keyof PeerDirectory> = {
   takenAt: () => undefined,
   learn: () => false,
   failed: () => false,
+  members: () => [],
   release: () => {},
   vacate: () => {},
   urlsOf: () => [],

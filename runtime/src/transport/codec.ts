@@ -100,18 +100,33 @@ const RICH_DEPTH = 402;
 /** Maximum nesting depth for `unpackValue`. */
 const VALUE_DEPTH = 1_000;
 
+/** The key of the bytes of an envelope that has been encoded already. Serialisers skip symbols. */
+export const ENCODED = Symbol.for('synod.encoded');
+
+export interface EncodedEnvelope extends Envelope {
+  readonly [ENCODED]?: Uint8Array;
+}
+
 /**
  * Encodes one envelope for `encodeBatch`. Mutating the message afterwards does not affect the bytes.
  * @throws SynodError `NOT_SERIALISABLE` for a value that cannot be stored, `FRAME_TOO_LARGE` for more than
  * `maxBytes` bytes.
  */
-export function encodeEnvelope(envelope: Envelope, maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
-  const { id, from, to, message, clock, traceparent } = envelope;
-  const fields = { id, from, to, message: isPlainData(message) ? message : pack(messageToPlainData(message)), clock };
-  const bytes = pack(traceparent === undefined ? fields : { ...fields, traceparent });
+export function encodeEnvelope(envelope: EncodedEnvelope, maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
+  const { message } = envelope;
+  const bytes =
+    envelope[ENCODED] ??
+    pack(knownFields(envelope, isPlainData(message) ? message : pack(messageToPlainData(message))));
   if (bytes.length <= maxBytes) return bytes;
   const text = `The message has ${bytes.length} bytes, but a frame holds at most ${maxBytes}; split the message, or raise maxFrameBytes on all nodes.`;
   throw new SynodError('FRAME_TOO_LARGE', text, { details: { bytes: bytes.length, maxBytes } });
+}
+
+/** Reads what `encodeEnvelope` has made in this process. */
+export function decodeEnvelope(bytes: Uint8Array): Envelope {
+  const envelope = unpack(bytes, FRAME_DEPTH) as { message?: unknown };
+  if (isBytes(envelope.message)) decodesMessage(envelope);
+  return envelope as Envelope;
 }
 
 /** The received messages that hold more than plain data. */
@@ -187,6 +202,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const isShortText = (text: unknown): text is string => typeof text === 'string' && text.length > 0 && text.length < 400;
 const isMessage = (message: unknown): message is Message => isRecord(message) && isShortText(message.type);
 const isCount = (count: unknown) => Number.isSafeInteger(count) && Number(count) >= 0;
+const isStamp = (stamp: unknown) => Array.isArray(stamp) && stamp.length === 3 && stamp.every(isCount);
 const isClock = (clock: unknown): clock is Envelope['clock'] =>
   isRecord(clock) && Object.keys(clock).every((node) => isName(node) && isCount(clock[node]));
 
@@ -204,13 +220,27 @@ const isEnvelope = (value: unknown): value is Envelope =>
   isAddress(value.to) &&
   (isMessage(value.message) || decodesMessage(value)) &&
   isClock(value.clock) &&
-  (value.traceparent === undefined || isShortText(value.traceparent));
+  (value.traceparent === undefined || isShortText(value.traceparent)) &&
+  (value.session === undefined || isStamp(value.session)) &&
+  (value.nth === undefined || isCount(value.nth)) &&
+  (value.via === undefined || (typeof value.via === 'string' && isName(value.via)));
 
 /** The runtime adds fields of its own to an envelope, which a peer must not set. */
-function withKnownFields(sent: Envelope): Envelope {
-  if (Object.keys(sent).length === 5) return sent;
-  const { id, from, to, message, clock, traceparent } = sent;
-  return { id, from, to, message, clock, ...(traceparent && { traceparent }) };
+const withKnownFields = (sent: Envelope): Envelope =>
+  Object.keys(sent).length === (sent.session ? 6 : 5) ? sent : knownFields(sent, sent.message);
+
+/** The fields of an envelope that travel. */
+function knownFields<M>(envelope: Envelope, message: M): Omit<Envelope, 'message'> & { message: M } {
+  const { id, from, to, clock, session, traceparent, nth, via, isForbidden } = envelope;
+  const fields = session ? { id, from, to, message, clock, session } : { id, from, to, message, clock };
+  if (traceparent === undefined && nth === undefined && via === undefined) return fields;
+  return {
+    ...fields,
+    ...(traceparent && { traceparent }),
+    ...(nth !== undefined && { nth }),
+    ...(via && { via }),
+    ...(isForbidden && { isForbidden: true }),
+  };
 }
 
 const notEmpty = <T extends string | unknown[]>() => v.check<T>(({ length }) => length > 0);

@@ -15,6 +15,8 @@ interface RequestQueue {
  * twice.
  */
 export class RequestDelivery {
+  /** Whether the sender repeats the request itself, so that it bypasses the session. */
+  isLossy = false;
   #state: 'unknown' | 'unsent' | 'sent' | 'arrived' = 'unknown';
   #isWithdrawn = false;
   #isLost = false;
@@ -49,6 +51,12 @@ export class RequestDelivery {
   held(queue?: RequestQueue): void {
     if (!this.hasLeft) this.#state = 'unsent';
     this.#queue = queue;
+  }
+
+  /** Records that a session has passed the request on to the transport, which may not track it. */
+  passed(): void {
+    if (this.isUnsent) this.#state = 'unknown';
+    this.#queue = undefined;
   }
 
   sent(): void {

@@ -83,6 +83,11 @@ export class PeerDirectory {
     return place?.isTaken ? place.url : undefined;
   }
 
+  /** The current members. */
+  members(): string[] {
+    return [...this.#learnt].filter(([, { isTaken }]) => isTaken).map(([node]) => node);
+  }
+
   /**
    * Stores a member's URL. Returns whether it has changed.
    * @throws SynodError `NODE_INVALID`, `URL_INVALID` or `PEERS_TOO_MANY`.

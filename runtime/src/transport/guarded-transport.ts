@@ -113,6 +113,10 @@ export class GuardedTransport extends SocketTransport {
     for (const connection of this.connections) if (connection.peer === node) connection.close(error);
   }
 
+  protected override isVisitor(connection: Connection): boolean {
+    return this.#visitors.has(connection);
+  }
+
   override dial(node: string, url: string): Connection {
     const connection = this.#ask(node, url);
     this.#successors.dialling(node, connection);

@@ -1,3 +1,4 @@
+import type { Envelope } from '@synod/protocol';
 import type { CellHost } from '../host.ts';
 import type { TransportEvents } from './transport.ts';
 
@@ -8,6 +9,8 @@ export interface TransportOwner {
   readonly incarnation: number;
   /** Whether it has the option `rules`. */
   readonly hasRules: boolean;
+  /** Whether its rules allow a message, which may be for an actor of another node. */
+  allows(envelope: Envelope): boolean;
 }
 
 export const OWNER: unique symbol = Symbol.for('synod.owner');

@@ -74,6 +74,7 @@ export interface TransportSettings extends Required<Omit<ConnectOptions, 'peers'
   readonly queue: QueueLimits;
   readonly backoff: BackoffOptions;
   readonly token: () => string | undefined;
+  readonly hasToken: boolean;
   /** Whether all connections are kept up for as long as both nodes live. */
   readonly keep: boolean;
   /** Heartbeats without an answer after which a peer counts as dead. */
@@ -120,6 +121,7 @@ export function readSettings(options: ConnectOptions): TransportSettings {
     random: options.random ?? Math.random,
     clock: options.clock ?? systemClock,
     token: typeof token === 'function' ? () => tokenFrom(token) : () => token,
+    hasToken: token !== undefined,
     keep: false,
     missedBeats: 2,
     maxPendingHandshakes: 64,

@@ -5,6 +5,7 @@ import { BATCH_OVERHEAD, type DialFields, encodeEnvelope, type Hello } from './c
 import { Connection, type ConnectionEvents } from './connection.ts';
 import { deliveryOf } from './delivery.ts';
 import { type ConnectionEnd, isRefusal, nodeStoppedError, RENEWED_CODE, tooFastError } from './endings.ts';
+import { Gateways } from './gateways.ts';
 import {
   choosesConnection,
   duplicateHandshakeError,
@@ -13,6 +14,7 @@ import {
   refuseHello,
   replyWithClusterId,
 } from './handshake.ts';
+import { OWNER, type OwnedEvents } from './owner.ts';
 import { Peer, type PeerHost } from './peer.ts';
 import { PeerTable } from './peer-table.ts';
 import { RateCounter } from './rate.ts';
@@ -35,8 +37,9 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   readonly #messages: RateCounter;
   /** The connections that have only asked for the id of the cluster. Their end is no refusal. */
   readonly #toldClusterId = new WeakSet<Connection>();
+  readonly #gateways: Gateways;
   #self: string | undefined;
-  #sink: TransportEvents | undefined;
+  #sink: OwnedEvents | undefined;
   #stopping: Promise<void> | undefined;
 
   constructor(settings: TransportSettings, provider: SocketProvider) {
@@ -44,6 +47,21 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     this.#peers = new PeerTable((node) => new Peer(node, this), settings.maxPeers);
     this.#provider = provider;
     this.#messages = new RateCounter(settings.clock);
+    const { clock, directory, hasToken } = settings;
+    this.#gateways = new Gateways({
+      self: () => this.self,
+      clock,
+      members: () => directory.members().filter((node) => node !== this.self),
+      isMember: (node) => node !== this.self && directory.takenAt(node) !== undefined,
+      reaches: (node) => this.#reaches(node),
+      isPage: (node) => {
+        const connection = this.connectionTo(node);
+        return connection !== undefined && this.isVisitor(connection);
+      },
+      isServer: (node) => hasToken && this.connectionTo(node)?.dialled !== undefined,
+      allows: (envelope) => this.#sink?.[OWNER]?.allows(envelope) === true,
+      sendTo: (node, envelope) => this.#sendTo(node, envelope),
+    });
   }
 
   get self(): string {
@@ -69,6 +87,17 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
     const node = nodeOf(envelope.to);
     assert(node !== this.self, 'a transport carries to other nodes only');
     if (this.#stopping) return this.drop('stopped', envelope, 'NODE_STOPPED: This node has stopped; start it again.');
+    const way = this.#reaches(node) ? 'unknown' : this.#gateways.send(node, envelope);
+    if (way === 'unknown') this.#sendTo(node, envelope);
+    else if (way === 'searching')
+      this.drop('unreachable', envelope, `PEER_GONE: No member has passed on a message of ${node}.`);
+  }
+
+  #reaches(node: string): boolean {
+    return this.connectionTo(node) !== undefined || this.settings.directory.knows(node);
+  }
+
+  #sendTo(node: string, envelope: Envelope): void {
     const peer =
       this.#peers.get(node) ?? (this.settings.directory.knows(node) ? this.#peers.remember(node) : undefined);
     if (!peer) {
@@ -103,6 +132,11 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
 
   protected connectionTo(node: string): Connection | undefined {
     return this.#peers.get(node)?.current;
+  }
+
+  /** Whether a connection has shown a valid token. */
+  protected isVisitor(_connection: Connection): boolean {
+    return false;
   }
 
   /** Called when a peer connects or disconnects. */
@@ -178,7 +212,9 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
   batch(connection: Connection, envelopes: readonly Envelope[]): void {
     this.counters.framesReceived++;
     this.#peerOf(connection)?.active();
-    const forged = envelopes.find(({ from, to }) => nodeOf(from) !== connection.peer || nodeOf(to) !== this.self);
+    const forged = envelopes.find(
+      ({ from, to, via }) => via === undefined && (nodeOf(from) !== connection.peer || nodeOf(to) !== this.self),
+    );
     if (forged) {
       const text = `Received a frame from ${connection.peer} with a message from ${forged.from} to ${forged.to}; check the program that sent it.`;
       return connection.close(new SynodError('FRAME_FORGED', text));
@@ -192,6 +228,7 @@ export class SocketTransport implements Transport, PeerHost, ConnectionEvents, S
         this.drop('stopped', envelope, 'NODE_STOPPED: The message arrived while this node was stopping.');
         continue;
       }
+      if (envelope.via !== undefined && !this.#gateways.receive(peer, envelope)) continue;
       this.counters.received++;
       this.#sink?.receive(envelope);
     }

@@ -3,7 +3,10 @@ import type { DropReason } from '@synod/protocol/internal/trace';
 
 /** Callbacks from a transport to its system. The trace records all of them. */
 export interface TransportEvents {
-  /** An envelope arrived. The transport guarantees that `from` is an address on the connected node. */
+  /**
+   * An envelope arrived. The transport guarantees that `from` is an address on the connected node,
+   * or that the connected node is `via`, and may pass the envelope on.
+   */
   receive(envelope: Envelope): void;
   /** An envelope was lost. Without `envelope`: a frame could not be read. */
   drop(reason: DropReason, envelope: Envelope | undefined, detail: string): void;
@@ -12,8 +15,8 @@ export interface TransportEvents {
 }
 
 /**
- * Carries envelopes between nodes: at most once, and in order for each pair of nodes.
- * It reports lost envelopes through `drop`.
+ * Carries envelopes between nodes, with all their fields: at most once, and in order for each pair of nodes.
+ * It reports lost envelopes through `drop`. The system's sessions send those again that must arrive.
  * Network failures never cause exceptions.
  */
 export interface Transport {

@@ -1,7 +1,9 @@
 /** @module-tag slow */
 
 import { expect, it } from 'vitest';
+import { internalsOf } from '../../src/hosting.ts';
 import { createMemoryNetwork, createVirtualClock, decodeSnapshot, encodeSnapshot } from '../../src/index.ts';
+import type { System } from '../../src/system.ts';
 import { banks, moneyIn, nodes, open } from './bank.ts';
 
 /** A network in virtual time, with a constant latency for each pair of nodes. */
@@ -75,6 +77,18 @@ it('a lost marker fails the snapshot with an error that names the silent node', 
   await taking;
 });
 
+it('a message that bypasses the session does not overtake a marker that waits for one', async () => {
+  const clock = createVirtualClock();
+  const network = createMemoryNetwork({ route: (_, deliver) => void clock.setTimer(deliver, 10) });
+  const systems = await banks(() => ({ clock, transport: network.transport() }));
+  await open(systems);
+  const taking = systems[0]?.snapshot();
+  await clock.advance(1);
+  internalsOf(systems[0] as System).sendLossy('a@n2', { type: 'Heartbeat' });
+  await clock.advance(200);
+  await expect(taking).resolves.toBeDefined();
+});
+
 it('a message that overtakes a marker makes the cut inconsistent, and the snapshot fails', async () => {
   const clock = createVirtualClock();
   const network = createMemoryNetwork({
@@ -82,8 +96,9 @@ it('a message that overtakes a marker makes the cut inconsistent, and the snapsh
   });
   const systems = await banks(() => ({ clock, transport: network.transport() }));
   await open(systems);
-  for (const system of systems) system.send(`a@${system.node}`, { type: 'Money', amount: 70 });
   const taking = expect(systems[0]?.snapshot()).rejects.toMatchObject({ code: 'SNAPSHOT_INCONSISTENT' });
+  await clock.advance(5);
+  internalsOf(systems[0] as System).sendLossy('a@n2', { type: 'Heartbeat' });
   await clock.advance(100);
   await taking;
 });

@@ -82,7 +82,8 @@ it('a snapshot detects a lost token', async () => {
   });
   for (const system of systems) {
     const peers = ['n1', 'n2', 'n3'].filter((node) => node !== system.node);
-    await system.spawn('mutex', mutex, { input: { peers } });
+    // A session would send the token again.
+    await system.spawn('mutex', { ...mutex, channels: 'lossy' as const }, { input: { peers } });
   }
   const isLost = async () => {
     const { actors, messages } = await (systems[1] as System).snapshot();

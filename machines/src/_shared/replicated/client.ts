@@ -214,6 +214,7 @@ const clientMachine = setup({
 /** A client of a replicated key-value store. */
 export const client = defineProtocol({
   name: 'replicated-client',
+  channels: 'lossy',
   machine: clientMachine,
   messages: { RegisterClientReply: registerClientReply, ClientReply: clientReply, ClientReplies: clientReplies },
   view: {

@@ -108,6 +108,7 @@ const machine = setup({
 /** The client of a lesson: it writes the visitor's values to the key `x` of a replicated store, one after another. */
 export const writer = defineProtocol({
   name: 'replicated-writer',
+  channels: 'lossy',
   machine,
   messages: { RegisterClientReply: registerClientReply, ClientReply: clientReply },
   view: {

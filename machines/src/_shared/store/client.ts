@@ -132,6 +132,7 @@ const machine = setup({
 
 export const client = defineProtocol({
   name: 'store-client',
+  channels: 'lossy',
   machine,
   messages: { Reply: reply },
   durable: ['operation'],

@@ -67,6 +67,7 @@ const machine = setup({
 /** All clients are one actor, which therefore knows whether a call began after another had ended. */
 export const entityClients = defineProtocol({
   name: 'entity-clients',
+  channels: 'lossy',
   machine,
   messages: { Answer: answer },
   view: { facts: { calls: 'calls', outcomes: '*calls.*.outcome' }, story: clientsStory },

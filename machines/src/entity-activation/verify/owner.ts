@@ -110,6 +110,7 @@ const machine = setup({ types, actions: { driveChart: driving(compile(activation
 /** An owner of one entity. It runs the same compiled chart as the owner of `synod/entities`. */
 export const modelOwner = defineProtocol({
   name: 'entity-owner',
+  channels: 'lossy',
   machine,
   messages: { Request: messages.request, Result: messages.result, Grant: messages.grant },
   view: { facts: { token: 'token', steps: '*published' }, story: { steps: { driveChart: '' } } },

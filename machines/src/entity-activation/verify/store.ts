@@ -76,6 +76,7 @@ const machine = setup({
 /** A linearizable store with one row, and the token of its shard. */
 export const rowStore = defineProtocol({
   name: 'row-store',
+  channels: 'lossy',
   machine,
   messages: { Load: load, Commit: commit, Assign: assign },
   view: { facts: { token: 'token', steps: '*row.entity.steps', revision: 'row.revision' }, story: rowStoreStory },

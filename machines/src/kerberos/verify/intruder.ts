@@ -121,6 +121,7 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(() => 1) 
 /** The intruder's protocol, for models only. */
 export const intruder = defineProtocol({
   name: 'kerberos-intruder',
+  channels: 'lossy',
   machine,
   messages: { ...requests, ...replies },
   secrets: SHARED_PROTOCOL_OPTIONS.secrets,

@@ -94,6 +94,7 @@ const administratorMachine = setup({
 /** Adds and removes the servers of a Raft cluster. */
 export const administrator = defineProtocol({
   name: 'raft-administrator',
+  channels: 'lossy',
   machine: administratorMachine,
   messages: { ChangeMembersReply: changeMembersReply },
 });

@@ -74,6 +74,7 @@ const readerMachine = setup({
 
 export const reader = defineProtocol({
   name: 'raft-reader',
+  channels: 'lossy',
   machine: readerMachine,
   messages: { ClientReply: clientReply, ReadReply: readReply },
 });

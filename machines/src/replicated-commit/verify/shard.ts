@@ -114,6 +114,7 @@ const shardMachine = setup({ types, actions }).createMachine({
 
 export const shard = defineProtocol({
   name: 'replicated-commit-shard',
+  channels: 'lossy',
   machine: shardMachine,
   messages: Object.fromEntries(
     Object.entries({ ...toCoordinator, ...toParticipant }).map(([type, { entries }]) => [

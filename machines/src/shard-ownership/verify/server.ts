@@ -127,6 +127,7 @@ const machine = setup({
 /** The workload of models and simulations. It loads one entity for each shard, commits steps, and acknowledges them. */
 export const shardServer = defineProtocol({
   name: 'shard-server',
+  channels: 'lossy',
   machine,
   messages: { Acquire: messages.acquire, Drain: messages.drain, Lose: messages.lose, Stored: messages.stored },
   view: { story: shardServerStory },

@@ -103,6 +103,7 @@ const resourceManagerMachine = setup({
 /** The transaction manager of Gray and Lamport's abstract two-phase commit. */
 export const transactionManager = defineProtocol({
   name: 'transaction-manager',
+  channels: 'lossy',
   machine: transactionManagerMachine,
   messages: { Prepared: prepared },
 });
@@ -110,6 +111,7 @@ export const transactionManager = defineProtocol({
 /** The resource manager of Gray and Lamport's abstract two-phase commit. */
 export const resourceManager = defineProtocol({
   name: 'resource-manager',
+  channels: 'lossy',
   machine: resourceManagerMachine,
   messages: { Commit: commit, Abort: abort },
 });

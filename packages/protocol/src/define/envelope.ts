@@ -19,6 +19,14 @@ export interface Envelope<M extends Message = Message> {
    * Only present while OpenTelemetry follows that request.
    */
   readonly traceparent?: string;
+  /** The message's place in the session from its node to the receiver's. Absent if it bypasses the session. */
+  readonly session?: readonly [ticket: number, round: number, number: number];
+  /** Counts the messages from `from` to `to`, for a protocol with reliable channels. */
+  readonly nth?: number;
+  /** The member that passes the message on, between a page that is connected to it and another member. */
+  readonly via?: string;
+  /** Set by that member if its rules refuse the page's message. */
+  readonly isForbidden?: true;
 }
 
 /** A message as a protocol receives it: with its sender and the time of receipt. */

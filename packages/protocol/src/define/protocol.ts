@@ -48,6 +48,12 @@ export interface Protocol<TMachine extends AnyStateMachine = AnyStateMachine, TC
   readonly secrets?: readonly string[];
   /** The fields that the runtime adds to each event, besides `at`. */
   readonly needs?: readonly (keyof HostValues)[];
+  /**
+   * What the machine assumes about its messages to other nodes. By default they travel in sessions, as an app's do.
+   * - `lossy`: it repeats them itself. They bypass the sessions, and arrive soon or never.
+   * - `reliable`: it is wrong if one is lost. After a gap, the receiver gets no more messages from this actor.
+   */
+  readonly channels?: 'lossy' | 'reliable';
 }
 
 type ContextOf<TMachine> = TMachine extends { getInitialSnapshot(...args: never[]): { context: infer C } } ? C : never;
@@ -67,19 +73,22 @@ export interface ProtocolDefinition<TMachine extends AnyStateMachine> {
    */
   readonly secrets?: readonly string[];
   readonly needs?: readonly (keyof HostValues)[];
+  /** `lossy` if the machine repeats its own messages, `reliable` if it must not go on past a lost one. */
+  readonly channels?: 'lossy' | 'reliable';
 }
 
-const FIELDS = 'name machine memberMachine messages durable secrets needs properties view';
+const FIELDS = 'name machine memberMachine messages durable secrets needs channels properties view';
 
 /** Defines a protocol. Throws an `AssertionError` when the definition is inconsistent. */
 export function defineProtocol<TMachine extends AnyStateMachine>(
   definition: ProtocolDefinition<TMachine>,
 ): Protocol<TMachine, ContextOf<TMachine>> {
   checkOptions('defineProtocol', definition, FIELDS);
-  const { name, machine, messages, durable = [], properties = [], view, memberMachine, needs } = definition;
+  const { name, machine, messages, durable = [], properties = [], view, memberMachine, needs, channels } = definition;
   for (const each of [machine, memberMachine]) checkSupported(each);
   assert(/^[a-z][a-z0-9-]*$/.test(name), `protocol name "${name}" must be lower-case letters, digits and dashes`);
   assert(new Set(durable).size === durable.length, `${name}: a durable field is declared twice`);
+  assert([undefined, 'lossy', 'reliable'].includes(channels), `${name}: channels is "lossy" or "reliable"`);
   for (const type of Object.keys(messages)) {
     assert(
       machine.events.includes(type),
@@ -93,6 +102,7 @@ export function defineProtocol<TMachine extends AnyStateMachine>(
     ...(memberMachine && { memberMachine }),
     ...(secrets && { secrets }),
     ...(needs && { needs }),
+    ...(channels && { channels }),
   };
   return { name, machine, messages, durable, properties, ...optional };
 }

@@ -1,5 +1,6 @@
 import { type Address, address, isSynodError } from '@synod/protocol';
 import type { System } from '@synod/runtime';
+import type { TrackedAskOptions } from '@synod/runtime/internal/wire';
 import { describeError } from '@synod/statechart/internal';
 import { spawnGateway } from '../links/gateway.ts';
 import {
@@ -45,7 +46,8 @@ async function greet(
 ): Promise<RpcWelcome | RefusedFrame> {
   for (const timeoutMs of helloRetryTimeouts(connectMs)) {
     try {
-      return checkFrame(TO_CLIENT_SCHEMAS, await system.ask(server, hello, { timeoutMs })) as RpcWelcome | RefusedFrame;
+      const options: TrackedAskOptions = { timeoutMs, isLossy: true };
+      return checkFrame(TO_CLIENT_SCHEMAS, await system.ask(server, hello, options)) as RpcWelcome | RefusedFrame;
     } catch (error) {
       if (!isSynodError(error, 'ASK_TIMEOUT') && !isSynodError(error, 'MESSAGE_UNDELIVERED'))
         throw serverUnreachableError(server, isSynodError(error) ? error.code : describeError(error));

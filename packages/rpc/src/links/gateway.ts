@@ -40,7 +40,7 @@ export async function spawnGateway(
     context: {},
     on: { ...inwards, 'rpc.send': { actions: 'passOut' } },
   });
-  const actor = await system.spawn(name, defineProtocol({ name: 'rpc-gateway', machine, messages }));
+  const actor = await system.spawn(name, defineProtocol({ name: 'rpc-gateway', channels: 'lossy', machine, messages }));
   /** The delivery of each activity's last call. */
   const deliveries = new Map<string, RequestDelivery>();
   const linkTo = (to: Address): GatewayLink => ({

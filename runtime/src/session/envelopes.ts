@@ -1,0 +1,16 @@
+import type { Envelope } from '@synod/protocol';
+
+/** Takes the number of a message that was withdrawn or cannot be sent, so that those behind it find no gap. */
+export const SKIP = 'session.Skip';
+
+/** Whether an envelope is a message of the sessions themselves. */
+export const isSessionControl = ({ from, to, message }: Envelope): boolean =>
+  message.type.startsWith('session.') && to.startsWith('system@') && from.startsWith('system@');
+
+/** Whether a session will make up for the loss of an envelope. */
+export const isOfSession = (envelope: Envelope): boolean =>
+  envelope.session !== undefined || isSessionControl(envelope);
+
+/** Whether an envelope of a session asks for an answer, and does no harm if it arrives several times. */
+export const isSessionCall = ({ message: { type }, session }: Envelope): boolean =>
+  session === undefined && (type === 'session.Open' || type === 'session.Probe');

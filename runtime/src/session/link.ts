@@ -1,0 +1,38 @@
+import type { Address, Envelope, Message } from '@synod/protocol';
+import type { DropReason } from '@synod/protocol/internal/trace';
+import * as v from 'valibot';
+import type { Clock } from '../clock.ts';
+import { randomSeed } from '../random.ts';
+
+/** How many messages may be on their way to one node. The send queue of a transport holds more by default. */
+export const WINDOW = 4_096;
+
+/** What the runtime adds to each message of the charts. */
+export const senderFacts = v.object({
+  /** The incarnation of the node, as its cluster knows it. */
+  life: v.pipe(v.string(), v.maxLength(256)),
+  /** A random number for this start of the node. A test with a fixed seed repeats `life`. */
+  run: v.number(),
+  /** How long ago the receiver has lost the session that it resets, at least: by its start, or by ending it. */
+  ageMs: v.optional(v.number()),
+  /** How many messages of the app the last session has left unconfirmed. */
+  lost: v.optional(v.pipe(v.number(), v.safeInteger())),
+});
+
+export type SenderFacts = v.InferOutput<typeof senderFacts>;
+
+/** What both directions between this node and another one need of the system. */
+export interface Link {
+  readonly node: string;
+  /** The other node's `system` address. */
+  readonly peer: Address;
+  readonly clock: Clock;
+  /** Builds an envelope of the session itself. */
+  wrap(message: Message, facts?: Pick<SenderFacts, 'ageMs' | 'lost'>): Envelope;
+  transmit(envelope: Envelope): void;
+  /** Reports a message that is given up. `detail` begins with an error code. */
+  lose(reason: DropReason, envelope: Envelope, detail: string): void;
+}
+
+/** Where the tickets or attempts of a link begin. All values have the same size on the wire, so runs repeat. */
+export const randomOrigin = (): number => 2 ** 30 + (randomSeed() >>> 1);

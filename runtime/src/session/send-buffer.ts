@@ -1,0 +1,70 @@
+import type { Envelope } from '@synod/protocol';
+
+/** The memory that a buffered message needs besides its encoded bytes, roughly. */
+const OVERHEAD_BYTES = 200;
+
+/** A message that its receiver has not confirmed. */
+export interface BufferedMessage {
+  readonly envelope: Envelope;
+  /** The envelope as it was when the app sent it. */
+  readonly bytes: Uint8Array;
+  readonly sentAt: number;
+  /** Whether its loss has been reported. Only its number is still sent. */
+  isGivenUp: boolean;
+}
+
+const sizeOf = ({ bytes }: BufferedMessage): number => bytes.length + OVERHEAD_BYTES;
+
+/** The unconfirmed messages of one session, by their numbers. */
+export class SendBuffer {
+  #messages: BufferedMessage[] = [];
+  #confirmed = 0;
+  #offered = 0;
+  #offeredBytes = 0;
+  #bytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get messages(): readonly BufferedMessage[] {
+    return this.#messages;
+  }
+
+  /** The number of the last message. */
+  get last(): number {
+    return this.#confirmed + this.#messages.length;
+  }
+
+  /** Whether some messages wait until earlier ones are confirmed. */
+  get hasBacklog(): boolean {
+    return this.#offered < this.last;
+  }
+
+  at(number: number): BufferedMessage | undefined {
+    return this.#messages[number - this.#confirmed - 1];
+  }
+
+  push(message: BufferedMessage): void {
+    this.#messages.push(message);
+    this.#bytes += sizeOf(message);
+  }
+
+  /** Offers further messages while fewer than `maxBytes` are offered and unconfirmed. Returns how many. */
+  offer(maxBytes: number): number {
+    const before = this.#offered;
+    while (this.hasBacklog && this.#offeredBytes < maxBytes)
+      this.#offeredBytes += sizeOf(this.at(++this.#offered) as BufferedMessage);
+    return this.#offered - before;
+  }
+
+  /** Removes the messages up to `number`, which must have been offered. */
+  confirm(number: number): void {
+    if (number <= this.#confirmed) return;
+    for (const message of this.#messages.splice(0, number - this.#confirmed)) {
+      this.#bytes -= sizeOf(message);
+      this.#offeredBytes -= sizeOf(message);
+    }
+    this.#confirmed = number;
+  }
+}

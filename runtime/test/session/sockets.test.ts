@@ -1,0 +1,95 @@
+/** @module-tag slow */
+
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { swim } from '@synod/machines/swim';
+import { senderOf, sendToActor } from '@synod/protocol';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
+import { createSystem, createWebSocketTransport, type System, type SystemOptions } from '../../src/index.ts';
+
+const cluster = 'jobs';
+const PATIENT = { timeout: 20_000 };
+
+async function start<T extends SystemOptions>(options: T) {
+  const system = await createSystem({ log: false, ...options });
+  onTestFinished(() => system.kill());
+  return system;
+}
+
+/** Spawns an actor that notes the field `n` of each `Item`. */
+async function collect(system: System, name = 'app') {
+  const taken: unknown[] = [];
+  await system.spawn(name, createMachine({ on: { Item: { actions: ({ event }) => taken.push(event.n) } } }));
+  return taken;
+}
+
+const range = (count: number) => Array.from({ length: count }, (_, n) => n);
+
+it('delivers a burst once and in order, although its connections break', async () => {
+  const listener = createWebSocketTransport({ cluster });
+  const taken = await collect(await start({ node: 'b', transport: listener }));
+  const a = await start({ node: 'a', transport: createWebSocketTransport({ cluster, peers: { b: listener.url } }) });
+  for (const n of range(30_000)) a.send('app@b', { type: 'Item', n });
+  for (const count of [1, 10_000]) {
+    await vi.waitUntil(() => taken.length >= count, { ...PATIENT, interval: 1 });
+    listener.disconnect('a');
+  }
+  await vi.waitUntil(() => taken.length >= 30_000, PATIENT);
+  expect(taken).toEqual(range(30_000));
+  expect(listener.stats().reconnects).toBeGreaterThan(0);
+});
+
+it('goes on behind a message that is too large, and through a small queue', async () => {
+  const listener = createWebSocketTransport({ cluster });
+  const taken = await collect(await start({ node: 'b', transport: listener }));
+  const limits = { maxFrameBytes: 2_000, queue: { maxMessages: 50 } };
+  const codes: string[] = [];
+  const transport = createWebSocketTransport({ cluster, peers: { b: listener.url }, ...limits });
+  const a = await start({ node: 'a', transport, log: ({ code }) => codes.push(code) });
+  a.send('app@b', { type: 'Item', n: 'x'.repeat(3_000) });
+  for (const n of range(300)) a.send('app@b', { type: 'Item', n });
+  await a.shutdown();
+  await vi.waitUntil(() => taken.length >= 300, PATIENT);
+  expect({ taken, codes }).toEqual({ taken: range(300), codes: ['FRAME_TOO_LARGE'] });
+});
+
+it('lets a member reach a page through the member that the page is connected to, under its rules', async () => {
+  const token = randomBytes(24).toString('hex');
+  const trust = { clusterKey: randomBytes(32).toString('base64') };
+  const server = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void server.close());
+  await once(server, 'listening');
+  const listen = { host: '127.0.0.1', port: 0 };
+  const front = createWebSocketTransport({ cluster, trust, server, listen, tokens: { [token]: 'tab' } });
+  const rules = { b: ['*'], tab: ['gateway', 'open'] };
+  const a = await start({ node: 'a', cluster, transport: front, rules, membership: swim({ seeds: [] }) });
+  const membership = swim({ seeds: [{ node: 'a', url: front.url }] });
+  const b = await start({ node: 'b', cluster, transport: createWebSocketTransport({ cluster, trust }), membership });
+  await b.cluster?.joined();
+  const open = await collect(b, 'open');
+  const closed = await collect(b, 'closed');
+  const gateway = await collect(a, 'gateway');
+
+  const peers = { a: `ws://127.0.0.1:${(server.address() as AddressInfo).port}` };
+  const tab = await start({ node: 'tab', transport: createWebSocketTransport({ cluster, peers, token }) });
+  const taken = await collect(tab);
+  const answer = sendToActor(({ event }) => senderOf(event), { type: 'Here' });
+  await tab.spawn('echo', createMachine({ on: { Call: { actions: answer } } }));
+  tab.send('gateway@a', { type: 'Item' });
+  await vi.waitUntil(() => gateway.length > 0, PATIENT);
+
+  for (const n of range(100)) b.send('app@tab', { type: 'Item', n });
+  expect(await b.ask('echo@tab', { type: 'Call' }, { timeoutMs: 20_000 })).toEqual({ type: 'Here' });
+  front.disconnect('tab');
+  b.send('app@tab', { type: 'Item', n: 100 });
+  await vi.waitUntil(() => taken.length > 100, PATIENT);
+  expect(taken).toEqual(range(101));
+
+  await expect(tab.ask('closed@b', { type: 'Item' })).rejects.toMatchObject({ code: 'ACTOR_FORBIDDEN' });
+  tab.send('open@b', { type: 'Item', n: 1 });
+  await vi.waitUntil(() => open.length > 0, PATIENT);
+  expect(closed).toEqual([]);
+});
