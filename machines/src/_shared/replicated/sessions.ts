@@ -80,8 +80,9 @@ function refusalOf(
 ) {
   const { command, error, version = 1, check = { schema: '', version } } = entry;
   if (typeof error === 'string') return undefined;
-  const refusal = error === null && schemaRefusalOf(machine, schemas, command, check);
-  if (refusal) return refusal;
+  // A leader that rehearses has accepted the command already, but its checker must still see what it applies.
+  const refusal = (error === null || entry.check) && schemaRefusalOf(machine, schemas, command, check);
+  if (refusal && error === null) return refusal;
   const since = machine.since?.(command) ?? 1;
   return since > version ? `since returns ${since}, but version ${version} has accepted the command` : undefined;
 }

@@ -56,8 +56,11 @@ export interface CommandChecker {
   readonly version: number;
   /** Runs the schema. Without a schema, the result has no `check`. */
   check(input: unknown): { readonly command: unknown; readonly check?: CommandCheck } | { readonly refusal: string };
-  /** Why this code does not know a command that another schema has accepted. Undefined if it does. */
-  refusalOf(command: unknown, check: CommandCheck): string | undefined;
+  /**
+   * Why this code does not know a command that another schema has accepted. Undefined if it does.
+   * `isRequest`: the command is not being applied yet, and the other schema may be the older one.
+   */
+  refusalOf(command: unknown, check: CommandCheck, isRequest?: boolean): string | undefined;
 }
 
 /** The part of a state that the runtime stores and copies. `apply` may read it. If `apply` throws, the server fails. */

@@ -24,7 +24,7 @@ function checkRequest(checker: CommandChecker, request: Request): Request | stri
   const inputs = commandsOf(request);
   if (request.checks) {
     if (request.checks.length !== inputs.length) return 'each command needs one check';
-    return request.checks.map((check, at) => checker.refusalOf(inputs[at], check)).find(Boolean) ?? request;
+    return request.checks.map((check, at) => checker.refusalOf(inputs[at], check, true)).find(Boolean) ?? request;
   }
   const commands: unknown[] = [];
   const checks: CommandCheck[] = [];

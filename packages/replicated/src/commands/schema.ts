@@ -73,7 +73,7 @@ export class SchemaChecker implements CommandChecker {
   readonly schema: string | null;
   readonly version: number;
   /**
-   * Counts the commands of other schemas that a range or a refinement of this one refuses. They are applied: the rule
+   * Counts the commands of newer schemas that a range or a refinement of this one refuses. They are applied: the rule
    * may depend on the time, or the other schema may only be wider. But `apply` may misread them.
    */
   doubtfulCommands = 0;
@@ -118,10 +118,11 @@ export class SchemaChecker implements CommandChecker {
    * So an issue within a changed part says nothing. An issue around one, as from a union, may have either cause: it
    * counts only if fields were merely added, and no version tells the two codes apart.
    */
-  refusalOf(command: unknown, { schema, version = 1, changed = [], isReshaped }: CommandCheck): string | undefined {
+  refusalOf(command: unknown, check: CommandCheck, isRequest = false): string | undefined {
+    const { schema, version = 1, changed = [], isReshaped } = check;
     if (!this.#schema || schema === this.schema) return undefined;
     const { shape, values } = refusedPaths(this.#schema, command);
-    if (values.length > 0) this.doubtfulCommands++;
+    if (values.length > 0 && !isRequest) this.doubtfulCommands++;
     const paths = shape.filter((path) => !changed.some((part) => startsWith(path, part)));
     const certain = paths.find((path) => !changed.some((part) => startsWith(part, path)));
     if (certain) return `its schema refuses the command${certain.length > 0 ? ` at ${certain.join('.')}` : ''}`;
