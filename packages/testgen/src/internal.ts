@@ -7,8 +7,9 @@ export type { AppFailure, AppRun } from './app/model/result.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/model/state.ts';
 export { adviceOnGaps } from './app/report/accepted-gaps.ts';
 export { closedGuardsOf } from './app/report/closed-guards.ts';
+export { adviceOnFindings } from './app/report/findings.ts';
 export { inspectRun, replayRun } from './app/report/replay.ts';
-export { BUILT_IN_RULES, propertyNamesOf, RULE_NOT_NEEDED, strictFailureOf } from './app/report/summary.ts';
+export { BUILT_IN_RULES, propertyNamesOf, RULE_NOT_NEEDED } from './app/report/summary.ts';
 export { followSteps, withTimes } from './app/search/confirm.ts';
 export {
   contextsOf,
@@ -21,6 +22,8 @@ export {
   describeStory,
   describeUnreached,
   differingFields,
+  isPartialSearch,
+  titleOfFinding,
 } from './app/search/describe.ts';
 export { DEFAULT_RUN_LENGTH } from './app/search/random-runs.ts';
 export { chosenInput } from './app/solve/sampled.ts';
@@ -55,6 +58,7 @@ export { stimulusOf } from './explore/stimuli.ts';
 export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { namedParts, partNamedIn, STUCK } from './findings/place.ts';
+export { strictFailureOf } from './findings/strict.ts';
 export { goalsOfProperties } from './generate/goals.ts';
 export { inventedCasesOf } from './generate/invented.ts';
 export { type ChartPart, ChartSource } from './load/chart-source.ts';

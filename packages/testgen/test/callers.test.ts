@@ -4,7 +4,7 @@ import { callerOf } from '@synod/statechart/internal';
 import { describe, expect, it } from 'vitest';
 import { type AnyEventObject, type AnyStateMachine, assign, createMachine, raise } from 'xstate';
 import type { AppProperty } from '../src/app/model/options.ts';
-import { searchMachine } from '../src/check/check.ts';
+import { searchMachine } from '../src/findings/check-machine.ts';
 import { generateTests } from '../src/generate/generate.ts';
 import { createPayloads } from '../src/payloads/create.ts';
 import { play } from '../src/play/guarded-play.ts';

@@ -48,12 +48,12 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
         <strong>{check.brokenRules} below.</strong> Reached {check.reached}.
       </p>
     )}
-    {check.verdict === 'holds' && isCurrent && !check.brokenRules && (
+    {check.verdict === 'holds' && isCurrent && (
       <p class="finding">
         <strong>No rule is violated under the assumptions below.</strong> Reached {check.reached}.
       </p>
     )}
-    {check.verdict === 'passed' && isCurrent && !check.brokenRules && (
+    {check.verdict === 'passed' && isCurrent && (
       <p class="finding">
         <strong>Passed: the runs taken violate no rule, but the search was not complete.</strong> Reached{' '}
         {check.reached}.
@@ -64,7 +64,7 @@ const Result = ({ check, isCurrent }: { check: MachineCheck; isCurrent: boolean 
         <strong>{check.strictFailure}</strong>
       </p>
     )}
-    {check.verdict === 'unknown' && (
+    {check.verdict === 'unknown' && check.gaps.length > 0 && (
       <p class="finding warning">
         <strong>Undecided: the check could not cover every run.</strong>
       </p>

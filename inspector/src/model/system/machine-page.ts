@@ -154,7 +154,7 @@ export interface MachineCheck {
   readonly optionWarnings?: readonly string[];
   readonly strictFailure?: string | undefined;
   readonly rules: readonly string[];
-  /** How many rules only the run of a warning breaks, in words. */
+  /** How many rules only a run with a guess breaks, in words. */
   readonly brokenRules?: string | undefined;
   readonly assumptions: readonly string[];
   readonly gaps: readonly string[];

@@ -36,16 +36,10 @@ export function unexplained(report: AppReport): AppReport {
   return { ...report, unreached: unreachedTitles.map(({ id }) => id), unreachedTitles, untaken };
 }
 
-/** Formats the notes on declared events that no state handles. */
-export const describeUnhandledEvents = ({ unhandledEvents }: AppReport): readonly string[] =>
-  forTerminal(
-    unhandledEvents.map(
-      ({ type, file, line }) => `Note: No state handles the declared event ${type} (${file}:${line}).`,
-    ),
-  );
-
 export function diagnosticsOf({
   failures,
+  defects,
+  doubts,
   warnings,
   omissions,
   obstacles,
@@ -57,9 +51,9 @@ export function diagnosticsOf({
       const [message = '', ...details] = describeAppFailure(failure);
       return { severity: 'error', file: failure.file, line: failure.line, message, details };
     }),
-    ...warnings.map(
-      ({ file, line, message, story, passesStrict }): Diagnostic => ({
-        severity: passesStrict ? 'warning' : severity,
+    ...[...defects, ...doubts, ...warnings].map(
+      ({ file, line, message, story, grade }): Diagnostic => ({
+        severity: grade === 'warning' ? severity : 'error',
         file,
         line,
         message,
@@ -67,7 +61,7 @@ export function diagnosticsOf({
       }),
     ),
     ...omissions.filter(({ kind }) => kind === 'gap').map((gap): Diagnostic => ({ severity: 'error', ...gap })),
-    ...obstacles.map((each): Diagnostic => ({ severity: each.states.length > 0 ? severity : 'warning', ...each })),
+    ...obstacles.map((each): Diagnostic => ({ severity, ...each })),
   ];
 }
 

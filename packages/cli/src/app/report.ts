@@ -2,6 +2,7 @@ import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, failureLine, paint, shellQuote } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
+  adviceOnFindings,
   adviceOnGaps,
   countBrokenRules,
   countReached,
@@ -11,12 +12,16 @@ import {
   describeReach,
   describeStory,
   describeUnreached,
+  isPartialSearch,
+  titleOfFinding,
 } from '@synod/testgen/internal';
 import type { AppCommandOptions, AppReport } from '@synod/workbench/check/app';
 import { verdictLine } from '../verdict.ts';
 import { listAssumptions, summariseAssumptions } from './assumptions.ts';
-import { describeUnhandledEvents, unexplained, warningsOf } from './diagnostics.ts';
+import { unexplained, warningsOf } from './diagnostics.ts';
 import { describeRules } from './rules.ts';
+
+type Finding = AppReport['warnings'][number];
 
 export const dim = (line: string) => paint('dim', forTerminal(line), process.stdout);
 
@@ -40,7 +45,7 @@ const describeAssumptions = (result: AppResult, isFull = false): readonly string
 
 const describeGapsWithAdvice = (report: AppReport): readonly string[] => [
   ...describeGaps(report),
-  ...forTerminal([...adviceOnGaps(report), ...(report.unmatchedNames ?? []).map((note) => `Note: ${note}`)]),
+  ...forTerminal(adviceOnGaps(report)),
 ];
 
 /** Formats what the user must act on, most important first. */
@@ -50,13 +55,14 @@ export const describeProblems = (report: AppReport, flags: AppCommandOptions): r
   ...(report.verdict === 'unknown' ? [] : describeGapsWithAdvice(report)),
   // After a violation, the search may have ended before it could reach a state.
   ...(report.verdict === 'violated' ? [] : forTerminal(describeUnreached(unexplained(report)))),
+  ...adviceOnFindings(report).map(dim),
   ...(report.strictFailure === undefined ? [] : [failureLine(report.strictFailure)]),
 ];
 
 /** Says where to give real values, if reports rest on doubtful ones. */
 export function adviceOnCases(reports: readonly AppReport[]): readonly string[] {
   const doubtful = reports.filter(
-    ({ warnings, gaps }) => warnings.some(({ kind }) => kind === 'guess') || gaps.some((gap) => /\bcases\b/.test(gap)),
+    ({ doubts, gaps }) => doubts.some(({ kind }) => kind === 'guess') || gaps.some((gap) => /\bcases\b/.test(gap)),
   );
   const paths = doubtful.flatMap(({ casesFile }) => (casesFile?.exists ? casesFile.path : []));
   const bare = doubtful.find(({ casesFile }) => casesFile?.exists === false);
@@ -102,7 +108,7 @@ export const describeInterrupted = (report: AppReport, flags: AppCommandOptions)
 export const shownVerdictOf = ({ verdict, runs }: AppResult): AppResult['verdict'] =>
   runs && verdict === 'holds' ? 'passed' : verdict;
 
-/** Formats the violations and the warnings, each with its place and its run. */
+/** Formats the findings, each with its place and its run. */
 function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOptions): readonly string[] {
   const globals = `${setup === undefined ? '' : ` --setup ${shellQuote(setup)}`}${dom ? ' --dom' : ''}`;
   const placeLine = ({ file, line }: { file: string; line: number }) => forTerminal(`  at ${file}:${line}`);
@@ -118,14 +124,17 @@ function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOp
         ...next.map(dim),
       ];
     }),
-    ...warningsOf(report).flatMap((warning) => [
-      `${paint('yellow', 'Warning:', process.stdout)} ${forTerminal(warning.message)}`,
-      placeLine(warning),
-      ...(trace !== false && 'story' in warning ? forTerminal(describeStory(warning.story)) : []),
+    ...[...report.defects, ...report.doubts, ...warningsOf(report)].flatMap((finding) => [
+      headOf(finding),
+      placeLine(finding),
+      ...(trace !== false && 'story' in finding ? forTerminal(describeStory(finding.story)) : []),
     ]),
-    ...forTerminal(report.changesInPlace ?? []).map((note) => `Note: ${note}`),
-    ...describeUnhandledEvents(report),
   ];
+}
+
+function headOf({ grade = 'warning', message }: Pick<Finding, 'message'> & Partial<Finding>): string {
+  if (grade === 'violated') return failureLine(forTerminal(message));
+  return `${paint('yellow', `${titleOfFinding({ grade })}:`, process.stdout)} ${forTerminal(message)}`;
 }
 
 function describeVerdict(result: AppReport, options: AppOptions): string {
@@ -134,7 +143,7 @@ function describeVerdict(result: AppReport, options: AppOptions): string {
   const { maxEvents, maxDepth = DEFAULT_RUN_LENGTH } = options;
   return verdictLine(shownVerdictOf(result), [
     countBrokenRules(result.properties),
-    verdict === 'passed' && 'not a complete search',
+    verdict === 'passed' && isPartialSearch(result) && 'not a complete search',
     describeReach(result),
     runs && options.seeds
       ? `${countWithNoun(runs, 'random run')} of at most ${countWithNoun(maxDepth, 'step')}`
@@ -144,6 +153,7 @@ function describeVerdict(result: AppReport, options: AppOptions): string {
     options.deploy && 'faults as listed above',
     (verdict === 'holds' || verdict === 'passed') && 'under the assumptions above',
     warnings.length > 0 && countWithNoun(warnings.length, 'warning'),
+    result.accepted.length > 0 && `${result.accepted.length} accepted`,
     gaps.length > 0 && `${countWithNoun(gaps.length, 'gap')}, listed above`,
     result.strictFailure !== undefined && 'the strict check fails',
   ]);

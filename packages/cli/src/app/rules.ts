@@ -9,7 +9,7 @@ type Rule = AppResult['properties'][number];
 /** Formats the unviolated rules. Unless `isFull`, the built-in ones share a line, which a violation leaves out. */
 export function describeRules({ verdict, properties, reached }: AppResult, isFull = false): readonly string[] {
   const rules = forTerminal(properties).filter((each) => each.verdict !== 'violated');
-  const shared = rules.filter((each) => !isFull && BUILT_IN_RULES.includes(each.name) && !each.isBrokenInWarning);
+  const shared = rules.filter((each) => !isFull && BUILT_IN_RULES.includes(each.name) && !each.brokenBy);
   const untaken = reached.transitions.total - reached.transitions.reached;
   return [
     ...rules.filter((each) => !shared.includes(each)),
@@ -28,7 +28,7 @@ function mergeBuiltIn(rules: readonly Rule[]): Rule {
 }
 
 function describeLine(rule: Rule, untaken: number): string {
-  if (rule.isBrokenInWarning) return `${paint('yellow', '!', process.stdout)} ${describeRule(rule)}`;
+  if (rule.brokenBy === 'accepted') return `${paint('yellow', '!', process.stdout)} ${describeRule(rule)}`;
   if (rule.verdict === 'unknown') return `? ${describeRule(rule)}`;
   const caveats = [rule.caveat, untaken > 0 && `${countWithNoun(untaken, 'transition')} never taken`];
   return successLine(describeRule({ ...rule, caveat: caveats.filter(Boolean).join('; ') }));

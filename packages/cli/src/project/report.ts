@@ -118,6 +118,8 @@ function cellsOf(row: MachineRow): readonly string[] {
   const violated = [...new Set(row.failures.map(({ property }) => JSON.stringify(property)))].join(', ');
   const reason = violated
     ? truncateText(`violates ${violated}`, REASON_WIDTH)
-    : (describeReach(row) ?? (firstClause(describeGaps(row)[0]) || countBrokenRules(row.properties)));
+    : firstClause(row.defects[0]?.message) ||
+      countBrokenRules(row.properties) ||
+      (describeReach(row) ?? firstClause(describeGaps(row)[0]));
   return [...start, formatCount(row.states), String(warningsOf(row).length), reason || `reached ${countReached(row)}`];
 }

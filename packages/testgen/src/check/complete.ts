@@ -4,7 +4,7 @@ import type { AppOptions } from '../app/model/options.ts';
 import { counted } from '../app/search/describe.ts';
 import { lookaheadOf } from '../app/search/lookahead.ts';
 import { RandomAppRuns } from '../app/search/random-runs.ts';
-import { AppSearch, type SearchOutcome } from '../app/search/search.ts';
+import { AppSearch, openSuspectsOf, type SearchOutcome } from '../app/search/search.ts';
 import { tryOtherValues, type ValueRounds } from '../app/solve/untried.ts';
 import { startsOf } from '../app/steps/transition.ts';
 import { noteUncontrolled } from '../app/steps/uncontrolled.ts';
@@ -39,8 +39,9 @@ export const withoutSuspects = ({ states, runs }: SearchOutcome): SearchOutcome 
 /** Calls `work` until it returns false, and yields to the event loop in between. */
 export async function repeat(app: App, outcome: SearchOutcome, work: () => boolean): Promise<void> {
   const { signal, first, onProgress } = app.options;
+  const isFound = () => first && openSuspectsOf(app, outcome).length > 0;
   function* units() {
-    while (!app.isStale && !signal?.aborted && !(first && outcome.suspects.size > 0) && app.budget.charge(work))
+    while (!app.isStale && !signal?.aborted && !isFound() && app.budget.charge(work))
       yield outcome.states;
   }
   await runPaced(units(), onProgress);
@@ -59,7 +60,8 @@ async function takeAllRuns(app: App, check: CheckProgress, rounds: ValueRounds):
   let nextKeys = 16;
   await repeat(app, search, () => {
     if ((search.depth ?? Infinity) >= maxDepth || search.states >= maxStates || app.budget.exceeded) return false;
-    if (search.suspects.size > 0 && !hasOwnLimit && (search.states >= states || app.budget.spent > work)) return false;
+    const isLong = !hasOwnLimit && (search.states >= states || app.budget.spent > work);
+    if (isLong && openSuspectsOf(app, search).length > 0) return false;
     search.expand();
     if (search.states >= nextKeys) {
       app.updateKeys();
@@ -90,7 +92,7 @@ async function takeAllRuns(app: App, check: CheckProgress, rounds: ValueRounds):
 
 function describeCutOff(app: App, { suspects, growth }: AppSearch, depth: number): string {
   const covered = `The search was cut off. It covered all runs of up to ${counted(depth, 'step')}.`;
-  if (suspects.size > 0) return covered;
+  if (openSuspectsOf(app, { suspects }).length > 0) return covered;
   const fields = growth.fields(app);
   const cause = fields.length > 0 ? ` Context that keeps taking new values: ${fields.join(', ')}.` : '';
   return `${covered}${cause} Bound the runs with maxEvents, raise ${limitOf(app)}, or take random runs.`;

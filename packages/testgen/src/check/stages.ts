@@ -6,7 +6,7 @@ import { followSteps, lastOf } from '../app/search/confirm.ts';
 import { goalOf, NO_DEADLOCK, NO_LOOPS } from '../app/search/goals.ts';
 import { lookaheadOf } from '../app/search/lookahead.ts';
 import { RandomAppRuns } from '../app/search/random-runs.ts';
-import type { SearchOutcome, Suspect } from '../app/search/search.ts';
+import { openSuspectsOf, type SearchOutcome, type Suspect } from '../app/search/search.ts';
 import { tryOtherValues, type ValueRounds } from '../app/solve/untried.ts';
 import { noteUncontrolled } from '../app/steps/uncontrolled.ts';
 import { runPaced } from '../explore/pace.ts';
@@ -126,7 +126,8 @@ class Stages {
 
   get #isStopped(): boolean {
     const { signal, first } = this.#app.options;
-    return Boolean(signal?.aborted || this.#app.hasImpossibleRuns || (first && this.#outcome.suspects.size > 0));
+    const isFound = first && openSuspectsOf(this.#app, this.#outcome).length > 0;
+    return Boolean(signal?.aborted || this.#app.hasImpossibleRuns || isFound);
   }
 
   /** The last two stages are left out once the verdict is known. */
@@ -135,7 +136,7 @@ class Stages {
     const isGuessed = (suspect: Suspect) => app.offRecord(() => guessOf(app, suspect));
     app.dropCutOffs();
     if (this.#isStopped || this.#check.isPartial || app.hasOpenGaps) return false;
-    return [...this.#outcome.suspects.values()].every(isGuessed);
+    return openSuspectsOf(app, this.#outcome).every(isGuessed);
   }
 
   #include({ suspects, states }: SearchOutcome): void {

@@ -3,30 +3,31 @@ import { withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { App } from '../app/model/app.ts';
 import type { AppOptions } from '../app/model/options.ts';
-import type { AppFailure, AppResult, AppWarning } from '../app/model/result.ts';
+import type { AppFailure, AppFinding, AppResult } from '../app/model/result.ts';
+import { withFindings } from '../app/report/findings.ts';
 import { withDecidingStep } from '../app/report/passing.ts';
-import { markBroken } from '../app/report/summary.ts';
 import { followSteps, reportOf } from '../app/search/confirm.ts';
-import { effectsOf } from '../app/steps/effects.ts';
-import { returnedActionsOf } from '../app/steps/returned-actions.ts';
 import { searchApp } from '../check/check.ts';
 import { type ChartPart, ChartSource, type SourceLine } from '../load/chart-source.ts';
 import { blameOf } from './blame.ts';
 import { type ChartObstacle, obstaclesOf } from './obstacles.ts';
 import { type Omission, omissionsOf } from './omissions.ts';
-import { partOfPlace, placeOfRun } from './place.ts';
+import { partNamedIn, partOfPlace, placeOfRun } from './place.ts';
 import { findRaisedEvents } from './raised-event.ts';
-import { type UnhandledEvent, unhandledEventsOf } from './unhandled-events.ts';
+import { withObstacles } from './strict.ts';
+import { unhandledEventsOf } from './unhandled-events.ts';
+import { unmatchedNamesOf } from './unmatched-names.ts';
 import { PromiseSamples } from './warnings.ts';
 
 /** A result whose findings have a line, and a file relative to the working directory. */
 export interface AppFindings extends AppResult {
   readonly failures: readonly (AppFailure & SourceLine)[];
-  readonly warnings: readonly (AppWarning & SourceLine)[];
+  readonly defects: readonly (AppFinding & SourceLine)[];
+  readonly doubts: readonly (AppFinding & SourceLine)[];
+  readonly warnings: readonly (AppFinding & SourceLine)[];
   readonly omissions: readonly Omission[];
-  /** The omitted states and guards, grouped by their cause. */
+  /** The omitted states and guards, grouped by their cause. Each is a warning too. */
   readonly obstacles: readonly ChartObstacle[];
-  readonly unhandledEvents: readonly UnhandledEvent[];
 }
 
 /** Like `searchMachine`, for a machine that was loaded from a module. Adds warnings, and the place of each finding. */
@@ -38,7 +39,7 @@ export async function searchLoadedMachine(
 ): Promise<AppFindings> {
   const samples = new PromiseSamples();
   const app = new App(machine, options, { visited: samples });
-  const result = await searchApp(app);
+  const searched = await searchApp(app);
   onSearched?.(app);
   const source = new ChartSource(module, name);
   const locate = (place: ChartPart | SourceLine = { state: machine.root, keys: [] }): SourceLine => {
@@ -49,32 +50,41 @@ export async function searchLoadedMachine(
     const part = partOfPlace(place, app.roots);
     return part && locate(part);
   });
-  const omissions = omissionsOf(app, result, locate);
-  const ofChart = {
-    obstacles: obstaclesOf(app, result, locate),
-    unhandledEvents: unhandledEventsOf(app, module, locate),
-  };
-  const onTry = () => options.onProgress?.(result.states);
-  const failures = result.failures.map((found) => {
+  const onTry = () => options.onProgress?.(searched.states);
+  const failures = searched.failures.map((found) => {
     const failure = withDecidingStep(machine, options, found, onTry);
     const run = followSteps(app, failure.input, failure.steps);
     return { ...failure, ...locate(blameOf(app, run, failure)?.part ?? placeOfRun(run, failure)) };
   });
-  // A warning without a run belongs to a function.
-  const functions = { effect: effectsOf(app), returned: [...returnedActionsOf(app)] };
-  const guesses = [...result.warnings, ...(await findRaisedEvents(app, result))].map((warning) => {
-    const { kind, input, steps } = warning;
-    if (kind !== 'effect' && kind !== 'returned')
-      return { ...warning, ...locate(placeOfRun(followSteps(app, input, steps), warning)) };
-    const fn = (kind === 'effect' ? functions.effect[0] : functions.returned.shift())?.fn;
-    return { ...warning, ...locate(fn && partOfPlace(fn, app.roots)) };
-  });
-  const races = withPatchedGlobals(() => samples.warnings(app, onTry)).map(({ kind, message, run, part }) => ({
-    kind,
-    message,
-    ...locate(part ?? placeOfRun(run)),
-    ...reportOf(run),
-  }));
-  const properties = markBroken(result.properties, guesses);
-  return { ...result, assumptions, properties, failures, warnings: [...guesses, ...races], omissions, ...ofChart };
+  const omissions = omissionsOf(app, searched, locate);
+  const allObstacles = obstaclesOf(app, searched, locate);
+  const raised = await findRaisedEvents(app, searched);
+  const races = withPatchedGlobals(() => samples.warnings(app, onTry)).flatMap(({ kind, names, message, run, part }) =>
+    names.map((name): AppFinding => {
+      if (part) app.findingPlaces.set(name, part);
+      return { name, grade: 'warning', kind, cause: message, message, ...reportOf(run) };
+    }),
+  );
+  const found = withFindings(app, searched, [...raised, ...races, ...unhandledEventsOf(app, module)]);
+  const { obstacles, ...judged } = withObstacles(app, found, allObstacles);
+  const result = withFindings(app, judged, unmatchedNamesOf(app, judged, ['assume', 'accept']));
+  const located = (finding: AppFinding) => ({ ...finding, ...locate(placeOfFinding(app, finding)) });
+  return {
+    ...result,
+    assumptions,
+    failures,
+    defects: result.defects.map(located),
+    doubts: result.doubts.map(located),
+    warnings: result.warnings.map(located),
+    omissions,
+    obstacles,
+  };
+}
+
+function placeOfFinding(app: App, finding: AppFinding): ChartPart | SourceLine | undefined {
+  const { name, input, steps, story } = finding;
+  const place = app.findingPlaces.get(name);
+  if (!place) return story.length > 0 ? placeOfRun(followSteps(app, input, steps), finding) : undefined;
+  if ('file' in place) return place;
+  return 'ref' in place ? partNamedIn(place.ref, place.machine) : partOfPlace(place, app.roots);
 }

@@ -1,5 +1,6 @@
 import { stateTitle } from '@synod/statechart/internal';
 import type { App } from '../app/model/app.ts';
+import { findingName } from '../app/model/finding-names.ts';
 import { stateTitleIn, untakenTitle } from '../app/model/reach.ts';
 import type { AppResult } from '../app/model/result.ts';
 import { closedGuardsOf } from '../app/report/closed-guards.ts';
@@ -12,6 +13,8 @@ import { listNames } from './probe.ts';
 
 /** A transition or a state that no run has reached, with the parts of the charts that lie behind it. */
 export interface ChartObstacle extends SourceLine {
+  /** The name for `accept` of the cases. */
+  readonly name: string;
   readonly message: string;
   /** Whether the chart proves that no run can get there. */
   readonly isProved: boolean;
@@ -23,7 +26,7 @@ export interface ChartObstacle extends SourceLine {
 
 type Missed = ReadonlyMap<Part, MissedPart>;
 
-/** Explains each missed state by one obstacle. The proved obstacles come first. */
+/** Explains each missed state by one obstacle, accepted or not. The proved obstacles come first. */
 export function obstaclesOf(
   app: App,
   result: AppResult,
@@ -53,10 +56,16 @@ export function obstaclesOf(
       : `The search did not ${subject}.`;
     const behind = states.filter((each) => each !== cause).map((each) => stateTitle(titleOf(each)));
     const rest = behind.length > 0 ? ` Not reached behind it: ${listNames(behind)}.` : '';
-    const name = isTransition(cause) ? ref : `the entry of ${cause.state.id} `;
-    const place = [...namedParts(machine.root)].find(([each]) => each === name)?.[1];
+    const part = isTransition(cause) ? ref : `the entry of ${cause.state.id} `;
+    const place = [...namedParts(machine.root)].find(([each]) => each === part)?.[1];
+    // The chart's defect has been reported, and accepted.
+    const isOverridden = ref && app.accepts(findingName('overridden', ref));
+    const name = isTransition(cause)
+      ? findingName(isOverridden ? 'overridden' : 'untaken', cause.transition.ref)
+      : findingName('unreached', titleOf(cause));
     return [
       {
+        name,
         message: (proof ? `No run can ${subject}: ${proof}.` : miss) + rest,
         isProved: proof !== undefined,
         states: states.map(titleOf),

@@ -13,7 +13,7 @@ import {
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { AssumedPlace } from '../app/model/assumptions.ts';
 import type { AppMember } from '../app/model/member.ts';
-import type { AppWarning } from '../app/model/result.ts';
+import type { AppFinding } from '../app/model/result.ts';
 import type { MemberStep } from '../app/model/state.ts';
 import { waitingStatesIn } from '../app/model/waiting-states.ts';
 import { lastOf, type TakenRun } from '../app/search/confirm.ts';
@@ -28,7 +28,7 @@ export const STUCK: readonly string[] = ['leadsTo', 'eventually', 'deadlock'];
 /** Returns the code or the part of a chart that the end of a run concerns. */
 export function placeOfRun(
   run: TakenRun,
-  violation?: MachineViolation | AppWarning,
+  violation?: MachineViolation | AppFinding,
 ): ChartPart | SourceLine | undefined {
   const waits = violation?.kind === 'stuck' ? waitingStatesIn(lastOf(run).state).map(({ wait }) => wait) : [];
   const wait = waits.find(({ node }) => violation?.message.includes(` ${stateTitle(node.id)} `));

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { relative } from 'node:path';
 import { fitsDescriptor, functionsIn, machineAndDescendants, unlessThrown } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { App } from '../app/model/app.ts';
+import { findingName } from '../app/model/finding-names.ts';
+import type { AppFinding } from '../app/model/result.ts';
+import { findingOf } from '../app/report/findings.ts';
 import { typesComparedIn } from '../code/event-types.ts';
 import { actorCodeOf, allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import type { SourceLine } from '../load/chart-source.ts';
@@ -10,17 +12,11 @@ import { schemasOf } from '../payloads/options.ts';
 import { eventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
 
-/** An event of a machine's types or schemas that no state handles, at the line of its declaration. */
-export interface UnhandledEvent extends SourceLine {
-  readonly type: string;
-}
-
-/** Finds the declared events that no state of an app handles, and that are not meant for another receiver. */
-export function unhandledEventsOf(
-  app: App,
-  module: string,
-  locateMachine: () => SourceLine,
-): readonly UnhandledEvent[] {
+/**
+ * Warns of the declared events that no state of an app handles, and that are not meant for another receiver.
+ * `module` is searched for the line of a schema.
+ */
+export function unhandledEventsOf(app: App, module?: string): readonly AppFinding[] {
   const { machine, options } = app;
   const { types } = options.cases ?? {};
   const declared = new Set([...(types?.events.keys() ?? []), ...Object.keys(schemasOf(machine).events ?? {})]);
@@ -34,8 +30,10 @@ export function unhandledEventsOf(
   return [...declared]
     .filter((type) => !type.startsWith('xstate.') && !isUsed(type))
     .map((type) => {
-      const { file, line } = types?.eventLines?.get(type) ?? lineOfKey(module, type) ?? locateMachine();
-      return { type, file: relative('', file), line };
+      const name = findingName('unhandled', type);
+      const line = types?.eventLines?.get(type) ?? (module && lineOfKey(module, type));
+      if (line) app.findingPlaces.set(name, line);
+      return findingOf('warning', 'unhandled', name, `No state handles the declared event ${type}.`);
     });
 }
 

@@ -1,6 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { App } from '../app/model/app.ts';
 import { type AppMember, activeActorsOf, parentIn } from '../app/model/member.ts';
+import { findingName } from '../app/model/finding-names.ts';
 import type { AppState } from '../app/model/state.ts';
 import { followSteps, lastOf, withTimes } from '../app/search/confirm.ts';
 import { repeatsUnderXState } from '../app/search/real-run.ts';
@@ -19,6 +20,8 @@ type WarningKind = keyof typeof FINDERS;
 interface Warning extends Suspicion {
   readonly kind: WarningKind;
   readonly promise: string;
+  /** One for each subject, and for each promise that has the same warning. */
+  readonly names: readonly string[];
   /** Undefined for a spawned promise. */
   readonly part: ChartPart | undefined;
 }
@@ -74,9 +77,11 @@ export class PromiseSamples {
       }
       return [];
     };
-    return kinds.flatMap((kind) =>
-      mergeRepetitions([...this.#byPromise.values()].flatMap((each) => firstOf(kind, each))),
-    );
+    return kinds.flatMap((kind) => {
+      const all = [...this.#byPromise.values()].flatMap((each) => firstOf(kind, each));
+      const accepted = all.filter(({ names }) => names.every((name) => app.accepts(name)));
+      return [...accepted, ...mergeRepetitions(all.filter((each) => !accepted.includes(each)))];
+    });
   }
 }
 
@@ -86,11 +91,10 @@ function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
   const firstLike = ({ subjects }: Warning) =>
     sorted.find((other) => subjects.every((each) => other.subjects.includes(each)));
   return warnings.flatMap((warning) => {
-    const [own, ...others] = new Set(
-      sorted.filter((each) => firstLike(each) === warning).map(({ promise }) => promise),
-    );
+    const merged = sorted.filter((each) => firstLike(each) === warning);
+    const [own, ...others] = new Set(merged.map(({ promise }) => promise));
     const also = others.length > 0 ? ` This also concerns ${listNames(others)}.` : '';
-    return own === undefined ? [] : { ...warning, message: warning.message + also };
+    return own === undefined ? [] : { ...warning, names: merged.flatMap(({ names }) => names), message: warning.message + also };
   });
 }
 
@@ -104,7 +108,8 @@ function probeSample(app: App, kind: WarningKind, { input, steps, member, index 
     if (!found) return undefined;
     const run = withTimes(app, found.run);
     const repeats = run.length === found.run.length && repeatsUnderXState(run);
-    return repeats ? { ...found, run, kind, promise: probe.title, part: probe.invocation } : undefined;
+    const names = found.subjects.map((subject) => findingName(kind, `${subject} during ${probe.title}`));
+    return repeats ? { ...found, run, kind, names, promise: probe.title, part: probe.invocation } : undefined;
   } catch (error) {
     // A probe can go beyond the bounds of the search, where a property or a fake may throw.
     // That must not change the verdict.

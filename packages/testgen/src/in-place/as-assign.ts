@@ -100,8 +100,8 @@ function replacementOf(machine: AnyStateMachine, action: unknown, purpose: Purpo
 /** Receives each rewritten custom action that does not run. */
 export const skipListener = new ScopedValue<(action: Callable, args: readonly unknown[]) => void>();
 
-/** Receives the text that reports each field which a custom action or an `enqueueActions` has changed in place. */
-export const changeListener = new ScopedValue<(text: string) => void>();
+/** Receives each field that a custom action or an `enqueueActions` has changed in place, and a text that says so. */
+export const changeListener = new ScopedValue<(field: string, text: string) => void>();
 
 /** Gets a context, and its copy with the changes of an action. They share the fields that have not changed. */
 type OnChange = (before: object, after: object) => void;
@@ -112,7 +112,7 @@ function reportChanges(machine: AnyStateMachine, action: Custom, before: object,
   const name = nameOfAction(machine, action, actionTitle(action.name));
   for (const field of Object.keys({ ...before, ...after }))
     if (!Object.is(Reflect.get(before, field), Reflect.get(after, field)))
-      listener(describeChangeInPlace(name, machine.id, field));
+      listener(field, describeChangeInPlace(name, machine.id, field));
 }
 
 /** Only the real receiver shows whether `store.delete(id)` changes a Map or calls a service. */

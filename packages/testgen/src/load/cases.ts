@@ -12,6 +12,7 @@ const schema = v.strictObject({
   firstEvents: v.optional(v.array(v.string())),
   onlyAfter: v.optional(v.record(v.string(), v.string())),
   assume: v.optional(v.array(v.string())),
+  accept: v.optional(v.array(v.string())),
   actors: v.optional(
     v.record(
       v.string(),

@@ -49,6 +49,8 @@ export interface PayloadOptions {
   readonly onlyAfter?: Readonly<Record<string, string | undefined>>;
   /** The names of the gaps that a check takes as assumptions, as its report prints them, such as `variable:cache`. */
   readonly assume?: readonly string[];
+  /** The names of the findings that fail no check, as its report prints them, such as `unhandled:SAVE`. */
+  readonly accept?: readonly string[];
   /** Values of `callerOf(event)`. Each event from outside is tried with each of them, and without a caller. */
   readonly callers?: readonly unknown[];
   /** Values by actor id, path or name. */
@@ -59,7 +61,7 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
-export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter assume callers actors schemas types';
+export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter assume accept callers actors schemas types';
 
 /** Extracts the payload options from wider options. */
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
@@ -150,10 +152,12 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
  */
 export function rejectUnknownPayloads(
   machine: AnyStateMachine,
-  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {}, assume = [] }: PayloadOptions,
+  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {}, assume = [], accept = [] }: PayloadOptions,
 ): void {
   if (!Array.isArray(assume) || assume.some((name) => typeof name !== 'string'))
     throw new SynodError('PAYLOAD_INVALID', '"assume" must be a list of names of gaps, such as ["variable:cache"].');
+  if (!Array.isArray(accept) || accept.some((name) => typeof name !== 'string'))
+    throw new SynodError('PAYLOAD_INVALID', '"accept" must be a list of names of findings, such as ["unhandled:SAVE"].');
   checkFirstEvents(firstEvents, events);
   const family = machineAndDescendants(machine);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));

@@ -77,15 +77,27 @@ function finishes(at: IndexedState, reached: ReadonlySet<string>): boolean {
 }
 
 /** Explains why a transition is never selected: the machine has ended, or another transition always wins. */
-export function shadowed(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
+export function shadowed(index: ChartIndex, indexed: IndexedTransition): string | undefined {
+  const { source } = indexed;
   if (index.endsIn(source)) return `the machine ends in ${relativeStateName(source)}, and takes no more events`;
+  return winnerOver(index, indexed) ?? innerWinnerOver(indexed);
+}
+
+/** Explains which transition always wins. One without a target may be a fallback for substates that lack a handler. */
+export const overriddenBy = (index: ChartIndex, indexed: IndexedTransition): string | undefined =>
+  winnerOver(index, indexed) ?? (indexed.transition.targets.length > 0 ? innerWinnerOver(indexed) : undefined);
+
+function winnerOver(index: ChartIndex, { transition, source }: IndexedTransition): string | undefined {
   const unguarded = source.state.transitions.find(
     (each) => each === transition || (isRival(each, transition) && each.guard === undefined),
   );
   if (unguarded !== transition)
     return `an earlier candidate without a guard ${transition.kind === 'always' ? 'is always taken' : `always takes ${triggerTitle(transition)}`} in ${relativeStateName(source)}`;
   const leaver = transition.kind === 'always' ? undefined : transientAncestor(index, source);
-  if (leaver) return `${relativeStateName(leaver)} is left at once, by an always without a guard`;
+  return leaver && `${relativeStateName(leaver)} is left at once, by an always without a guard`;
+}
+
+function innerWinnerOver({ transition, source }: IndexedTransition): string | undefined {
   if (transition.kind === 'event' && !transition.event.includes('*') && childrenTake(source, transition.event))
     return `inside ${relativeStateName(source)}, ${triggerTitle(transition)} is always taken without a guard`;
   return undefined;

@@ -94,9 +94,9 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   skippedCalls: (readonly [action: Callable, args: readonly unknown[]])[] = [];
   /** The custom actions that seemed to change only the context, but have a receiver with methods of its own. */
   readonly assignmentsSkipped = new Set<Callable>();
-  /** Describes each field that an action has changed in place. */
-  readonly changesInPlace = new Set<string>();
-  readonly #onChange = (text: string) => void this.changesInPlace.add(text);
+  /** The fields that actions have changed in place, by the texts that say so. */
+  readonly changesInPlace = new Map<string, string>();
+  readonly #onChange = (field: string, text: string) => void this.changesInPlace.set(text, field);
   readonly #onSkip = (action: Callable, args: readonly unknown[]) => {
     this.assignmentsSkipped.add(action);
     this.wholeApp?.runsAction(action, args);

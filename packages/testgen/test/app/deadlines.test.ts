@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import type { AppSnapshot } from '../../src/app/model/options.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 
 it('does not count the missed deadline of one property as a step of another', async () => {
   const door = createMachine({ initial: 'open', states: { open: { after: { 100: 'closed' } }, closed: {} } });

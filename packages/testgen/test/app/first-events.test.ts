@@ -1,7 +1,7 @@
 /** @module-tag slow */
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, fromPromise, setup, spawnChild } from 'xstate';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 import { generateTests } from '../../src/generate/generate.ts';
 import { mutationScore } from '../../src/mutation/score.ts';
 import { createPayloads } from '../../src/payloads/create.ts';

@@ -8,7 +8,7 @@ import { App } from '../../src/app/model/app.ts';
 import type { AppOptions } from '../../src/app/model/options.ts';
 import { playableSteps } from '../../src/app/steps/playable.ts';
 import { startApp } from '../../src/app/steps/transition.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 import { generateTests } from '../../src/generate/generate.ts';
 import { loadCases } from '../../src/load/cases.ts';
 import { mutationScore } from '../../src/mutation/score.ts';

@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, raise } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;

@@ -20,7 +20,7 @@ import {
 } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
 import { ValueSearch } from '../../src/app/solve/value-search.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 import type { TypeShape } from '../../src/payloads/types/shape.ts';
 import { realTime } from '../../src/values/real-time.ts';
 

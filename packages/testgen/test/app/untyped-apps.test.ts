@@ -7,7 +7,7 @@ import type { AppOptions } from '../../src/app/model/options.ts';
 import { describeReach } from '../../src/app/search/describe.ts';
 import { appChoices } from '../../src/app/steps/choices.ts';
 import { startApp } from '../../src/app/steps/transition.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose
 type Args = any;

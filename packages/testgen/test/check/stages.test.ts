@@ -3,7 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 'xstate';
 import { App } from '../../src/app/model/app.ts';
 import type { AppProperty } from '../../src/app/model/options.ts';
-import { checkMachine, searchApp, searchMachine } from '../../src/check/check.ts';
+import { searchApp } from '../../src/check/check.ts';
+import { checkMachine, searchMachine } from '../../src/findings/check-machine.ts';
 import { DEFAULT_WORK } from '../../src/check/work.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each machine has its own context

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
 import { describeAppFailure } from '../../src/app/search/describe.ts';
-import { checkMachine } from '../../src/check/check.ts';
+import { checkMachine } from '../../src/findings/check-machine.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: these machines are untyped on purpose

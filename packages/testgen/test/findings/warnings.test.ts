@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, spawnChild } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
 
 type Args = { context: { text: string; result: string }; event: { text: string; output: string } };

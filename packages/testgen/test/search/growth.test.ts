@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { assign, createMachine, sendTo } from 'xstate';
-import { searchMachine } from '../../src/check/check.ts';
+import { searchMachine } from '../../src/findings/check-machine.ts';
 import { createPayloads, generateTests } from '../../src/index.ts';
 
 function doubling<T>(first: T, double: (value: T) => T, sizeOf: (value: T) => number) {

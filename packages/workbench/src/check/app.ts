@@ -120,6 +120,8 @@ export function shownReport(report: AppReport, source: AppSource, flags: AppComm
   return {
     ...report,
     failures: report.failures.map((each) => written(shownAppRun(each, machine, options))),
+    defects: report.defects.map((each) => written(shownAppRun(each, machine, options))),
+    doubts: report.doubts.map((each) => written(shownAppRun(each, machine, options))),
     warnings: report.warnings.map((each) => written(shownAppRun(each, machine, options))),
   };
 }

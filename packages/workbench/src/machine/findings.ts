@@ -9,6 +9,7 @@ import {
   describeAssumption,
   describeRule,
   followSteps,
+  titleOfFinding,
 } from '@synod/testgen/internal';
 import { type AppReport, checkAppSource, shownReport } from '../check/app.ts';
 import type { AppSource } from '../load/app-source.ts';
@@ -44,7 +45,14 @@ export async function checkForPage(
       detail: detailOf(shown.failures[at] as typeof failure),
       ...placed(failure, failure.property),
     })),
-    ...report.warnings.map((warning, at) => ({ ...warningOf(shown.warnings[at]?.message), ...placed(warning) })),
+    ...(['defects', 'doubts', 'warnings'] as const).flatMap((list) =>
+      report[list].map((finding, at) => ({
+        kind: list === 'defects' ? ('violation' as const) : ('warning' as const),
+        title: titleOfFinding(finding),
+        detail: shown[list][at]?.message ?? '',
+        ...placed(finding),
+      })),
+    ),
     ...guards.map(({ message, file, line }) => ({ ...warningOf(message), file: resolve(file), line, places: [] })),
     ...unreachedOf(app, source, report),
   ];

@@ -64,8 +64,8 @@ function draftOf(path: readonly string[], all: readonly unknown[], need: string)
 }
 
 /** Lists the first events that the runs lack, and the gaps that can be accepted. */
-export function settingEntriesOf({ warnings, namedGaps = [] }: AppResult): readonly CasesEntry[] {
-  const firstEvents = [...new Set(warnings.flatMap((each) => each.firstEvents ?? []))];
+export function settingEntriesOf({ doubts, namedGaps = [] }: AppResult): readonly CasesEntry[] {
+  const firstEvents = [...new Set(doubts.flatMap((each) => each.firstEvents ?? []))];
   const first = { path: ['firstEvents'], values: firstEvents, need: 'A run fails unless it begins with these events' };
   const gaps = distinctByValue(namedGaps, ({ name }) => name);
   return [
@@ -75,10 +75,10 @@ export function settingEntriesOf({ warnings, namedGaps = [] }: AppResult): reado
 }
 
 /** Lists the payloads without cases or a schema, each with the values that the check has given it. */
-export function usedEntriesOf(app: App, { warnings }: AppResult): readonly CasesEntry[] {
+export function usedEntriesOf(app: App, { doubts }: AppResult): readonly CasesEntry[] {
   const needs = new Map<string | undefined, string>([
     ...closedGuardsOf(app).flatMap(({ keys, cause }) => keys.map((key) => [key, `No value makes ${cause}`] as const)),
-    ...warnings.map(({ cases }) => [cases, DOUBTFUL] as const),
+    ...doubts.map(({ cases }) => [cases, DOUBTFUL] as const),
   ]);
   const throwing = app.main.payloads.slots.namesWithSamplesLeftOut();
   const entryOf = (path: readonly string[], key: string, values: readonly unknown[], own?: string | false) => {

@@ -2,9 +2,10 @@ import { valueText } from '../../values/cycles.ts';
 import { withActorPaths } from '../../values/refs.ts';
 import { Budget } from '../../world/work.ts';
 import { App, type AppHooks } from '../model/app.ts';
+import { gapNameOfGuess } from '../model/finding-names.ts';
 import { isInStages } from '../model/limits.ts';
 import type { AppState } from '../model/state.ts';
-import type { Guess, SearchOutcome, Suspect } from '../search/search.ts';
+import { type Guess, openSuspectsOf, type SearchOutcome, type Suspect } from '../search/search.ts';
 import { inventedPayloadOf } from '../steps/step-payload.ts';
 import { startApp } from '../steps/transition.ts';
 import { fillEmptyTexts, withoutNeedlessEmptyTexts } from './empty-texts.ts';
@@ -62,7 +63,7 @@ export async function settleGuesses(
     repeated = other;
     app.coverage.include(other.coverage, app.machines);
     // The verdict is known, and a default check must not take much longer.
-    if (isInStages(app.options) && [...suspects.values()].some(({ guess }) => !guess)) break;
+    if (isInStages(app.options) && openSuspectsOf(app, { suspects }).some(({ guess }) => !guess)) break;
   }
   if (!app.hasOpenGaps) for (const gap of gaps) app.gaps.add(gap);
   // A stand-in has only one result, so the runs with it are not all runs.
@@ -89,10 +90,9 @@ export function noteUnavoidable(app: App, guesses: readonly Guess[]): boolean {
   return guesses.some(({ isAssumed }) => !isAssumed);
 }
 
-/** A key of the cases such as `actors["pay"].done` gives the name `guess:actors.pay.done`. */
 function addGapOfGuess(app: App, gap: string, key: string | undefined): void {
   if (key === undefined) app.gaps.add(gap);
-  else app.addNamedGap(`guess:${key.replace(/\["(.*)"\]/, '.$1')}`, gap);
+  else app.addNamedGap(gapNameOfGuess(key), gap);
 }
 
 /**

@@ -1,6 +1,7 @@
 import { checkSupported, fitsDescriptor, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import { hiddenPartsOf } from '../../code/captured.ts';
+import type { SourceLine } from '../../load/chart-source.ts';
 import { predicatesOf } from '../../payloads/callers/analyse.ts';
 import { createCheckPayloads } from '../../payloads/create.ts';
 import { validateProperties } from '../../properties/monitor.ts';
@@ -12,7 +13,7 @@ import { ValueKeys } from '../../values/value-keys.ts';
 import { keyOfDueEvents } from '../../world/first-events.ts';
 import { eventDescriptorsOf } from '../../world/unhandled.ts';
 import type { Budget } from '../../world/work.ts';
-import { Assumptions } from './assumptions.ts';
+import { type AssumedPlace, Assumptions } from './assumptions.ts';
 import { AppCoverage } from './coverage.ts';
 import { budgetOf, isInStages, maxItemsOf } from './limits.ts';
 import { AppMember, indexOfActor } from './member.ts';
@@ -61,6 +62,8 @@ export class App {
   readonly undecided = new Map<string, string>();
   /** The names of the gaps that the cases can accept, by their texts. */
   readonly gapNames = new Map<string, string>();
+  /** Where the findings without a run are, by their names. */
+  readonly findingPlaces = new Map<string, AssumedPlace | SourceLine | { machine: AnyStateMachine; ref: string }>();
   /** The actors whose events are assumed, by the keys of `senders.ts`. With any, the verdict cannot be `holds`. */
   readonly senders = new Set<string>();
   readonly assumptions = new Assumptions();
@@ -199,16 +202,25 @@ export class App {
     this.gapNames.set(gap, name);
   }
 
-  /** The names in `assume` of all the cases. */
-  get assumedNames(): readonly string[] {
+  /** The names in one list of all the cases. */
+  namesIn(list: 'assume' | 'accept'): readonly string[] {
     const all = [this.options, ...(this.options.deploy ?? [])];
-    return [...new Set(all.flatMap(({ cases }) => cases?.assume ?? []))];
+    return [...new Set(all.flatMap(({ cases }) => cases?.[list] ?? []))];
+  }
+
+  /** Whether the cases accept the gap with this name. */
+  assumes(name: string | undefined): boolean {
+    return [...this.namesIn('assume'), ...this.namesIn('accept')].some((each) => each === name);
+  }
+
+  /** Whether the cases accept the finding with this name. `assume` takes missing names and guesses too. */
+  accepts(name: string): boolean {
+    return /^(missing|guess):/.test(name) ? this.assumes(name) : this.namesIn('accept').includes(name);
   }
 
   /** Whether the search has a gap that the cases do not accept. */
   get hasOpenGaps(): boolean {
-    const { assumedNames, gapNames } = this;
-    return [...this.gaps].some((gap) => !assumedNames.some((name) => name === gapNames.get(gap)));
+    return [...this.gaps].some((gap) => !this.assumes(this.gapNames.get(gap)));
   }
 
   /** Adds a gap that only comes from the size of the search. */

@@ -12,6 +12,7 @@ import { deadlineEventsOf } from '@synod/statechart/internal/host';
 import type { AnyStateMachine } from 'xstate';
 import { isCallable } from '../../code/source.ts';
 import { type TracedCondition, traceDecision } from '../../payloads/decisions/trace.ts';
+import { RuleFields } from '../../properties/rule-fields.ts';
 import { actionTitle } from '../../summary/actions.ts';
 import { entryOf, memoizeWeak } from '../../values/memoize.ts';
 import { RepeatedQuestion } from '../../world/skipped-code.ts';
@@ -36,12 +37,13 @@ export class AppCoverage {
   drawsRandom = false;
   isNondeterministic = false;
   hasTimers = false;
-  /** The range of each timer's delays, by event type. Without deadlines and schedules, which have no limit. */
-  readonly delays = new Map<string, { shortestMs: number; longestMs: number }>();
+  /** The longest delay of each timer, by event type. Without deadlines and schedules, which have no limit. */
+  readonly longestDelays = new Map<string, number>();
   /** The first delay of each timer, by event type. */
   readonly firstDelays = new Map<string, number>();
   readonly chart = new ChartReach();
   readonly waiting = new WaitingRuns();
+  readonly ruleFields = new RuleFields();
   readonly missingReads = new MissingReads();
   /** Asks whether the code of an actor can send. A search that starts again has lost the answers with its gaps. */
   readonly sendQuestion = new RepeatedQuestion();
@@ -98,6 +100,7 @@ export class AppCoverage {
   include(other: AppCoverage, machines: readonly AnyStateMachine[]): void {
     this.chart.include(other.chart, machines);
     for (const each of other.used) this.used.add(each);
+    this.ruleFields.include(other.ruleFields);
   }
 
   /** Records the state whose steps come next. */
@@ -144,9 +147,7 @@ export class AppCoverage {
   }
 
   #addDelay(type: string, ms: number): void {
-    const range = entryOf(this.delays, type, () => ({ shortestMs: Infinity, longestMs: 0 }));
-    if (ms < range.shortestMs) range.shortestMs = ms;
-    if (ms > range.longestMs) range.longestMs = ms;
+    if (ms > (this.longestDelays.get(type) ?? -1)) this.longestDelays.set(type, ms);
   }
 
   /** Finds the code from which no samples are inferred: reducers, and spawned machines that no `actors` lists. */

@@ -11,6 +11,8 @@ export interface AppRun {
 
 /** A violation with its run, which XState has repeated. */
 export interface AppFailure extends MachineViolation, PropertyExplanation, AppRun {
+  /** The name for `accept` of the cases. */
+  readonly name: string;
   /** The start and each step in words, followed by its consequences. */
   readonly story: readonly (readonly string[])[];
   /** Where the run leaves the nearest passing one, if one was found. */
@@ -33,35 +35,58 @@ export interface AppAssumption {
   readonly places: readonly { readonly name: string; readonly file?: string; readonly line?: number }[];
 }
 
-/** A finding that does not change the verdict. */
-export interface AppWarning extends Pick<AppFailure, 'message' | 'input' | 'steps' | 'story'> {
-  readonly kind: 'guess' | 'effect' | 'returned' | 'dropped' | 'stale' | 'stuck' | 'error';
+/** A finding besides the violations that XState has repeated. Its run is empty if the code alone shows it. */
+export interface AppFinding extends Pick<AppFailure, 'name' | 'message' | 'input' | 'steps' | 'story'> {
+  /** `violated` for a certain defect, and `unknown` for a rule that breaks only on a guess. */
+  readonly grade: 'violated' | 'unknown' | 'warning';
+  readonly kind:
+    | 'error'
+    | 'overridden'
+    | 'history'
+    | 'missing'
+    | 'returned'
+    | 'guess'
+    | 'stuck'
+    | 'effect'
+    | 'dropped'
+    | 'stale'
+    | 'in-place'
+    | 'unhandled'
+    | 'unmatched';
   /** For a guess, the key of the cases that would settle it, such as `events["ADD"]`. */
   readonly cases?: string;
   /** For a guess, the events that the chart waits for, and that the run lacks. */
   readonly firstEvents?: readonly string[];
   /** The name of the property that the run breaks, if any. */
   readonly property?: string;
-  /** Set if the warning does not fail the option `strict`. */
-  readonly passesStrict?: true;
+  /** Findings that share this text are reported as one. */
+  readonly cause?: string;
 }
 
 /** The verdict of the check of an app, with its failing runs and its coverage. */
 export interface AppResult {
   /**
    * `holds` applies under `assumptions`, and with `seeds` only to the runs taken.
-   * `passed` means that no complete search was possible, and that the runs taken have no violation.
+   * `passed` means that no complete search was possible and the runs taken have no violation, or that only accepted
+   * findings break a rule.
    */
   readonly verdict: 'holds' | 'passed' | 'violated' | 'unknown';
   readonly failures: readonly AppFailure[];
-  readonly warnings: readonly AppWarning[];
-  /** Notes on the actions that have changed a context in place, if there are any. They fail no check. */
-  readonly changesInPlace?: readonly string[];
+  /** Certain defects, such as a transition that another always overrides. Each makes the verdict `violated`. */
+  readonly defects: readonly AppFinding[];
+  /** Runs that break a rule only on a guess. Each makes that rule `unknown`. */
+  readonly doubts: readonly AppFinding[];
+  /** Findings that are often intended. Each fails the option `strict`. */
+  readonly warnings: readonly AppFinding[];
+  /** The names of all findings above, for `accept` of the cases. A finding in several places has one for each. */
+  readonly findingNames: readonly string[];
+  /** The names of the findings that the cases accept. */
+  readonly accepted: readonly string[];
   readonly properties: readonly {
     readonly name: string;
     readonly verdict: AppResult['verdict'];
-    /** Set if the run of a warning breaks the property. The verdict comes from the other runs. */
-    readonly isBrokenInWarning?: true;
+    /** Set if the property is not violated, but a run with a guess or an accepted finding breaks it. */
+    readonly brokenBy?: 'guess' | 'accepted';
     /** What was not looked at for this property, in words. */
     readonly caveat?: string;
   }[];
@@ -78,8 +103,6 @@ export interface AppResult {
   readonly gaps: readonly string[];
   /** The entries of `gaps` that `assume` of the cases can accept, with their names. Only set if there are any. */
   readonly namedGaps?: readonly { readonly name: string; readonly text: string }[];
-  /** Notes on the names in `assume` that match no gap, if there are any. They fail no check. */
-  readonly unmatchedNames?: readonly string[];
   /** The ids of the outermost states that no run entered. */
   readonly unreached: readonly string[];
   /** The same states with titles that name their machines. Only set if one is in a child machine without an id. */

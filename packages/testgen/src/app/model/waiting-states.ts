@@ -15,7 +15,7 @@ export interface Wait {
   /** The state with the `invoke` or the exits: `node` or its parent. */
   readonly owner: AnyStateNode;
   readonly invoke?: AnyStateNode['invoke'][number];
-  /** Whether the chart shows that the machine must not stay. Otherwise the state may be a view that loads its data. */
+  /** Whether the chart shows that the machine must not stay. Otherwise the state may be a view, or an intended end. */
   readonly mustLeave: boolean;
 }
 
@@ -30,17 +30,20 @@ export interface WaitingState {
 export const isWithin = (node: AnyStateNode | undefined, outer: AnyStateNode): boolean =>
   node !== undefined && (node === outer || isWithin(node.parent, outer));
 
-const transitionsOf = ({ transitions, always = [] }: AnyStateNode): readonly AnyTransitionDefinition[] =>
+export const transitionsOf = ({ transitions, always = [] }: AnyStateNode): readonly AnyTransitionDefinition[] =>
   [...transitions.values(), always].flat();
 
 const hasTarget = ({ target }: AnyTransitionDefinition): boolean => !!target?.length;
 
+/** A region may rest for good while the others go on. */
+const isInRegion = ({ parent }: AnyStateNode): boolean => !!parent && (parent.type === 'parallel' || isInRegion(parent));
+
 const resultEventsOf = (id: string) => [`xstate.done.actor.${id}`, `xstate.error.actor.${id}`];
 
 /**
- * A stuck state is a violation if each `onDone` has a target, unless each has a guard and the state has other work:
- * substates, or a handler without a target. It is a warning if only some `onDone` have a target, or if a state without
- * other work has one elsewhere. Any other state may stay, such as a last one that only sends a report.
+ * A stuck state is a violation if each `onDone` has a target and one has no guard, or if it has an exit and no other
+ * work: substates, a further actor, or a handler without a target. It is a warning if only some `onDone` have a target.
+ * Any other state may stay, such as a last one that only sends a report.
  */
 function waitOf(owner: AnyStateNode, invoke: NonNullable<Wait['invoke']>): Wait | undefined {
   const [done = [], error = []] = resultEventsOf(invoke.id).map((type) => owner.transitions.get(type));
@@ -53,8 +56,9 @@ function waitOf(owner: AnyStateNode, invoke: NonNullable<Wait['invoke']>): Wait 
   const hasOtherWork =
     node.type !== 'atomic' ||
     transitionsOf(node).some((each) => !hasTarget(each) && each.eventType && !each.eventType.startsWith('xstate.'));
-  const mustLeave = done.length > 0 && done.every(hasTarget) && (!hasOtherWork || done.some(({ guard }) => !guard));
   const mayLeave = done.some(hasTarget) || (!hasOtherWork && [...error, ...transitionsOf(node)].some(hasTarget));
+  const goesOn = done.length > 0 && done.every(hasTarget) && (!hasOtherWork || done.some(({ guard }) => !guard));
+  const mustLeave = goesOn || (!hasOtherWork && owner.invoke.length === 1 && !isInRegion(node));
   return mayLeave ? { node, owner, invoke, mustLeave } : undefined;
 }
 
@@ -62,8 +66,11 @@ function waitOf(owner: AnyStateNode, invoke: NonNullable<Wait['invoke']>): Wait 
 function waitForGuardsOf(node: AnyStateNode): Wait | undefined {
   const owner = node.type === 'final' ? node.parent : node.type === 'atomic' && node;
   if (!owner || !transitionsOf(owner).some((each) => mayExit(each, owner))) return undefined;
-  const wait = { node, owner, mustLeave: true };
-  return exitsOf(wait).every(({ guard }) => guard) ? wait : undefined;
+  const exits = exitsOf({ node, owner, mustLeave: false });
+  // A state that only chooses where to go cannot be meant as an end.
+  const isChoice = [...exits, ...transitionsOf(owner)].every(({ eventType }) => !eventType);
+  const mustLeave = isChoice && owner.invoke.length === 0 && !isInRegion(node);
+  return exits.every(({ guard }) => guard) ? { node, owner, mustLeave } : undefined;
 }
 
 const waitsOf = memoizeWeak((owner: AnyStateNode) =>
@@ -94,7 +101,7 @@ const commonAncestorOf = (from: AnyStateNode, others: readonly AnyStateNode[]): 
   !from.parent || others.every((each) => isWithin(each, from)) ? from : commonAncestorOf(from.parent, others);
 
 /** Whether a transition may exit a state, if both that state and the transition's source are active. */
-function mayExit({ source, target = [], reenter }: AnyTransitionDefinition, node: AnyStateNode): boolean {
+export function mayExit({ source, target = [], reenter }: AnyTransitionDefinition, node: AnyStateNode): boolean {
   if (target.length === 0) return false;
   if (!reenter && target.every((each) => isWithin(each, source))) return isWithin(node.parent, source);
   const parents = target.map((each) => each.parent ?? each);

@@ -9,27 +9,21 @@ export interface Gap {
   readonly text: string;
 }
 
-type GapFields = Pick<AppResult, 'gaps' | 'namedGaps' | 'unmatchedNames'>;
-
-/** Records the accepted gaps as assumptions, and returns the others. */
-export function acceptGaps(app: App, all: readonly Gap[]): GapFields {
-  const { assumedNames, assumptions, options } = app;
-  const refusal = options.signal?.aborted ? 'the search was interrupted' : !hasMoved(app) && 'no run took a transition';
-  const named = refusal ? [] : all.flatMap(({ name, text }) => (name === undefined ? [] : { name, text }));
-  const accepted = named.filter(({ name }) => assumedNames.includes(name));
-  for (const { name } of accepted) assumptions.add('code', 'Gaps that the cases accept', name);
-  const names = [...new Set(named.map(({ name }) => name))];
-  const known = names.length > 0 ? `the names are ${names.map(stringLiteral).join(', ')}` : 'no gap has a name';
-  const unmatchedNames = assumedNames
-    .filter((name) => !names.includes(name))
-    .map((name) => `${stringLiteral(name)} in "assume" accepts no gap; ${refusal || known}.`);
+/** Records the accepted gaps as assumptions, and returns the others. None is accepted if the search has seen nothing. */
+export function acceptGaps(app: App, all: readonly Gap[]): Pick<AppResult, 'gaps' | 'namedGaps' | 'accepted'> {
+  const named = whyNoGapIsAccepted(app) ? [] : all.flatMap(({ name, text }) => (name ? { name, text } : []));
+  const accepted = named.filter(({ name }) => app.assumes(name));
+  for (const { name } of accepted) app.assumptions.add('code', 'Gaps that the cases accept', name);
   const namedGaps = named.filter((each) => !accepted.includes(each));
   return {
     gaps: all.map(({ text }) => text).filter((text) => !accepted.some((each) => each.text === text)),
     ...(namedGaps.length > 0 && { namedGaps }),
-    ...(unmatchedNames.length > 0 && { unmatchedNames }),
+    accepted: [...new Set(accepted.map(({ name }) => name))],
   };
 }
+
+export const whyNoGapIsAccepted = (app: App): string | false =>
+  app.options.signal?.aborted ? 'the search was interrupted' : !hasMoved(app) && 'no run took a transition';
 
 function hasMoved({ coverage, machines }: App): boolean {
   const { reached, total } = coverage.chart.summary(machines).reached.transitions;

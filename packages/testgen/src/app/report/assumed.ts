@@ -1,15 +1,6 @@
-import {
-  functionsOf,
-  invocationsOf,
-  machineAndDescendants,
-  parentOf,
-  usedGuardNamesOf,
-} from '@synod/statechart/internal';
-import { distance } from 'fastest-levenshtein';
-import type { AnyStateMachine } from 'xstate';
+import { machineAndDescendants } from '@synod/statechart/internal';
 import { actionTitle } from '../../summary/actions.ts';
 import { actorTitle } from '../../targets/titles.ts';
-import { asRecord } from '../../values/as-record.ts';
 import { noteStandIns } from '../guesses/stand-ins.ts';
 import type { App } from '../model/app.ts';
 import { activeActorsOf } from '../model/member.ts';
@@ -18,6 +9,7 @@ import { DEFAULT_RUN_LENGTH } from '../search/random-runs.ts';
 import { allChoices } from '../steps/choices.ts';
 import { runningFunctionsOf } from '../steps/effects.ts';
 import { inventedPayloadOf, titleOfActor } from '../steps/step-payload.ts';
+import { usedNamesOf } from './chart-defects.ts';
 
 export const SKIPPED = {
   actions: 'Custom actions that were not run',
@@ -104,44 +96,11 @@ function noteBounds({ options, limits, coverage, assumptions, relevance, time }:
     assumptions.add('bounds', 'Context that decides nothing, and was left out', part);
 }
 
-/** Whether two names differ only by case, and by one letter or a swap of two. */
-function isMisspelling(one: string, other: string): boolean {
-  const a = one.toLowerCase();
-  const b = other.toLowerCase();
-  return distance(a, b) <= ([...a].sort().join() === [...b].sort().join() ? 2 : 1);
-}
-
-/** Lists the named actors that a machine invokes, or has spawned in some run. */
-function usedActorNamesOf({ coverage }: App, machine: AnyStateMachine): ReadonlySet<string> {
-  const spawned = coverage.sampleActors.filter(
-    ({ ref }) => asRecord(asRecord(parentOf(ref)).logic).config === machine.config,
-  );
-  const sources: unknown[] = [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src);
-  return new Set(sources.filter((src): src is string => typeof src === 'string' && !src.startsWith('xstate.')));
-}
-
-/** Records the actors and guards without an implementation as assumptions, and as gaps if their names seem misspelt. */
 function noteMissingImplementations(app: App): void {
   for (const machine of new Set(app.roots.flatMap(machineAndDescendants)))
     for (const kind of ['actor', 'guard'] as const) {
-      const given = machine.implementations[`${kind}s`];
-      const used = kind === 'actor' ? usedActorNamesOf(app, machine) : usedGuardNamesOf(machine);
-      const missing = [...used].filter((name) => !given[name]).sort();
-      if (missing.length === 0) continue;
-      app.assumptions.add(
-        'code',
-        `The check assumes that the app provides these ${kind}s later: ${missing.join(', ')}.`,
-      );
-      // Code can name an implementation too, as in `spawn('load')` or `check('isOk')`.
-      const quoted = functionsOf(machine).flatMap(({ fn }) => String(fn).split(/['"`]/));
-      const unused = Object.keys(given).filter((name) => !used.has(name) && !quoted.includes(name));
-      for (const name of missing) {
-        const meant = unused.find((each) => isMisspelling(name, each));
-        if (meant)
-          app.addNamedGap(
-            `missing:${name}`,
-            `The ${kind} "${name}" has no implementation, and "${meant}" is never used; correct the name, or provide the ${kind}.`,
-          );
-      }
+      const missing = [...usedNamesOf(app, machine, kind)].filter((name) => !machine.implementations[`${kind}s`][name]);
+      const text = `The check assumes that the app provides these ${kind}s later: ${missing.sort().join(', ')}.`;
+      if (missing.length > 0) app.assumptions.add('code', text);
     }
 }

@@ -1,4 +1,4 @@
-// Finds the errors that skipped actions are sure to throw. XState cannot repeat them, so they are only warnings.
+// Finds the errors that skipped actions are sure to throw. Repeating them under XState would run those actions.
 import { ANY_FIELD } from '../../code/source.ts';
 import { stepsTo } from '../../explore/search.ts';
 import { NO_ERRORS } from '../../properties/errors.ts';
@@ -6,27 +6,29 @@ import { actionTitle } from '../../summary/actions.ts';
 import type { Reference } from '../../summary/reference.ts';
 import { routeOf } from '../guesses/invented-values.ts';
 import type { App } from '../model/app.ts';
+import { findingName } from '../model/finding-names.ts';
 import { isMissing, skippedReadsOf } from '../model/missing-reads.ts';
-import type { AppWarning } from '../model/result.ts';
+import type { AppFinding } from '../model/result.ts';
 import type { AppState } from '../model/state.ts';
 import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from '../search/confirm.ts';
 import { inventedCauseOf } from './stuck-doubts.ts';
 
 /** A part that no run fills may be filled by other code, as a ref of React is. */
-export function warningsOfSkippedErrors(app: App): readonly AppWarning[] {
+export function skippedErrorsOf(app: App): readonly AppFinding[] {
+  if (app.options.ignore?.includes('error')) return [];
   const { missingReads, sampleActors } = app.coverage;
   return [...missingReads.byPart.values()].flatMap(({ part, states }) => {
     const isFilled =
       missingReads.found.has(part.name) || sampleActors.some(({ snapshot }) => !isMissing(part, snapshot));
     for (const state of isFilled ? states : []) {
-      const warning = app.offRecord(() => warningAt(app, part, state));
-      if (warning) return warning;
+      const defect = app.offRecord(() => defectAt(app, part, state));
+      if (defect) return defect;
     }
     return [];
   });
 }
 
-function warningAt(app: App, part: Reference, { input, run: taken }: AppState): AppWarning | undefined {
+function defectAt(app: App, part: Reference, { input, run: taken }: AppState): AppFinding | undefined {
   const run = withTimes(app, followSteps(app, input, stepsTo(taken)));
   const readsOf = (each: TakenRun) => skippedReadsOf(lastOf(each)).filter(({ isMissing }) => isMissing);
   const [read] = readsOf(run);
@@ -39,5 +41,6 @@ function warningAt(app: App, part: Reference, { input, run: taken }: AppState): 
   const avoids = (other: TakenRun) => routeOf(other) === routeOf(run) && readsOf(other).length === 0;
   if (isWritten || inventedCauseOf(app, run, avoids)) return undefined;
   const message = `The action "${actionTitle(read.action.name)}" would throw: it reads into ${part.name.slice(2)}, which is null or undefined after this run.`;
-  return { kind: 'error', property: NO_ERRORS, message, ...reportOf(run) };
+  const name = findingName('error', `${actionTitle(read.action.name)} reads ${part.name.slice(2)}`);
+  return { name, grade: 'violated', kind: 'error', property: NO_ERRORS, message, ...reportOf(run) };
 }

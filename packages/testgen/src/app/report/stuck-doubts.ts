@@ -20,9 +20,8 @@ import { followSteps, lastOf, skippedEffectsOf, stepsOf, type TakenRun } from '.
 import { AIDED } from '../search/goals.ts';
 import { untriedOutcomeIn } from '../solve/untried.ts';
 
-/** Says why the app may never take a run, or may mean to stay at its end. */
+/** Says why the app may never take a run, or may go on at its end. */
 export function doubtAboutRun(app: App, { wait, actor }: WaitingState, run: TakenRun): string | undefined {
-  if (!wait.mustLeave) return 'If the machine should go on, give each onDone and onError a target.';
   const waits = ({ state }: AppTransition) => waitingStatesIn(state).some((each) => each.wait === wait);
   const untilEnd = run.slice(0, run.findLastIndex((each) => !waits(each)) + 2);
   const { step, members } = lastOf(untilEnd);

@@ -7,6 +7,7 @@ import type { MachineViolation } from '../../properties/property.ts';
 import { chartIndexOf } from '../../targets/chart-index.ts';
 import { distinctByValue } from '../../values/identity.ts';
 import { Budget } from '../../world/work.ts';
+import { guessOfValue } from '../guesses/invented-values.ts';
 import { guessOfStandIn } from '../guesses/package-stand-ins.ts';
 import { guessOfSender } from '../guesses/sender-guesses.ts';
 import { guessOfService } from '../guesses/services.ts';
@@ -14,7 +15,8 @@ import { guessOfUnresolvedType } from '../guesses/unresolved-types.ts';
 import type { App } from '../model/app.ts';
 import { AppCoverage } from '../model/coverage.ts';
 import { isInStages } from '../model/limits.ts';
-import type { AppFailure, AppWarning } from '../model/result.ts';
+import { findingName, nameOfGuess, nameOfViolation } from '../model/finding-names.ts';
+import type { AppFailure, AppFinding } from '../model/result.ts';
 import type { AppState, AppTransition } from '../model/state.ts';
 import { MAX_WAITING } from '../model/waiting-runs.ts';
 import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from '../model/waiting-states.ts';
@@ -31,16 +33,14 @@ const MAX_STATES = 200;
 const MAX_STEPS = 4_000;
 /** The units of work that a default check divides among the states that only guards leave. */
 const DEAD_END_WORK = 30_000;
-/** A state without an actor that has ended may be meant as an end, so it is only a warning. */
-const DEAD_END = 'Add a transition for this case.';
 /** How many doubtful runs of one `invoke` are passed over for one without a doubt. */
 const MAX_DOUBTS = 4;
 
 export const UNDECIDED_STATES = 'States that are taken to have a way out';
 
-/** A run that ends in a stuck state. With a doubt, it is only a warning. */
+/** A run that ends in a stuck state. With a doubt, the app may not get stuck. */
 interface StuckRun {
-  readonly violation: MachineViolation;
+  readonly wait: Wait;
   readonly run: TakenRun;
   readonly doubt: string | undefined;
 }
@@ -49,7 +49,7 @@ interface StuckRun {
 export function findStuckStates(
   app: App,
   repeated?: App,
-): { failures: readonly AppFailure[]; warnings: readonly AppWarning[] } {
+): { failures: readonly AppFailure[]; findings: readonly AppFinding[] } {
   const waits = (repeated ? [app, repeated] : [app]).flatMap((each) =>
     [...each.coverage.waiting.byWait].map(([wait, states]) => ({ each, wait, states })),
   );
@@ -64,23 +64,28 @@ export function findStuckStates(
     return found ?? [];
   });
   const failures: AppFailure[] = [];
-  const warnings: AppWarning[] = [];
-  const rankOf = ({ doubt }: StuckRun) => (doubt === DEAD_END ? 2 : Number(!!doubt));
+  const findings: AppFinding[] = [];
+  const rankOf = ({ wait, doubt }: StuckRun) => (wait.mustLeave ? Number(!!doubt) : wait.invoke ? 2 : 3);
   all.sort((a, b) => rankOf(a) - rankOf(b));
-  for (const { violation, run, doubt } of distinctByValue(all, (each) => String(each.violation.place))) {
-    const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
-    if (doubt)
-      warnings.push({
-        kind: 'stuck',
-        property: NO_STUCK_STATES,
-        message: `${violation.message} ${doubt}`,
-        // Correct machines have states whose guards never pass again, as after the last of three tries.
-        ...(doubt === DEAD_END && { passesStrict: true }),
-        ...reportOf(run),
-      });
-    else failures.push({ ...violation, ...explanation, ...reportOf(run) });
+  for (const { wait, run, doubt } of distinctByValue(all, (each) => each.wait.node.id)) {
+    const violation = violationOf(wait);
+    const { property, message } = violation;
+    const shared = { kind: 'stuck', ...reportOf(run) } as const;
+    if (!wait.mustLeave) {
+      // Correct machines rest in such states, as after the last of three tries.
+      const advice = wait.invoke
+        ? 'If the machine should go on, give each onDone and onError a target.'
+        : 'Add a transition for this case.';
+      const name = findingName('dead-end', wait.node.id);
+      findings.push({ name, grade: 'warning', message: `${message} ${advice}`, ...shared });
+    } else if (doubt)
+      findings.push({ name: nameOfGuess(violation), grade: 'unknown', property, message: `${message} ${doubt}`, ...shared });
+    else {
+      const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
+      failures.push({ name: nameOfViolation(violation), ...violation, ...explanation, ...shared });
+    }
   }
-  return { failures, warnings };
+  return { failures, findings };
 }
 
 function violationOf({ node, invoke }: Wait): MachineViolation {
@@ -120,14 +125,14 @@ class StuckSearch {
       const result = mustStop ? 'unknown' : this.#searchWithinBudget(state);
       isDecided &&= result === 'found';
       const found = result === 'stuck' && this.#confirm(state);
-      if (found && (!found.doubt || found.doubt === DEAD_END || !this.#wait.mustLeave)) return found;
+      if (found && (!found.doubt || (this.#wait.invoke && !this.#wait.mustLeave))) return found;
       if (found && doubtful.push(found) === MAX_DOUBTS) break;
     }
-    const { node, invoke } = this.#wait;
-    const warning = invoke && doubtful[0];
-    if (!isDecided && !warning)
+    const { node, mustLeave } = this.#wait;
+    const first = mustLeave ? doubtful[0] : undefined;
+    if (!isDecided && !first)
       assumptions.add('bounds', UNDECIDED_STATES, stateTitle(node.id), { state: node, keys: [] });
-    return warning;
+    return first;
   }
 
   #waitingIn(state: AppState): WaitingState | undefined {
@@ -177,17 +182,18 @@ class StuckSearch {
     const { result, coverage } = this.#search(state);
     this.#steps += steps.length ** 2;
     if (isFatal || !waiting || result !== 'stuck' || !repeatsUnderXState(run)) return undefined;
-    const violation = violationOf(this.#wait);
-    const suspect = { violation, input, steps, isStuck: true };
+    const wait = this.#wait;
+    const suspect = { violation: violationOf(wait), input, steps, isStuck: true };
     const guess =
       guessOfStandIn(app, suspect, run) ??
       guessOfUnresolvedType(app, suspect, run) ??
       guessOfService(app, suspect, run) ??
       guessOfSender(app, suspect, run);
-    if (guess) return { violation, run, doubt: `This rests on ${guess.text}.` };
+    if (guess) return { wait, run, doubt: `This rests on ${guess.text}.` };
     const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
-    if (doubt || this.#wait.invoke) return { violation, run, doubt };
+    if (doubt || wait.invoke) return { wait, run, doubt };
     const isFree = (other: TakenRun) => this.#search(lastOf(other).state).result !== 'stuck';
-    return inventedCauseOf(app, run, isFree) ? undefined : { violation, run, doubt: DEAD_END };
+    const invented = inventedCauseOf(app, run, isFree);
+    return { wait, run, doubt: invented && `That rests on ${guessOfValue(invented, []).text}.` };
   }
 }

@@ -2,7 +2,6 @@ import { userPlaceOf } from '@synod/files/internal/modules';
 import { describeError } from '@synod/statechart/internal';
 import { NO_ERRORS } from '../../properties/errors.ts';
 import type { MachineViolation } from '../../properties/property.ts';
-import { eventTitle } from '../../targets/titles.ts';
 import { distinctByValue } from '../../values/identity.ts';
 import { firstEventOf, noteOfFirstEvent } from '../guesses/first-events.ts';
 import { withInventedEventNote } from '../guesses/guesses.ts';
@@ -12,7 +11,8 @@ import { noteStandIns } from '../guesses/stand-ins.ts';
 import { noteUnresolvedTypes } from '../guesses/unresolved-types.ts';
 import { noteUnavoidable } from '../guesses/without-guesses.ts';
 import type { App } from '../model/app.ts';
-import type { AppFailure, AppResult, AppWarning } from '../model/result.ts';
+import { findingName, gapNameOfGuess, nameOfGuess, nameOfViolation } from '../model/finding-names.ts';
+import type { AppFailure, AppFinding, AppResult } from '../model/result.ts';
 import { actorsIn } from '../model/state.ts';
 import { NO_STUCK_STATES } from '../model/waiting-states.ts';
 import { confirmSuspect, followSteps, lastOf, reportOf, type TakenRun, withTimes } from '../search/confirm.ts';
@@ -21,13 +21,14 @@ import { NO_DEADLOCK, NO_LOOPS } from '../search/goals.ts';
 import { type SearchOutcome, type Suspect, violationKey } from '../search/search.ts';
 import { NO_STOPPED_RECEIVERS } from '../steps/draft.ts';
 import { warningsOfEffects } from '../steps/effects.ts';
-import { returnedActionsOf } from '../steps/returned-actions.ts';
 import { startsOf } from '../steps/transition.ts';
 import { acceptGaps, type Gap } from './accepted-gaps.ts';
 import { noteAssumptions, SKIPPED } from './assumed.ts';
+import { chartDefectsOf } from './chart-defects.ts';
 import { gapOfClosedGuards } from './closed-guards.ts';
+import { findingOf, withFindings } from './findings.ts';
 import { withPackageNote } from './package-errors.ts';
-import { warningsOfSkippedErrors } from './skipped-errors.ts';
+import { skippedErrorsOf } from './skipped-errors.ts';
 import { findStuckStates, UNDECIDED_STATES } from './stuck.ts';
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
@@ -63,31 +64,44 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
   app.coverage.steps ||= repeated?.coverage.steps ?? 0;
   const { steps } = app.coverage;
   const names = propertyNamesOf(app);
-  const distinct = distinctCauses(app, [...suspects.values()]);
+  const guessed = [...suspects.values()].filter(({ guess }) => guess);
+  const certain = [...suspects.values()].filter(({ guess }) => !guess);
+  const open = certain.filter(({ violation }) => !app.accepts(nameOfViolation(violation)));
+  const distinct = distinctCauses(app, [...open, ...guessed]);
   const stuck = findStuckStates(app, repeated);
-  const warnings = [...stuck.warnings, ...warningsOfGuesses(app, distinct), ...warningsOfSkippedErrors(app)];
+  const doubts = doubtsOf(app, guessed, distinct);
+  const skipped = skippedErrorsOf(app);
   noteLoading(app);
   noteUnresolvedTypes(app);
   const failures = distinct
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
-    .concat(stuck.failures)
+    .concat(stuck.failures.filter(({ name }) => !app.accepts(name)))
     .map((failure) => withFirstEventNote(app, withPackageNote(app, withInventedEventNote(app, failure))))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
-  const unused = app.properties
-    .filter((each) => !app.coverage.used.has(each))
-    .map(({ name }) => [name, `No run satisfied or violated "${name}"; give cases that lead there.`] as const);
-  const undecided = new Map([...unused, ...app.undecided].filter(([name]) => !isViolated(name)));
+  // These only add their names to the result, and mark the rules that accepted violations break.
+  const violations = [...certain.map(({ violation }) => violation), ...stuck.failures];
+  const accepted = violations.flatMap((each) => {
+    const name = nameOfViolation(each);
+    return app.accepts(name) ? { ...findingOf('violated', 'error', name, each.message), property: each.property } : [];
+  });
+  const ruleGaps = gapsOfRules(app).filter(({ rule }) => !violations.some(({ property }) => property === rule));
+  const openRuleGaps = ruleGaps.filter(({ name }) => !app.accepts(name));
+  const undecided = new Map(
+    [...openRuleGaps.map(({ rule, text }) => [rule, text] as const), ...app.undecided].filter(
+      ([name]) => !isViolated(name),
+    ),
+  );
   noteAssumptions(app);
   if (repeated) noteStandIns(repeated, app.assumptions);
   const endsEarly = noteUnavoidable(app, unavoidable);
   const hasSenders = app.senders.size > 0 || !!repeated?.senders.size;
   const success = endsEarly || hasSenders || extent?.isComplete === false ? 'passed' : 'holds';
   const found: Gap[] = [...app.gaps].map((text) => ({ name: app.gapNames.get(text), text }));
-  found.push(...gapsOf(app, extent), ...[...gapsOfDelays(app, extent)].map((text) => ({ text })));
+  found.push(...gapsOf(app, extent), ...gapsOfDelays(app));
   const closed = !app.options.seeds && depth === undefined && gapOfClosedGuards(app);
   if (closed) found.push(closed);
-  const { gaps: general, ...gapNames } = acceptGaps(app, found);
+  const { gaps: general, accepted: acceptedGaps, ...gapNames } = acceptGaps(app, found);
   const assumptions = app.assumptions.list();
   const gaps = [...general, ...undecided.values()];
   const properties = names.map((name): AppResult['properties'][number] => {
@@ -95,15 +109,16 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     const caveat = verdict === success && caveatOf(app, assumptions, name);
     return { name, verdict, ...(caveat && { caveat }) };
   });
-  const changesInPlace = changesInPlaceOf([app, ...(repeated ? [repeated] : [])]);
-  return {
+  const openNames = violations.filter(({ property }) => isViolated(property)).map(nameOfViolation);
+  const result: AppResult = {
     verdict: failures.length > 0 ? 'violated' : gaps.length > 0 ? 'unknown' : success,
     failures,
-    warnings: [...warningsOfEffects(app), ...returnedActionsOf(app).map(({ warning }) => warning), ...warnings].map(
-      (each) => (hasSampleOfSpawned(app, each) ? { ...each, passesStrict: true } : each),
-    ),
-    ...(changesInPlace.length > 0 && { changesInPlace }),
-    properties: markBroken(properties, warnings),
+    defects: [],
+    doubts: [],
+    warnings: [],
+    findingNames: [...openNames, ...ruleGaps.map(({ name }) => name)].filter((name) => !app.accepts(name)),
+    accepted: [...acceptedGaps, ...ruleGaps.map(({ name }) => name).filter((name) => app.accepts(name))],
+    properties,
     states,
     steps,
     ...(runs !== undefined && { runs }),
@@ -117,26 +132,28 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     ...gapNames,
     ...app.coverage.chart.summary(app.machines),
   };
+  const ofCode = [...chartDefectsOf(app), ...warningsOfEffects(app), ...changesInPlaceOf([app, repeated ?? app])];
+  return withFindings(app, result, [...accepted, ...ofCode, ...skipped, ...stuck.findings, ...doubts]);
 }
 
-/** Whether a run needs a sample for a machine that is spawned directly. Its type may be another's. */
-const hasSampleOfSpawned = ({ members, main }: App, { steps }: AppWarning): boolean =>
-  steps.some((step) => {
-    if (!('send' in step)) return false;
-    const slot = (members.get(step.on ?? '') ?? main).payloads.slots.known(step.send.type);
-    return slot?.isOfSpawned && slot.typed;
-  });
+/** Lists the user's rules that the runs have not put to the test. */
+function gapsOfRules({ properties, coverage }: App): readonly { rule: string; name: string; text: string }[] {
+  const unused = properties
+    .filter((each) => !coverage.used.has(each))
+    .map(({ name }) => ({
+      rule: name,
+      name: findingName('unused', name),
+      text: `No run satisfied or violated "${name}"; give cases that lead there.`,
+    }));
+  return [...unused, ...coverage.ruleFields.gapsOf(properties)];
+}
 
-function changesInPlaceOf(apps: readonly App[]): readonly string[] {
+function changesInPlaceOf(apps: readonly App[]): readonly AppFinding[] {
   const members = apps.flatMap(({ members }) => [...members.values()]);
-  return [...new Set(members.flatMap(({ changesInPlace }) => [...changesInPlace]))].sort();
+  return [...new Map(members.flatMap(({ changesInPlace }) => [...changesInPlace]))]
+    .sort()
+    .map(([text, field]) => findingOf('warning', 'in-place', findingName('in-place', `context.${field}`), text));
 }
-
-/** Marks the properties that the run of a warning breaks. */
-export const markBroken = (properties: AppResult['properties'], warnings: AppResult['warnings']) =>
-  properties.map((each) =>
-    warnings.some(({ property }) => property === each.name) ? { ...each, isBrokenInWarning: true as const } : each,
-  );
 
 /** Says what was not looked at for a property. */
 function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name: string): string | undefined {
@@ -152,16 +169,6 @@ function caveatOf({ coverage }: App, assumptions: AppResult['assumptions'], name
   if (name === NO_STUCK_STATES && undecided) return `a way out of ${undecided} is only assumed`;
   const isIdle = [NO_STOPPED_RECEIVERS, NO_DEADLOCK].includes(name) && !coverage.used.has(name);
   return isIdle ? RULE_NOT_NEEDED : undefined;
-}
-
-/** Says why a result fails the option `strict`. Undefined if it does not. */
-export function strictFailureOf({ warnings, reached: { states } }: AppResult): string | undefined {
-  const failing = warnings.filter(({ passesStrict }) => !passesStrict);
-  const causes = [
-    failing.length > 0 && counted(failing.length, 'warning'),
-    states.reached < states.total && counted(states.total - states.reached, 'unreached state'),
-  ].filter(Boolean);
-  return causes.length > 0 ? `The strict check fails on ${causes.join(' and ')}.` : undefined;
 }
 
 /** Returns the event that would have set the field which the error of a run misses. */
@@ -192,30 +199,44 @@ const distinctCauses = (app: App, suspects: readonly Suspect[]): readonly Suspec
     },
   );
 
-/** Returns one warning per property and guess. A repair counts once, whichever cases it concerns. */
-function warningsOfGuesses(app: App, suspects: readonly Suspect[]): readonly AppWarning[] {
-  const keyOf = ({ violation, guess }: Suspect) =>
+/**
+ * Turns the suspects that rest on a guess into findings, with one cause for each property and guess. A repair counts
+ * once, whichever cases it concerns. `distinct` are the suspects to report first.
+ */
+function doubtsOf(app: App, guessed: readonly Suspect[], distinct: readonly Suspect[]): readonly AppFinding[] {
+  const causeOf = ({ violation, guess }: Suspect) =>
     violation.property + (guess?.choice && !guess.isAssumed ? guess.text : guess?.text.split(';')[0]);
-  const guessed = suspects.filter(({ guess }) => guess);
-  return distinctByValue(guessed, keyOf).map(({ violation, guess, input, steps }) => ({
-    kind: 'guess',
-    property: violation.property,
-    message: `"${violation.property}" is violated with ${guess?.text}. ${violation.message}`,
-    ...(guess?.cases && { cases: guess.cases }),
-    ...(guess?.firstEvents && { firstEvents: guess.firstEvents }),
-    ...reportOf(withTimes(app, followSteps(app, input, steps))),
-  }));
+  const first = guessed.filter((each) => distinct.includes(each));
+  // The others have the same error as one of `distinct`, and only add their names.
+  const others = first.length > 0 ? guessed.filter((each) => !first.includes(each)) : [];
+  return [...first, ...others].map((suspect) => {
+    const { violation, guess, input, steps } = suspect;
+    const key = guess?.service ?? guess?.cases;
+    const gap = key === undefined ? undefined : gapNameOfGuess(key);
+    const own = nameOfGuess(violation);
+    // Accepting the runs after a guess as a gap accepts the failure that ends them.
+    const name = gap !== undefined && app.assumes(gap) && !app.accepts(own) ? gap : own;
+    return {
+      name,
+      grade: 'unknown',
+      kind: 'guess',
+      cause: causeOf(first.includes(suspect) ? suspect : (first[0] as Suspect)),
+      property: violation.property,
+      message: `"${violation.property}" is violated with ${guess?.text}. ${violation.message}`,
+      ...(guess?.cases && { cases: guess.cases }),
+      ...(guess?.firstEvents && { firstEvents: guess.firstEvents }),
+      ...reportOf(withTimes(app, followSteps(app, input, steps))),
+    };
+  });
 }
 
-/** A delay that grows with a counter or with the time is one more bound of a search in stages. */
-function* gapsOfDelays({ coverage, options, assumptions }: App, extent?: Extent): Generator<string> {
-  for (const [type, { shortestMs, longestMs }] of options.deploy ? [] : coverage.delays) {
-    if (longestMs <= MAX_TIMEOUT_MS) continue;
-    if (extent && shortestMs <= MAX_TIMEOUT_MS)
-      assumptions.add('bounds', 'Delays that must stay below 24.8 days, or setTimeout fires at once', eventTitle(type));
-    else
-      yield `A delay of ${longestMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`;
-  }
+function* gapsOfDelays({ coverage, options }: App): Generator<Gap> {
+  for (const [type, longestMs] of options.deploy ? [] : coverage.longestDelays)
+    if (longestMs > MAX_TIMEOUT_MS)
+      yield {
+        name: findingName('delay', type.replace(/^xstate\.after\./, '')),
+        text: `A delay of ${longestMs} ms is over the 24.8 days that setTimeout allows, so it fires at once; split it, or set "deploy" if Synod's runtime runs the machine.`,
+      };
 }
 
 /** Whether the machines reach a final state at once with each input. The starts are then all of their runs. */

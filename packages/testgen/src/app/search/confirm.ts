@@ -1,6 +1,7 @@
 import { explainProperty } from '../../properties/explain.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import type { App } from '../model/app.ts';
+import { nameOfViolation } from '../model/finding-names.ts';
 import type { AppFailure } from '../model/result.ts';
 import type { AppTransition } from '../model/state.ts';
 import { earliestTimes } from '../model/zone.ts';
@@ -72,6 +73,7 @@ export function confirmSuspect(app: App, { violation, input, steps, isStuck, see
   );
   if (found && run.length === untimed.length && repeatsUnderXState(run))
     return {
+      name: nameOfViolation(found),
       ...found,
       ...explainProperty(app.properties, found, () => runEndOf(app, lastOf(run), run.at(-2)?.state)),
       ...reportOf(run),

@@ -13,7 +13,7 @@ import { valueText } from '../../values/cycles.ts';
 import { displayValueOnOneLine } from '../../values/literal.ts';
 import { withActorPaths } from '../../values/refs.ts';
 import { activeActorsOf } from '../model/member.ts';
-import type { AppAssumption, AppFailure, AppResult } from '../model/result.ts';
+import type { AppAssumption, AppFailure, AppFinding, AppResult } from '../model/result.ts';
 import type { AppState, AppTransition, MemberStep } from '../model/state.ts';
 
 const show = (value: unknown): string => truncateText(displayValueOnOneLine(redactValue(withActorPaths(value))), 160);
@@ -206,28 +206,37 @@ export const CHANCE_GAP =
   'The app draws random numbers, and only one sequence was tried; give the number of sequences as "draws", or 1 if they only make ids.';
 
 /** States how far an undecided search is complete, if its gaps are bounds. */
-export function describeReach({ verdict, depth, gaps, warnings, runs }: AppResult): string | undefined {
+export function describeReach({ verdict, depth, gaps, doubts, runs }: AppResult): string | undefined {
   const bounds = [
     depth !== undefined && `of up to ${counted(depth, 'step')}`,
     gaps.includes(CLOCK_GAP) && 'without pauses',
     gaps.includes(CHANCE_GAP) && 'with one sequence of random numbers',
-    warnings.some(({ kind }) => kind === 'guess') && 'without the guesses above',
+    doubts.length > 0 && 'without the guesses above',
   ].filter(Boolean);
   return verdict === 'unknown' && !runs && bounds.length > 0 ? `no violation in runs ${bounds.join(', ')}` : undefined;
 }
 
 /** Formats a property with what limits its verdict. */
-export function describeRule({ name, verdict, isBrokenInWarning, caveat }: AppResult['properties'][number]): string {
-  if (isBrokenInWarning && verdict !== 'violated') return `${name}: broken in a warning above`;
+export function describeRule({ name, verdict, brokenBy, caveat }: AppResult['properties'][number]): string {
+  if (brokenBy) return `${name}: broken ${brokenBy === 'guess' ? 'on a guess above' : 'in an accepted finding'}`;
   const limits = [verdict === 'passed' && 'in the runs taken', caveat].filter(Boolean);
   return limits.length > 0 ? `${name} (${limits.join('; ')})` : name;
 }
 
-/** Counts the properties that only a warning breaks. Undefined if there are none. */
+/** Counts the properties that only a guess breaks. Undefined if there are none. */
 export function countBrokenRules(properties: AppResult['properties']): string | undefined {
-  const { length } = properties.filter(({ verdict, isBrokenInWarning }) => isBrokenInWarning && verdict !== 'violated');
-  return length > 0 ? `${counted(length, 'rule')} broken in a warning` : undefined;
+  const { length } = properties.filter(({ brokenBy }) => brokenBy === 'guess');
+  return length > 0 ? `${counted(length, 'rule')} broken on a guess` : undefined;
 }
+
+/** Whether a search has passed because it could not cover all runs. */
+export const isPartialSearch = ({ verdict, properties }: AppResult): boolean =>
+  verdict !== 'violated' && properties.some((each) => each.verdict === 'passed' && !each.brokenBy);
+
+const FINDING_TITLES = { violated: 'Defect', unknown: 'Unknown', warning: 'Warning' };
+
+/** The word that a report puts before a finding. */
+export const titleOfFinding = ({ grade }: Pick<AppFinding, 'grade'>): string => FINDING_TITLES[grade];
 
 /** Counts the reached parts of the charts: `3 of 4 states and 5 of 5 transitions`. */
 export const countReached = ({ reached: { states, transitions } }: AppResult): string =>

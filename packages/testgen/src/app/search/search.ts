@@ -6,6 +6,7 @@ import type { MachineViolation } from '../../properties/property.ts';
 import { classifyStateGrowth } from '../../search/growth.ts';
 import { type AppStep, causeOf, isEventStep, type StepCause } from '../../steps/app-step.ts';
 import type { App } from '../model/app.ts';
+import { nameOfViolation } from '../model/finding-names.ts';
 import type { AppState, AppTransition } from '../model/state.ts';
 import { appChoices, ignoredEvents } from '../steps/choices.ts';
 import { distinctSamples } from '../steps/step-payload.ts';
@@ -79,6 +80,10 @@ interface OpenGoal {
 }
 
 export const violationKey = ({ property, place = '' }: MachineViolation): string => `${property}\n${place}`;
+
+/** Lists the suspects that the cases do not accept. Only those are a reason to end a search early. */
+export const openSuspectsOf = (app: App, { suspects }: Pick<SearchOutcome, 'suspects'>): readonly Suspect[] =>
+  [...suspects.values()].filter(({ violation }) => !app.accepts(nameOfViolation(violation)));
 
 /**
  * Takes a step.

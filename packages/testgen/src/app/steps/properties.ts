@@ -68,7 +68,9 @@ export function judgeStep(app: App, before: AppState, after: AppState, step: App
   const properties = overdue ? app.properties.filter(({ kind }) => kind !== 'step') : app.properties;
   // The pauses that the check adds by itself do not count towards `withinSteps`.
   const isOwnPause = step !== undefined && 'wait' in step && !app.options.waits;
-  return judgeProperties(properties, runEndOf(app, { state: after, step }, before), {
+  const end = runEndOf(app, { state: after, step }, before);
+  app.coverage.ruleFields.see(properties, end.after);
+  return judgeProperties(properties, end, {
     awaited: before.awaited,
     isIdle: overdue !== undefined || isOwnPause || (before.awaited.size > 0 && isIgnoredEvent(app, before, step)),
     isOverdue: ({ name }) => name === overdue,
