@@ -1,8 +1,8 @@
 export type { AppOptions, AppProperty, PromiseFake } from './app/model/options.ts';
 export type { AppResult } from './app/model/result.ts';
-export { checkMachine, searchMachine } from './findings/check-machine.ts';
 export { generateClusterTests } from './cluster/generate.ts';
 export { writeClusterTests } from './cluster/write.ts';
+export { checkMachine, searchMachine } from './findings/check-machine.ts';
 export { type GeneratedSuite, type GenerateOptions, generateTests, generateTestsAsync } from './generate/generate.ts';
 export { installDom, loadMachine } from './load/machine.ts';
 export { CHART_OPERATORS } from './mutation/kinds.ts';

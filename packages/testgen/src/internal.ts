@@ -80,7 +80,7 @@ export { NO_ERRORS } from './properties/errors.ts';
 export { describePropertyExplanation, stateBefore } from './properties/explain.ts';
 export { validateProperties } from './properties/monitor.ts';
 export { casesOf } from './protocols/cases.ts';
-export { describeFailure, describeSteps, describeWarnings, whyUnknown } from './random/describe.ts';
+export { describeDoubts, describeFailure, describeSteps, whyUnknown } from './random/describe.ts';
 export type { ExploreProgress, PropertyFailure } from './random/explored.ts';
 export { type JudgedError, withGuesses } from './random/guesses.ts';
 export {

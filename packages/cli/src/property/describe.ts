@@ -4,12 +4,13 @@ import { failureLine, formatCount, paint, successLine } from '@synod/terminal/ou
 import type { ExploreResult } from '@synod/testgen';
 import {
   actorTitle,
+  adviceOnFindings,
   describeClientCoverage,
+  describeDoubts,
   describeFailure,
   describePropertyExplanation,
   describeRace,
   describeSteps,
-  describeWarnings,
   type PropertyFailure,
   type PropertyReplayed,
   type PropertyRun,
@@ -56,12 +57,16 @@ export function describeExploreResult(explored: ExploreResult, wallSeconds: numb
     ...(given > 0 ? [`Properties that at least one run decided: ${explored.checked.length} of ${given}.`] : []),
     ...(given > 0 || transitions ? [] : ['No properties were given; only the built-in checks ran.']),
     ...forTerminal(remarks).map((remark) => paint('dim', remark, out)),
-    ...forTerminal(describeWarnings(explored)),
+    ...forTerminal(describeDoubts(explored)),
     ...(unseen.length > 0 ? [`never reached: ${forTerminal(unseen).join(', ')}`] : []),
-    ...(failures.length > 0
+    ...(failures.length > 0 || explored.defects
       ? []
       : [unknown === undefined ? successLine(success) : `? unknown: ${forTerminal(unknown)}`]),
     ...failures.flatMap(linesOf),
+    ...forTerminal(explored.defects ?? []).map(failureLine),
+    ...forTerminal(adviceOnFindings({ findingNames: explored.findingNames ?? [] })).map((line) =>
+      paint('dim', line, out),
+    ),
   ].join('\n');
 }
 

@@ -82,7 +82,8 @@ export async function runProperty(machine: string, options: PropertyCommandOptio
     ).finally(progress.stop);
   });
   await showModuleOutput();
-  const verdict = explored.failure ? 'violated' : explored.complete && !whyUnknown(explored) ? 'passed' : 'unknown';
+  const isViolated = explored.failure !== undefined || explored.defects !== undefined;
+  const verdict = isViolated ? 'violated' : explored.complete && !whyUnknown(explored) ? 'passed' : 'unknown';
   return report(explored, verdict, context);
 }
 

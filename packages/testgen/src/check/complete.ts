@@ -41,8 +41,7 @@ export async function repeat(app: App, outcome: SearchOutcome, work: () => boole
   const { signal, first, onProgress } = app.options;
   const isFound = () => first && openSuspectsOf(app, outcome).length > 0;
   function* units() {
-    while (!app.isStale && !signal?.aborted && !isFound() && app.budget.charge(work))
-      yield outcome.states;
+    while (!app.isStale && !signal?.aborted && !isFound() && app.budget.charge(work)) yield outcome.states;
   }
   await runPaced(units(), onProgress);
 }

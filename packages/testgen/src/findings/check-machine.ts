@@ -39,7 +39,10 @@ async function search(machine: AnyStateMachine, options: AppOptions): Promise<{ 
   const found = withFindings(app, searched, [...(await findRaisedEvents(app, searched)), ...unhandledEventsOf(app)]);
   // `accept` may name warnings that only the command looks for.
   const result = withFindings(app, found, unmatchedNamesOf(app, found, ['assume']));
-  return { app, result: { ...result, failures: result.failures.map((each) => withDecidingStep(machine, options, each)) } };
+  return {
+    app,
+    result: { ...result, failures: result.failures.map((each) => withDecidingStep(machine, options, each)) },
+  };
 }
 
 /**

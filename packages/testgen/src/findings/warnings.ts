@@ -1,7 +1,7 @@
 import { isSynodError } from '@synod/protocol';
 import type { App } from '../app/model/app.ts';
-import { type AppMember, activeActorsOf, parentIn } from '../app/model/member.ts';
 import { findingName } from '../app/model/finding-names.ts';
+import { type AppMember, activeActorsOf, parentIn } from '../app/model/member.ts';
 import type { AppState } from '../app/model/state.ts';
 import { followSteps, lastOf, withTimes } from '../app/search/confirm.ts';
 import { repeatsUnderXState } from '../app/search/real-run.ts';
@@ -94,7 +94,9 @@ function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
     const merged = sorted.filter((each) => firstLike(each) === warning);
     const [own, ...others] = new Set(merged.map(({ promise }) => promise));
     const also = others.length > 0 ? ` This also concerns ${listNames(others)}.` : '';
-    return own === undefined ? [] : { ...warning, names: merged.flatMap(({ names }) => names), message: warning.message + also };
+    return own === undefined
+      ? []
+      : { ...warning, names: merged.flatMap(({ names }) => names), message: warning.message + also };
   });
 }
 

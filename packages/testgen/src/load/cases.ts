@@ -11,6 +11,7 @@ const schema = v.strictObject({
   events: v.optional(v.record(v.string(), values)),
   firstEvents: v.optional(v.array(v.string())),
   onlyAfter: v.optional(v.record(v.string(), v.string())),
+  guards: v.optional(v.array(v.string())),
   assume: v.optional(v.array(v.string())),
   accept: v.optional(v.array(v.string())),
   actors: v.optional(

@@ -5,6 +5,7 @@ import {
   contextFactoryOf,
   fitsDescriptor,
   functionsOf,
+  guardNamesOf,
   invocationsOf,
   machineAndDescendants,
   warnOfMisspeltKeys,
@@ -47,6 +48,8 @@ export interface PayloadOptions {
    * the id of an `invoke`. If it has a fake, it begins when the fake runs. The event can then come at any time.
    */
   readonly onlyAfter?: Readonly<Record<string, string | undefined>>;
+  /** The names of the guards that the app replaces with `provide`. A check tries both results for them. */
+  readonly guards?: readonly string[];
   /** The names of the gaps that a check takes as assumptions, as its report prints them, such as `variable:cache`. */
   readonly assume?: readonly string[];
   /** The names of the findings that fail no check, as its report prints them, such as `unhandled:SAVE`. */
@@ -61,7 +64,8 @@ export interface PayloadOptions {
   readonly types?: MachineTypes;
 }
 
-export const PAYLOAD_OPTIONS = 'seed inputs events firstEvents onlyAfter assume accept callers actors schemas types';
+export const PAYLOAD_OPTIONS =
+  'seed inputs events firstEvents onlyAfter guards assume accept callers actors schemas types';
 
 /** Extracts the payload options from wider options. */
 export const payloadOptionsOf = (options: PayloadOptions): PayloadOptions =>
@@ -152,14 +156,27 @@ const onlySchemas = (record: Readonly<Record<string, unknown>> = {}): Readonly<R
  */
 export function rejectUnknownPayloads(
   machine: AnyStateMachine,
-  { events = {}, actors = {}, schemas, firstEvents = [], onlyAfter = {}, assume = [], accept = [] }: PayloadOptions,
+  {
+    events = {},
+    actors = {},
+    schemas,
+    firstEvents = [],
+    onlyAfter = {},
+    guards = [],
+    assume = [],
+    accept = [],
+  }: PayloadOptions,
 ): void {
   if (!Array.isArray(assume) || assume.some((name) => typeof name !== 'string'))
     throw new SynodError('PAYLOAD_INVALID', '"assume" must be a list of names of gaps, such as ["variable:cache"].');
   if (!Array.isArray(accept) || accept.some((name) => typeof name !== 'string'))
-    throw new SynodError('PAYLOAD_INVALID', '"accept" must be a list of names of findings, such as ["unhandled:SAVE"].');
+    throw new SynodError(
+      'PAYLOAD_INVALID',
+      '"accept" must be a list of names of findings, such as ["unhandled:SAVE"].',
+    );
   checkFirstEvents(firstEvents, events);
   const family = machineAndDescendants(machine);
+  checkGuardNames(guards, family);
   const descriptors = family.flatMap((member) => eventDescriptorsOf(member));
   const handled = descriptors.filter((each) => !each.startsWith('xstate.'));
   const maySpawn = family.some(spawns);
@@ -182,6 +199,13 @@ export function rejectUnknownPayloads(
   }
   for (const name of Object.keys(actors))
     if (!names.includes(name.split('/').at(-1) ?? name)) throw unknown(`actor "${name}"`, names);
+}
+
+function checkGuardNames(names: readonly string[], family: readonly AnyStateMachine[]): void {
+  if (!Array.isArray(names))
+    throw new SynodError('PAYLOAD_INVALID', '"guards" must be a list of names of guards, such as ["isAllowed"].');
+  const known = family.flatMap((member) => [...guardNamesOf(member)]);
+  for (const name of names) if (!known.includes(name)) throw unknown(`guard "${name}"`, known, '"guards" names');
 }
 
 function checkFirstEvents(types: readonly string[], events: object): void {

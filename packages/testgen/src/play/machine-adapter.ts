@@ -63,6 +63,8 @@ export interface MachineAdapterOptions {
 
 interface MachineRunOptions extends MachineAdapterOptions {
   readonly wholeApp?: WholeAppOptions | undefined;
+  /** As `open` of `withGuardStubs`. */
+  readonly openGuards?: readonly string[] | undefined;
   readonly clock?: VirtualTimers;
 }
 
@@ -105,7 +107,9 @@ export class MachineRun implements Implementation {
     this.#clock = options.clock ?? new VirtualTimers();
     this.#environment = new VirtualEnvironment(this.#clock, 0);
     this.#machine = withPlaceholderActors(
-      options.hosted ? machine : withGuardStubs(mutationsAsAssigns(machine, !!options.wholeApp, options.runActions)),
+      options.hosted
+        ? machine
+        : withGuardStubs(mutationsAsAssigns(machine, !!options.wholeApp, options.runActions), options.openGuards),
     );
     this.#withClasses = (value) => withErrorClasses(machine, value);
     this.#snapshot = snapshot;
@@ -243,11 +247,11 @@ export class MachineRun implements Implementation {
     const logic: AnyActorLogic | undefined = actor.logic;
     assert(logic, 'an actor has logic');
     this.#children.adopt(actor);
-    const { wholeApp, runActions = false } = this.#options;
+    const { wholeApp, runActions = false, openGuards } = this.#options;
     if (wholeApp && logicKindOf(logic) === 'transition') return;
     const prepared =
       isChild && isMachine(logic)
-        ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic, !!wholeApp, runActions)))
+        ? withPlaceholderActors(withGuardStubs(mutationsAsAssigns(logic, !!wholeApp, runActions), openGuards))
         : logic;
     actor.logic = isMachine(prepared)
       ? withRecordedActions(startingAt(this.#from, prepared), {

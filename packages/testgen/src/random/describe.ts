@@ -41,22 +41,22 @@ export function describeFailure(given: PropertyFailure): readonly string[] {
   ];
 }
 
-export const describeWarnings = ({ warnings = [] }: ExploreResult): readonly string[] =>
-  warnings.map((each) => `Warning: ${each}`);
+export const describeDoubts = ({ doubts = [] }: ExploreResult): readonly string[] =>
+  doubts.map((each) => `Unknown: ${each}`);
 
 /** Explains why an exploration without failures is inconclusive. Returns undefined if it passed. */
 export function whyUnknown(explored: ExploreResult): string | undefined {
-  const { steps, unchecked, complete, gaps, warnings, concurrency, transitions } = explored;
+  const { steps, unchecked, complete, gaps, doubts, unseen, concurrency, transitions } = explored;
   if (steps === 0 && !complete) return 'The runs were stopped before the first one had ended.';
   const undecided = concurrency && whyUndecided(concurrency);
   if (undecided) return undecided;
-  if (gaps && warnings) return gaps.join(' ');
+  if (doubts) return gaps?.join(' ') ?? 'A rule is broken on a guess.';
   if (steps === 0)
     return 'No run took a step; check the events that the machine accepts, and the options. Random runs send no events to a child.';
   if (transitions?.covered === 0 && transitions.total > 0)
     return 'No run took a transition of the model; check its guards, the payloads and the starting point.';
-  if (unchecked.length === 0) return undefined;
+  if (unchecked.length + unseen.length === 0) return undefined;
   if (gaps) return gaps.join(' ');
-  const names = unchecked.map((name) => `"${name}"`).join(', ');
+  const names = [...unchecked, ...unseen].map((name) => `"${name}"`).join(', ');
   return `No run satisfied or violated ${names}; take more or longer runs, or give cases that lead there.`;
 }

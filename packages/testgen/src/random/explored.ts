@@ -102,8 +102,12 @@ export interface ExploreResult {
   readonly undecided: Readonly<Record<string, number>>;
   /** Timers that a restored machine would not have: XState leaves them out of persisted snapshots. */
   readonly lostTimers: readonly string[];
-  /** The violations that rest on a guessed value, such as an empty id. They are no failures. */
-  readonly warnings?: readonly string[];
+  /** The certain defects that the chart and its code show, such as a misspelt action. They fail like a violation. */
+  readonly defects?: readonly string[];
+  /** The names of the failures, defects and doubts, for `accept` of the cases. */
+  readonly findingNames?: readonly string[];
+  /** The violations that rest on a guessed value, such as an empty id. They make the result unknown. */
+  readonly doubts?: readonly string[];
   /** Notes on skipped nondeterministic steps and on inferred values, each with advice. */
   readonly notes: readonly string[];
   /** False if the exploration was aborted. */

@@ -2,13 +2,16 @@
 
 import { isSynodError } from '@synod/protocol';
 import { pathOf, unlessThrown } from '@synod/statechart/internal';
+import type { EventObject } from 'xstate';
 import { withoutEmptyTexts } from '../app/guesses/empty-texts.ts';
 import { guessOf } from '../app/guesses/guesses.ts';
 import { hasUndescribedInput, undescribedValueOf } from '../app/guesses/invented-values.ts';
 import { App } from '../app/model/app.ts';
 import { activeActorsOf } from '../app/model/member.ts';
 import type { AppOptions } from '../app/model/options.ts';
+import type { AppFinding } from '../app/model/result.ts';
 import type { AppState } from '../app/model/state.ts';
+import { chartDefectsOf } from '../app/report/chart-defects.ts';
 import { extendRun, lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
 import { violationKey } from '../app/search/search.ts';
 import { canSendNow } from '../app/steps/callbacks.ts';
@@ -17,7 +20,7 @@ import { titleOfActor } from '../app/steps/step-payload.ts';
 import { startApp } from '../app/steps/transition.ts';
 import { searchApp } from '../check/check.ts';
 import type { PayloadSource } from '../payloads/create.ts';
-import { callbackEventTypesOf } from '../payloads/sent-events.ts';
+import { callbackEventTypesOf, sentEventTypesOf } from '../payloads/sent-events.ts';
 import { describeStimulus } from '../play/play.ts';
 import type { MachineViolation } from '../properties/property.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
@@ -35,6 +38,8 @@ export interface RunGuess {
   readonly text: string;
   /** Whether the machine throws in a step that a real run may need. */
   readonly mayBlock: boolean;
+  /** Set if the run has a step that the code of its actor rules out, and that `synod check` never takes. */
+  readonly isImpossible?: true;
 }
 
 type AppSettings = Pick<PropertyWalkOptions, 'subject' | 'payloads' | 'properties'>;
@@ -53,14 +58,30 @@ const appOf = memoizeWeak(({ subject, payloads, properties }: AppSettings): App 
   return unlessThrown(() => new App(subject.machine, { cases, properties } as AppOptions));
 });
 
+/** Returns the certain defects that the machine shows without a run. */
+export function defectsIn(settings: AppSettings): readonly AppFinding[] {
+  const app = appOf(settings);
+  return app ? chartDefectsOf(app) : [];
+}
+
+/** Whether a step sends an event from outside that the machine raises itself, and that the cases do not name. */
+function sendsRaisedEvent({ machine, options }: App, step: Stimulus): step is Stimulus & { send: EventObject } {
+  const type = 'send' in step && !step.to ? step.send.type : undefined;
+  if (type === undefined || options.cases?.events?.[type] || options.cases?.firstEvents?.includes(type)) return false;
+  return sentEventTypesOf(machine).self.includes(type);
+}
+
 /** Returns the guess of a run. A violation that the analysis cannot follow has none, and so it stands. */
 export function guessIn(settings: PropertyWalkOptions, { broken, input, steps }: ViolatingRun): RunGuess | undefined {
   const app = ['loop', 'real', 'roundTrip'].includes(broken.kind) ? undefined : appOf(settings);
   if (!app) return undefined;
-  return unlessThrown(() => {
-    const followed = followInApp(app, { input, stimuli: steps.map(stimulusOfStep) });
-    return guessInRun(app, followed, broken.kind === 'error' ? 'error' : broken);
-  });
+  const stimuli = steps.map(stimulusOfStep);
+  const guess = unlessThrown(() =>
+    guessInRun(app, followInApp(app, { input, stimuli }), broken.kind === 'error' ? 'error' : broken),
+  );
+  const type = stimuli.find((each) => sendsRaisedEvent(app, each))?.send.type;
+  const text = `${type} from outside, which the machine's own code sends; if it can come, give the cases events["${type}"]`;
+  return guess ?? (type === undefined ? undefined : { text, mayBlock: false });
 }
 
 /** An error that the search for tests has met. */
@@ -69,7 +90,7 @@ export interface JudgedError extends ThrownError {
   readonly guess?: string;
 }
 
-/** Adds its guess to each error that `synod check` would only warn of. */
+/** Adds its guess to each error for which `synod check` would say unknown. */
 export async function withGuesses(
   { subject, payloads }: Pick<AppSettings, 'subject' | 'payloads'>,
   thrown: readonly ThrownError[],
@@ -111,10 +132,11 @@ function guessInRun(
 ): RunGuess | undefined {
   const isError = broken === 'error';
   const failure = isError && impossibleFailureIn(app, run);
-  if (failure) return { text: failure, mayBlock: false };
+  if (failure) return { text: failure, mayBlock: false, isImpossible: true };
   if (impossible[0]) {
     const step = describeStimulus(impossible[0]);
-    return { text: `${step}, which no callback can send then; if one can, give "relay" cases`, mayBlock: false };
+    const text = `${step}, which no callback can send then; if one can, give "relay" cases`;
+    return { text, mayBlock: false, isImpossible: true };
   }
   const violation = isError ? errorOf(run) : broken;
   if (!violation) return undefined;
@@ -149,12 +171,12 @@ function impossibleFailureIn(app: App, run: TakenRun): string | undefined {
 
 /**
  * Returns a run with a text in place of each empty one that was inferred,
- * and without the impossible events of callbacks.
+ * and without the impossible events of callbacks and the outside events that the machine raises.
  */
 export function withoutGuesses(settings: PropertyWalkOptions, { input, stimuli }: StimulusScript): StimulusScript {
   const app = appOf(settings);
   const { run = [], impossible = [] } = (app && unlessThrown(() => followInApp(app, { input, stimuli }))) ?? {};
-  const possible = stimuli.filter((stimulus) => !impossible.includes(stimulus));
+  const possible = stimuli.filter((each) => !impossible.includes(each) && !(app && sendsRaisedEvent(app, each)));
   const filled = possible.map((stimulus) => {
     const before = run[run.findIndex(({ step }) => step === stimulus) - 1];
     const invented = app && before && undescribedValueOf(app, before.state, stimulus);

@@ -2,11 +2,12 @@ import { SynodError } from '@synod/protocol';
 import { joinEscaped } from '@synod/protocol/internal/values';
 import { checkOptions } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventFromLogic, SnapshotFrom } from 'xstate';
+import { adviceOnFindings } from '../app/report/findings.ts';
 import { createImplementation } from '../play/play.ts';
 import type { AnyAdapter } from '../steps/implementation.ts';
 import type { TestSubject } from '../steps/subject.ts';
 import { toTestSubject } from '../world/subject.ts';
-import { describeFailure, describeWarnings, whyUnknown } from './describe.ts';
+import { describeDoubts, describeFailure, whyUnknown } from './describe.ts';
 import { EXPLORE_OPTIONS, explore } from './explore.ts';
 import type { ExploreOptions, ExploreResult } from './explored.ts';
 import { type GraphSuite, graphAdapter } from './graph-suite.ts';
@@ -28,7 +29,7 @@ interface PropertyTestOptions<TMachine extends AnyStateMachine, Fixtures>
  * ```
  * @throws Error listing each violated property with its steps, or an error from `explore`.
  * @throws SynodError `NOTHING_JUDGED` if no run took a step (with an adapter, a transition),
- * or no run decided one of the properties.
+ * if no run decided one of the properties, or if one is broken only on a guess.
  */
 export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = void>(
   machine: TMachine | TestSubject,
@@ -36,18 +37,16 @@ export async function propertyTest<TMachine extends AnyStateMachine, Fixtures = 
 ): Promise<ExploreResult> {
   checkOptions('propertyTest', options, `${EXPLORE_OPTIONS} fixtures events start states stop`);
   const explored = await explore(machine, withAdapter(machine, options as unknown as UntypedOptions));
-  const { failures, seed } = explored;
-  if (failures.length === 0) {
+  const { failures, defects = [], findingNames = [], seed } = explored;
+  const advice = adviceOnFindings({ findingNames });
+  if (failures.length + defects.length === 0) {
     const why = whyUnknown(explored);
-    const warnings = describeWarnings(explored);
     const causes = explored.transitions?.covered === 0 ? explored.notes : [];
-    if (why !== undefined) throw new SynodError('NOTHING_JUDGED', joinEscaped([why, ...causes, ...warnings]));
-    // biome-ignore lint/suspicious/noConsole: a passing test has no other output
-    for (const warning of warnings) console.warn(joinEscaped([`synod: ${warning}`]));
-    return explored;
+    if (why === undefined) return explored;
+    throw new SynodError('NOTHING_JUDGED', joinEscaped([why, ...causes, ...describeDoubts(explored), ...advice]));
   }
   const reports = failures.map((each) => joinEscaped([...describeFailure(each), `Seed ${seed}, path ${each.path}.`]));
-  throw new Error(reports.join('\n\n'));
+  throw new Error([...reports, ...[...defects, ...advice].map((line) => joinEscaped([line]))].join('\n\n'));
 }
 
 type UntypedOptions = ExploreOptions & GraphSuite & { readonly fixtures?: object };

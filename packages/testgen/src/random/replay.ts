@@ -126,9 +126,14 @@ export function inspectPropertyRun(
   inspect: RunInspector,
 ): void {
   const { machine, hosted } = given;
-  const wholeApp = broken.kind === 'adapter' ? undefined : modelOf(toAppSubject(given))?.wholeApp;
+  const { wholeApp, openGuards } = (broken.kind !== 'adapter' && modelOf(toAppSubject(given))) || {};
   let taken = 0;
-  const run = new MachineRun(machine, undefined, { hosted, wholeApp, inspect: (event) => inspect(event, '', taken) });
+  const run = new MachineRun(machine, undefined, {
+    hosted,
+    wholeApp,
+    openGuards,
+    inspect: (event) => inspect(event, '', taken),
+  });
   void startImplementation(run, input);
   // XState would never return from the last step of an endless loop.
   for (const step of broken.kind === 'loop' ? steps.slice(0, -1) : steps) {

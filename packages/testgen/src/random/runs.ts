@@ -1,8 +1,10 @@
 import { describeError } from '@synod/statechart/internal';
 import fc from 'fast-check';
+import { nameOfGuess, nameOfViolation } from '../app/model/finding-names.ts';
 import { keyWithoutPayload, possibleInputs } from '../explore/stimuli.ts';
 import type { PayloadSource } from '../payloads/create.ts';
 import type { MachineViolation } from '../properties/property.ts';
+import { RuleFields } from '../properties/rule-fields.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
 import { stimulusOfStep } from '../steps/step.ts';
 import { CoverageTracker } from '../targets/tracker.ts';
@@ -10,7 +12,7 @@ import { distinctByValue } from '../values/identity.ts';
 import { modelOf } from '../world/subject.ts';
 import { runWalkCommands, type WalkCommands, walkArbitrary } from './draw.ts';
 import type { ExploreOptions, ExploreProgress, ExploreResult, PropertyFailure } from './explored.ts';
-import { guessIn, type RunGuess, withoutGuesses } from './guesses.ts';
+import { defectsIn, guessIn, type RunGuess, withoutGuesses } from './guesses.ts';
 import { findOpenings, isGuided, openingOf } from './openings.ts';
 import { type FirstViolation, shrinkViolation, violationAfter } from './shrink.ts';
 import { PropertyWalk, type PropertyWalkOptions, type ViolatingRun, type WalkRecord } from './walk.ts';
@@ -84,7 +86,13 @@ class PropertyRuns {
   constructor(settings: PropertyWalkOptions) {
     this.#settings = settings;
     const coverage = new CoverageTracker(settings.subject, ['states']);
-    this.#record = { coverage, skipped: new Set(), restored: new Set(), lostTimers: new Set() };
+    this.#record = {
+      coverage,
+      skipped: new Set(),
+      restored: new Set(),
+      lostTimers: new Set(),
+      fields: new RuleFields(),
+    };
   }
 
   /** @throws SynodError if the machine cannot be explored, unless a violation was already found. */
@@ -100,7 +108,8 @@ class PropertyRuns {
       if (this.broken.size + walk.broken.length === 0) throw error;
       this.halt = `Run ${this.counts.runs} was the last one: ${describeError(error)}`;
     }
-    for (const found of distinctByValue(walk.broken, ({ broken }) => JSON.stringify(broken))) {
+    const open = walk.broken.filter(({ broken }) => !this.#accepts(nameOfViolation(broken)));
+    for (const found of distinctByValue(open, ({ broken }) => JSON.stringify(broken))) {
       const sure = !this.broken.has(keyOf(found)) && this.#withoutGuess(found, walk);
       if (sure) this.broken.set(keyOf(found), { ...sure, run, opening });
     }
@@ -113,13 +122,17 @@ class PropertyRuns {
 
   summary() {
     const { subject, payloads, properties } = this.#settings;
-    const { coverage, skipped, lostTimers } = this.#record;
+    const { coverage, skipped, lostTimers, fields } = this.#record;
     const notes = [...skipped, ...((payloads as Partial<PayloadSource>).notes ?? [])];
     const missed = coverage.targets.filter(({ id }) => !coverage.isCovered(id)).map(({ title }) => title);
     if (this.counts.runs > 0 && missed.length > 0)
       notes.push(`No run entered these states, so no property was checked in them: ${missed.join(', ')}.`);
-    const guessed = [...this.#guessed].flatMap(([key, each]) => (this.broken.has(key) ? [] : each));
-    const warnings = distinctByValue(guessed, ({ broken, text }) => broken.property + text).map(
+    const guessed = [...this.#guessed].flatMap(([key, each]) =>
+      this.broken.has(key) || this.#accepts(nameOfGuess(each.broken)) ? [] : each,
+    );
+    const defects = this.#settings.errors ? defectsIn(this.#settings).filter(({ name }) => !this.#accepts(name)) : [];
+    const unset = fields.gapsOf(properties).filter(({ name }) => !this.#accepts(name));
+    const doubts = distinctByValue(guessed, ({ broken, text }) => broken.property + text).map(
       ({ broken, text }) => `"${broken.property}" is violated with ${text}. ${broken.message}`,
     );
     const blocking = guessed.filter(
@@ -127,6 +140,7 @@ class PropertyRuns {
     );
     const gaps = [
       ...(properties.length > 0 ? [modelOf(subject), payloads.callers].flatMap((each) => each?.gaps ?? []) : []),
+      ...unset.map(({ text }) => text),
       ...new Set(blocking.map(({ text }) => `The machine fails with ${text}.`)),
     ];
     const violated = [...this.broken.values()].map(({ broken }) => broken.property);
@@ -134,16 +148,27 @@ class PropertyRuns {
     const open = properties.filter(({ name, kind }) =>
       kind === 'sometimes' ? !this.#decided.has(name) : !checked.includes(name),
     );
+    const findingNames = [
+      ...[...this.broken.values()].map(({ broken }) => nameOfViolation(broken)),
+      ...guessed.map(({ broken }) => nameOfGuess(broken)),
+      ...[...defects, ...unset].map(({ name }) => name),
+    ];
     return {
       checked,
+      ...(defects.length > 0 && { defects: defects.map(({ message }) => message) }),
+      ...(findingNames.length > 0 && { findingNames: [...new Set(findingNames)] }),
       ...(gaps.length > 0 && { gaps }),
-      ...(warnings.length > 0 && { warnings }),
+      ...(doubts.length > 0 && { doubts }),
       unchecked: open.filter(({ kind }) => kind !== 'sometimes').map(({ name }) => name),
       unseen: open.filter(({ kind }) => kind === 'sometimes').map(({ name }) => name),
       undecided: Object.fromEntries([...this.#undecided].sort(([a], [b]) => (a < b ? -1 : 1))),
       lostTimers: [...lostTimers].sort(),
       notes: this.halt === undefined ? notes : [...notes, this.halt],
     };
+  }
+
+  #accepts(name: string): boolean {
+    return (this.#settings.payloads as Partial<PayloadSource>).options?.accept?.includes(name) === true;
   }
 
   /**
@@ -154,7 +179,8 @@ class PropertyRuns {
     const settings = this.#settings;
     const guess = guessIn(settings, found);
     if (!guess) return found;
-    if (!this.#guessed.has(keyOf(found))) this.#guessed.set(keyOf(found), { ...found, ...guess });
+    if (!guess.isImpossible && !this.#guessed.has(keyOf(found)))
+      this.#guessed.set(keyOf(found), { ...found, ...guess });
     for (const { steps } of [found, walk]) {
       const { input, stimuli } = withoutGuesses(settings, { input: found.input, stimuli: steps.map(stimulusOfStep) });
       const { sure } = violationAfter(settings, found.broken, (again) => again.replay(input, stimuli));

@@ -11,6 +11,7 @@ import {
   type MachineViolation,
   type PropertyExplanation,
 } from '../properties/property.ts';
+import type { RuleFields } from '../properties/rule-fields.ts';
 import { MachineView } from '../properties/view.ts';
 import { stimulusForProperties, toTestStep } from '../steps/step.ts';
 import type { Payloads, SubjectState, SubjectStep, TestSubject } from '../steps/subject.ts';
@@ -26,6 +27,7 @@ const MAX_CONTEXT = 200_000;
 
 /** What all random runs of an exploration add to. */
 export interface WalkRecord {
+  readonly fields: RuleFields;
   readonly coverage: CoverageTracker;
   /** Why nondeterministic steps were skipped. */
   readonly skipped: Set<string>;
@@ -89,7 +91,7 @@ export class PropertyWalk {
     this.#input = input;
     this.#enter(taken);
     this.#end = { after: this.#state(world) };
-    this.#note(this.#monitor.judge(this.#end, 0));
+    this.#judge(this.#end);
     this.#compareWithShadow((shadow) => shadow.start(input, world));
   }
 
@@ -188,8 +190,13 @@ export class PropertyWalk {
     this.steps.push(toTestStep(stimulus, taken.seen));
     this.#enter(taken, stimulus);
     this.#end = { after: this.#state(taken.world), step: { before: was, stimulus: stimulusForProperties(stimulus) } };
-    this.#note(this.#monitor.judge(this.#end, this.#atMs));
+    this.#judge(this.#end);
     this.#compareWithShadow((shadow) => shadow.step(stimulus, before, taken.world));
+  }
+
+  #judge(end: RunEnd): void {
+    this.#settings.record?.fields.see(this.#settings.properties, end.after);
+    this.#note(this.#monitor.judge(end, this.#atMs));
   }
 
   /** Lets the `step` properties judge each event that the state ignores. The run goes on without these events. */

@@ -3,7 +3,7 @@ import { guardNamesOf, MissingImplementation } from '@synod/statechart/internal'
 import type { AnyStateMachine } from 'xstate';
 import { parseFunction } from '../code/source.ts';
 import type { GuardResults } from '../steps/test-case.ts';
-import { memoizeWeak } from '../values/memoize.ts';
+import { entryOf, memoizeWeak } from '../values/memoize.ts';
 import { ScopedValue } from '../values/scoped.ts';
 
 type Guard = (...args: unknown[]) => boolean;
@@ -27,20 +27,30 @@ function placeholderOf(guard: unknown): { readonly usual?: boolean } | undefined
   return result?.type === 'Literal' && typeof result.value === 'boolean' ? { usual: result.value } : undefined;
 }
 
-/** Replaces the named guards that an app provides later with stubs. Returns the same machine if there are none. */
-export const withGuardStubs = memoizeWeak((machine: AnyStateMachine): AnyStateMachine => {
+/**
+ * Replaces the named guards that an app provides later with stubs. Returns the same machine if there are none.
+ * With `open`, these are the guards without an implementation and those that it lists. Without it, as in generated
+ * tests, which must cover both results, they include each guard that only returns a constant.
+ */
+export const withGuardStubs = (machine: AnyStateMachine, open?: readonly string[]): AnyStateMachine =>
+  entryOf(stubbedFormsOf(machine), open, () => addStubs(machine, open));
+
+const stubbedFormsOf = memoizeWeak((_: AnyStateMachine) => new Map<readonly string[] | undefined, AnyStateMachine>());
+
+function addStubs(machine: AnyStateMachine, open: readonly string[] | undefined): AnyStateMachine {
   const stubs = [...guardNamesOf(machine)].flatMap((name) => {
     const own = machine.implementations.guards[name] as Guard | undefined;
-    const placeholder = placeholderOf(own);
+    const placeholder = open?.includes(name) ? {} : placeholderOf(own);
+    if (!placeholder || (open && placeholder.usual !== undefined)) return [];
     const stub: Guard = (...args) => {
-      const result = choose.current?.(name, placeholder?.usual) ?? own?.(...args);
+      const result = choose.current?.(name, placeholder.usual) ?? own?.(...args);
       if (result === undefined) throw new MissingImplementation('guard', name);
       return result;
     };
-    return placeholder ? [[name, stub]] : [];
+    return [[name, stub]];
   });
   return stubs.length === 0 ? machine : machine.provide({ guards: Object.fromEntries(stubs) });
-});
+}
 
 /** Runs a synchronous step in which the stubs give `results`. */
 export const withGuardResults = <T>(results: GuardResults | undefined, step: () => T): T =>

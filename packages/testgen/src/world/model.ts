@@ -64,7 +64,11 @@ interface ModelOptions {
   readonly firstEvents?: readonly string[] | undefined;
   /** As `firstEvents`. */
   readonly onlyAfter?: OnlyAfter | undefined;
+  /** As in the cases. They apply only to an app. */
+  readonly guards?: readonly string[] | undefined;
 }
+
+const NO_GUARDS: readonly string[] = [];
 
 /** Returns the count that seeds a step's random numbers. The sequences of different `draw`s never overlap. */
 export const drawnFor = (drawn: number, { draw = 0 }: ModelInput): number => drawn + draw * 1_000_003;
@@ -75,6 +79,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   readonly options: ModelOptions;
   readonly hosted: boolean;
   readonly wholeApp: WholeAppOptions | undefined;
+  /** As `open` of `withGuardStubs`. */
+  readonly openGuards: readonly string[] | undefined;
   hasGuardStubs: boolean;
   /** Whether a context field of a machine can influence a verdict. */
   decides: (machine: AnyStateMachine, field: string, key?: string) => boolean = () => true;
@@ -118,10 +124,12 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
     this.options = options;
     this.hosted = hosted;
     this.wholeApp = appId === undefined ? undefined : this.#appOptions(appId);
-    this.hasGuardStubs = !hosted && machineAndDescendants(machine).some((each) => withGuardStubs(each) !== each);
+    this.openGuards = appId === undefined ? undefined : (options.guards ?? NO_GUARDS);
+    const hasStubs = (each: AnyStateMachine) => withGuardStubs(each, this.openGuards) !== each;
+    this.hasGuardStubs = !hosted && machineAndDescendants(machine).some(hasStubs);
     const prepare = (each: AnyStateMachine) => {
-      this.hasGuardStubs ||= withGuardStubs(each) !== each;
-      return withGuardStubs(mutationsAsAssigns(each, appId !== undefined));
+      this.hasGuardStubs ||= hasStubs(each);
+      return withGuardStubs(mutationsAsAssigns(each, appId !== undefined), this.openGuards);
     };
     this.#pure = createPureMachine(
       machine,

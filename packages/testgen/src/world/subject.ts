@@ -39,12 +39,16 @@ const models = new WeakMap<TestSubject, MachineModel>();
 /** Returns undefined for a subject that the user has built or changed. */
 export const modelOf = (subject: TestSubject): MachineModel | undefined => models.get(subject);
 
-const eventOrderOf = ({ firstEvents, onlyAfter }: MachineModel['options'] = {}) => ({ firstEvents, onlyAfter });
+const eventOrderOf = ({ firstEvents, onlyAfter, guards }: MachineModel['options'] = {}) => ({
+  firstEvents,
+  onlyAfter,
+  guards,
+});
 
-/** Returns a subject whose runs follow `firstEvents` and `onlyAfter` of the cases. */
+/** Returns a subject whose runs follow `firstEvents`, `onlyAfter` and `guards` of the cases. */
 export function withEventOrder(subject: TestSubject, payloads: Payloads): TestSubject {
   const order = eventOrderOf(asRecord(asRecord(payloads).options));
-  const options = (order.firstEvents?.length || order.onlyAfter) && modelOf(subject)?.options;
+  const options = (order.firstEvents?.length || order.onlyAfter || order.guards) && modelOf(subject)?.options;
   if (order.onlyAfter && !options)
     throw new SynodError('PAYLOAD_INVALID', '"onlyAfter" needs a machine, or an unchanged result of createSubject.');
   return options ? subjectOf(new MachineModel(subject.machine, { ...options, ...order })) : subject;

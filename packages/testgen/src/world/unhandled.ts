@@ -1,16 +1,35 @@
 import { chartOf } from '@synod/protocol';
 import type { activeStates } from '@synod/statechart/internal';
-import { fitsDescriptor } from '@synod/statechart/internal';
+import { fitsDescriptor, functionsIn } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
+import { typesComparedIn } from '../code/event-types.ts';
+import { stateNodesOf } from '../code/machine-parts.ts';
+import type { Callable } from '../code/source.ts';
+import { summaryOf } from '../summary/summary.ts';
 import { flattenStates } from '../targets/chart-index.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 
 type States = ReturnType<typeof activeStates>;
 
-/** Returns the event descriptors of all transitions, including wildcards. */
+const eventlessGuardsOf = (machine: AnyStateMachine): readonly Callable[] =>
+  stateNodesOf(machine.root)
+    .flatMap(({ always = [] }) => always.flatMap(({ guard }) => functionsIn(machine, { guard, actions: [] })))
+    .map(({ fn }) => fn);
+
+const readsEventType = (fn: Callable): boolean =>
+  [...summaryOf(fn).reads.keys()].some(({ name }) => name === '0.event.type');
+
+/** Lists the eventless guards that read the type of the event. XState tries them after an event without a handler. */
+export const eventlessReadersOf = memoizeWeak((machine: AnyStateMachine): readonly Callable[] =>
+  eventlessGuardsOf(machine).filter(readsEventType),
+);
+
+/** Returns the event descriptors of all transitions, including wildcards and the types that eventless guards name. */
 export const eventDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
   const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
-  return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
+  const named = eventlessGuardsOf(machine).filter((fn) => typesComparedIn(fn).length > 0 && readsEventType(fn));
+  const handled = transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event);
+  return [...new Set([...handled, ...named.flatMap(typesComparedIn).filter((type) => !type.startsWith('xstate.'))])];
 });
 
 /** Memoised, because many snapshots share their list of active states. */

@@ -40,9 +40,11 @@ it('names each gap, and accepts only the named ones', async () => {
 });
 
 it('lists the names that exist for a name without a gap', async () => {
-  const { verdict, unmatchedNames } = await search(login, ['variable:failure']);
+  const { verdict, warnings } = await search(login, ['variable:failure']);
   expect(verdict).toBe('unknown');
-  expect(unmatchedNames).toEqual([expect.stringMatching(/^'variable:failure' .*'variable:failures'/)]);
+  expect(warnings.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/^'variable:failure' .*'variable:failures'/),
+  ]);
 });
 
 it('hides no violation, no cut-off and no interruption', async () => {
@@ -71,7 +73,9 @@ it('accepts a closed guard only if some run took a transition', async () => {
   expect((await search(moving, names)).verdict).toBe('holds');
   expect(await search(safeWith({}), names)).toMatchObject({
     verdict: 'unknown',
-    unmatchedNames: [expect.stringContaining('no run took a transition')],
+    warnings: expect.arrayContaining([
+      expect.objectContaining({ message: expect.stringContaining('no run took a transition') }),
+    ]),
   });
 });
 
@@ -84,7 +88,7 @@ it('takes all stages of the search after an accepted gap', async () => {
   const misspelt = counter.provide({ actors: { load: fromPromise(async () => 1) } as never });
   const { verdict, states, runs } = await searchMachine(counter, { allowPassed: true });
   const accepted = await search(misspelt, ['missing:laod'], { allowPassed: true });
-  expect([accepted.verdict, accepted.states, accepted.runs, accepted.unmatchedNames]).toEqual([
+  expect([accepted.verdict, accepted.states, accepted.runs, accepted.warnings[0]]).toEqual([
     verdict,
     states,
     runs,

@@ -188,7 +188,7 @@ it('is stuck although the callback still sends values that the machine only emit
     },
     { cases: { events: { DONE: [{ text: 'a' }] } } },
   );
-  expect(failures).toMatchObject([{ property: 'Ends' }]);
+  expect(failures).toMatchObject([{ property: 'Ends' }, { kind: 'stuck' }]);
 });
 
 it.each<[string, Code]>([

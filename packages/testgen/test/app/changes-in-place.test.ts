@@ -29,16 +29,15 @@ const enqueuing = enqueueActions(({ context, enqueue }) => {
 it.each([
   ['a custom action', change],
   ['enqueueActions', enqueuing],
-])('notes that %s changes the context in place, and passes the strict check', async (_, open) => {
-  const { verdict, warnings, changesInPlace } = await searchMachine(machineWith(open));
-  expect({ verdict, warnings }).toEqual({ verdict: 'holds', warnings: [] });
-  expect(changesInPlace).toEqual([
-    expect.stringContaining('The action "open" of the machine "hall" changes the context field "room" in place'),
-  ]);
-  await checkMachine(machineWith(open), { strict: true });
+])('warns that %s changes the context in place', async (_, open) => {
+  const text = 'The action "open" of the machine "hall" changes the context field "room" in place';
+  expect(await searchMachine(machineWith(open))).toMatchObject({
+    verdict: 'holds',
+    warnings: [{ name: 'in-place:context.room', message: expect.stringContaining(text) }],
+  });
+  await expect(checkMachine(machineWith(open), { strict: true })).rejects.toThrow('fails on 1 warning');
 });
 
-it('has no note for an assign', async () => {
-  const result = await searchMachine(machineWith(assign({ room: { isOpen: true } })));
-  expect(result.changesInPlace).toBeUndefined();
+it('does not warn of an assign', async () => {
+  expect((await searchMachine(machineWith(assign({ room: { isOpen: true } })))).warnings).toEqual([]);
 });

@@ -229,7 +229,7 @@ describe('built-in checks', () => {
       context: ({ input }) => ({ library: (input as { library: never }).library }),
       on: { GO: { actions: assign(({ context }) => seal(Object(context.library))) } },
     });
-    expect((await searchMachine(machine)).verdict).toBe('passed');
+    expect(await searchMachine(machine)).toMatchObject({ verdict: 'unknown', failures: [], gaps: [] });
     expect(await kindsOf(machine, { complete: true })).toEqual([expect.stringContaining('inferred input')]);
     expect(await kindsOf(machine, { cases: { inputs: [{ library: {} }] } })).toEqual(['error']);
   });
@@ -257,7 +257,7 @@ describe('built-in checks', () => {
       }),
     ],
   ])('does not blame the machine for a guessed result that it reads %s', async (_, machine) => {
-    expect((await searchMachine(machine)).verdict).toBe('passed');
+    expect(await searchMachine(machine)).toMatchObject({ verdict: 'unknown', failures: [], gaps: [] });
     expect(await kindsOf(machine, { complete: true })).toEqual([expect.stringContaining('actors["p"].done')]);
     expect(await kindsOf(machine, { cases: { actors: { p: { done: [{}] } } } })).toEqual(['error']);
   });

@@ -17,9 +17,9 @@ const search = (price: (args: { event: { selected: string; byId: Record<string, 
   });
 
 it('takes an id that the record beside it lacks for a guess', async () => {
-  const { verdict, warnings } = await search(({ event }) => (event.byId[event.selected] as { price: number }).price);
-  expect(verdict, warnings.map(({ message }) => message).join()).toBe('holds');
-  expect(warnings.map(({ message }) => message).join()).toContain('an invented value (selected)');
+  const { verdict, doubts } = await search(({ event }) => (event.byId[event.selected] as { price: number }).price);
+  expect(verdict, doubts.map(({ message }) => message).join()).toBe('unknown');
+  expect(doubts.map(({ message }) => message).join()).toContain('an invented value (selected)');
 });
 
 it('reports a key that the code itself expects in a record', async () => {

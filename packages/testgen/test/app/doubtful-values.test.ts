@@ -19,8 +19,8 @@ const typed = (events: Record<string, object>, actors = {}) => ({
 const compile = (code: string) => new Function(`return ${code}`)();
 
 async function outcomeOf(machine: AnyStateMachine, options: Args = {}) {
-  const { verdict, warnings } = await searchMachine(machine, options);
-  return verdict === 'holds' && warnings.some(({ kind }) => kind === 'guess') ? 'warning' : verdict;
+  const { verdict, doubts } = await searchMachine(machine, options);
+  return verdict === 'unknown' && doubts.some(({ kind }) => kind === 'guess') ? 'guess' : verdict;
 }
 
 describe.each(['id', 'sku'])('a field named %s', (name) => {
@@ -38,8 +38,8 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
   ])('of the type %s', (kind, keys) => {
     const cases = typed({ SHOW: objectOf({ [name]: kind }) });
 
-    it('gives a warning for a key that no item has had', async () => {
-      expect(await outcomeOf(cart(keys), { cases })).toBe('warning');
+    it('gives a doubt for a key that no item has had', async () => {
+      expect(await outcomeOf(cart(keys), { cases })).toBe('guess');
     });
 
     it('gives a violation for the key of an item that has gone', async () => {
@@ -48,7 +48,7 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
   });
 
   it.each([
-    ['warning', '!!context.value'],
+    ['guess', '!!context.value'],
     ['violated', 'context.value !== ""'],
   ])('gives "%s" for an empty text and the rule %s', async (outcome, rule) => {
     const SET = { target: 'set', actions: assign({ value: compile(`({ event }) => event.${name}`) }) };
@@ -73,17 +73,17 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
           states: {
             unset: { on: { SET } },
             set: { on: { NEXT: 'later' } },
-            later: { on: { RESET: [{ guard, target: 'unset' }, { target: 'set' }] } },
+            later: { on: { RESET: [{ guard, target: 'unset' }, ...(guard ? [{ target: 'set' }] : [])] } },
           },
         } as never,
         { guards: { isGiven: (_: Args, { text }: Args) => text !== '' } } as never,
       );
 
     it.each<[string, string, unknown]>([
-      ['warning', 'compares it with ""', ({ context }: Args) => context.kept.value !== ''],
-      ['warning', 'does so in a helper', ({ context: { kept } }: Args) => isSet(kept.value)],
+      ['guess', 'compares it with ""', ({ context }: Args) => context.kept.value !== ''],
+      ['guess', 'does so in a helper', ({ context: { kept } }: Args) => isSet(kept.value)],
       [
-        'warning',
+        'guess',
         'gets it as a param',
         { type: 'isGiven', params: ({ context }: Args) => ({ text: context.kept.value }) },
       ],
@@ -94,13 +94,13 @@ describe.each(['id', 'sku'])('a field named %s', (name) => {
       expect(await outcomeOf(guarded(guard), { cases, properties })).toBe(outcome);
     });
 
-    it('gives a warning if the guard of its own event compares it with ""', async () => {
+    it('gives a doubt if the guard of its own event compares it with ""', async () => {
       const isEmpty = compile(`({ event }) => event.${name} === ""`);
       const SET = [
         { guard: isEmpty, target: 'later', actions: keep },
         { target: 'set', actions: keep },
       ];
-      expect(await outcomeOf(guarded(undefined, SET), { cases, properties })).toBe('warning');
+      expect(await outcomeOf(guarded(undefined, SET), { cases, properties })).toBe('guess');
     });
 
     it('gives a violation if the text gets around a guard that the run has passed', async () => {
@@ -134,11 +134,14 @@ it.each([
 });
 
 it.each([
-  ['warning', 'a library', () => z.email().parseAsync('a')],
+  ['guess', 'a library', () => z.email().parseAsync('a')],
   ['violated', 'fetch', () => fetch('/')],
 ])('gives "%s" for a handler that cannot take a plain Error from %s', async (outcome, _, code) => {
   const onError = { target: 'failed', actions: assign({ count: ({ event }: Args) => event.error.issues.length }) };
-  const states = { busy: { invoke: { id: 'job', src: fromPromise(code as never), onError } }, failed: {} };
+  const states = {
+    busy: { invoke: { id: 'job', src: fromPromise(code as never), onDone: 'failed', onError } },
+    failed: {},
+  };
   expect(await outcomeOf(createMachine({ context: {}, initial: 'busy', states } as never))).toBe(outcome);
 });
 
@@ -153,10 +156,10 @@ describe('an event before the one that fills the context', () => {
       states: { waiting: { on: { INIT, ...waiting } }, ready: { on: ready }, closed: {} },
     } as never);
 
-  it('is one warning if the chart waits for that event', async () => {
+  it('is one doubt if the chart waits for that event', async () => {
     expect(await searchMachine(page())).toMatchObject({
-      verdict: 'holds',
-      warnings: [{ firstEvents: ['INIT'], message: expect.stringContaining('before INIT, which sets "api"') }],
+      verdict: 'unknown',
+      doubts: [{ firstEvents: ['INIT'], message: expect.stringContaining('before INIT, which sets "api"') }],
     });
   });
 

@@ -52,7 +52,7 @@ it.each(['assign({})', 'sendParent({ type: "A" })', 'forwardTo("a")'])(
   '%s of another XState is an action',
   async (call) => {
     const other = createRequire(import.meta.url)('../../../../node_modules/xstate/dist/xstate.umd.min.js');
-    expect((await check('', `() => other.${call}`, { other })).warnings).toMatchObject([{ kind: 'returned' }]);
+    expect((await check('', `() => other.${call}`, { other })).defects).toMatchObject([{ kind: 'returned' }]);
   },
 );
 

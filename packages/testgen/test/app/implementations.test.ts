@@ -12,8 +12,11 @@ it.each([
   [invoking('laod'), /actor "laod".*"load"/],
   [{ entry: spawnChild('lod') }, /actor "lod".*"load"/],
   [guarded(not('isOK')), /guard "isOK".*"isOk"/],
-])('is unknown if a missing name resembles an unused implementation (%#)', async (state, gap) => {
-  expect(await check(state)).toMatchObject({ verdict: 'unknown', gaps: [expect.stringMatching(gap)] });
+])('is violated if a missing name resembles an unused implementation (%#)', async (state, text) => {
+  expect(await check(state)).toMatchObject({
+    verdict: 'violated',
+    defects: [{ message: expect.stringMatching(text) }],
+  });
 });
 
 it.each([

@@ -22,9 +22,9 @@ describe('an invented index', () => {
   const isFirst = ({ event }: Args) => event.at === 0;
 
   it('is a guess even if each index within the list takes another branch', async () => {
-    const { failures, warnings } = await search(quiz(isFirst, points), { at: { kind: 'number' } });
+    const { failures, doubts } = await search(quiz(isFirst, points), { at: { kind: 'number' } });
     expect(failures).toEqual([]);
-    expect(warnings[0]?.message).toContain('an invented value (at)');
+    expect(doubts[0]?.message).toContain('an invented value (at)');
   });
 
   it.each([
@@ -48,7 +48,7 @@ describe('an event that names the field which it sets', () => {
 
   it("violates nothing with another field's kind of value", async () => {
     const machine = form(({ context }) => context.name.trim() !== '');
-    expect((await search(machine, fields)).verdict).toBe('holds');
+    expect(await search(machine, fields)).toMatchObject({ verdict: 'unknown', failures: [] });
   });
 
   it('does not excuse a crash on a value of the right kind', async () => {
@@ -71,9 +71,9 @@ it('does not blame a machine for the item of a list whose type is unknown', asyn
       },
     },
   });
-  const { failures, warnings } = await search(machine, { marks: { kind: 'list', item: { kind: 'unknown' } } });
+  const { failures, doubts } = await search(machine, { marks: { kind: 'list', item: { kind: 'unknown' } } });
   expect(failures).toEqual([]);
-  expect(warnings[0]?.message).toContain('an invented value (marks.0)');
+  expect(doubts[0]?.message).toContain('an invented value (marks.0)');
 });
 
 it('does not blame a machine that passes an untyped field on as an event', async () => {
@@ -82,7 +82,7 @@ it('does not blame a machine that passes an untyped field on as an event', async
     invoke: { id: 'child', src: child },
     on: { SET: { actions: sendTo('child', ({ event }: Args) => ({ ...event.inner, name: event.inner.name })) } },
   });
-  const { failures, warnings } = await search(machine, { inner: { kind: 'unknown' } });
+  const { failures, doubts } = await search(machine, { inner: { kind: 'unknown' } });
   expect(failures).toEqual([]);
-  expect(warnings[0]?.message).toContain('an invented value (inner)');
+  expect(doubts[0]?.message).toContain('an invented value (inner)');
 });

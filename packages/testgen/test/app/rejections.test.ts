@@ -32,8 +32,8 @@ const storing = (text: string) => ({
 });
 
 async function outcomeOf(...args: Parameters<typeof searchMachine>) {
-  const { verdict, warnings } = await searchMachine(...args);
-  return verdict === 'holds' && warnings.some(({ kind }) => kind === 'guess') ? 'warning' : verdict;
+  const { verdict, doubts } = await searchMachine(...args);
+  return verdict === 'unknown' && doubts.some(({ kind }) => kind === 'guess') ? 'guess' : verdict;
 }
 
 describe('a promise without onError', () => {
@@ -44,15 +44,15 @@ describe('a promise without onError', () => {
     ['holds', `const c = new AbortController(); const t = setTimeout(() => c.abort()); ${CAUGHT} clearTimeout(t)`],
     ['holds', `const form = new FormData(); form.append("a", input.a); ${CAUGHT}`],
     ['holds', `const query = new URLSearchParams({ a: "1" }).toString(); ${CAUGHT}`],
-    ['warning', `const headers = new Headers({ a: foreign() }); ${CAUGHT}`],
-    ['warning', 'return input.user.name'],
-    ['warning', 'return new Promise((resolve) => setTimeout(() => resolve(input.user)))'],
-    ['warning', 'await Promise.resolve(input.user)'],
-    ['warning', 'return input.items.map((item) => item + 1)'],
-    ['warning', 'return new Promise((resolve) => { new foreign(() => resolve(1)).start(); })'],
-    ['warning', 'try { await fetch("/"); } catch (error) { foreign(error.response?.data, error.message.length); }'],
-    ['warning', 'try { await fetch("/"); } catch (error) { foreign(error.response && error.response.data); }'],
-    ['warning', 'throw new Error("Provide this actor")'],
+    ['guess', `const headers = new Headers({ a: foreign() }); ${CAUGHT}`],
+    ['guess', 'return input.user.name'],
+    ['guess', 'return new Promise((resolve) => setTimeout(() => resolve(input.user)))'],
+    ['guess', 'await Promise.resolve(input.user)'],
+    ['guess', 'return input.items.map((item) => item + 1)'],
+    ['guess', 'return new Promise((resolve) => { new foreign(() => resolve(1)).start(); })'],
+    ['guess', 'try { await fetch("/"); } catch (error) { foreign(error.response?.data, error.message.length); }'],
+    ['guess', 'try { await fetch("/"); } catch (error) { foreign(error.response && error.response.data); }'],
+    ['guess', 'throw new Error("Provide this actor")'],
     ['violated', 'if (!input.user) throw new Error("No user")'],
     ['violated', 'await foreign()'],
     ['violated', 'return foreign()'],
@@ -100,7 +100,7 @@ it.each([
   ['violated', 'error.status === 401 ? undefined : "Refused"'],
   ['violated', 'error.code === "A" ? "a" : error.code === "B" ? "b" : error.code === "C" ? undefined : "d"'],
   ['violated', 'context.user.name'],
-  ['warning', 'TEXTS[error.info.code].text'],
+  ['guess', 'TEXTS[error.info.code].text'],
   ['holds', '"Code " + error.info.code'],
   ['holds', '"Issues: " + error.issues.map((issue) => issue.path.join(".")).join()'],
 ])('gives "%s" if an assignment turns an ApiError into %s', async (outcome, text) => {

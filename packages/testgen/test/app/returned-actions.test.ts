@@ -6,13 +6,13 @@ import { expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, raise, sendParent } from 'xstate';
 import { searchMachine } from '../../src/index.ts';
 
-async function warningsOf(credit: unknown): Promise<string[]> {
+async function defectsOf(credit: unknown): Promise<string[]> {
   const machine = createMachine(
     { id: 'customer', on: { APPLY: { actions: 'credit' } } },
     { actions: { credit: credit as never } },
   );
-  const { warnings } = await searchMachine(machine);
-  return warnings.filter(({ kind }) => kind === 'returned').map(({ message }) => message);
+  const { defects } = await searchMachine(machine);
+  return defects.filter(({ kind }) => kind === 'returned').map(({ message }) => message);
 }
 
 type Args = { event: { id: string } };
@@ -30,8 +30,8 @@ it.each<[string, unknown]>([
   ['a list of actions', () => [assign({})]],
   ['an action of a helper', () => creditOf('1')],
   ['an action in a variable', () => reset],
-])('a check warns of a custom action that returns %s', async (_, credit) => {
-  expect(await warningsOf(credit)).toEqual([expect.stringContaining('of the machine "customer" returns an action')]);
+])('a check reports a custom action that returns %s', async (_, credit) => {
+  expect(await defectsOf(credit)).toEqual([expect.stringContaining('of the machine "customer" returns an action')]);
 });
 
 it.each<[string, unknown]>([
@@ -39,6 +39,6 @@ it.each<[string, unknown]>([
   ['an enqueued action', enqueueActions(({ enqueue }) => enqueue(assign({})))],
   ['enqueue.assign', enqueueActions(({ enqueue }) => enqueue.assign({}))],
   ['a function with the name of an action', () => forwardTo('1')],
-])('a check does not warn of %s', async (_, credit) => {
-  expect(await warningsOf(credit)).toEqual([]);
+])('a check does not report %s', async (_, credit) => {
+  expect(await defectsOf(credit)).toEqual([]);
 });

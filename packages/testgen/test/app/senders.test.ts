@@ -45,30 +45,30 @@ it('sends an event that a state expects after the promise', async () => {
   expect(verdict).toBe('violated');
 });
 
-const WARNED = {
-  verdict: 'passed',
-  warnings: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining('chosen order') })]),
+const DOUBTED = {
+  verdict: 'unknown',
+  doubts: expect.arrayContaining([expect.objectContaining({ message: expect.stringContaining('chosen order') })]),
 };
 
-it('only warns if the promise must end without its event', async () => {
+it('is unknown if the promise must end without its event', async () => {
   const invoke = { onDone: { target: 'end', ...readFile } };
-  expect(await check(invoke, { PROGRESS: update(() => ({ file: { size: 1 } })) })).toMatchObject(WARNED);
+  expect(await check(invoke, { PROGRESS: update(() => ({ file: { size: 1 } })) })).toMatchObject(DOUBTED);
   expect(await check(invoke, { PROGRESS: update(() => ({ count: 1 })) })).toMatchObject({ verdict: 'violated' });
 });
 
-it('only warns if the promise must repeat its event', async () => {
+it('is unknown if the promise must repeat its event', async () => {
   const PROGRESS = [
     { guard: ({ context }: Args) => context.count > 0, target: '.other' },
     update(() => ({ count: 1 })),
   ];
-  expect(await check({}, { PROGRESS }, { properties: [never('other')] })).toMatchObject(WARNED);
+  expect(await check({}, { PROGRESS }, { properties: [never('other')] })).toMatchObject(DOUBTED);
 });
 
-it('only warns if a goal waits for the event', async () => {
+it('is unknown if a goal waits for the event', async () => {
   const properties: AppProperty[] = [
     { name: 'ends', kind: 'leadsTo', when: ({ value }) => value === 'loading', holds: ({ value }) => value === 'end' },
   ];
-  expect(await check({ onDone: undefined }, { PROGRESS: '.end' }, { properties })).toMatchObject(WARNED);
+  expect(await check({ onDone: undefined }, { PROGRESS: '.end' }, { properties })).toMatchObject(DOUBTED);
 });
 
 it('still finds a state that is stuck after a rejection', async () => {

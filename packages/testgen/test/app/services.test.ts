@@ -34,9 +34,9 @@ it.each<[string, unknown, object?]>([
   ['a function', machineWith(({ context }) => context.nextId())],
   ['a nested service', machineWith(({ context }) => context.api.users.current().trim())],
   ['two services', machineWith(({ context }) => context.clock.read() + context.ids.draw())],
-])('passes with a stand-in for %s', async (_, machine, options) => {
+])('goes on with a stand-in for %s', async (_, machine, options) => {
   const { verdict, unreached, bounds, gaps } = await check(machine, options);
-  expect({ verdict, unreached, gaps }).toEqual({ verdict: 'passed', unreached: [], gaps: [] });
+  expect({ verdict, unreached, gaps }).toEqual({ verdict: 'unknown', unreached: [], gaps: [] });
   expect(bounds.join()).toMatch(/Services that got a stand-in.*input\./);
 });
 
@@ -50,10 +50,10 @@ it.each<[string, object, object?]>([
   ['a property', {}, { properties: never('c') }],
   ['an error', { entry: assign({ size: ({ context }: Args) => context.made.body.head.size }) }],
   ['a stuck state', stuck],
-])('only warns of %s behind a stand-in', async (_, last, options) => {
-  const { failures, warnings } = await check(machineWith(makeId, undefined, last), options);
+])('has only a doubt about %s behind a stand-in', async (_, last, options) => {
+  const { failures, doubts } = await check(machineWith(makeId, undefined, last), options);
   expect(failures).toEqual([]);
-  expect(warnings.map(({ message }) => message).join()).toContain('the stand-in for input.lib');
+  expect(doubts.map(({ message }) => message).join()).toContain('the stand-in for input.lib');
 });
 
 it('reports a violation that needs no stand-in', async () => {

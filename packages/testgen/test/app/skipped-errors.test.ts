@@ -37,13 +37,13 @@ it.each([
   'closeIfOpen(context.link); foreign(context.link.id)',
   'if (context.isOpen) foreign(); context.link.close()',
   'if (context.link.isOpen) foreign()',
-])('warns of %s, and does not run it', async (code) => {
+])('reports %s, and does not run it', async (code) => {
   expect(throwsUnderXState(actionOf(code))).toBe(true);
   foreign.mockClear();
-  const { verdict, warnings, properties } = await searchMachine(machineWith(actionOf(code)));
-  expect(warnings).toMatchObject([{ kind: 'error', steps: [{ send: { type: 'CLOSE' } }] }]);
-  expect(warnings[0]?.message).toMatch(/"hangUp" .* context\.link,/);
-  expect([verdict, properties[0]]).toMatchObject(['holds', { verdict: 'holds', isBrokenInWarning: true }]);
+  const { verdict, defects, properties } = await searchMachine(machineWith(actionOf(code)));
+  expect(defects).toMatchObject([{ kind: 'error', steps: [{ send: { type: 'CLOSE' } }] }]);
+  expect(defects[0]?.message).toMatch(/"hangUp" .* context\.link,/);
+  expect([verdict, properties[0]]).toMatchObject(['violated', { verdict: 'violated' }]);
   expect(foreign).not.toHaveBeenCalled();
 });
 
@@ -65,26 +65,24 @@ it.each([
   '(context.link ?? { close: foreign }).close()',
   'let { link } = context; if (!link) link = { close: foreign }; link.close()',
   'foreign({ ...context.link })',
-])('does not warn of %s', async (code) => {
+])('does not report %s', async (code) => {
   expect(throwsUnderXState(actionOf(code))).toBe(false);
-  const { warnings, properties } = await searchMachine(machineWith(actionOf(code)));
-  expect(warnings).toEqual([]);
+  const { defects, properties } = await searchMachine(machineWith(actionOf(code)));
+  expect(defects).toEqual([]);
   expect(properties[0]).toEqual({ name: 'No errors are thrown', verdict: 'holds', caveat: '1 action did not run' });
 });
 
 const hangUp = actionOf('context.link.close()');
 
 it('finds a part that becomes null later, although no guard reads it', async () => {
-  const { warnings } = await searchMachine(
-    machineWith(hangUp, { DROP: { actions: assign({ link: null }) } }, { link }),
-  );
-  expect(warnings).toMatchObject([{ steps: [{ send: { type: 'DROP' } }, { send: { type: 'CLOSE' } }] }]);
+  const { defects } = await searchMachine(machineWith(hangUp, { DROP: { actions: assign({ link: null }) } }, { link }));
+  expect(defects).toMatchObject([{ steps: [{ send: { type: 'DROP' } }, { send: { type: 'CLOSE' } }] }]);
 });
 
 it('finds a part of an event', async () => {
   const cases = { events: { CLOSE: [{ user: { id: 1 } }, { user: null }] } };
-  const { warnings } = await searchMachine(machineWith(actionOf('foreign(event.user.id)')), { cases });
-  expect(warnings).toMatchObject([{ steps: [{ send: { user: null } }] }]);
+  const { defects } = await searchMachine(machineWith(actionOf('foreign(event.user.id)')), { cases });
+  expect(defects).toMatchObject([{ steps: [{ send: { user: null } }] }]);
 });
 
 it.each<[string, unknown]>([
@@ -103,10 +101,10 @@ it.each<[string, unknown]>([
       on: { CLOSE: { actions: hangUp } },
     } as never),
   ],
-])('does not warn if %s', async (_, machine) => {
-  expect((await searchMachine(machine as never)).warnings).toEqual([]);
+])('does not report it if %s', async (_, machine) => {
+  expect((await searchMachine(machine as never)).defects).toEqual([]);
 });
 
 it('can be turned off with the rule', async () => {
-  expect((await searchMachine(machineWith(hangUp), { ignore: ['error'] })).warnings).toEqual([]);
+  expect((await searchMachine(machineWith(hangUp), { ignore: ['error'] })).defects).toEqual([]);
 });

@@ -54,16 +54,16 @@ it('gives no stand-in for an actor that the machine starts too late', async () =
     expect((await searchMachine(child(reads, b))).verdict).toBe('violated');
 });
 
-it('only warns if code crashes on the state of a stand-in', async () => {
+it('is unknown if code crashes on the state of a stand-in', async () => {
   const machine = child(assign({ id: ({ system }: Args) => system.get('auth').getSnapshot().context.user.id }));
-  expect(await searchMachine(machine)).toMatchObject({ failures: [], warnings: [{ kind: 'guess' }] });
+  expect(await searchMachine(machine)).toMatchObject({ failures: [], doubts: [{ kind: 'guess' }] });
 });
 
-it('only warns if a machine needs an optional actor', async () => {
+it('is unknown if a machine needs an optional actor', async () => {
   const input = { kind: 'object', fields: new Map([['boss', { shape: { kind: 'actor' }, optional: true }]]) };
   const cases = { types: { input, events: new Map(), actors: new Map(), notes: [] } } as never;
   expect(await searchMachine(child(readsBoss), { cases })).toMatchObject({
-    verdict: 'holds',
-    warnings: [{ kind: 'guess' }],
+    verdict: 'unknown',
+    doubts: [{ kind: 'guess' }],
   });
 });

@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, raise, sendParent } from 'xstate';
 import { checkMachine, checkRun, searchMachine } from '../../src/index.ts';
 
@@ -73,7 +73,6 @@ it.each<[string, object]>([
 });
 
 it.each<[string, object]>([
-  ['should go on', handlers({ onDone: store, onError: 'idle' })],
   ['outside the check', handlers({ onError: { actions: sendParent({ type: 'FAILED' }) } })],
   [
     'an invented value',
@@ -87,9 +86,9 @@ it.each<[string, object]>([
       on: { BACK: { guard: ({ event }: Args) => btoa(event.code) === 'c2VzYW1l', target: 'idle' } },
     }),
   ],
-])('only warns of a stuck state, and says "%s"', async (text, config) => {
-  const warnings = [{ kind: 'stuck', message: expect.stringContaining(text) }];
-  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'holds', warnings });
+])('doubts that a state is stuck, and says "%s"', async (text, config) => {
+  const doubts = [{ kind: 'stuck', message: expect.stringContaining(text) }];
+  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'unknown', doubts });
 });
 
 const is = (role: string) => ({ guard: ({ context }: Args) => context.role === role, target: 'door' });
@@ -101,17 +100,30 @@ const routed = (routing: object, on: object = { ADMIN: enter('admin'), GUEST: en
 });
 
 it.each<[string, object]>([
-  ['eventless exits', routed({ always: is('admin') })],
+  ['an onDone without a target', handlers({ onDone: store, onError: 'idle' })],
+  ['no onDone', handlers({ onDone: undefined, onError: 'idle' })],
+  ['only eventless exits', routed({ always: is('admin') })],
+])('finds a stuck state with %s', async (_, config) => {
+  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'violated', failures: [{ kind: 'stuck' }] });
+});
+
+it('doubts that a choice is stuck on an invented value', async () => {
+  const config = routed({ always: is('admin') }, { AS: enter(({ event }: Args) => event.role) });
+  expect(await searchMachine(machineOf(config))).toMatchObject({ verdict: 'unknown', doubts: [{ kind: 'stuck' }] });
+});
+
+it.each<[string, object]>([
+  ['eventless exits and other work', routed({ always: is('admin'), on: { NOTE: store } })],
+  ['eventless exits of a region', { type: 'parallel', states: { main: routed({ always: is('admin') }), side: {} } }],
   ['an exit on an event', routed({ on: { GO: is('admin'), NOTE: store } })],
   ['a timer', routed({ after: { 5: is('admin') } })],
   ['a callback', routed({ invoke: { src: fromCallback(() => {}) }, always: is('admin') })],
   ['a final substate', routed({ initial: 'end', states: { end: { type: 'final' } }, onDone: is('admin') })],
 ])('warns of a dead end with %s', async (_, config) => {
-  const { verdict, warnings, properties } = await searchMachine(machineOf(config));
+  const { verdict, warnings } = await searchMachine(machineOf(config));
   expect(verdict).toBe('holds');
-  expect(warnings).toMatchObject([{ kind: 'stuck', property: 'No state is stuck' }]);
+  expect(warnings).toMatchObject([{ kind: 'stuck', name: 'dead-end:routing' }]);
   expect(warnings[0]?.steps[0]).toMatchObject({ send: { type: 'GUEST' } });
-  expect(properties.filter((each) => each.isBrokenInWarning)).toMatchObject([{ name: 'No state is stuck', verdict }]);
 });
 
 it.each<[string, object, boolean?]>([
@@ -154,20 +166,18 @@ it('passes the run of a stuck state after the fix, and can ignore the rule', asy
   expect((await searchMachine(machineOf(chart({})), { ignore: ['stuck'] })).verdict).toBe('holds');
 });
 
-it('passes a strict check with a warning about guards that never pass again', async () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+it('fails a strict check with guards that never pass again, until the cases accept them', async () => {
   const states = {
     trying: { entry: count, on: { FAIL: 'failed' } },
     failed: { on: { RETRY: { guard: hasTries, target: 'trying' } } },
   };
-  const { warnings } = await checkMachine(machineOf({ initial: 'trying', states }), { strict: true });
-  expect(warnings).toMatchObject([{ kind: 'stuck', passesStrict: true, message: expect.stringContaining('no guard') }]);
-  expect(warn).toHaveBeenCalledOnce();
+  const machine = machineOf({ initial: 'trying', states });
+  await expect(checkMachine(machine, { strict: true })).rejects.toThrow(/fails on 1 warning.*'dead-end:failed'/s);
+  await checkMachine(machine, { strict: true, cases: { accept: ['dead-end:failed'] } });
 });
 
-it('fails a strict check with a warning about an actor that has ended, also if its state has only guarded exits', async () => {
+it('names an actor that has ended, also if its state has only guarded exits', async () => {
   const BACK = { guard: () => page.isOnline, target: 'idle' };
   const machine = machineOf(handlers({ onDone: BACK }, { on: { BACK } }));
-  await expect(checkMachine(machine, { strict: true })).rejects.toThrow(/fails on 1 warning.*after its actor/s);
+  await expect(checkMachine(machine)).rejects.toThrow(/Unknown: .*after its actor/s);
 });

@@ -17,7 +17,14 @@ describe('a rejection with a plain Error', () => {
       context: {},
       initial: 'a',
       states: {
-        a: { invoke: { id: 'job', src: fromPromise(code), onDone: 'c', onError: [{ target: 'b', ...onError }, 'c'] } },
+        a: {
+          invoke: {
+            id: 'job',
+            src: fromPromise(code),
+            onDone: 'c',
+            onError: [{ target: 'b', ...onError }, ...('guard' in onError ? ['c'] : [])],
+          },
+        },
         b,
         c: {},
       },
@@ -100,8 +107,8 @@ describe('a deliberate throw', () => {
     ['a schema', ({ event }) => z.uuid().parse(event.name)],
     ['a test that no sample passes', ({ event }) => demand([...event.name].reverse().join('') === 'sesame')],
     ['a look-up', ({ context, event }) => demand(context.known[event.name])],
-  ])('on an invented value is one warning, with %s', async (_, use) => {
-    expect(await search(use)).toMatchObject({ verdict: 'holds', warnings: [{ kind: 'guess' }] });
+  ])('on an invented value is one doubt, with %s', async (_, use) => {
+    expect(await search(use)).toMatchObject({ verdict: 'unknown', doubts: [{ kind: 'guess' }] });
   });
 
   it.each<[string, (args: Args) => unknown]>([
@@ -117,8 +124,8 @@ describe('a deliberate throw', () => {
   });
 
   it.each<[string, string, (args: Args) => unknown]>([
-    ['holds', 'a schema', ({ context }) => z.object({ name: z.uuid(), n: z.number() }).parse(context)],
-    ['holds', 'a test of its format', ({ context }) => demand(btoa(context.name) === 'c2VzYW1l')],
+    ['unknown', 'a schema', ({ context }) => z.object({ name: z.uuid(), n: z.number() }).parse(context)],
+    ['unknown', 'a test of its format', ({ context }) => demand(btoa(context.name) === 'c2VzYW1l')],
     ['violated', 'a test of its absence', ({ context }) => demand(!context.name)],
   ])('on a stored input gives "%s" with %s', async (verdict, _, use) => {
     const context = ({ input }: Args) => ({ name: input.name, n: 1 });
@@ -128,7 +135,7 @@ describe('a deliberate throw', () => {
 
   it('is a precondition on a member of a union, and a violation on a case', async () => {
     const members = ['a', ''].map((value) => ({ kind: 'literal', value }));
-    expect((await search(needsName, { kind: 'union', members })).verdict).toBe('holds');
+    expect((await search(needsName, { kind: 'union', members })).verdict).toBe('unknown');
     expect((await search(needsName, undefined, { events: { A: [{ name: '' }] } })).verdict).toBe('violated');
   });
 });

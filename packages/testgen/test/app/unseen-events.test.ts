@@ -18,7 +18,7 @@ const chart = (states: object, rest = {}): AnyStateMachine =>
 
 const EDIT = { actions: assign({ isEdited: true }) };
 const editor = (saving: object, rest = {}) =>
-  chart({ editing: { on: { EDIT, SAVE: 'saving' } }, saving, bad: {} }, rest);
+  chart({ editing: { on: { EDIT, SAVE: 'saving' } }, saving, bad: {} }, { context: { isEdited: false }, ...rest });
 const KEPT: AppProperty = {
   name: 'kept',
   kind: 'step',

@@ -38,6 +38,7 @@ const machineOf = (idle: object, context: unknown = {}, more: object = {}): AnyS
   } as never);
 const search = (machine: AnyStateMachine, options: AppOptions = {}) =>
   searchMachine(machine, {
+    ignore: ['stuck'],
     outside: machine.events.filter((type) => ['GO', 'SET', 'ALSO'].includes(type)),
     properties: [{ name: 'Never hit', kind: 'always', holds: ({ value }) => value !== 'hit' }],
     ...options,

@@ -76,8 +76,8 @@ describe('a computed key', () => {
   const cart = formOf({ UPDATE: SET, ADD, CLEAN, PAY }, { items: [], note: '' }, { paid: {} });
 
   it('gets values of the kind that its field holds', async () => {
-    const { failures, warnings } = await search(cart);
-    expect([...failures, ...warnings].map(({ message }) => message).join()).not.toContain('filter');
+    const { failures, doubts } = await search(cart);
+    expect([...failures, ...doubts].map(({ message }) => message).join()).not.toContain('filter');
   });
 
   it('gets any value of its cases', async () => {

@@ -4,8 +4,8 @@ import { type AnyStateMachine, assign, createMachine, fromPromise, setup } from 
 import { App } from '../../src/app/model/app.ts';
 import type { AppProperty } from '../../src/app/model/options.ts';
 import { searchApp } from '../../src/check/check.ts';
-import { checkMachine, searchMachine } from '../../src/findings/check-machine.ts';
 import { DEFAULT_WORK } from '../../src/check/work.ts';
+import { checkMachine, searchMachine } from '../../src/findings/check-machine.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each machine has its own context
 type Context = Record<string, any>;

@@ -107,7 +107,7 @@ it('shares a fixed amount of work among the states that only guards leave', asyn
   const app = new App(createMachine({ context: { n: 0 }, initial: 'hall', states: { hall, ...states } } as never), {});
   await searchInStages(app, new CheckProgress({ ...DEFAULT_WORK, all: 0, chart: 8_000, model: 0, random: 0 }));
   const take = vi.spyOn(app.main, 'take');
-  expect(findStuckStates(app).warnings).toEqual([]);
+  expect(findStuckStates(app).findings).toEqual([]);
   const steps = take.mock.calls.length;
   expect(steps).toBeGreaterThan(10_000);
   expect(steps).toBeLessThan(40_000);

@@ -179,7 +179,7 @@ async function check(subject: Subject, oracle: Oracle, limits: object = {}): Pro
   const { plan } = subject;
   const { property, unseenIn } = stepRecorder(subject);
   const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
-  const { verdicts, failures, warnings, bounds } = await search(subject, { properties, ...limits });
+  const { verdicts, failures, doubts, warnings, bounds } = await search(subject, { properties, ...limits });
   const faults = falseAlarms(plan, oracle, failures);
   // `growing.ts` judges a verdict within bounds.
   if (bounds.some((each) => each.startsWith('Small model'))) return { verdicts, faults };
@@ -191,7 +191,7 @@ async function check(subject: Subject, oracle: Oracle, limits: object = {}): Pro
     const run = oracle.violation(rule, rule.kind === 'sometimes' ? Infinity : plan.options.maxEvents);
     if (rule.kind === 'sometimes' ? !run : run) faults.push(`missed: ${json(rule)} in ${json(run ?? 'all runs')}`);
   }
-  const isQuiet = warnings.length === 0 && !bounds.some((each) => each.includes('a way out'));
+  const isQuiet = doubts.length + warnings.length === 0 && !bounds.some((each) => each.includes('a way out'));
   if (isQuiet && verdicts.get('No state is stuck') === 'holds') faults.push(...missedStuckStates(plan, oracle));
   const error = verdicts.get('No errors are thrown') === 'holds' && oracle.violation(undefined, plan.options.maxEvents);
   return { verdicts, faults: error ? [...faults, `missed: an error in ${json(error)}`] : faults };

@@ -37,12 +37,12 @@ async function outcomeOf({ kind, size, events, rule }: ReturnType<typeof randomN
   const on = Object.fromEntries(events.map((type) => [type, { actions: assign(compile(UPDATES[type])) }]));
   const shape = { kind: 'object', fields: new Map([[name, { shape: { kind }, optional: false }]]) };
   const types = { events: new Map(events.map((type) => [type, shape])), actors: new Map(), notes: [] };
-  const { verdict, properties, warnings } = await searchMachine(createMachine({ context: { items }, on }), {
+  const { verdict, properties, doubts } = await searchMachine(createMachine({ context: { items }, on }), {
     cases: { types } as never,
     properties: [{ name: 'Rule', kind: 'always', holds: compile(rule) }],
     maxEvents: 3,
   });
-  return { verdict, verdicts: properties.map((each) => each.verdict).join(), kinds: warnings.map(({ kind }) => kind) };
+  return { verdict, verdicts: properties.map((each) => each.verdict).join(), kinds: doubts.map(({ kind }) => kind) };
 }
 
 export async function compareNames(plan: ReturnType<typeof randomNames>) {

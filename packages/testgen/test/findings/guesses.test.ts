@@ -3,7 +3,7 @@
 import { appendFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assertEvent, assign, createMachine, fromPromise, raise, sendParent } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
 import { describeAppFailure } from '../../src/app/search/describe.ts';
@@ -17,7 +17,7 @@ const chart = (states: object, context = {}): AnyStateMachine =>
   createMachine({ context, initial: 'a', states: { b: {}, ...states } } as never);
 const check = (machine: AnyStateMachine, options: AppOptions = {}) =>
   searchLoadedMachine(machine, { module: 'none.js', name: 'chart' }, options);
-const warning = (kind: string, text: string) => [{ kind, message: expect.stringContaining(text) }];
+const finding = (kind: string, text: string) => [{ kind, message: expect.stringContaining(text) }];
 const readTitle = assign(({ context }: Args) => ({ title: context.note.title }));
 
 describe('an error on an empty id', () => {
@@ -31,21 +31,18 @@ describe('an error on an empty id', () => {
   const events = new Map([['OPEN', { kind: 'object', fields: new Map([['orderId', { shape, optional: false }]]) }]]);
   const cases = { types: { events, actors: new Map(), notes: [] } } as never;
 
-  it('is a warning that names the guess', async () => {
+  it('is a doubt that names the guess', async () => {
     expect(await check(order(), { cases })).toMatchObject({
-      verdict: 'holds',
-      warnings: warning('guess', 'an empty text (orderId)'),
+      verdict: 'unknown',
+      doubts: finding('guess', 'an empty text (orderId)'),
     });
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    await checkMachine(order(), { cases });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('events["OPEN"]')]]);
+    await expect(checkMachine(order(), { cases })).rejects.toThrow('events["OPEN"]');
   });
 
   it('does not hide a longer run that needs no guess', async () => {
-    const { failures, warnings } = await check(order({ CLEAR: { actions: assign({ id: '' }) } }), { cases });
+    const { failures, doubts } = await check(order({ CLEAR: { actions: assign({ id: '' }) } }), { cases });
     expect(failures).toMatchObject([{ steps: ['OPEN', 'CLEAR', 'PAY'].map((type) => ({ send: { type } })) }]);
-    expect(warnings).toEqual([]);
+    expect(doubts).toEqual([]);
   });
 
   it('is a violation if the cases have that id', async () => {
@@ -74,9 +71,9 @@ describe('an error on a value that only its type allows', () => {
     ['an empty list', 'names', { kind: 'list', item: text }, ({ event }) => event.names[0].length],
     ['an invented text', 'sku', text, ({ event }) => PRICES[event.sku].net],
     ['a text', 'raw', text, ({ event }) => JSON.parse(event.raw)],
-  ])('is a warning for %s', async (_, field, shape, use) => {
-    const warnings = warning('guess', `an invented value (${field})`);
-    expect(await search(field, shape, use)).toMatchObject({ verdict: 'holds', warnings });
+  ])('is a doubt for %s', async (_, field, shape, use) => {
+    const doubts = finding('guess', `an invented value (${field})`);
+    expect(await search(field, shape, use)).toMatchObject({ verdict: 'unknown', doubts });
   });
 
   it.each<[string, object, (args: Args) => unknown]>([
@@ -90,7 +87,7 @@ describe('an error on a value that only its type allows', () => {
     ['wei', text, ({ event }) => BigInt(`${event.wei}n`)],
     ['file', { kind: 'object', fields: new Map() }, ({ event }) => URL.createObjectURL(event.file)],
   ])('is no violation if a built-in function refuses each invented %s', async (field, shape, use) => {
-    expect(await search(field, shape, use)).toMatchObject({ failures: [], warnings: warning('guess', 'events["GO"]') });
+    expect(await search(field, shape, use)).toMatchObject({ failures: [], doubts: finding('guess', 'events["GO"]') });
   });
 
   it.each<[string, (args: Args) => unknown]>([
@@ -134,7 +131,7 @@ it('takes an untyped result for a guess if a later step throws only with it', as
   };
   const a = { invoke: { id: 'create', src: fromPromise(async () => 0), onDone } };
   const result = await check(chart({ a, b: { on: { PAY: { actions: assign(pay) } } } }));
-  expect(result).toMatchObject({ failures: [], warnings: warning('guess', 'actors["create"].done') });
+  expect(result).toMatchObject({ failures: [], doubts: finding('guess', 'actors["create"].done') });
 });
 
 it('blames no value that only leads to the transition that throws', async () => {
@@ -146,7 +143,7 @@ it('blames no value that only leads to the transition that throws', async () => 
 it('blames no value for an error that quotes each value', async () => {
   const use = ({ event }: Args) => [event.error.code, assertEvent(event, 'xstate.error.actor')];
   const invoke = { id: 'job', src: fromPromise(() => fetch('/')), onError: { actions: assign({ use }) } };
-  expect(await check(chart({ a: { invoke } }))).toMatchObject({ verdict: 'violated', warnings: [] });
+  expect(await check(chart({ a: { invoke } }))).toMatchObject({ verdict: 'violated', doubts: [] });
 });
 
 it('is a violation if code throws on an id that the context has had', async () => {
@@ -158,12 +155,12 @@ it('is a violation if code throws on an id that the context has had', async () =
   expect((await check(machine)).failures).toMatchObject([{ steps: [{ send: { id: 'x' } }, { send: { id: 'x' } }] }]);
 });
 
-it('passes if a guess ends only a part of the runs', async () => {
+it('has no gap if a guess ends only a part of the runs', async () => {
   const plugins = new Map();
   const machine = chart({ a: { on: { GO: 'b', USE: { actions: assign({ name: () => plugins.get('main').name }) } } } });
-  const { verdict, bounds } = await check(machine);
-  expect([verdict, bounds.join()]).toEqual(['passed', expect.stringContaining('Runs end where')]);
-  expect((await check(machine, { complete: true })).verdict).toBe('unknown');
+  const { gaps, bounds } = await check(machine);
+  expect([gaps, bounds.join()]).toEqual([[], expect.stringContaining('Runs end where')]);
+  expect((await check(machine, { complete: true })).gaps).toHaveLength(1);
 });
 
 describe('an error on data that the check cannot invent', () => {
@@ -173,32 +170,32 @@ describe('an error on data that the check cannot invent', () => {
   });
   const types = { events: new Map(), actors: new Map(), notes: [] };
 
-  it('is a warning for two dates, and the machine starts with repaired ones', async () => {
+  it('is a doubt for two dates, and the machine starts with repaired ones', async () => {
     const format = (text: string) => new Date(`${text}T00:00Z`).toISOString();
     const entry = assign(({ context }: Args) => ({ days: Object.values<string>(context.range).map(format) }));
     const machine = chart({ a: { entry, on: { GO: 'b' } } }, ({ input }: Args) => ({ range: input }));
     const cases = { types: { ...types, input: objectOf('string', 'p', 'q') } } as never;
-    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', '(p, q)') });
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'unknown', doubts: finding('guess', '(p, q)') });
   });
 
-  it('is a warning for a field of the type any', async () => {
+  it('is a doubt for a field of the type any', async () => {
     const onDone = { target: 'b', actions: assign(({ event }: Args) => structuredClone(event.output)) };
     const a = { invoke: { id: 'load', src: fromPromise(async () => 0), onDone } };
     const cases = { types: { ...types, actors: new Map([['load', { done: objectOf('unknown', 'note') }]]) } } as never;
     expect((await check(chart({ a, b: { on: { GO: { actions: readTitle } } } }), { cases })).failures).toEqual([]);
   });
 
-  it('is a warning for a text that must name an entry of a table', async () => {
+  it('is a doubt for a text that must name an entry of a table', async () => {
     const NOTES = [{ code: 'plan', title: 'Plan' }];
     const pick = assign(({ event }: Args) => ({ note: NOTES.find(({ code }) => btoa(code) === btoa(event.name)) }));
     const machine = chart({ a: { on: { GO: { target: 'b', actions: [pick, readTitle] } } } });
     const cases = { types: { ...types, events: new Map([['GO', objectOf('string', 'name')]]) } } as never;
-    expect(await check(machine, { cases })).toMatchObject({ verdict: 'holds', warnings: warning('guess', '(name)') });
+    expect(await check(machine, { cases })).toMatchObject({ verdict: 'unknown', doubts: finding('guess', '(name)') });
   });
 
-  it('is a warning after an action that the app provides later', async () => {
+  it('is a doubt after an action that the app provides later', async () => {
     const machine = chart({ a: { entry: 'restore', on: { GO: { actions: readTitle } } } });
-    expect(await check(machine)).toMatchObject({ failures: [], warnings: warning('guess', 'provide restore') });
+    expect(await check(machine)).toMatchObject({ failures: [], doubts: finding('guess', 'provide restore') });
   });
 });
 
@@ -223,7 +220,7 @@ it('blames an assignment for an error that an unset variable does not cause', as
 it('does not blame an assignment for a setting that the environment lacks', async () => {
   const size: Args = process.env.SYNOD_UNSET_SIZE;
   const GO = { actions: assign({ cell: () => Array.from<unknown, Args>({ length: size }, () => ({ x: 0 }))[0].x }) };
-  expect(await check(chart({ a: { on: { GO } } }))).toMatchObject({ failures: [], warnings: warning('guess', 'size') });
+  expect(await check(chart({ a: { on: { GO } } }))).toMatchObject({ failures: [], doubts: finding('guess', 'size') });
 });
 
 it('does not blame an assignment for a registry that the app has not filled', async () => {
@@ -231,7 +228,7 @@ it('does not blame an assignment for a registry that the app has not filled', as
   const GO = { actions: assign({ name: () => plugins.get('main').name }) };
   expect(await check(chart({ a: { on: { GO } } }))).toMatchObject({
     verdict: 'unknown',
-    warnings: warning('guess', 'plugins'),
+    doubts: finding('guess', 'plugins'),
   });
 });
 
@@ -246,12 +243,12 @@ it.each<[string, () => Promise<unknown>, string]>([
   expect((await check(machine, { cases: { actors: { job: { fail: ['no'] } } } })).verdict).toBe('violated');
 });
 
-it('warns if a raised event would break the machine from outside', async () => {
+it('is unknown if a raised event would break the machine from outside', async () => {
   const on = { SHOW: { actions: readTitle } };
   const LOAD = { actions: [assign({ note: { title: 'a' } }), raise({ type: 'SHOW' })] };
   const machine = chart({ a: { on: { ...on, LOAD } } }, { note: null });
-  expect(await check(machine)).toMatchObject({ verdict: 'holds', warnings: warning('guess', 'if SHOW') });
-  expect((await check(machine, { outside: ['LOAD'] })).warnings).toEqual([]);
+  expect(await check(machine)).toMatchObject({ verdict: 'unknown', doubts: finding('guess', 'if SHOW') });
+  expect((await check(machine, { outside: ['LOAD'] })).doubts).toEqual([]);
 });
 
 it('warns of an assignment that calls out', async () => {
@@ -261,7 +258,7 @@ it('warns of an assignment that calls out', async () => {
     return {};
   });
   const machine = chart({ a: { on: { GO: { actions } } } });
-  expect((await check(machine)).warnings).toMatchObject(warning('effect', 'really runs'));
+  expect((await check(machine)).warnings).toMatchObject(finding('effect', 'really runs'));
 });
 
 it('reports code that throws in two transitions once, and without generated ids', async () => {
@@ -311,7 +308,7 @@ describe('a spawned actor', () => {
       createMachine({ context: ({ spawn }: Args) => ({ child: spawn(child, { id: 'child' }) }) }),
     );
     const listed = await check(createMachine({ invoke: { id: 'child', src: child } }));
-    expect(result).toMatchObject({ failures: [], warnings: listed.warnings });
+    expect(result).toMatchObject({ failures: [], doubts: listed.doubts });
     expect(result.assumptions).toContainEqual({
       kind: 'values',
       text: 'Guessed samples on which code throws were left out; give cases for',
@@ -322,10 +319,10 @@ describe('a spawned actor', () => {
   it.each([
     ['system id', ({ spawn, event }: Args) => spawn(idle, { systemId: event.name })],
     ['logic', ({ spawn, event }: Args) => spawn(`${event.name}`, { id: 'child' })],
-  ])('causes only a warning if its %s is an invented text', async (_, start) => {
-    const { failures, warnings } = await check(spawning(start), options);
+  ])('causes only a doubt if its %s is an invented text', async (_, start) => {
+    const { failures, doubts } = await check(spawning(start), options);
     expect(failures).toEqual([]);
-    expect(warnings).toContainEqual(expect.objectContaining(warning('guess', 'invented name of an actor')[0]));
+    expect(doubts).toContainEqual(expect.objectContaining(finding('guess', 'invented name of an actor')[0]));
   });
 
   it('causes a violation if its fixed system id is taken', async () => {

@@ -45,7 +45,7 @@ it.each([
     "TYPE { text: 'b' } arrives",
     ...end,
   ]);
-  expect({ ...result, warnings: [] }).toMatchObject(await searchMachine(machine, { cases }));
+  expect({ ...result, warnings: [], findingNames: [] }).toMatchObject(await searchMachine(machine, { cases }));
   expect(result.verdict).toBe('holds');
   expect((await check(machine, { ignore: [kind] })).warnings).toEqual([]);
 });

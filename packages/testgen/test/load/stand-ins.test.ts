@@ -102,9 +102,9 @@ describe('a violation', () => {
       '',
     ],
   ])('is a guess if it rests on a stand-in through %s', async (_, config, head) => {
-    const { failures, warnings } = await search({ 'm.ts': moduleOf(config, head), 'own.ts': own });
+    const { failures, doubts } = await search({ 'm.ts': moduleOf(config, head), 'own.ts': own });
     expect(failures).toEqual([]);
-    expect(warnings.map(({ message }) => message).join()).toContain('the stand-in for kit');
+    expect(doubts.map(({ message }) => message).join()).toContain('the stand-in for kit');
   });
 
   it.each([
@@ -113,14 +113,14 @@ describe('a violation', () => {
     ['limit === 3', false],
   ])('is a guess only for the names that export * takes from a stand-in: %s', async (test, isGuess) => {
     const head = "import { limit, Platform as Os } from './all'; const isIos = Os.OS === 'ios';";
-    const { failures, warnings } = await search({
+    const { failures, doubts } = await search({
       'm.ts': moduleOf(guarded(test), head),
       'all.ts': "export * from './native'; export * from './limit';",
       'native.ts': "export * from 'kit';",
       'limit.ts': 'export const limit = 3;',
     });
     expect(failures).toHaveLength(isGuess ? 0 : 1);
-    expect(warnings.some(({ message }) => message.includes('the stand-in for kit'))).toBe(isGuess);
+    expect(doubts.some(({ message }) => message.includes('the stand-in for kit'))).toBe(isGuess);
   });
 
   it('is certain if only other code uses the stand-in', async () => {

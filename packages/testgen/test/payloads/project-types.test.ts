@@ -88,10 +88,10 @@ it.each([
   'Derived',
 ])('names an unresolved type, and takes a violation that rests on it for a guess: %s', async (events) => {
   const head = `${MISSING} interface Derived extends Method { type: 'PICK' }`;
-  const { failures, warnings, assumptions } = await search(moduleOf(head, events));
+  const { failures, doubts, assumptions } = await search(moduleOf(head, events));
   expect(assumptions.find(({ text }) => text.includes('resolved'))?.places).toEqual([{ name: 'Method' }]);
   expect(failures).toEqual([]);
-  expect(warnings.map(({ message }) => message).join()).toContain('a guess for Method');
+  expect(doubts.map(({ message }) => message).join()).toContain('a guess for Method');
 });
 
 it('reports a violation that does not rest on the unresolved type', async () => {

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { appFolder } from '@synod/test-support/app-folder';
-import { expect, it, vi } from 'vitest';
-import { checkMachine, searchMachine } from '../../src/index.ts';
+import { expect, it } from 'vitest';
+import { searchMachine } from '../../src/index.ts';
 import { loadMachine } from '../../src/load/machine.ts';
 import { loadTypes } from '../../src/payloads/types/machine.ts';
 
@@ -39,7 +39,7 @@ export const machine = createMachine({ entry: ${action} });`;
   },
 );
 
-it('passes a strict check in spite of a warning that needs such a payload', async () => {
+it('is unknown if an error needs such a payload', async () => {
   const source = `
 import { assign, createMachine, setup } from 'xstate';
 const link = setup({ types: {} as { events: { type: 'SET'; url: string } } }).createMachine({
@@ -49,9 +49,5 @@ export const machine = createMachine({ context: ({ spawn }) => ({ link: spawn(li
   const file = join(appFolder({ 'page.ts': source }), 'page.ts');
   const { machine } = await loadMachine(file);
   const cases = { types: await loadTypes(file, machine) };
-  vi.spyOn(console, 'warn').mockImplementation(() => {});
-  expect(await checkMachine(machine, { cases, strict: true })).toMatchObject({
-    verdict: 'holds',
-    warnings: [{ kind: 'guess', passesStrict: true }],
-  });
+  expect(await searchMachine(machine, { cases })).toMatchObject({ verdict: 'unknown', doubts: [{ kind: 'guess' }] });
 });

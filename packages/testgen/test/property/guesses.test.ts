@@ -1,6 +1,6 @@
 /** @module-tag slow */
 
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromCallback, fromPromise, sendTo, stopChild } from 'xstate';
 import { type ExploreOptions, explore, type MachineProperty, propertyTest } from '../../src/index.ts';
 
@@ -32,23 +32,23 @@ describe('an empty id', () => {
   const PICK = { kind: 'object', fields: new Map([['id', { shape: { kind: 'string' }, optional: false }]]) };
   const typed = { properties, values: { types: { events: new Map([['PICK', PICK]]), actors: new Map() } as never } };
 
-  it('is a warning that names the cases to give', async () => {
+  it('is a doubt that names the cases to give', async () => {
     expect(await run(picker(), typed)).toMatchObject({
       failures: [],
-      warnings: [
+      doubts: [
         expect.stringContaining('"Finds" is violated with an empty text (id); give real values as the cases events'),
       ],
     });
   });
 
   it('is found after a timer too', async () => {
-    const { failures, warnings } = await run(picker({ on: {}, after: { 100: 'open' } }), typed);
-    expect([failures.length, warnings?.length]).toEqual([0, 1]);
+    const { failures, doubts } = await run(picker({ on: {}, after: { 100: 'open' } }), typed);
+    expect([failures.length, doubts?.length]).toEqual([0, 1]);
   });
 
   it('is a violation if it is one of the cases', async () => {
-    const { failure, warnings } = await run(picker(), { properties, values: { events: { PICK: [{ id: '' }] } } });
-    expect([failure?.steps.length, warnings]).toEqual([2, undefined]);
+    const { failure, doubts } = await run(picker(), { properties, values: { events: { PICK: [{ id: '' }] } } });
+    expect([failure?.steps.length, doubts]).toEqual([2, undefined]);
   });
 
   it('is no guess in the context of a starting point', async () => {
@@ -58,34 +58,35 @@ describe('an empty id', () => {
 
   it('neither hides a run without it, nor returns when that run is shrunk', async () => {
     const options = { ...typed, properties: always(({ isLost, picks }) => !isLost && picks < 4), length: 20 };
-    const { failure, warnings } = await run(picker(), options);
-    expect([failure?.steps.at(-1)?.context, warnings]).toEqual([{ picks: 4 }, undefined]);
+    const { failure, doubts } = await run(picker(), options);
+    expect([failure?.steps.at(-1)?.context, doubts]).toEqual([{ picks: 4 }, undefined]);
     const again = await run(picker(), { ...options, runs: 1, path: failure?.path ?? '' });
     expect(again.failure?.steps).toEqual(failure?.steps);
   });
 
-  it('lets propertyTest pass, which prints the warning', async () => {
-    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-    await propertyTest(picker(), { ...QUICK, ...typed });
-    expect(warn.mock.calls).toEqual([[expect.stringMatching(/^synod: Warning: .* an empty text/)]]);
-    warn.mockRestore();
+  it('fails propertyTest, until the cases accept it', async () => {
+    await expect(propertyTest(picker(), { ...QUICK, ...typed })).rejects.toMatchObject({
+      code: 'NOTHING_JUDGED',
+      message: expect.stringMatching(/Unknown: .* an empty text.*'guess:rule:Finds'/s),
+    });
+    await propertyTest(picker(), { ...QUICK, properties, values: { ...typed.values, accept: ['guess:rule:Finds'] } });
   });
 });
 
-it('an empty registry is a warning, and no pass if the machine cannot go on', async () => {
+it('an empty registry is a doubt, and no pass if the machine cannot go on', async () => {
   const registry = new Map<string, { size: number }>();
   const reader = createMachine({
     context: { size: 0 },
     on: { PING: {}, READ: { actions: assign({ size: () => (registry.get('a') as { size: number }).size }) } },
   });
-  expect(await run(reader)).toMatchObject({ failures: [], warnings: [expect.stringContaining('still empty')] });
+  expect(await run(reader)).toMatchObject({ failures: [], doubts: [expect.stringContaining('still empty')] });
   await expect(propertyTest(reader, QUICK)).rejects.toMatchObject({
     code: 'NOTHING_JUDGED',
     message: expect.stringContaining('The machine fails with "registry" still empty'),
   });
 });
 
-it('an inferred value on which code throws is a warning', async () => {
+it('an inferred value on which code throws is a doubt', async () => {
   const machine = createMachine({
     context: { rows: [] as { id: string; size: number }[], size: 0, count: 0 },
     on: {
@@ -97,8 +98,8 @@ it('an inferred value on which code throws is a warning', async () => {
       },
     },
   });
-  const { failures, warnings } = await run(machine);
-  expect([failures, warnings]).toEqual([[], [expect.stringContaining('events["LOAD"]')]]);
+  const { failures, doubts } = await run(machine);
+  expect([failures, doubts]).toEqual([[], [expect.stringContaining('events["LOAD"]')]]);
 });
 
 const loader = (load: () => Promise<unknown>) =>
@@ -107,14 +108,10 @@ const loader = (load: () => Promise<unknown>) =>
     states: { loading: { invoke: { src: fromPromise(load), onDone: 'ready' } }, ready: {} },
   });
 
-it('a rejection that the code cannot produce is a warning, unless it has cases', async () => {
+it('a rejection that the code cannot produce is no finding, unless it has cases', async () => {
   const machine = loader(async () => 1);
   const explored = await run(machine);
-  expect(explored).toMatchObject({
-    failures: [],
-    warnings: [expect.stringContaining('a failure of the actor of loading')],
-  });
-  expect(explored.gaps).toBeUndefined();
+  expect([explored.failures, explored.doubts, explored.gaps]).toEqual([[], undefined, undefined]);
   const values = { actors: { '0.(machine).loading': { fail: [new Error('no')] } } };
   expect((await run(machine, { values })).failure?.kind).toBe('error');
 });
@@ -152,8 +149,8 @@ describe("a callback's events", () => {
     });
 
   it('are a guess in an order that its code rules out', async () => {
-    const { failures, warnings } = await search({ states: { a: { on: { DATA: 'ok', END: 'bad' } }, ok: {}, bad: {} } });
-    expect([failures, warnings]).toEqual([[], [expect.stringMatching(/END.*which no callback can send then/)]]);
+    const { failures, doubts } = await search({ states: { a: { on: { DATA: 'ok', END: 'bad' } }, ok: {}, bad: {} } });
+    expect([failures, doubts]).toEqual([[], undefined]);
   });
 
   it('do not hide a violation that needs none of them', async () => {

@@ -63,7 +63,7 @@ export class AppMember extends MachineModel<MemberInput> {
     const entity = place && 'entity' in place ? place : undefined;
     const name = entity ? `${entity.entity}/${entity.id}` : (actor?.address ?? '');
     const appId = actor ? actorOf(name as Address) : name || machine.id;
-    super(machine, { appId, reachesReplaced: true, allowsOpaque: true, constants });
+    super(machine, { appId, reachesReplaced: true, allowsOpaque: true, constants, guards: payloads.options?.guards });
     this.name = name;
     this.node = actor ? nodeOf(this.name as Address) : this.name;
     this.isEntity = entity !== undefined;

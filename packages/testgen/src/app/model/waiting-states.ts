@@ -36,7 +36,8 @@ export const transitionsOf = ({ transitions, always = [] }: AnyStateNode): reado
 const hasTarget = ({ target }: AnyTransitionDefinition): boolean => !!target?.length;
 
 /** A region may rest for good while the others go on. */
-const isInRegion = ({ parent }: AnyStateNode): boolean => !!parent && (parent.type === 'parallel' || isInRegion(parent));
+const isInRegion = ({ parent }: AnyStateNode): boolean =>
+  !!parent && (parent.type === 'parallel' || isInRegion(parent));
 
 const resultEventsOf = (id: string) => [`xstate.done.actor.${id}`, `xstate.error.actor.${id}`];
 

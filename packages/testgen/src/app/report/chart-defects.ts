@@ -128,7 +128,11 @@ export function usedNamesOf(
     kind === 'actor'
       ? [...invocationsOf(machine), ...spawned.map(({ ref }) => ref)].map(({ src }) => src)
       : stateNodesOf(machine.root)
-          .flatMap((state) => [...state.entry, ...state.exit, ...transitionsOf(state).flatMap(({ actions }) => actions)])
+          .flatMap((state) => [
+            ...state.entry,
+            ...state.exit,
+            ...transitionsOf(state).flatMap(({ actions }) => actions),
+          ])
           .map((action) => (typeof action === 'object' ? asRecord(action).type : action));
   return new Set(names.filter((name): name is string => typeof name === 'string' && !name.startsWith('xstate.')));
 }

@@ -23,7 +23,8 @@ export function withFindings(app: App, result: AppResult, found: readonly AppFin
   const listed = (grade: AppFinding['grade']) =>
     open.filter(
       (each, at) =>
-        each.grade === grade && (each.cause === undefined || at === open.findIndex(({ cause }) => cause === each.cause)),
+        each.grade === grade &&
+        (each.cause === undefined || at === open.findIndex(({ cause }) => cause === each.cause)),
     );
   const judge = (rule: Rule): Rule => {
     const own = found.filter(({ property }) => property === rule.name);

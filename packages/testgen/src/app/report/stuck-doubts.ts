@@ -65,6 +65,16 @@ export const inventedCauseOf = (app: App, run: TakenRun, avoids: (other: TakenRu
 const originalOf = (node: AnyStateNode, { ref }: WaitingState['actor']): AnyStateNode =>
   stateNodesOf((ref.logic as AnyStateMachine).root).find(({ id }) => id === node.id) ?? node;
 
+/** Returns the parts of its context that the guards of a waiting state's exits read. */
+export function valuesReadByExits({ wait, actor }: WaitingState): readonly unknown[] {
+  const reads = exitsOf({ ...wait, node: originalOf(wait.node, actor) })
+    .flatMap(({ guard }) => functionsIn(actor.ref.logic as AnyStateMachine, { guard, actions: [] }))
+    .flatMap(({ fn }) => [...summaryOf(fn).reads.keys()]);
+  return reads
+    .filter((read) => read.name.startsWith('0.context.') && !reads.some(({ parent }) => parent === read))
+    .map((read) => read.resolve([{ context: actor.snapshot.context }]));
+}
+
 const NOT_RUN = 'An action that was not run may lead on.';
 
 /** Says why the app may take a transition that the search for a way out could not. `coverage` is that of the search. */

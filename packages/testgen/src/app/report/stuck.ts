@@ -14,18 +14,19 @@ import { guessOfService } from '../guesses/services.ts';
 import { guessOfUnresolvedType } from '../guesses/unresolved-types.ts';
 import type { App } from '../model/app.ts';
 import { AppCoverage } from '../model/coverage.ts';
-import { isInStages } from '../model/limits.ts';
 import { findingName, nameOfGuess, nameOfViolation } from '../model/finding-names.ts';
+import { isInStages } from '../model/limits.ts';
 import type { AppFailure, AppFinding } from '../model/result.ts';
 import type { AppState, AppTransition } from '../model/state.ts';
 import { MAX_WAITING } from '../model/waiting-runs.ts';
 import { exitsOf, NO_STUCK_STATES, type Wait, type WaitingState, waitingStatesIn } from '../model/waiting-states.ts';
 import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from '../search/confirm.ts';
+import { isSameValue } from '../search/describe.ts';
 import { AIDED, type Goal } from '../search/goals.ts';
 import { noWays, searchWayOut } from '../search/lookahead.ts';
 import { repeatsUnderXState } from '../search/real-run.ts';
 import { runEndOf } from '../steps/properties.ts';
-import { doubtAboutExits, doubtAboutRun, inventedCauseOf } from './stuck-doubts.ts';
+import { doubtAboutExits, doubtAboutRun, inventedCauseOf, valuesReadByExits } from './stuck-doubts.ts';
 
 /** How many states are searched for a way out of one state. */
 const MAX_STATES = 200;
@@ -79,7 +80,13 @@ export function findStuckStates(
       const name = findingName('dead-end', wait.node.id);
       findings.push({ name, grade: 'warning', message: `${message} ${advice}`, ...shared });
     } else if (doubt)
-      findings.push({ name: nameOfGuess(violation), grade: 'unknown', property, message: `${message} ${doubt}`, ...shared });
+      findings.push({
+        name: nameOfGuess(violation),
+        grade: 'unknown',
+        property,
+        message: `${message} ${doubt}`,
+        ...shared,
+      });
     else {
       const explanation = explainProperty([], violation, () => runEndOf(app, lastOf(run), undefined));
       failures.push({ name: nameOfViolation(violation), ...violation, ...explanation, ...shared });
@@ -193,7 +200,12 @@ class StuckSearch {
     const doubt = doubtAboutRun(app, waiting, run) ?? (coverage && doubtAboutExits(app, waiting, coverage));
     if (doubt || wait.invoke) return { wait, run, doubt };
     const isFree = (other: TakenRun) => this.#search(lastOf(other).state).result !== 'stuck';
-    const invented = inventedCauseOf(app, run, isFree);
+    const decides = (other: TakenRun) => {
+      const there = this.#waitingIn(lastOf(other).state);
+      return there !== undefined && !isSameValue(valuesReadByExits(there), valuesReadByExits(waiting));
+    };
+    // A choice may have a branch for each value that the app really produces.
+    const invented = inventedCauseOf(app, run, (other) => (wait.mustLeave && decides(other)) || isFree(other));
     return { wait, run, doubt: invented && `That rests on ${guessOfValue(invented, []).text}.` };
   }
 }

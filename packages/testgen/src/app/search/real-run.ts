@@ -63,6 +63,7 @@ class RealMember {
     this.#run = new MachineRun(member.machine, undefined, {
       clock,
       wholeApp: member.wholeApp,
+      openGuards: member.openGuards,
       inspect: (event) => this.#listener(event),
     });
   }

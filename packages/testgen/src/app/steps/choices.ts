@@ -9,6 +9,7 @@ import {
 import type { EventObject } from 'xstate';
 import { parseFunction, propertyKeyName } from '../../code/source.ts';
 import { stimulusOf } from '../../explore/stimuli.ts';
+import { schemasOf } from '../../payloads/options.ts';
 import { eventTypesOf } from '../../payloads/sent-events.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { sendStepsOf } from '../../steps/step.ts';
@@ -17,7 +18,13 @@ import { asRecord } from '../../values/as-record.ts';
 import { valueText } from '../../values/cycles.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { withActorPaths } from '../../values/refs.ts';
-import { eventDescriptorsOf, hasEventless, typesTaken, typesUnhandled } from '../../world/unhandled.ts';
+import {
+  eventDescriptorsOf,
+  eventlessReadersOf,
+  hasEventless,
+  typesTaken,
+  typesUnhandled,
+} from '../../world/unhandled.ts';
 import { addOverhead, OVERHEAD } from '../../world/work.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import type { App } from '../model/app.ts';
@@ -146,7 +153,7 @@ export function variantsOf(app: App, state: AppState, member: AppMember, step: A
   const input = (member.hasGuardStubs || draws > 1) && inputOfStep(app, state, step);
   if (!world || !input) return [step];
   if (member.hasGuardStubs)
-    app.assumptions.add('code', 'Named guards that are missing or constant may give either result.');
+    app.assumptions.add('code', 'Guards that are missing, or that the cases name, may give either result.');
   return member.guardResults(world, input).flatMap((guards) => {
     const guarded = guards ? { ...step, guards } : step;
     const hasDraws = draws > 1 && member.draws(world, { ...input, guards });
@@ -213,9 +220,20 @@ const assume = ({ app, actor }: ActorInState, title: string): void =>
   app.assumptions.add('code', title, titleOfActor(actor), actor.ref);
 
 function unhandledStepsOf(at: ActorInState): readonly AppStep[] {
-  if (at.actor.kind === 'machine') return outsideEventsOf(at, typesUnhandled);
+  if (at.actor.kind === 'machine')
+    return outsideEventsOf(at, (states) => [...typesUnhandled(states), ...declaredForEventless(at)]);
   // `stepsOfActor` lists the cases in every state.
   return hasCases(at.member, at.actor, 'relay') ? [] : inferredRelaysOf(at, typesUnhandled);
+}
+
+/** An eventless guard that reads the type of the event can handle any declared one. */
+function declaredForEventless({ member, actor }: ActorInState): readonly string[] {
+  const { machine, payloads } = member;
+  if (actor.path !== '' || eventlessReadersOf(machine).length === 0) return [];
+  const declared = [...(payloads.options?.types?.events.keys() ?? []), ...Object.keys(schemasOf(machine).events ?? {})];
+  return [...new Set(declared)].filter(
+    (type) => !type.startsWith('xstate.') && !fits(eventDescriptorsOf(machine))(type),
+  );
 }
 
 function outsideEventsOf(at: ActorInState, typesOf: typeof typesTaken): readonly AppStep[] {

@@ -4,18 +4,20 @@ import { isCallable } from '../../code/source.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { hasOnlyOwnErrors } from '../../summary/own-errors.ts';
 import { canReject } from '../../summary/rejections.ts';
+import { showsStreamError } from '../../summary/stream-errors.ts';
 import { summaryOf } from '../../summary/summary.ts';
 import type { LazySubjectState } from '../../world/world.ts';
 import { parentIn } from '../model/member.ts';
 
 /**
- * Whether an actor without cases can fail. Most observables, such as timers and DOM events, never do. A handler for
- * the error shows that an actor can, even if its code cannot: that code may be a placeholder for `provide`.
- * A transaction can fail outside its code.
+ * Whether an actor without cases can fail. Most observables, such as timers and DOM events, never do, so their code
+ * must show it. A handler for the error shows that an actor can, even if its code cannot: that code may be a
+ * placeholder for `provide`. A transaction can fail outside its code.
  */
 export function canFail(actor: PureActorState, world: LazySubjectState): boolean {
   const code = codeOfLogic(actor.ref.logic);
   if (actor.kind === 'other' || isSqlActor(actor.ref.logic) || hasErrorHandler(actor, world)) return true;
+  if (actor.kind === 'observable' || actor.kind === 'events') return isCallable(code) && showsStreamError(code);
   return actor.kind === 'promise' && (!isCallable(code) || canReject(code));
 }
 
