@@ -1,18 +1,11 @@
 import { type CheckConfiguration, SynodError } from '@synod/protocol';
-import {
-  explainedBy,
-  mergeNotes,
-  NO_WARNINGS,
-  notesOfModel,
-  type Roles,
-  type SettingNote,
-} from '@synod/protocol/internal/verify';
+import { checkModelSettings, isRefusal, NO_WARNINGS, type Roles, withRoles } from '@synod/protocol/internal/verify';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { counterexampleOf } from './counterexample.ts';
 import { configurationOfSearch, mergeDraws } from './draws.ts';
 import type { CheckOptions } from './options.ts';
 import type { Normaliser } from './reduce/normaliser.ts';
-import { ASSERTIONS, type CheckResult, type PropertyResult, type StopReason } from './result.ts';
+import { ASSERTIONS, type CheckResult, type PropertyResult, type StopReason, TIME_STANDS_STILL } from './result.ts';
 import { judgeEventually } from './search/eventually.ts';
 import { ancestorStates, appendViolatingStep, type ModelPath, retracePath } from './search/path.ts';
 import { type SearchTarget, StateSearch } from './search/search.ts';
@@ -37,7 +30,7 @@ const NONE = Number.POSITIVE_INFINITY;
 
 /**
  * Explores every schedule of a configuration.
- * @throws SynodError `MODEL_INVALID` for an inconsistent configuration, `PROPERTY_INVALID` for a property of an unknown
+ * @throws SynodError `MODEL_INVALID` for a wrong setting, `PROPERTY_INVALID` for a property of an unknown
  * kind, `PROPERTY_FAILED` for a property that throws, `PROTOCOL_IMPURE` for a role that invokes or spawns actors,
  * `CHECK_OPTIONS` for invalid options.
  */
@@ -78,7 +71,7 @@ class CheckRun {
   readonly #options: CheckOptions;
   readonly #searchOf: (draw: number) => SoundSearch;
   readonly #findings: AuditFindings = { warnings: [], fixed: [] };
-  readonly #notes: readonly SettingNote[];
+  readonly #roles: Roles;
   #search: SoundSearch;
   #draw = 0;
   /** The combined result of the draws before the current one. */
@@ -90,6 +83,7 @@ class CheckRun {
   constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions) {
     checkOptions('check', options, OPTIONS);
     this.#configuration = configuration;
+    this.#roles = roles;
     this.#options = options;
     const { draws = 1, strict, order } = options;
     if (!Number.isInteger(draws) || draws < 1)
@@ -98,8 +92,8 @@ class CheckRun {
       throw new SynodError('CHECK_OPTIONS', 'Random walks never reach a second draw; use another search, or one draw.');
     this.#searchOf = (draw) =>
       new SoundSearch(configurationOfSearch(configuration, { draw, strict }), roles, options, this.#findings);
-    this.#notes = notesOfModel(configuration, roles);
-    this.#search = explainedBy(this.#notes, 'MODEL_INVALID', () => this.#searchOf(0));
+    checkModelSettings(configuration, roles);
+    this.#search = withRoles(roles, () => this.#searchOf(0));
   }
 
   get #space(): StateSpace {
@@ -121,7 +115,7 @@ class CheckRun {
   /** Runs one slice of the search. Returns false when the search has ended. */
   slice(isEnough?: IsEnough): boolean {
     const advance = () => withPatchedGlobals(() => this.#search.advance());
-    if (!explainedBy(this.#notes, 'MODEL_INVALID', advance) && !this.#startNextDraw()) return false;
+    if (!withRoles(this.#roles, advance) && !this.#startNextDraw()) return false;
     const { maxStates = NONE, maxMemoryMb = 2_048, signal, stopAtFirst = false } = this.#options;
     const { maxSeconds = this.#runner instanceof RandomWalk && maxStates === NONE ? 10 : NONE } = this.#options;
     const { isTesting, bytes, violations } = this.#search;
@@ -162,14 +156,33 @@ class CheckRun {
 
   result(): CheckResult {
     const { warnings, fixed } = this.#findings;
-    const last = withPatchedGlobals(() => this.#resultOfDraw());
-    const notes = mergeNotes(this.#notes, this.#earlier?.notes, this.#search.notes);
+    const last = withRoles(this.#roles, () => withPatchedGlobals(() => this.#resultOfDraw()));
+    const merged = this.#earlier ? mergeDraws(this.#earlier, last) : last;
     return {
-      ...(this.#earlier ? mergeDraws(this.#earlier, last) : last),
+      ...merged,
+      properties: this.#withFindings(merged.properties),
       ...(fixed.length > 0 && { fixed, draws: this.#draw + 1 }),
       ...(warnings.length > 0 && { warnings }),
-      ...(notes.length > 0 && { notes }),
     };
+  }
+
+  /** Lets the warnings and the fixed time decide the verdicts. */
+  #withFindings(properties: readonly PropertyResult[]): readonly PropertyResult[] {
+    const { warnings, fixed } = this.#findings;
+    const { strict } = this.#options;
+    const lacksTime = fixed.some(({ value }) => value === 'time') && !this.#configuration.accept?.includes('time');
+    const judged = properties.map((each): PropertyResult => {
+      // A run that was found is possible at any time. That none was found may be due to the time.
+      const isOpen = lacksTime && !each.trace && each.verdict !== 'unknown';
+      return isOpen ? { ...each, verdict: 'unknown', message: TIME_STANDS_STILL } : each;
+    });
+    const { name, kind } = NO_WARNINGS;
+    const hasRun = judged.some((each) => each.name === name && each.trace);
+    if (hasRun || !warnings.some((each) => strict || isRefusal(each))) return judged;
+    const message = strict
+      ? 'there is a warning'
+      : 'the runtime would refuse a message; "strict" finds a run that sends it';
+    return [...judged.filter((each) => each.name !== name), { name, kind, verdict: 'violated', message }];
   }
 
   #resultOfDraw(): CheckResult {

@@ -5,4 +5,4 @@ export { configurationOfSearch } from './draws.ts';
 export { type ActorStep, type ExploredRun, Explorer, type RunStep } from './explore.ts';
 export type { CheckProgress } from './options.ts';
 export type { RecheckOptions } from './recheck.ts';
-export { ASSERTIONS, type PropertyResult } from './result.ts';
+export { ASSERTIONS, type PropertyResult, TIME_STANDS_STILL } from './result.ts';

@@ -3,7 +3,6 @@ import {
   type FaultOptions,
   LINEARIZABILITY,
   NO_WARNINGS,
-  type SettingNote,
   withFaults,
   withMutant,
 } from '@synod/protocol/internal/verify';
@@ -34,8 +33,6 @@ export interface RecheckResult {
   readonly violation: string | undefined;
   /** The extent of the search, in one sentence. */
   readonly covered: string;
-  /** Settings of the model that are unknown, misshapen or unused. Absent if there are none. */
-  readonly notes?: readonly SettingNote[];
 }
 
 const MIN_STATES = 500_000;
@@ -73,12 +70,11 @@ export async function recheck(specification: Specification, options: RecheckOpti
   const fixed = result.fixed ? ', for one draw of the random numbers and the time' : '';
   const covered = `"${property}" in model ${model} with ${nodes} node${nodes === 1 ? '' : 's'}: ${describeExtent(result, search.order)}${fixed}.`;
   const violated = result.properties.find(({ verdict }) => verdict === 'violated');
-  const notes = result.notes && { notes: result.notes };
-  if (violated) return { violation: describeViolation(violated), covered, ...notes };
+  if (violated) return { violation: describeViolation(violated), covered };
   const { verdict, kind, message } = named(result.properties, 'property', property);
   if (verdict === 'unknown' && (message || result.stopped === 'memory' || kind === 'sometimes'))
     throw nothingRechecked(`"${property}" was not judged: ${message ?? 'the search ended too early'}`);
-  return { violation: undefined, covered, ...notes };
+  return { violation: undefined, covered };
 }
 
 /** Removes the other properties, so that another bug neither ends the search nor fails the test. */

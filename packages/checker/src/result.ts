@@ -1,4 +1,4 @@
-import type { ProtocolWarning, SettingNote } from '@synod/protocol/internal/verify';
+import type { ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { Counterexample } from './counterexample.ts';
 import type { FixedValue } from './space/dependence.ts';
 import type { GrowingField } from './space/growth.ts';
@@ -52,12 +52,13 @@ export interface CheckResult {
   readonly fixed?: readonly FixedValue[];
   /** With `fixed`: the number of searches, each with other values. The counts are their sums. */
   readonly draws?: number;
-  /** Messages that the runtime would lose or change, and steps that are not pure. Absent if there are none. */
+  /** Messages that the runtime would lose or change, steps that are not pure, and an unused `symmetry`, if any. */
   readonly warnings?: readonly ProtocolWarning[];
-  /** Settings of the model that are unknown, misshapen or unused. Absent if there are none. */
-  readonly notes?: readonly SettingNote[];
   readonly properties: readonly PropertyResult[];
 }
 
 /** The property name under which failed assertions of machines are reported. */
 export const ASSERTIONS = 'Assertions of the machines';
+
+/** The reason for the verdict `unknown` if a model depends on the time, and does not accept `time`. */
+export const TIME_STANDS_STILL = 'a step depends on the time, which never passes in a search';

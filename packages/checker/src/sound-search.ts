@@ -1,6 +1,6 @@
 import { type CheckConfiguration, isSynodError, SynodError } from '@synod/protocol';
 import { canonical } from '@synod/protocol/internal/values';
-import { type Roles, type SettingNote, settingNote } from '@synod/protocol/internal/verify';
+import { addWarning, isAccepted, type Roles } from '@synod/protocol/internal/verify';
 import type { CheckOptions } from './options.ts';
 import { Normaliser } from './reduce/normaliser.ts';
 import { isLiveness, type StateSpaceReductions, soundReductions } from './reduce/sound-reductions.ts';
@@ -22,8 +22,7 @@ export class SoundSearch {
   runner!: StateSearch | RandomWalk;
   /** The work of the searches that were given up. `distinct` is the largest number that one has reached. */
   readonly abandoned = { searches: 0, states: 0, machineSteps: 0, faults: 0, distinct: 0 };
-  /** Why the search gave up the model's `symmetry`, if it did. */
-  readonly notes: SettingNote[] = [];
+  readonly #findings: AuditFindings;
   #options: CheckOptions;
   readonly #spaceOf: (precision: KeyPrecision) => StateSpace;
   #reductions!: StateSpaceReductions;
@@ -38,6 +37,7 @@ export class SoundSearch {
   constructor(configuration: CheckConfiguration, roles: Roles, options: CheckOptions, findings: AuditFindings) {
     const { memo = 1_000_000, engineOf, order } = options;
     this.#options = options;
+    this.#findings = findings;
     this.#spaceOf = (precision) => new StateSpace(configuration, roles, { memo, engineOf, precision, findings });
     this.space = this.#spaceOf(order === 'walk' ? 'references' : 'value');
     this.#start();
@@ -156,8 +156,9 @@ export class SoundSearch {
   }
 
   #withoutSymmetry(why: string): void {
-    const text = `was not used, because ${why}; the verdicts come from a search without it`;
-    this.notes.push(settingNote('SETTING_UNUSED', 'model', 'symmetry', text));
+    const message = `"symmetry" of the model was not used, because ${why}; the verdicts come from a search without it.`;
+    const warning = { code: 'SETTING_UNUSED', subject: 'symmetry', message };
+    if (!isAccepted(this.space.configuration, warning)) addWarning(this.#findings.warnings, warning);
     this.#symmetry = undefined;
     this.#options = { ...this.#options, symmetry: false };
     this.space = this.#spaceOf('value');

@@ -100,7 +100,7 @@ describe('a model with crashStop', () => {
     });
     const part = check(configuration, roles);
     const whole = check(configuration, roles, { symmetry: false });
-    expect(part.notes).toBeUndefined();
+    expect(part.warnings).toBeUndefined();
     expect(part.distinct).toBeLessThan(whole.distinct / 5);
     expect(part.properties[0]?.verdict).toBe('violated');
     expect(part.properties[0]?.trace?.steps).toHaveLength(whole.properties[0]?.trace?.steps.length as number);
@@ -109,11 +109,8 @@ describe('a model with crashStop', () => {
   it.each<[string, Partial<CheckConfiguration>]>([
     ['"duplicating" network', { network: { order: 'duplicating' } }],
     ['"faults.restarts"', { faults: { crashes: 1, restarts: true } }],
-  ])('has no effect beside %s, and gets a note', (setting, more) => {
+  ])('is refused beside %s', (setting, more) => {
     const both = model(['a', 'b'], { ...more, within: (nodes) => logsOf(nodes).every((log) => log.length < 12) });
-    const { crashStop: _, ...without } = both;
-    const { notes, distinct } = check(both, roles);
-    expect(notes).toMatchObject([{ code: 'SETTING_UNUSED', message: expect.stringContaining(setting) }]);
-    expect(distinct).toBe(check(without, roles).distinct);
+    expect(() => check(both, roles)).toThrow(setting);
   });
 });

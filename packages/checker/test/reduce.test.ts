@@ -196,7 +196,7 @@ describe('symmetry of what a model asks', () => {
   ])('searches without symmetry for %s, and says so', (_, label, more) => {
     const configuration = election(3, more);
     expect(summary(configuration, roles, {})).toEqual(summary(configuration, roles, { symmetry: false }));
-    expect(check(configuration, roles, { stopAtFirst: true, strict: true }).notes).toEqual([
+    expect(check(configuration, roles, { stopAtFirst: true, strict: true }).warnings).toEqual([
       {
         code: 'SETTING_UNUSED',
         subject: 'symmetry',
@@ -215,12 +215,12 @@ describe('symmetry of what a model asks', () => {
       timerMayFire: ({ actor }) => actor === 'voter@n2',
       properties: [],
     });
-    const { distinct, notes } = check(configuration, rolesWith(timed as never));
-    expect([distinct, notes?.[0]?.message]).toEqual([2, expect.stringContaining('"timerMayFire" tells')]);
+    const { distinct, warnings } = check(configuration, rolesWith(timed as never));
+    expect([distinct, warnings?.[0]?.message]).toEqual([2, expect.stringContaining('"timerMayFire" tells')]);
   });
 
   it('keeps symmetry for functions that treat all nodes alike', () => {
-    const { notes, restarts } = check(
+    const { warnings, restarts } = check(
       election(3, {
         faults: { partitions: 1 },
         requestMayCome: ({ to }, _, { inFlight }) => inFlight.every((each) => each.to !== to),
@@ -238,7 +238,7 @@ describe('symmetry of what a model asks', () => {
       }),
       roles,
     );
-    expect([notes, restarts]).toEqual([undefined, undefined]);
+    expect([warnings, restarts]).toEqual([undefined, undefined]);
   });
 
   it('tests only swaps of five nodes, and says so', () => {

@@ -1,4 +1,5 @@
-import type { ProtocolWarning, SettingNote } from '@synod/protocol/internal/verify';
+import { stringLiteral } from '@synod/protocol/internal/values';
+import { isRefusal, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, EXIT, paint } from '@synod/terminal/output';
 
@@ -15,27 +16,32 @@ export const verdictLine = (verdict: Verdict, bounds: readonly (string | false |
 
 interface Warned {
   readonly warnings?: readonly (ProtocolWarning & { readonly seed?: number })[];
-  readonly notes?: readonly SettingNote[];
 }
 
-/** The notes on the settings of a model or simulation, one on each line. `place` names it, if there are several. */
-export const describeNotes = (notes: readonly SettingNote[] = [], place?: string): string[] =>
-  notes.map(
-    ({ code, message }) =>
-      `${paint('yellow', 'note', process.stdout)} ${forTerminal(`${code}${place ? ` (${place})` : ''}: ${message}`)}`,
-  );
+/** The warnings about a protocol and its refused messages, one on each line, and their names. */
+export function describeWarnings({ warnings = [] }: Warned, more: readonly string[] = []): string[] {
+  const names = [...more, ...warnings.map(({ code, subject }) => `${code}:${subject}`)].map(stringLiteral);
+  const advice = `To accept a finding, add its name to what "configure" returns: accept: [${names.join(', ')}]`;
+  return [
+    ...warnings.map((warning) => {
+      const { code, message, seed } = warning;
+      const mark = isRefusal(warning) ? paint('red', '✗', process.stdout) : paint('yellow', 'warning', process.stdout);
+      return `${mark} ${forTerminal(`${code}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`)}`;
+    }),
+    ...(names.length > 0 ? [paint('dim', forTerminal(advice), process.stdout)] : []),
+  ];
+}
 
-/** The warnings about a protocol and the notes on its settings, one on each line. */
-export const describeWarnings = ({ warnings = [], notes }: Warned): string[] => [
-  ...warnings.map(
-    ({ code, message, seed }) =>
-      `${paint('yellow', 'warning', process.stdout)} ${forTerminal(`${code}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`)}`,
-  ),
-  ...describeNotes(notes),
-];
+/** The number of warnings, for the verdict's line. */
+export function countWarnings({ warnings = [] }: Warned): string | false {
+  const { length } = warnings.filter((each) => !isRefusal(each));
+  return length > 0 && countWithNoun(length, 'warning');
+}
 
-/** The numbers of warnings and notes, for the verdict's line; empty if there are none. */
-export const countWarnings = ({ warnings, notes }: Warned): string =>
-  [warnings && countWithNoun(warnings.length, 'warning'), notes && countWithNoun(notes.length, 'note')]
-    .filter(Boolean)
-    .join('; ');
+/** The weakest of several verdicts. `success` stands for those without a violation or a gap. */
+export const worstOf = (verdicts: readonly Verdict[], isComplete: boolean, success: Verdict = 'holds'): Verdict =>
+  verdicts.includes('violated') ? 'violated' : isComplete && !verdicts.includes('unknown') ? success : 'unknown';
+
+/** Names the models or simulations of a protocol that a command has left out. */
+export const describeLeftOut = (kind: 'model' | 'simulation', names: readonly string[]): string[] =>
+  names.length > 0 ? [forTerminal(`Not run: ${names.join(', ')}. Choose another ${kind} with --${kind}.`)] : [];

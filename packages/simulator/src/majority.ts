@@ -1,6 +1,6 @@
 import { type NodeView, streamOf, upTo } from '@synod/protocol';
 import { type RandomStream, seedOf } from '@synod/protocol/internal/values';
-import { addWarning, type MajorityProgress, type ProtocolWarning } from '@synod/protocol/internal/verify';
+import { addWarning, isAccepted, type MajorityProgress, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { SimCluster, type SimClusterOptions } from './cluster.ts';
 import { PropertyMonitor } from './monitor.ts';
 import type { SimNode } from './node.ts';
@@ -133,6 +133,7 @@ class Fork {
       failed: (part: `${string}@${string}`, error: unknown) =>
         this.#fail(assertionViolation(part, error, plan.describeCause?.(error))),
       warned: (part: `${string}@${string}`, warning: ProtocolWarning) => {
+        if (isAccepted(plan.configuration, warning)) return;
         addWarning(warnings, warning);
         if (plan.strict) this.#fail(warningViolation(part, warning));
       },

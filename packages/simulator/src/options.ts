@@ -7,10 +7,8 @@ import {
 } from '@synod/protocol';
 import {
   checkPropertyKinds,
-  explainedBy,
+  checkSimulationSettings,
   type Mutant,
-  notesOfSimulation,
-  type SettingNote,
   type Simulation,
   withMutant,
 } from '@synod/protocol/internal/verify';
@@ -78,7 +76,6 @@ export interface SimulationPlan {
   readonly specification: Specification;
   readonly simulation: Simulation;
   readonly configuration: SimulationConfiguration;
-  readonly notes: readonly SettingNote[];
   readonly seed: number;
   readonly nodes: number;
   readonly clients: number;
@@ -105,8 +102,8 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
   const nodes = sizeOf('nodes', simulation, seed, options.nodes);
   const clients = sizeOf('clients', simulation, seed, options.clients);
   const whole = simulation.configure({ nodes, clients, seed, seconds });
-  const notes = notesOfSimulation(whole, given.roles, FAULT_NAMES);
-  explainedBy(notes, 'SIMULATION_INVALID', () => checkConfiguration(whole));
+  checkSimulationSettings(whole, given.roles, FAULT_NAMES);
+  checkConfiguration(whole);
   const mutatedRole = given.mutants.find(({ name }) => name === mutant)?.role;
   if (mutatedRole !== undefined && !whole.members.some(({ role }) => role === mutatedRole))
     throw invalid(`mutant "${mutant}"`, `a simulation that has a member of its role "${mutatedRole}"`);
@@ -117,14 +114,13 @@ export function resolveSimulationPlan(given: Specification, options: SimulateOpt
   const faults = options.schedule ? {} : toFaultIntensities(options.faults);
   const schedule = options.schedule
     ? parseSchedule(options.schedule, all)
-    : explainedBy(notes, 'SIMULATION_INVALID', () => randomSchedule(simulation, configuration, faults, seed, forMs));
+    : randomSchedule(simulation, configuration, faults, seed, forMs);
   const drawn = simulation.swarm ? drawNetworkAndDiskOptions(seed) : {};
   const asked = Object.entries(faults).flatMap(([kind, intensity]) => (intensity === 'none' ? [] : [kind]));
   return {
     specification,
     simulation,
     configuration,
-    notes,
     seed,
     nodes,
     clients,

@@ -1,5 +1,5 @@
 import { type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
-import { NO_WARNINGS, type SettingNote } from '@synod/protocol/internal/verify';
+import { NO_WARNINGS } from '@synod/protocol/internal/verify';
 import { checkOptions } from '@synod/statechart/internal';
 import { configurationOf, SIMULATE_OPTIONS, type SimulateOptions, WITHIN_SIMULATE } from './options.ts';
 import type { SimulationResult } from './result.ts';
@@ -11,8 +11,6 @@ export interface ResimulateResult {
   readonly violations: readonly Violation[];
   /** What the run covered, in one sentence. */
   readonly covered: string;
-  /** Settings of the simulation that are unknown, misshapen or unused. Absent if there are none. */
-  readonly notes?: readonly SettingNote[];
 }
 
 type SavedViolation = Pick<Violation, 'property' | 'kind'>;
@@ -38,7 +36,7 @@ export function resimulate(
 
 const judge: typeof resimulate = (specification, saved, options) => {
   const result = simulate(specification, options);
-  const { steps, simulatedSeconds, schedule, notes } = result;
+  const { steps, simulatedSeconds, schedule } = result;
   // A run that was shrunk to one step's violation may lack the requests that the goals at its end need.
   // A majority that makes no progress ends the run before that, so it always counts.
   const isEarly = ({ kind, atMs }: Violation) => kind === 'progress' && atMs <= options.seconds * 1_000;
@@ -50,7 +48,7 @@ const judge: typeof resimulate = (specification, saved, options) => {
       `The run no longer judges "${saved.property}"; correct the test or the specification.`,
     );
   const size = `${steps} steps in ${simulatedSeconds.toFixed(1)} simulated seconds, with ${schedule.length} faults`;
-  return { violations, covered: `"${saved.property}" in one run: ${size}.`, ...(notes && { notes }) };
+  return { violations, covered: `"${saved.property}" in one run: ${size}.` };
 };
 
 function wasJudged(

@@ -1,5 +1,5 @@
 import type { TraceRecord } from '@synod/protocol';
-import type { ProtocolWarning, SettingNote } from '@synod/protocol/internal/verify';
+import type { ProtocolWarning } from '@synod/protocol/internal/verify';
 import type { Coverage } from './coverage.ts';
 import type { Schedule } from './faults.ts';
 import type { Violation } from './violation.ts';
@@ -23,8 +23,6 @@ export interface SimulationResult {
   readonly violations: readonly Violation[];
   /** Messages that the runtime would lose or change, and steps that are not pure. Absent if there are none. */
   readonly warnings?: readonly ProtocolWarning[];
-  /** Settings of the simulation that are unknown, misshapen or unused. Absent if there are none. */
-  readonly notes?: readonly SettingNote[];
   /**
    * Whether the clients' history was checked.
    * False after another violation, without an object, or if the history is too large.

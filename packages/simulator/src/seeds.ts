@@ -1,5 +1,5 @@
 import { type Specification, SynodError } from '@synod/protocol';
-import { addWarning, mergeNotes, type ProtocolWarning, type SettingNote } from '@synod/protocol/internal/verify';
+import { addWarning, type ProtocolWarning } from '@synod/protocol/internal/verify';
 import { type Coverage, mergeCoverage } from './coverage.ts';
 import { resolveSimulationPlan, type SimulateOptions } from './options.ts';
 import type { SimulationResult } from './result.ts';
@@ -30,8 +30,6 @@ export interface SeedsResult {
   readonly coverage: Coverage;
   /** The warnings of the runs, each with the lowest seed that has it. Absent if there are none. */
   readonly warnings?: readonly SeedWarning[];
-  /** Settings of the simulation that are unknown, misshapen or unused in any run. Absent if there are none. */
-  readonly notes?: readonly SettingNote[];
 }
 
 /**
@@ -70,7 +68,7 @@ export function runSeeds(
 }
 
 function addRun(total: SeedsResult | undefined, run: SimulationResult): SeedsResult {
-  const { seed, violations, steps, events, simulatedSeconds, coverage, notes } = run;
+  const { seed, violations, steps, events, simulatedSeconds, coverage } = run;
   const failing = violations.length > 0 ? [{ seed, violations }] : [];
   const warnings = run.warnings?.map((warning) => ({ ...warning, seed }));
   const one = {
@@ -81,7 +79,6 @@ function addRun(total: SeedsResult | undefined, run: SimulationResult): SeedsRes
     simulatedSeconds,
     coverage,
     ...(warnings && { warnings }),
-    ...(notes && { notes }),
   };
   return total ? mergeSeedsResults(total, one) : one;
 }
@@ -96,7 +93,6 @@ export const mergeSeedsResults = (a: SeedsResult, b: SeedsResult): SeedsResult =
   simulatedSeconds: Math.round((a.simulatedSeconds + b.simulatedSeconds) * 1e6) / 1e6,
   coverage: mergeCoverage(a.coverage, b.coverage),
   ...((a.warnings ?? b.warnings) && { warnings: mergeWarnings(a, b) }),
-  ...((a.notes ?? b.notes) && { notes: mergeNotes(a.notes, b.notes) }),
 });
 
 function mergeWarnings({ warnings: a = [] }: SeedsResult, { warnings: b = [] }: SeedsResult): SeedWarning[] {

@@ -1,7 +1,14 @@
 import { drawHistory, judgeLinearizable } from '@synod/checker/history';
 import type { Specification, TraceRecord } from '@synod/protocol';
 import type { NetworkView } from '@synod/protocol/internal/define';
-import { addWarning, explainedBy, LINEARIZABILITY, type ProtocolWarning } from '@synod/protocol/internal/verify';
+import {
+  addWarning,
+  isAccepted,
+  isRefusal,
+  LINEARIZABILITY,
+  type ProtocolWarning,
+  withRoles,
+} from '@synod/protocol/internal/verify';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import { Recorder } from '@synod/trace';
 import { SimCluster } from './cluster.ts';
@@ -59,7 +66,7 @@ export function simulatePlan(
     run.judgeHistory();
     return run.result(started);
   };
-  return explainedBy(plan.notes, 'SIMULATION_INVALID', () => withPatchedGlobals(execute));
+  return withRoles(plan.specification.roles, () => withPatchedGlobals(execute));
 }
 
 /** Creates the controller that executes a run's deviations, if it has any. */
@@ -84,6 +91,8 @@ class SimulationRun {
   readonly #counter: TransitionCounter;
   readonly #violations: Violation[] = [];
   readonly #warnings: ProtocolWarning[] = [];
+  /** The first message that the runtime would refuse. The run goes on, and another violation takes its place. */
+  #refusal: Violation | undefined;
   readonly #trace: TraceRecord[] | undefined;
   readonly #onEmit: SimulateOptions['onEmit'];
   readonly #forks: MajorityForks | undefined;
@@ -189,7 +198,7 @@ class SimulationRun {
   }
 
   result(started: number): SimulationResult {
-    const { seed, nodes, clients, schedule, configuration, notes } = this.#plan;
+    const { seed, nodes, clients, schedule, configuration } = this.#plan;
     const { steps, events, now, network } = this.#cluster;
     return {
       seed,
@@ -202,9 +211,8 @@ class SimulationRun {
       messages: network.sent.reduce((sum, each) => sum + each, 0),
       simulatedSeconds: now / 1e6,
       wallSeconds: (performance.now() - started) / 1_000,
-      violations: this.#violations,
+      violations: this.#violations.length > 0 || !this.#refusal ? this.#violations : [this.#refusal],
       ...(this.#warnings.length > 0 && { warnings: this.#warnings }),
-      ...(notes.length > 0 && { notes }),
       historyJudged: this.#historyJudged,
       coverage: this.#coverage(),
       ...(this.#trace ? { trace: this.#trace } : {}),
@@ -268,7 +276,10 @@ class SimulationRun {
       },
       failed: (part, error) => this.#violated(assertionViolation(part, error, this.#plan.describeCause?.(error))),
       warned: (part, warning) => {
+        if (isAccepted(this.#plan.configuration, warning)) return;
         addWarning(this.#warnings, warning);
+        if (isRefusal(warning))
+          this.#refusal ??= { ...warningViolation(part, warning), atMs: millis(this.#cluster?.now ?? 0) };
         if (this.#plan.strict && this.#isRunning) this.#violated(warningViolation(part, warning));
       },
       settled: () => this.#checkNetwork(),

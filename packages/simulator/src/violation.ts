@@ -50,7 +50,7 @@ export function assertionViolation(part: Address, error: unknown, cause?: string
   };
 }
 
-/** The violation for a warning under the option `strict`. */
+/** The violation for a refused message, or for any warning under the option `strict`. */
 export const warningViolation = (part: Address, { message }: ProtocolWarning): Omit<Violation, 'atMs'> => ({
   property: NO_WARNINGS.name,
   kind: 'step',

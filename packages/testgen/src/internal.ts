@@ -3,6 +3,7 @@
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
 export { App } from './app/model/app.ts';
 export type { AppSnapshot } from './app/model/options.ts';
+export { APP_OPTIONS } from './app/model/options.ts';
 export type { AppFailure, AppRun } from './app/model/result.ts';
 export { type AppState, type AppTransition, actorsIn } from './app/model/state.ts';
 export { adviceOnGaps } from './app/report/accepted-gaps.ts';
@@ -70,6 +71,7 @@ export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
 export { type PayloadSource, payloadsThatThrow, spaceOfSlot } from './payloads/create.ts';
 export { withoutType } from './payloads/events.ts';
+export { PAYLOAD_OPTIONS } from './payloads/options.ts';
 export { MAX_SAMPLE_LISTS } from './payloads/slot.ts';
 export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';

@@ -5,6 +5,7 @@ import {
   addWarning,
   auditMessage,
   auditStep,
+  isAccepted,
   NO_WARNINGS,
   type ProtocolWarning,
 } from '@synod/protocol/internal/verify';
@@ -53,6 +54,7 @@ export class ActorAudit implements StepAudit {
   execute(event: string | undefined, execute: () => HostStep): HostStep {
     let isImpure = false;
     const step = auditStep(this.#actor, event, execute, (warning) => {
+      if (isAccepted(this.#space.configuration, warning)) return;
       isImpure = true;
       addWarning(this.#warnings, warning);
     });
@@ -83,8 +85,9 @@ export class ActorAudit implements StepAudit {
         ? this.#judged.get(key)
         : auditMessage(this.#actor, to, receiver && auditedOf(receiver), message);
       if (key && !isKnown) this.#judged.set(key, warning);
-      if (warning) addWarning(this.#warnings, warning);
-      hasWarning ||= warning !== undefined;
+      if (!warning || isAccepted(configuration, warning)) continue;
+      addWarning(this.#warnings, warning);
+      hasWarning = true;
     }
     return hasWarning && configuration.properties.includes(NO_WARNINGS) ? [NO_WARNINGS] : [];
   }

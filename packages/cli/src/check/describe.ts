@@ -1,5 +1,5 @@
 import type { CheckResult } from '@synod/checker';
-import type { CheckProgress, PropertyResult } from '@synod/checker/internal';
+import { type CheckProgress, type PropertyResult, TIME_STANDS_STILL } from '@synod/checker/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import { countWithNoun, formatCount, paint } from '@synod/terminal/output';
 import { describeWarnings } from '../verdict.ts';
@@ -64,14 +64,14 @@ export function describeCheckResult(result: CheckResult): string {
         ]),
     ...forTerminal(fixed).map(
       ({ value, actor, event }) =>
-        `The search fixed the ${FIXED[value]}, but ${event === undefined ? 'the start' : `the step on "${event}"`} of ${actor} has another outcome with other values. To try more, raise --draws, or use synod sim.`,
+        `The search fixed the ${FIXED[value]}, but ${event === undefined ? 'the start' : `the step on "${event}"`} of ${actor} has another outcome with other values. ${value === 'time' ? 'To let time pass, use synod sim.' : 'To try more, raise --draws, or use synod sim.'}`,
     ),
     ...describeGrowth(forTerminal(growing)),
     '',
     ...properties.map((property) =>
       describeProperty(property, Math.max(10, ...properties.map(({ kind }) => kind.length))),
     ),
-    ...describeWarnings(result),
+    ...describeWarnings(result, properties.some(({ message }) => message === TIME_STANDS_STILL) ? ['time'] : []),
   ].join('\n');
 }
 

@@ -24,7 +24,7 @@ import {
   encodeCounterexample,
 } from '@synod/workbench/saved-runs/counterexample-file';
 import { describeExplanation } from '../sim/story.ts';
-import { countWarnings, VERDICT_EXIT, type Verdict, verdictLine } from '../verdict.ts';
+import { countWarnings, describeLeftOut, VERDICT_EXIT, type Verdict, verdictLine, worstOf } from '../verdict.ts';
 import { describeCounterexample } from './counterexample.ts';
 import { describeCheckProgress, describeCheckResult, describeFixed } from './describe.ts';
 import { type ModelSearchOptions, searchModel } from './search.ts';
@@ -40,10 +40,20 @@ export interface CheckCommandOptions extends ModelSearchOptions {
   readonly json?: boolean;
 }
 
+const OPPOSITE = { holds: 'violated', violated: 'holds', unknown: 'unknown' } as const;
+const EXPECTED_MARKS = { holds: '✗', violated: '✓', unknown: '?' } as const;
+
 /** Checks one model of a protocol, or all, and prints the results in the order of the models. Returns the exit code. */
 export async function runCheck(protocol: string, options: CheckCommandOptions, output: Output): Promise<number> {
   const specification = await loadNamedSpecification(protocol);
-  const models = modelsOf(specification, options);
+  const models = modelsOf(specification, options, isSpecificationName(protocol));
+  const isSeries = options.allModels === true || models.length > 1;
+  const others = options.model === undefined ? specification.models.filter((each) => !models.includes(each)) : [];
+  for (const line of describeLeftOut(
+    'model',
+    others.map(({ name }) => name),
+  ))
+    output.remark(line);
   const verdicts: Verdict[] = [];
   const announce = (model: Model) =>
     output.remark(
@@ -51,8 +61,13 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
         `${specification.title}, model ${model.name}, ${modelNodeCount(model, options.nodes)} nodes: ${model.about}`,
       ),
     );
-  const tell = async (model: Model, result: CheckResult) =>
-    verdicts.push(await report(protocol, specification, model, result, options, output));
+  const tell = async (model: Model, result: CheckResult) => {
+    // The first counterexample keeps the file.
+    const save = verdicts.includes('violated') ? false : (options.save ?? false);
+    verdicts.push(
+      await report(protocol, specification, model, result, { ...options, save, allModels: isSeries }, output),
+    );
+  };
   await interruptible(async (signal) => {
     if (options.workers !== undefined) {
       const { distributeModels } = await import('../worker/spread.ts');
@@ -74,29 +89,39 @@ export async function runCheck(protocol: string, options: CheckCommandOptions, o
   });
   const missing = models.length - verdicts.length;
   if (missing > 0) output.remark(`Stopped by Ctrl-C; ${countWithNoun(missing, 'model')} without a result.`);
-  const verdict = worstOf(verdicts, missing === 0);
-  if (options.allModels && !options.json)
+  const verdict = worstOf(verdicts, missing === 0, verdicts.includes('passed') ? 'passed' : 'holds');
+  if (isSeries && !options.json)
     output.result(verdictLine(verdict, [`${verdicts.length} of ${countWithNoun(models.length, 'model')}`]), {});
   return VERDICT_EXIT[verdict];
 }
 
-/** The models to check. Validates the options before anything runs. */
-function modelsOf(specification: Specification, options: CheckCommandOptions): readonly Model[] {
-  const { mutant, property } = options;
+/**
+ * The models to check. Without `--model`, these are all models of a user's protocol that the options fit. A built-in
+ * protocol has too many for that. Validates the options before anything runs.
+ */
+function modelsOf(specification: Specification, options: CheckCommandOptions, isBuiltIn: boolean): readonly Model[] {
+  const { mutant, property, nodes, allModels } = options;
   if (mutant !== undefined) findMutant(specification, mutant);
   const chosen = findModel(specification, options.model, options.partition);
-  const models = options.allModels ? specification.models : [chosen];
-  for (const model of models) modelNodeCount(model, options.nodes);
-  if (property === undefined) return models;
-  const { properties, object } = chosen.configure(modelNodeCount(chosen, options.nodes));
-  const names = [...properties, ...(object ? [LINEARIZABILITY] : []), ...(options.strict ? [NO_WARNINGS] : [])].map(
-    ({ name }) => name,
-  );
-  if (names.includes(property)) return models;
-  throw usageError(
-    `Model "${chosen.name}" has no property "${property}"; choose one of ${names.map((name) => `"${name}"`).join(', ')}.`,
-  );
+  const namesIn = (model: Model) => {
+    const { properties, object } = model.configure(modelNodeCount(model, nodes));
+    const all = [...properties, ...(object ? [LINEARIZABILITY] : []), ...(options.strict ? [NO_WARNINGS] : [])];
+    return all.map(({ name }) => name);
+  };
+  const fits = (model: Model) =>
+    (nodes === undefined || (model.nodes.min <= nodes && nodes <= model.nodes.max)) &&
+    (property === undefined || namesIn(model).includes(property));
+  const fitting = isBuiltIn || options.model !== undefined ? [] : specification.models.filter(fits);
+  const models = allModels ? specification.models : fitting.length > 0 ? fitting : [chosen];
+  for (const model of models) modelNodeCount(model, nodes);
+  if (property === undefined || models.every(fits)) return models;
+  const names = namesIn(chosen).map((name) => `"${name}"`);
+  throw usageError(`Model "${chosen.name}" has no property "${property}"; choose one of ${names.join(', ')}.`);
 }
+
+/** The properties that a model is meant to violate with this number of nodes. */
+const expectedViolationsOf = ({ expected }: Model, nodes: number): readonly string[] =>
+  expected.flatMap((each) => (each.nodes === nodes ? (each.violates ?? []) : []));
 
 /** Prints the result of a model, and saves its run. */
 async function report(
@@ -117,7 +142,10 @@ async function report(
     ...savedSearchOf(options, result),
     command: commandOf(specification, model, nodes, options),
   };
-  const shown = runsOf(result, property);
+  // Somebody who names a model, or the first of a built-in protocol, wants to see its counterexamples.
+  const isJudged = options.allModels || (options.model === undefined && !isSpecificationName(protocol));
+  const expected = isJudged ? expectedViolationsOf(model, nodes) : [];
+  const shown = runsOf(result, property).filter(({ name }) => name === property || !expected.includes(name));
   const isFaultless = result.faults === 0 && Object.values(faults).some(Boolean);
   const text = [
     ...(options.allModels ? [paint('bold', `Model ${forTerminal(model.name)}`, process.stdout)] : []),
@@ -135,16 +163,23 @@ async function report(
     explanations.set(each, { explanation });
     text.push(...describeExplanation(explanation));
   }
-  if (save)
+  if (save && (shown[0] || !options.allModels))
     saveRun(save, about, shown[0], result.properties, output, isSpecificationName(protocol) ? undefined : protocol);
-  const verdicts = result.properties.map((each) => each.verdict);
+  const verdicts = result.properties.map(({ name, verdict }) =>
+    expected.includes(name) ? OPPOSITE[verdict] : verdict,
+  );
+  for (const { name, verdict } of result.properties.filter((each) => expected.includes(each.name)))
+    text.push(
+      `${EXPECTED_MARKS[verdict]} The model is expected to violate ${forTerminal(name)}${verdict === 'holds' ? ', but does not' : ''}.`,
+    );
   const verdict = worstOf(verdicts, result.complete && !isFaultless);
   const search = `${result.complete ? 'all' : 'stopped after'} ${countWithNoun(result.distinct, 'state')}`;
   const bounds = [`model ${model.name}`, countWithNoun(nodes, 'node'), faultArguments(faults).join(' '), search];
-  text.push(verdictLine(verdict, [...bounds, describeFixed(result), countWarnings(result)]));
+  const isAsExpected = verdict === 'holds' && expected.length > 0;
+  text.push(verdictLine(isAsExpected ? 'passed' : verdict, [...bounds, describeFixed(result), countWarnings(result)]));
   const properties = result.properties.map((each) => ({ ...each, ...explanations.get(each) }));
   output.result(text.join('\n'), { ...facts, ...(options.trace ? { ...result, properties } : withoutTraces(result)) });
-  return verdict;
+  return isAsExpected ? 'passed' : verdict;
 }
 
 /** The command that repeats this search. */
@@ -203,9 +238,6 @@ export function saveRun(
     ),
   );
 }
-
-const worstOf = (verdicts: readonly Verdict[], isComplete: boolean): Verdict =>
-  verdicts.includes('violated') ? 'violated' : isComplete && !verdicts.includes('unknown') ? 'holds' : 'unknown';
 
 const withoutTraces = (result: CheckResult) => ({
   ...result,

@@ -47,12 +47,15 @@ export function addCheckCommand(program: Command): void {
       'a folder with XState machines, a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their models',
     )
     .description('model checking: try every order of events, replies, timers and faults, and check the properties')
-    .option('--model <name>', "model to check; default: the protocol's first")
+    .option('--model <name>', 'model to check; default: all of your own protocol, or the first of a built-in one')
     .addOption(new Option('--all-models', 'check each model of the protocol').conflicts(['model', 'save', 'property']))
     .option('--workers <url>', 'URL of a NATS server with workers; each model runs on one of them')
     .option('--nodes <count>', "number of nodes; default: the model's", wholeNumber(1, 64))
     .option('--mutant <name>', 'check this mutant instead of the original protocol')
-    .option('--partition', 'allow a partition at any time; without --model, select the first model that has one')
+    .option(
+      '--partition',
+      'allow a partition at any time; for a built-in protocol without --model, select the first model that has one',
+    )
     .option(
       '--crashes <count>',
       "maximum number of crashes; default: the model's, or 1 for an app with deploy",

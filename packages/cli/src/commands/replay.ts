@@ -27,7 +27,7 @@ export function addReplayCommand(program: Command): void {
       'a replay file of synod sim or synod property, a counterexample of synod check, or a trace',
       parseFilePath,
     )
-    .description('show a saved run and tell its story, run it again, and check that the result is the same')
+    .description('show a saved run and tell its story, and run it again to see whether it still fails')
     .option('--as-test [file]', 'write the run as a Vitest test to a file; without a file, print the test')
     .option(
       '--module <path>',
@@ -46,7 +46,7 @@ export function addReplayCommand(program: Command): void {
     .option('--port <port>', 'port of the inspector; 0: chosen by the system', wholeNumber(0, 65_535), 0)
     .option('--json', 'print JSON')
     .addHelpText('after', EXAMPLES)
-    .addHelpText('after', verdictHelp('the run does not repeat: its trace or its violation differs from the saved one'))
+    .addHelpText('after', verdictHelp('the run still fails'))
     .action(async (path: string, options: ReplayOptions) => {
       const output = new Output(options.json === true);
       const { runReplay } = await import('../replay/run.ts');

@@ -43,7 +43,10 @@ export function addSimCommand(program: Command): void {
       'a module with an XState machine or a protocol, or the name of a built-in protocol; without it, list all protocols and their simulations',
     )
     .description('simulation: run a machine in random orders, or a protocol under random faults, in virtual time')
-    .option('--simulation <name>', "simulation to run; default: the protocol's swarm, else its first")
+    .option(
+      '--simulation <name>',
+      'simulation to run; default: all of your own protocol, or the swarm or first of a built-in one',
+    )
     .option(
       '--seed <number>',
       'seed; the same seed gives the same run; default: 1..200 for a machine, random for a protocol',

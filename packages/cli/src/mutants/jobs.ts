@@ -1,5 +1,5 @@
 import type { Specification } from '@synod/protocol';
-import type { Mutant, SettingNote } from '@synod/protocol/internal/verify';
+import type { Mutant } from '@synod/protocol/internal/verify';
 import { FAULT_NAMES, type SpecificationReference } from '@synod/simulator/internal';
 
 /** A job for a worker. Without a mutant it runs the original protocol, which must pass. */
@@ -51,8 +51,6 @@ export interface JobResult {
   readonly seconds: number;
   /** Whether the checker explored everything, instead of stopping at a bound. */
   readonly complete?: boolean;
-  /** For the original protocol: the notes on the settings of the model or simulation. */
-  readonly notes?: readonly SettingNote[];
 }
 
 export interface JobOptions {

@@ -1,9 +1,7 @@
 import { ASSERTIONS } from '@synod/checker/internal';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { mergeNotes, type SettingNote } from '@synod/protocol/internal/verify';
 import { formatCount, formatTable, paint } from '@synod/terminal/output';
-import { describeNotes } from '../verdict.ts';
 import { type JobResult, jobTargetName, type MutantJob } from './jobs.ts';
 import type { FinishedJob } from './pool.ts';
 
@@ -30,7 +28,6 @@ export interface UnmutatedProtocolReport {
   readonly runs?: number;
   readonly seconds: number;
   readonly broken: readonly JobResult[];
-  readonly notes?: readonly SettingNote[];
 }
 
 const findingOf = (
@@ -78,7 +75,6 @@ export function unmutatedProtocolReports(done: readonly FinishedJob[]): readonly
       seconds: known.seconds + result.seconds,
       ...(result.states !== undefined && { states: result.states }),
       ...(result.runs !== undefined && { runs: (known.runs ?? 0) + result.runs }),
-      ...(result.notes && { notes: mergeNotes(known.notes, result.notes) }),
       broken: result.property === undefined ? known.broken : [...known.broken, result],
     });
   }
@@ -115,7 +111,6 @@ export function describeMutantReports(
     ...(passes.length > 0
       ? [formatTable([['', 'PROTOCOL', 'ORIGINAL PROTOCOL', 'EXPLORED', ''], ...passes], style), '']
       : []),
-    ...right.flatMap(({ protocol, tool, place, notes }) => describeNotes(notes, `${protocol}, ${tool} ${place}`)),
     `${paint(found === mutants.length ? 'green' : 'red', `${found} of ${mutants.length} mutants found`, process.stdout)}; ${describeRight(right)}.`,
   ].join('\n');
 }

@@ -1,7 +1,7 @@
 import { check } from '@synod/checker';
 import { withUserCause } from '@synod/files/internal/modules';
 import { type CheckConfiguration, isSynodError, type Specification } from '@synod/protocol';
-import { type Model, type Mutant, mergeNotes, type SettingNote, withMutant } from '@synod/protocol/internal/verify';
+import { type Model, type Mutant, withMutant } from '@synod/protocol/internal/verify';
 import { encodeReplay, recordReplay, type SimulateOptions, shrink, simulate, type Violation } from '@synod/simulator';
 import { loadSpecification } from '@synod/simulator/internal';
 import { counterexampleFile, encodeCounterexample } from '@synod/workbench/saved-runs/counterexample-file';
@@ -47,7 +47,7 @@ function checkOne(specification: Specification, mutant: Mutant | undefined, job:
   const result = check(configurationOf(model, nodes, mutant), roles, options);
   const { distinct: states, seconds, complete } = result;
   const broken = result.properties.find(({ verdict }) => verdict === 'violated');
-  const searched = { states, seconds, complete, ...notesFor(mutant, result.notes) };
+  const searched = { states, seconds, complete };
   if (!broken) return searched;
   const mistake = mutant ? ` --mutant ${mutant.name}` : '';
   const command = `synod check ${protocol} --model ${model.name} --nodes ${nodes}${mistake}`;
@@ -57,10 +57,6 @@ function checkOne(specification: Specification, mutant: Mutant | undefined, job:
   const { name: property, message } = broken;
   return { ...searched, property, ...(message !== undefined && { message }), ...(run && { run }) };
 }
-
-/** A mutant has the settings of the original protocol, whose job reports their notes. */
-const notesFor = (mutant: Mutant | undefined, notes: readonly SettingNote[] = []) =>
-  !mutant && notes.length > 0 ? { notes } : {};
 
 /** Checks only properties that the mutant may violate, and none that the model is expected to violate anyway. */
 function configurationOf(model: Model, nodes: number, mutant: Mutant | undefined): CheckConfiguration {
@@ -79,20 +75,18 @@ function simulateMany(specification: Specification, mutant: Mutant | undefined, 
   const size = nodes === undefined ? {} : { nodes };
   const plain = { simulation, ...size, faults, seconds, coverage: false, ...(mutant && { mutant: mutant.name }) };
   let other: { readonly seed: number; readonly violation: Violation } | undefined;
-  let notes: readonly SettingNote[] = [];
   const since = () => (performance.now() - begun) / 1_000;
   for (let seed = from; seed <= to; seed++) {
     const result = simulate(specification, { ...plain, seed });
     const [violation] = result.violations;
-    notes = mergeNotes(notes, result.notes);
     if (!violation) continue;
     other ??= { seed, violation };
     if (mutant && !isMeant(violation, mutant)) continue;
-    return { ...found(specification, { ...plain, seed }, violation, job, since()), ...notesFor(mutant, notes) };
+    return found(specification, { ...plain, seed }, violation, job, since());
   }
   // An undeclared violation also kills the mutant, because the original protocol has none.
   if (other) return found(specification, { ...plain, seed: other.seed }, other.violation, job, since());
-  return { runs: to - from + 1, seconds: since(), ...notesFor(mutant, notes) };
+  return { runs: to - from + 1, seconds: since() };
 }
 
 /**

@@ -104,10 +104,8 @@ export function describePropertyReplay(file: SavedRun, replayed: PropertyReplaye
     sameFailure ? failureLine(failure) : `The saved failure: ${failure}`,
     ...forTerminal(describePropertyExplanation(file.broken.property, replayed)),
     sameFailure
-      ? successLine('The run repeats: it violates the same property again.')
-      : failureLine(`The run does not repeat: now ${now}${broken ? '' : '.'}`),
-    ...(differsAt === undefined
-      ? []
-      : [failureLine(`The run differs from the file, starting with step ${differsAt}.`)]),
+      ? failureLine('The run repeats: it violates the same property again.')
+      : (broken ? failureLine : successLine)(`The run does not repeat: now ${now}${broken ? '' : '.'}`),
+    ...(differsAt === undefined ? [] : [`The run differs from the file, starting with step ${differsAt}.`]),
   ].join('\n');
 }

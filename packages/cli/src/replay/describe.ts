@@ -45,28 +45,27 @@ export function describeReplayOutcome(file: ReplayFile, replayed: ReplayResult):
     ? `${violation.property} is violated at ${formatCount(violation.atMs)} ms`
     : 'no property is violated';
   const lines = [];
+  const outcomeLine = now ? failureLine : successLine;
   if (violation)
     lines.push(
-      failureLine(
+      (sameViolation ? failureLine : (text: string) => `The saved failure: ${text}`)(
         `${violation.property} (${violation.kind}) at ${formatCount(violation.atMs)} ms: ${violation.message}`,
       ),
     );
   if (sameTrace && sameViolation)
-    lines.push(successLine(`The run repeats: the ${formatCount(trace.length)} records are the same, and ${broken}.`));
+    lines.push(outcomeLine(`The run repeats: the ${formatCount(trace.length)} records are the same, and ${broken}.`));
   if (!sameViolation)
     lines.push(
-      failureLine(
+      outcomeLine(
         now
           ? `The run does not repeat: now ${now.property} is violated at ${formatCount(now.atMs)} ms; in the file, ${broken}.`
           : `The run does not repeat: now no property is violated; in the file, ${broken}.`,
       ),
     );
   if (difference) {
-    lines.push(
-      failureLine('The protocol has changed since this run was recorded. The diagram shows the recorded run.'),
-    );
+    lines.push('The protocol has changed since this run was recorded. The diagram shows the recorded run.');
     const { message, recorded = '(the trace ends)', replayed: again = '(the trace ends)' } = forTerminal(difference);
-    lines.push(failureLine(`First difference: ${message}`));
+    lines.push(`First difference: ${message}`);
     lines.push(`  in the file ${recorded}`, `  now         ${again}`);
   }
   return lines.join('\n');

@@ -22,7 +22,7 @@ export interface MachineReplayFlags {
   readonly deadline?: number;
 }
 
-/** Takes the saved run of a machine again, and prints the result. Returns whether the run repeats. */
+/** Takes the saved run of a machine again, and prints the result. Returns whether the run still fails. */
 export async function replayMachineRun(
   { file, subject, subjects, options, search, walk }: MachineRun,
   { adapter = file.adapter, deadline }: MachineReplayFlags,
@@ -40,13 +40,13 @@ export async function replayMachineRun(
         ...(replayed.broken && { broken: shownRun(replayed.broken, copies) }),
       };
       output.result(describePropertyReplay(saved, now), { ...saved, repeats, ...now });
-      return repeats;
+      return replayed.broken !== undefined;
     };
     if (!adapter) return report(walk());
     const onLoop: LoopReporter = ({ property, kind, message, steps }) =>
       report({ broken: { property, kind, message }, sameFailure: steps.length === file.steps.length })
-        ? EXIT.ok
-        : EXIT.failed;
+        ? EXIT.failed
+        : EXIT.ok;
     const replay = (watched: AnyAdapter) => replayOnSystem(subject, watched, file as PropertyRun, limit);
     return report(await withAdapter(adapter, (loaded) => watchForLoops(loaded, onLoop, replay)));
   }
@@ -55,9 +55,11 @@ export async function replayMachineRun(
   const saved = shownAppRun(file, subject.machine, options);
   const repeats = failure?.property === file.broken.property;
   const verdict = repeats
-    ? successLine('The run repeats: it violates the same property again.')
-    : failureLine(`The run does not repeat: it no longer violates "${forTerminal(file.broken.property)}".`);
+    ? failureLine('The run repeats: it violates the same property again.')
+    : (failure ? failureLine : successLine)(
+        `The run does not repeat: it no longer violates "${forTerminal(file.broken.property)}".`,
+      );
   const lines = failure ? describeAppFailure(failure) : [];
   output.result([...forTerminal(lines), verdict].join('\n'), { ...saved, run: saved.steps, repeats, failure });
-  return repeats;
+  return failure !== null;
 }

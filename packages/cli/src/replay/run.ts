@@ -2,7 +2,8 @@ import { resolve } from 'node:path';
 import { writeText } from '@synod/files/internal';
 import { syntaxOfFile } from '@synod/files/internal/modules';
 import type { NarratedStory } from '@synod/inspector/internal';
-import { isSynodError } from '@synod/protocol';
+import { isSynodError, type Specification } from '@synod/protocol';
+import { joinEscaped } from '@synod/protocol/internal/values';
 import { asTest, type ReplayFile, replay } from '@synod/simulator';
 import { loadSpecification } from '@synod/simulator/internal';
 import { forTerminal } from '@synod/terminal/escape';
@@ -13,7 +14,7 @@ import { storyOf } from '@synod/workbench/labs/open-run';
 import { isSpecification, isSpecificationName, locateSpecification } from '@synod/workbench/load/specifications';
 import type { CounterexampleFile } from '@synod/workbench/saved-runs/counterexample-file';
 import { type RunFile, readAnyRun } from '@synod/workbench/saved-runs/run-file';
-import { testOfCounterexample } from '@synod/workbench/test-files/counterexample';
+import { recheckOptionsOf, testOfCounterexample } from '@synod/workbench/test-files/counterexample';
 import { relativeImportOf } from '@synod/workbench/test-files/format';
 import { describeCounterexample } from '../check/counterexample.ts';
 import { renderDiagram } from '../check/diagram.ts';
@@ -43,7 +44,7 @@ export async function runReplay(path: string, options: ReplayOptions, output: Ou
     const { replayMachineRun } = await import('./machine.ts');
     const { testOfMachineRun } = await import('@synod/workbench/test-files/machine-run');
     const loaded = await loadMachineRun(run, options.module);
-    if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.ok : EXIT.failed;
+    if (!options.asTest) return (await replayMachineRun(loaded, options, output)) ? EXIT.failed : EXIT.ok;
     writeTest(await testOfMachineRun(loaded, options, out), out, output);
   } else if (options.asTest) writeTest(testOf(run, options, out, output), out, output);
   else return showRun(run, options, output);
@@ -103,21 +104,45 @@ async function showReplay(
     result: now,
     story,
   });
-  return sameTrace && sameViolation ? EXIT.ok : EXIT.failed;
+  return result.violations.length > 0 ? EXIT.failed : EXIT.ok;
 }
 
-/** Takes the steps of a counterexample in the current model. `repeats` is null if the model cannot be loaded. */
+/**
+ * Takes the steps of a counterexample in the current model. `repeats` is null if the model cannot be loaded.
+ * A change can make the steps impossible and leave the bug, so the model is then searched again.
+ */
 async function takeAgain(
   file: CounterexampleFile,
   module: string | undefined,
-): Promise<{ readonly repeats: boolean | null; readonly line: string }> {
+): Promise<{ readonly repeats: boolean | null; readonly line: string; readonly code: number }> {
+  const fails = file.verdict === 'violated';
   try {
-    labOfCounterexample(await loadSpecification(locateSpecification(module ?? file.protocol)), file);
-    return { repeats: true, line: successLine(`The run repeats: the ${file.steps.length} steps are the same.`) };
+    const specification = await loadSpecification(locateSpecification(module ?? file.protocol));
+    const difference = whyNotRepeatable(specification, file);
+    if (difference === undefined) {
+      const line = (fails ? failureLine : successLine)(`The run repeats: the ${file.steps.length} steps are the same.`);
+      return { repeats: true, line, code: fails ? EXIT.failed : EXIT.ok };
+    }
+    const { recheck } = await import('@synod/checker');
+    const { violation, covered } = await recheck(specification, recheckOptionsOf(file));
+    const now = violation
+      ? failureLine(joinEscaped(violation.split('\n')))
+      : successLine(forTerminal(`A new search finds no violation of ${covered}`));
+    return { repeats: false, line: `${forTerminal(difference)}\n${now}`, code: violation ? EXIT.failed : EXIT.ok };
   } catch (error) {
     if (!isSynodError(error)) throw error;
-    if (error.code === 'RUN_NOT_REPEATABLE') return { repeats: false, line: failureLine(forTerminal(error.message)) };
-    return { repeats: null, line: `? This is the recorded run; it was not run again. ${forTerminal(error.message)}` };
+    const line = `? This is the recorded run; it was not run again. ${forTerminal(error.message)}`;
+    return { repeats: null, line, code: EXIT.unknown };
+  }
+}
+
+function whyNotRepeatable(specification: Specification, file: CounterexampleFile): string | undefined {
+  try {
+    labOfCounterexample(specification, file);
+    return undefined;
+  } catch (error) {
+    if (isSynodError(error, 'RUN_NOT_REPEATABLE')) return error.message;
+    throw error;
   }
 }
 
@@ -127,7 +152,7 @@ async function showCounterexample(
   options: ReplayOptions,
   output: Output,
 ): Promise<number> {
-  const { repeats, line } = await takeAgain(file, options.module);
+  const { repeats, line, code } = await takeAgain(file, options.module);
   const { property: name, trace, steps, cycleFrom } = file;
   const run = { trace, steps, ...(cycleFrom !== undefined && { cycleFrom }) };
   const shown = describeCounterexample({ name, trace: run }, options.all ? undefined : options.last);
@@ -149,7 +174,7 @@ async function showCounterexample(
       story,
     },
   );
-  return repeats === false ? EXIT.failed : EXIT.ok;
+  return code;
 }
 
 function testOf(run: RunFile, { module }: ReplayOptions, out: string | undefined, output: Output): string {

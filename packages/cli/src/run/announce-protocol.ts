@@ -3,13 +3,12 @@ import { traceFileOf } from '@synod/cluster/launcher/processes';
 import { lastRequestMs, nodesOf, type ProtocolPlan } from '@synod/cluster/launcher/protocol';
 import type { SimulationConfiguration } from '@synod/protocol';
 import { formatCount, type Output, shellQuote } from '@synod/terminal/output';
-import { describeNotes } from '../verdict.ts';
 import { label } from './announce.ts';
 
 /** Prints what runs, and the address of the inspector. */
 export function announceProtocol(
   output: Output,
-  { specification, configuration, notes = [], run }: ProtocolPlan,
+  { specification, configuration, run }: ProtocolPlan,
   url: string | null,
   trace: string | undefined,
 ): void {
@@ -24,7 +23,6 @@ export function announceProtocol(
     ...(faults ? [`${label('Survives')} ${faults.length > 0 ? `only ${faults.join(', ')}` : 'no fault'}`] : []),
     `${label('Play')} add --play for a small, slow cluster in which you make the requests`,
     ...(trace === undefined ? [] : [`${label('Validate')} synod validate ${traces.map(shellQuote).join(' ')}`]),
-    ...describeNotes(notes),
   ];
   const { name: protocol } = specification;
   output.remark(`${protocol} runs. Press Ctrl-C to stop.\n`);
@@ -35,7 +33,6 @@ export function announceProtocol(
     nodes,
     inspector: url,
     traces,
-    ...(notes.length > 0 && { notes }),
   });
 }
 

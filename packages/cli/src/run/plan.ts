@@ -29,7 +29,7 @@ export async function planRun(protocol: string, choice: SimulationChoice): Promi
   const simulation = simulationOf(specification, choice.simulation ?? live?.name);
   const { nodes = simulation.nodes.default, clients = simulation.clients.default, seconds } = choice;
   const parameters = { nodes, clients, seconds, seed: choice.seed ?? randomInt(2 ** 31) };
-  const { configuration, notes } = resolveSimulationPlan(specification, {
+  const { configuration } = resolveSimulationPlan(specification, {
     ...parameters,
     simulation: simulation.name,
     schedule: [],
@@ -39,7 +39,7 @@ export async function planRun(protocol: string, choice: SimulationChoice): Promi
   const module = resolveModuleFile(locateSpecification(protocol));
   const named = isSpecificationName(protocol) ? protocol : module;
   const run = { module, protocol: named, simulation: simulation.name, parameters };
-  return { specification, configuration, notes, run, judge: new RunJudge(specification.roles, configuration) };
+  return { specification, configuration, run, judge: new RunJudge(specification.roles, configuration) };
 }
 
 function checkMembers({ roles }: Specification, { members, requests = [] }: SimulationConfiguration): void {

@@ -4,14 +4,17 @@ import { readJson } from '@synod/files/internal';
 import type { Specification } from '@synod/protocol';
 import type { Simulation } from '@synod/protocol/internal/verify';
 import { parseFaults, parseSchedule, parseSeeds, simulationOf } from '@synod/simulator/internal';
+import { interruptible } from '@synod/terminal/interrupt';
 import { usageError } from '@synod/terminal/options';
-import { type Output, paint } from '@synod/terminal/output';
+import { countWithNoun, EXIT, type Output, paint } from '@synod/terminal/output';
 import {
   findMutant,
+  isSpecificationName,
   listSpecifications,
   loadNamedSpecification,
   locateSpecification,
 } from '@synod/workbench/load/specifications';
+import { describeLeftOut, VERDICT_EXIT, verdictLine, worstOf } from '../verdict.ts';
 import { runSingleSeed, runSwarm, type SimPlan } from './commands.ts';
 
 export interface SimCommandOptions {
@@ -35,10 +38,46 @@ export interface SimCommandOptions {
   readonly json?: boolean;
 }
 
-/** Runs one seed or a range of seeds. Returns the exit code. */
+/** Runs one seed or a range of seeds in each simulation, up to the first violation. Returns the exit code. */
 export async function runSim(protocol: string, options: SimCommandOptions, output: Output): Promise<number> {
-  const plan = planOf(protocol, await loadNamedSpecification(protocol), options);
-  return options.seeds === undefined ? runSingleSeed(plan, output) : runSwarm(plan, output);
+  const specification = await loadNamedSpecification(protocol);
+  const plans = simulationsOf(protocol, specification, options).map((simulation) =>
+    planOf(protocol, specification, { ...options, ...(simulation !== undefined && { simulation }) }),
+  );
+  const others = specification.simulations
+    .map(({ name }) => name)
+    .filter((name) => options.simulation === undefined && !plans.some((plan) => plan.options.simulation === name));
+  for (const line of describeLeftOut('simulation', others)) output.remark(line);
+  const codes: number[] = [];
+  await interruptible(async (signal) => {
+    for (const plan of plans) {
+      codes.push(await (options.seeds === undefined ? runSingleSeed(plan, output) : runSwarm(plan, output)));
+      if (signal.aborted || codes.includes(EXIT.failed)) return;
+    }
+  });
+  const verdicts = codes.map((code) => (code === EXIT.ok ? 'passed' : code === EXIT.failed ? 'violated' : 'unknown'));
+  const verdict = worstOf(verdicts, codes.length === plans.length, 'passed');
+  if (plans.length > 1 && !options.json)
+    output.result(verdictLine(verdict, [`${codes.length} of ${countWithNoun(plans.length, 'simulation')}`]), {});
+  return VERDICT_EXIT[verdict];
+}
+
+/**
+ * Without `--simulation`, returns all simulations of a user's protocol that take the given sizes. A schedule and a
+ * trace belong to one run. Undefined stands for the default.
+ */
+function simulationsOf(
+  protocol: string,
+  { simulations }: Specification,
+  options: SimCommandOptions,
+): readonly (string | undefined)[] {
+  const isSingle =
+    (options.simulation ?? options.schedule ?? options.trace) !== undefined || isSpecificationName(protocol);
+  const takes = ({ min, max }: Simulation['nodes'], wanted = min) => min <= wanted && wanted <= max;
+  const fitting = simulations.filter(
+    ({ nodes, clients }) => takes(nodes, options.nodes) && takes(clients, options.clients),
+  );
+  return isSingle || fitting.length === 0 ? [options.simulation] : fitting.map(({ name }) => name);
 }
 
 /** Lists the protocols with their simulations and mutants. */

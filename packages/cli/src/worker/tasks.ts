@@ -108,7 +108,6 @@ export const RemoteSeedsResult = v.object({
   events: count,
   simulatedSeconds: seconds,
   warnings,
-  notes: warnings,
   coverage: v.object({
     transitions: v.record(v.string(), v.object({ taken: texts, missing: texts })),
     sometimes: v.record(v.string(), v.boolean()),
@@ -127,7 +126,6 @@ export const RemoteFinding = v.strictObject({
   seed: maybe(count),
   seconds,
   complete: maybe(v.boolean()),
-  notes: warnings,
 });
 
 export const RemoteCheckResult = v.object({
@@ -137,7 +135,6 @@ export const RemoteCheckResult = v.object({
   seconds,
   complete: v.boolean(),
   warnings,
-  notes: warnings,
   properties: v.array(
     v.object({
       name: v.string(),

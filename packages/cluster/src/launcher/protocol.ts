@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { JudgedProperty } from '@synod/inspector/internal';
 import { type Member, nodeOf, type SimulationConfiguration, type Specification, SynodError } from '@synod/protocol';
 import type { RecordedLine } from '@synod/protocol/internal/trace';
-import type { SettingNote } from '@synod/protocol/internal/verify';
 import { describeError } from '@synod/statechart/internal';
 import { forTerminal } from '@synod/terminal/escape';
 import type { ClusterContext, ClusterKind } from './managed-cluster.ts';
@@ -20,8 +19,6 @@ import { followSteps, logStep } from './step-log.ts';
 export interface ProtocolPlan {
   readonly specification: Specification;
   readonly configuration: SimulationConfiguration;
-  /** The notes on the settings of the configuration. */
-  readonly notes?: readonly SettingNote[];
   readonly run: ProtocolRun;
   readonly judge: PropertyJudge;
 }

@@ -111,9 +111,30 @@ export type Property<TContext = unknown> =
   | StepProperty<TContext>
   | (StepProperty<TContext> & { toLocaleString?: undefined });
 
-/** The actors with this role. The caller states the type of their context. */
-export const inRole = <TContext>(nodes: readonly NodeView[], role: string): readonly NodeView<TContext>[] =>
-  nodes.filter((node): node is NodeView<TContext> => node.role === role);
+/** The roles of the specification whose properties are being evaluated, if that is known. */
+let knownRoles: object | undefined;
+
+/** Runs synchronous work in which `inRole` refuses any other role than the keys of `roles`. */
+export function withRoles<T>(roles: object, work: () => T): T {
+  const outer = knownRoles;
+  knownRoles = roles;
+  try {
+    return work();
+  } finally {
+    knownRoles = outer;
+  }
+}
+
+/**
+ * The actors with this role. The caller states the type of their context.
+ * @throws Error in the checker and the simulator, if the specification has no such role.
+ */
+export function inRole<TContext>(nodes: readonly NodeView[], role: string): readonly NodeView<TContext>[] {
+  const found = nodes.filter((node): node is NodeView<TContext> => node.role === role);
+  if (found.length === 0 && knownRoles && !(role in knownRoles))
+    throw new Error(`There is no role '${role}'; the roles are ${Object.keys(knownRoles).join(', ')}`);
+  return found;
+}
 
 /** Restricts a property to the actors of one role, for a cluster that also has others. */
 export function restrictToRole(role: string, property: Property): Property {

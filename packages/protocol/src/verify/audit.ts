@@ -16,10 +16,11 @@ import { validateMessage } from '../host/messages.ts';
 import { isPlainData } from '../host/serialisable.ts';
 import { redactValue } from '../secrets/redact-value.ts';
 import { BY_VALUE, firstDifference } from '../values/difference.ts';
+import type { ClusterConfiguration } from './cluster.ts';
 
 /** A reason why a protocol may behave differently on real nodes than in the checker or the simulator. */
 export interface ProtocolWarning {
-  /** `MESSAGE_UNKNOWN`, `MESSAGE_INVALID`, `NOT_SERIALISABLE`, `MESSAGE_CHANGED` or `STEP_IMPURE`. */
+  /** `MESSAGE_UNKNOWN`, `MESSAGE_INVALID`, `NOT_SERIALISABLE`, `MESSAGE_CHANGED`, `STEP_IMPURE` or `SETTING_UNUSED`. */
   readonly code: string;
   /** The type of the message or the function called, with the roles. A result has one warning per code and subject. */
   readonly subject: string;
@@ -27,13 +28,23 @@ export interface ProtocolWarning {
   readonly message: string;
 }
 
-/** The property that the option `strict` adds. A step violates it by causing a warning. */
+/** The property that a refused message violates. With the option `strict`, each warning does. */
 export const NO_WARNINGS: StepProperty = {
   name: 'Messages arrive as sent, and steps are pure',
   source: 'the rules of the runtime',
   kind: 'step',
   holds: () => true,
 };
+
+/** Whether the runtime would refuse the message of a warning. That is a violation, also without `strict`. */
+export const isRefusal = ({ code }: ProtocolWarning): boolean =>
+  ['MESSAGE_UNKNOWN', 'MESSAGE_INVALID', 'NOT_SERIALISABLE'].includes(code);
+
+/** Whether `accept` of a configuration names a warning, as `CODE:SUBJECT`. */
+export const isAccepted = (
+  { accept }: Pick<ClusterConfiguration, 'accept'>,
+  { code, subject }: ProtocolWarning,
+): boolean => accept?.includes(`${code}:${subject}`) === true;
 
 /** Keeps the first warning of each code and subject. */
 export function addWarning<W extends ProtocolWarning>(warnings: W[], warning: W): void {

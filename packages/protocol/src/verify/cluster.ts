@@ -33,4 +33,6 @@ export interface ExternalRequest {
 export interface ClusterConfiguration {
   readonly members: readonly Member[];
   readonly properties: readonly Property[];
+  /** The names of the findings that fail no check, as its report prints them, such as `time`. */
+  readonly accept?: readonly string[];
 }

@@ -56,6 +56,7 @@ const SHARED = {
 export const MODEL: ObjectShape<CheckConfiguration> = {
   fields: {
     ...SHARED,
+    accept: STRINGS,
     requests: { each: REQUEST },
     network: {
       fields: {
@@ -112,6 +113,7 @@ const MAJORITY: ObjectShape<MajorityProgress> = {
 export const SIMULATION: ObjectShape<SimulationConfiguration> = {
   fields: {
     ...SHARED,
+    accept: STRINGS,
     requests: { each: { fields: { ...REQUEST.fields, atMs: 'number' }, needs: ['to', 'event', 'atMs'] } },
     faults: STRINGS,
     echoes: 'boolean',

@@ -56,7 +56,6 @@ type Shape<T> = unknown extends T
 export interface Mismatch {
   /** Such as `network.order`, or `members[].role` for any member. */
   readonly path: string;
-  readonly isUnknown: boolean;
   /** The mistake and its remedy, as the rest of a sentence about the path. It never contains the value. */
   readonly text: string;
 }
@@ -75,8 +74,8 @@ const pathOf = (path: string, key: string): string => (path ? `${path}.${key}` :
 export function mismatchesOf(whole: unknown, wholeShape: AnyShape, places: () => Places): readonly Mismatch[] {
   const found = new Map<string, Mismatch>();
   // A long list may repeat its mistake, and the search for advice is slow.
-  const add = (path: string, text: () => string, isUnknown = false) => {
-    if (!found.has(path)) found.set(path, { path, isUnknown, text: text() });
+  const add = (path: string, text: () => string) => {
+    if (!found.has(path)) found.set(path, { path, text: text() });
   };
   const compareFields = (value: Readonly<Record<string, unknown>>, shape: AnyObjectShape, path: string) => {
     const { fields, needs } = shape;
@@ -84,7 +83,7 @@ export function mismatchesOf(whole: unknown, wholeShape: AnyShape, places: () =>
     if (isPlainObject(value))
       for (const key in value)
         if (!Object.hasOwn(fields, key) && value[key] !== undefined)
-          add(pathOf(path, key), () => `is unknown; ${adviceFor(key, Object.keys(fields), places())}`, true);
+          add(pathOf(path, key), () => `is unknown; ${adviceFor(key, Object.keys(fields), places())}`);
     for (const key in fields) {
       const field = fields[key] as AnyShape;
       if (value[key] !== undefined && value[key] !== null) compare(value[key], field, pathOf(path, key));

@@ -1,5 +1,5 @@
 import { type Lesson, type Specification, SynodError } from '@synod/protocol';
-import { notesOfLesson } from '@synod/protocol/internal/verify';
+import { checkLessonSettings } from '@synod/protocol/internal/verify';
 import { configurationOf, type SimulateOptions, simulationOf } from '../options.ts';
 
 /** Selects a simulation to play instead of the specification's lesson. */
@@ -31,8 +31,7 @@ export function lessonOf(specification: Specification, choice: PlayedSimulation 
 function chooseLesson(specification: Specification, choice: PlayedSimulation): Lesson {
   const { name, lesson, simulations, models } = specification;
   if (lesson && choice.simulation === undefined) {
-    const notes = notesOfLesson(lesson, specification.roles);
-    if (notes.length > 0) throw invalid(notes.map(({ message }) => message).join(' '));
+    checkLessonSettings(lesson, specification.roles);
     if (choice.nodes === undefined && choice.clients === undefined) return lesson;
     throw invalid(`The lesson of ${name} has a fixed cluster; for another size, play a simulation with --simulation.`);
   }

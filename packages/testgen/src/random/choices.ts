@@ -4,7 +4,7 @@ import type { PayloadSource } from '../payloads/create.ts';
 import { childEventTypesOf } from '../payloads/sent-events.ts';
 import type { Payloads, SubjectState, TestSubject } from '../steps/subject.ts';
 import type { Stimulus } from '../steps/test-case.ts';
-import { hasEventless, typesUnhandled } from '../world/unhandled.ts';
+import { eventlessTypesOf, hasEventless, typesUnhandled } from '../world/unhandled.ts';
 import { dueEventOf, type LazySubjectState } from '../world/world.ts';
 
 /** Maximum values to try per event, output or error. */
@@ -42,7 +42,7 @@ const statesOf = (world: SubjectState) => activeStates(snapshotOf((world as Lazy
 
 /** Lists the outside events for which the current state has no handler. */
 export const unhandledEvents = (subject: TestSubject, payloads: Payloads, world: SubjectState): readonly Stimulus[] =>
-  typesUnhandled(statesOf(world))
+  [...typesUnhandled(statesOf(world)), ...eventlessTypesOf(subject.machine)]
     .filter((type) => dueEventOf(world) === undefined && isOutside(subject, payloads, type))
     .flatMap((type) => stimuliFor(payloads, world, VALUES, type));
 

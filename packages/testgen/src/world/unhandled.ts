@@ -24,13 +24,24 @@ export const eventlessReadersOf = memoizeWeak((machine: AnyStateMachine): readon
   eventlessGuardsOf(machine).filter(readsEventType),
 );
 
-/** Returns the event descriptors of all transitions, including wildcards and the types that eventless guards name. */
-export const eventDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
+const transitionDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
   const transitions = flattenStates(chartOf(machine).root).flatMap((state) => state.transitions);
-  const named = eventlessGuardsOf(machine).filter((fn) => typesComparedIn(fn).length > 0 && readsEventType(fn));
-  const handled = transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event);
-  return [...new Set([...handled, ...named.flatMap(typesComparedIn).filter((type) => !type.startsWith('xstate.'))])];
+  return [...new Set(transitions.filter(({ kind }) => kind === 'event').map(({ event }) => event))];
 });
+
+/** Returns the event types that eventless guards name, and no transition. A snapshot's copy of a machine has none. */
+export const eventlessTypesOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => {
+  const guards = eventlessGuardsOf(machine).filter((fn) => typesComparedIn(fn).length > 0 && readsEventType(fn));
+  return [...new Set(guards.flatMap(typesComparedIn))].filter(
+    (type) => !type.startsWith('xstate.') && !transitionDescriptorsOf(machine).includes(type),
+  );
+});
+
+/** Returns the event descriptors of all transitions, including wildcards and the types that eventless guards name. */
+export const eventDescriptorsOf = memoizeWeak((machine: AnyStateMachine): readonly string[] => [
+  ...transitionDescriptorsOf(machine),
+  ...eventlessTypesOf(machine),
+]);
 
 /** Memoised, because many snapshots share their list of active states. */
 export const typesTaken = memoizeWeak((states: States): readonly string[] => {
@@ -41,7 +52,7 @@ export const typesTaken = memoizeWeak((states: States): readonly string[] => {
 
 /** Returns the event descriptors of a machine for which none of its active states has a handler. */
 export const typesUnhandled = memoizeWeak((states: States): readonly string[] =>
-  (states[0] ? eventDescriptorsOf(states[0].machine) : []).filter(
+  (states[0] ? transitionDescriptorsOf(states[0].machine) : []).filter(
     (type) => !type.startsWith('xstate.') && !typesTaken(states).some((each) => fitsDescriptor(type, each)),
   ),
 );

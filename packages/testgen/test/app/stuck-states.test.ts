@@ -122,7 +122,7 @@ it.each<[string, object]>([
 ])('warns of a dead end with %s', async (_, config) => {
   const { verdict, warnings } = await searchMachine(machineOf(config));
   expect(verdict).toBe('holds');
-  expect(warnings).toMatchObject([{ kind: 'stuck', name: 'dead-end:routing' }]);
+  expect(warnings).toMatchObject([{ kind: 'stuck', name: expect.stringMatching(/^dead-end:routing/) }]);
   expect(warnings[0]?.steps[0]).toMatchObject({ send: { type: 'GUEST' } });
 });
 

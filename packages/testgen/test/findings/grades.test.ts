@@ -36,14 +36,14 @@ describe('a certain defect', () => {
 
   it.each<[string, AnyStateMachine]>([
     ['overridden:a#GO[1]', machineOf({ a: { on: { GO: ['b', { guard: isBig, target: 'c' }] } }, b: {}, c: {} })],
-    ['overridden:a#GO[0]', machineOf({ a: { ...inner, on: { GO: 'b' } }, b: {} })],
-    ['overridden:a#STOP[0]', machineOf({ a: { always: 'b', on: { STOP: 'c' } }, b: { on: { GO: 'c' } }, c: {} })],
-    ['history:playing.paused#RESUME[0]', game({ paused })],
+    ['overridden:a#GO', machineOf({ a: { ...inner, on: { GO: 'b' } }, b: {} })],
+    ['overridden:a#STOP', machineOf({ a: { always: 'b', on: { STOP: 'c' } }, b: { on: { GO: 'c' } }, c: {} })],
+    ['history:playing.paused#RESUME', game({ paused })],
     [
       'missing:keepDraf',
       machineOf({ a: { on: { GO: { actions: 'keepDraf' } } } }, {}, { actions: { keepDraft() {} } }),
     ],
-    ['returned:a#GO[0]', machineOf({ a: { on: { GO: { actions: () => assign({}) } } } })],
+    ['returned:a#GO', machineOf({ a: { on: { GO: { actions: () => assign({}) } } } })],
   ])('%s violates in each tool, until the cases accept it', async (name, machine) => {
     const found = { verdict: 'violated', defects: [{ name }], findingNames: [name] };
     expect(await searchMachine(machine)).toMatchObject(found);

@@ -136,11 +136,5 @@ async function withDomForSearch<T extends AppResult>(
   return !signal?.aborted && (await installDomFor(subjects.module, result.gaps)) ? search() : result;
 }
 
-export const loadingNotesOf = ({ ignoresCases, notes, payloads, subjects }: AppSource): readonly string[] => [
-  ...notes.filter(
-    (note) => ![...(payloads as PayloadSource).notes, ...describeLoading(subjects.module)].includes(note),
-  ),
-  ...(ignoresCases
-    ? ['The export "cases" is not used, because the module has several machines; add --cases MODULE#cases.']
-    : []),
-];
+export const loadingNotesOf = ({ notes, payloads, subjects }: AppSource): readonly string[] =>
+  notes.filter((note) => ![...(payloads as PayloadSource).notes, ...describeLoading(subjects.module)].includes(note));

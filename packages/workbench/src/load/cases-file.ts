@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
-import { join, parse, relative } from 'node:path';
-import { isEsModule } from '@synod/files/internal/modules';
-import { isSynodError } from '@synod/protocol';
-import type { PayloadOptions } from '@synod/testgen';
-import { loadCases } from '@synod/testgen/load';
+import { join, parse, relative, resolve } from 'node:path';
+import { isEsModule, loadCompanion, withDomIfNeeded } from '@synod/files/internal/modules';
+import { SynodError } from '@synod/protocol';
+import type { ModuleExports } from '@synod/testgen/internal';
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
@@ -26,40 +25,43 @@ export function casesPathsOf(module: string, machine?: string): readonly string[
 const candidatesOf = (module: string, name: string, isOnly: boolean): readonly string[] =>
   [...(isOnly ? casesPathsOf(module) : []), ...casesPathsOf(module, name)].map((path) => relative('', path));
 
+/** What the machine's module and its file of cases may export for a check. */
+export const SETTING_EXPORTS = ['properties', 'cases', 'check'] as const;
+
 interface LoadedCasesFile {
-  /** Absent if a file that exports no cases has the path. */
-  readonly casesFile?: CasesFile;
-  readonly cases?: PayloadOptions;
-  /** The files that are named like the cases, but export none. */
-  readonly filesWithoutCases: readonly string[];
+  /** If the machine has no file, the path for a new one. */
+  readonly casesFile: CasesFile;
+  readonly exports: ModuleExports;
 }
 
-/** Loads the first of a machine's files that exports cases. If it has no file, returns the path for a new one. */
+/**
+ * Loads the first of a machine's files.
+ * @throws SynodError `EXPORT_NOT_FOUND` if it exports nothing that a check uses.
+ */
 export async function loadCasesFile(module: string, name: string, isOnly: boolean): Promise<LoadedCasesFile> {
   const paths = candidatesOf(module, name, isOnly);
-  const filesWithoutCases: string[] = [];
-  for (const path of paths.filter((each) => existsSync(each))) {
-    try {
-      return { casesFile: { path, exists: true }, cases: await loadCases(`${path}#cases`), filesWithoutCases };
-    } catch (error) {
-      if (!isSynodError(error, 'EXPORT_NOT_FOUND')) throw error;
-      filesWithoutCases.push(path);
-    }
-  }
-  if (filesWithoutCases.length > 0) return { filesWithoutCases };
-  return { casesFile: { path: paths[0] as string, exists: false }, filesWithoutCases };
+  const path = paths.find((each) => existsSync(each));
+  if (path === undefined) return { casesFile: { path: paths[0] as string, exists: false }, exports: {} };
+  const exports = await withDomIfNeeded(resolve(path), () => loadCompanion(resolve(path)));
+  if (SETTING_EXPORTS.some((each) => exports[each] !== undefined))
+    return { casesFile: { path, exists: true }, exports };
+  throw new SynodError(
+    'EXPORT_NOT_FOUND',
+    `${path} exports no "cases", "properties" or "check"; add one, or rename the file.`,
+  );
 }
 
 /** Says which file has a machine's cases, or why a file beside its module is not used. */
 export function notesOnCases(source: {
   readonly casesFile?: CasesFile | undefined;
-  readonly filesWithoutCases?: readonly string[] | undefined;
+  readonly fromFile?: readonly string[] | undefined;
   readonly subjects: { readonly module: string; readonly name: string };
 }): readonly string[] {
-  const { casesFile, filesWithoutCases = [], subjects } = source;
-  const warnings = filesWithoutCases.map((path) => `Warning: ${path} is not used, because it has no export "cases".`);
-  if (casesFile?.exists) return [...warnings, `The cases come from ${casesFile.path}.`];
-  if (warnings.length > 0) return warnings;
+  const { casesFile, fromFile = [], subjects } = source;
+  if (casesFile?.exists && fromFile.length > 0) {
+    const what = fromFile.map((each) => (each === 'check' ? 'options' : each)).join(' and ');
+    return [`The ${what} come from ${casesFile.path}.`];
+  }
   const path = candidatesOf(subjects.module, subjects.name, true).find((each) => existsSync(each));
   const why = casesFile ? `the file of this machine is ${casesFile.path}` : 'other cases take precedence';
   return path === undefined ? [] : [`${path} is not used, because ${why}.`];

@@ -2,14 +2,16 @@ import { basename } from 'node:path';
 import { describeLoading } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
-import { isPlain } from '@synod/protocol/internal/values';
-import { warnOfMisspeltKeys } from '@synod/statechart/internal';
+import { isPlainObject } from '@synod/protocol/internal/values';
+import { misspeltName } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
+  APP_OPTIONS,
   literal,
   type MachineImport,
   type ModuleExports,
+  PAYLOAD_OPTIONS,
   type PayloadSource,
   type Payloads,
   type ReachabilityGoal,
@@ -17,7 +19,7 @@ import {
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
-import { type CasesFile, loadCasesFile, notesOnCases } from './cases-file.ts';
+import { type CasesFile, loadCasesFile, notesOnCases, SETTING_EXPORTS } from './cases-file.ts';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
 /** A machine to generate tests for, with the values for its events. */
@@ -28,12 +30,14 @@ export interface MachineSource {
   readonly subjects: MachineImport;
   /** Whether the machine is a role of a protocol. Failures of its own assertions are then not reported. */
   readonly isProtocol: boolean;
-  /** The other exports of the machine's module. */
+  /** The other exports of the machine's module, with those of `fromFile` in their place. */
   readonly beside: ModuleExports;
-  /** Absent if the machine has other cases, which take precedence, or only `filesWithoutCases`. */
+  /** Absent if the machine has other cases, which take precedence, and the file has nothing else. */
   readonly casesFile?: CasesFile | undefined;
-  /** The files beside the module that are named like the cases, but export none. */
-  readonly filesWithoutCases?: readonly string[] | undefined;
+  /** The exports that come from `casesFile`. */
+  readonly fromFile?: readonly string[] | undefined;
+  /** Describes the exports that are meant for a check, but would have no effect. */
+  readonly ignored?: readonly string[] | undefined;
   /** Remarks to print. */
   readonly notes: readonly string[];
 }
@@ -79,13 +83,26 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   // Match Vitest, where the tests will run: some apps shorten their delays in this mode.
   process.env.NODE_ENV ??= 'test';
   const { machine, exports, file, name, isOnly, ...loading } = await loadMachine(text);
-  checkExports(file, exports);
-  const beside = isOnly ? exports.cases : undefined;
-  const hasOwn = cases !== undefined || beside !== undefined || asRecord(exports.check).cases !== undefined;
-  const fromFile = hasOwn ? undefined : await loadCasesFile(file, name, isOnly && !loading.isLocal);
-  const { casesFile, filesWithoutCases } = fromFile ?? {};
-  const own = cases === undefined ? beside : await loadCases(cases);
-  const given = (own ?? fromFile?.cases ?? {}) as PayloadOptions;
+  const ofFile = await loadCasesFile(file, name, isOnly && !loading.isLocal);
+  const ofCheck = (from: ModuleExports) => asRecord(asRecord(from.check).cases);
+  const own = cases === undefined ? (isOnly ? exports.cases : undefined) : await loadCases(cases);
+  const hasOwn = own !== undefined || asRecord(exports.check).cases !== undefined;
+  const fromFile = SETTING_EXPORTS.filter((key) => ofFile.exports[key] !== undefined && !(key === 'cases' && hasOwn));
+  const casesFile = hasOwn && fromFile.length === 0 ? undefined : ofFile.casesFile;
+  const beside = { ...exports, ...Object.fromEntries(fromFile.map((key) => [key, ofFile.exports[key]])) };
+  const given = { ...ofCheck(beside), ...((own ?? ofFile.exports.cases ?? {}) as PayloadOptions) };
+  const ignored = [
+    ...ignoredExportsOf(basename(file), exports),
+    ...ignoredExportsOf(ofFile.casesFile.path, ofFile.exports),
+    ...fromFile
+      .filter((key) => key !== 'cases' && exports[key] !== undefined && exports[key] !== beside[key])
+      .map((key) => `${basename(file)} and ${ofFile.casesFile.path} both export "${key}"; keep it in one file.`),
+    ...(!hasOwn && !ofFile.casesFile.exists && hasOnlyKeys(exports.cases, PAYLOAD_OPTIONS)
+      ? [
+          `The export "cases" of ${basename(file)} does not say which of its machines it is for; move it to ${ofFile.casesFile.path}, or add --cases MODULE#cases.`,
+        ]
+      : []),
+  ];
   const payloads = createPayloads(machine, { seed, types: await loadTypes(`${file}#${name}`, machine), ...given });
   const subjects = { module: file, name, ...loading };
   return {
@@ -94,11 +111,12 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     sometimes: [],
     subjects,
     isProtocol: false,
-    beside: exports,
+    beside,
     casesFile,
-    filesWithoutCases,
+    fromFile,
+    ignored,
     notes: [
-      ...notesOnCases({ casesFile, filesWithoutCases, subjects }),
+      ...notesOnCases({ casesFile, fromFile, subjects }),
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
       ...describeLoading(file),
       ...payloads.notes,
@@ -106,15 +124,24 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   };
 }
 
-const EXPORTS = ['properties', 'cases', 'check'];
+/** Whether a value is an object with some of the options that `names` lists, and with no other key. */
+const hasOnlyKeys = (value: unknown, names: string): boolean =>
+  isPlainObject(value) &&
+  Object.keys(value).length > 0 &&
+  Object.keys(value).every((key) => names.split(/\s+/).includes(key));
 
-/**
- * Warns about a misspelt export.
- * A module may export anything else, so only names that are close to a missing export count.
- */
-function checkExports(file: string, exports: ModuleExports): void {
-  const names = Object.keys(exports).filter((name) => EXPORTS.includes(name) || isPlain(exports[name]));
-  warnOfMisspeltKeys(`The configuration that ${basename(file)} exports`, names, EXPORTS);
+/** A module may export anything else, so a misspelt name counts only if its value has the form of the missing export. */
+function ignoredExportsOf(file: string, exports: ModuleExports): readonly string[] {
+  const forms = {
+    properties: (value: unknown) => Array.isArray(value) && value.some((each) => 'holds' in asRecord(each)),
+    cases: (value: unknown) => hasOnlyKeys(value, PAYLOAD_OPTIONS),
+    check: (value: unknown) => hasOnlyKeys(value, APP_OPTIONS),
+  };
+  return SETTING_EXPORTS.filter((meant) => exports[meant] === undefined).flatMap((meant) =>
+    Object.keys(exports)
+      .filter((name) => misspeltName(name, [meant]) && forms[meant](exports[name]))
+      .map((name) => `${file} exports "${name}", which no command uses; name it "${meant}".`),
+  );
 }
 
 /** Says with which inferred arguments a factory was called. */

@@ -1,5 +1,7 @@
 import { loadCompanionExport } from '@synod/files/internal/modules';
+import { SynodError } from '@synod/protocol';
 import type { MachineProperty } from '@synod/testgen';
+import { asRecord } from '@synod/testgen/internal/as-record';
 import { withDefaultEvidence } from '../diagnosis/app-evidence.ts';
 import {
   type MachineSource as Generated,
@@ -16,13 +18,24 @@ export interface PropertySourceOptions extends Omit<Options, 'seed'> {
   readonly properties?: string;
 }
 
-/** Loads the machine named on the command line, with the given properties or else its module's `properties`. */
+/**
+ * Loads the machine named on the command line, with the given properties or else those that stand beside it.
+ * @throws SynodError `CHECK_OPTIONS` for an export that would be ignored.
+ */
 export async function loadPropertySource(
   text: string,
   seed: number,
   { properties, ...options }: PropertySourceOptions,
 ): Promise<PropertySource> {
   const source = await generatedFrom(text, { ...options, seed });
-  const wanted = properties === undefined ? source.beside.properties : await loadCompanionExport(properties);
+  const { beside, ignored = [] } = source;
+  const ofCheck = asRecord(beside.check).properties;
+  const isTwice = ofCheck && beside.properties && ofCheck !== beside.properties;
+  const problems = [
+    ...ignored,
+    ...(isTwice ? [`${text} exports "properties" and "check.properties"; join them in one list.`] : []),
+  ];
+  if (problems.length > 0) throw new SynodError('CHECK_OPTIONS', problems.join(' '));
+  const wanted = properties === undefined ? (beside.properties ?? ofCheck) : await loadCompanionExport(properties);
   return { ...source, properties: withDefaultEvidence(wanted ?? []) };
 }

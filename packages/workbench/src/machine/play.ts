@@ -64,7 +64,7 @@ export class PlayedMachine {
     } catch (mistake) {
       const bare = await loadMachineSource(module, { seed: 1 });
       const options = { cases: bare.payloads.options ?? {} };
-      return new PlayedMachine({ ...bare, options, properties: [], ignoresCases: false }, onWork, mistake);
+      return new PlayedMachine({ ...bare, options, properties: [] }, onWork, mistake);
     }
   }
 

@@ -8,22 +8,23 @@ import { importPath, relativeImportOf } from './format.ts';
 
 /** Says where the test file `out` finds the options of a run. `given` has the flags of the command that found it. */
 export function exportedOptionsOf(
-  source: Pick<MachineSource, 'subjects' | 'beside' | 'casesFile'> & { readonly options: AppOptions },
+  source: Pick<MachineSource, 'subjects' | 'beside' | 'casesFile' | 'fromFile'> & { readonly options: AppOptions },
   given: Pick<SavedRun, 'properties' | 'cases'> & { readonly command: string },
   out: string | undefined,
 ): ExportedOptions {
-  const { subjects, beside, casesFile, options } = source;
+  const { subjects, beside, casesFile, fromFile = [], options } = source;
   const { module } = relativeImportOf(subjects, out);
   const exported: Record<string, { module: string; name: string }> = {};
   const ignoresCases = Object.keys(asRecord(beside.cases)).some((key) => !(key in asRecord(options.cases)));
-  if (['check', 'sim'].includes(given.command) && isPlainObject(beside.check))
-    exported.check = { module, name: 'check' };
+  const originOf = (name: string) => ({
+    module: casesFile && fromFile.includes(name) ? importPath(casesFile.path, out) : module,
+    name,
+  });
+  if (given.command !== 'generate' && isPlainObject(beside.check)) exported.check = originOf('check');
   for (const key of ['properties', 'cases'] as const) {
     const named = given[key] === undefined ? undefined : referenceOf(given[key]);
     if (named) exported[key] = { module: importPath(named.file, out), name: named.name ?? 'default' };
-    else if (key === 'cases' && casesFile?.exists)
-      exported[key] = { module: importPath(casesFile.path, out), name: key };
-    else if (beside[key] && !(key === 'cases' && ignoresCases)) exported[key] = { module, name: key };
+    else if (beside[key] && !(key === 'cases' && ignoresCases)) exported[key] = originOf(key);
   }
   return exported;
 }

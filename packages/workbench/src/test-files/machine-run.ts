@@ -13,7 +13,7 @@ import { destinationOf, fileFormatOf, importPath, relativeImportOf } from './for
 
 /** Formats the saved run of a machine as the test file `out`. `others` are further rules that the test checks. */
 export async function testOfMachineRun(
-  { file, run, subject, subjects, beside, casesFile, options }: Omit<MachineRun, 'search' | 'walk'>,
+  { file, run, subject, subjects, beside, casesFile, fromFile, options }: Omit<MachineRun, 'search' | 'walk'>,
   { setup, adapter = file.adapter }: { readonly setup?: string | undefined; readonly adapter?: string },
   out: string | undefined,
   others: readonly string[] = [],
@@ -23,7 +23,7 @@ export async function testOfMachineRun(
       '--as-test cannot write a race of concurrent clients, which fails only sometimes; test the system with propertyTest(model, { adapter, clients }).',
     );
   const globals = setup !== undefined && { setup: importPath(setup, out) };
-  const exported = exportedOptionsOf({ subjects, beside, casesFile, options }, file, out);
+  const exported = exportedOptionsOf({ subjects, beside, casesFile, fromFile, options }, file, out);
   const machine = { ...relativeImportOf(subjects, out), ...globals, ...destinationOf(out), exported };
   if (file.command === 'property' && adapter !== undefined) {
     const runner = (await loadAdapter(adapter)).length > 0 ? 'playwright' : 'vitest';

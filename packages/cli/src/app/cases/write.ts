@@ -27,12 +27,6 @@ export async function writeCases(
   check: Check,
 ): Promise<{ readonly source: AppSource; readonly report: AppReport }> {
   const { casesFile, subject, subjects } = source;
-  const [occupied] = source.filesWithoutCases ?? [];
-  if (!casesFile && occupied !== undefined)
-    throw new SynodError(
-      'CASES_EXIST',
-      `${occupied} exists already, but has no export "cases"; add one, or rename the file.`,
-    );
   if (!casesFile)
     throw new SynodError('CASES_EXIST', 'The machine has cases, which would take precedence over the file; edit them.');
   if (casesFile.exists)

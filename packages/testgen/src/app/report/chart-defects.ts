@@ -74,15 +74,17 @@ function overriddenTransitionsIn(app: App, machine: AnyStateMachine): readonly A
 function unrecordedHistoriesIn(app: App, machine: AnyStateMachine): readonly AppFinding[] {
   const definitions = [...definitionsOf(machine)];
   const all = definitions.map(([, each]) => each);
-  const isWithinStay = (transition: AnyTransitionDefinition, parent: AnyStateNode) =>
-    isWithin(transition.source, parent) && !mayExit(transition, parent);
+  const isWithinStay = ({ source, target = [], reenter }: AnyTransitionDefinition, parent: AnyStateNode) =>
+    isWithin(source, parent) &&
+    target.every((each) => isWithin(each.parent, parent)) &&
+    !(source === parent && reenter);
   const comesFirst = ({ source }: AnyTransitionDefinition, parent: AnyStateNode) => {
     const child = Object.values(parent.states).find((each) => isWithin(source, each));
     const leadsThere = (each: AnyTransitionDefinition) =>
       child && !isWithin(each.source, child) && each.target?.some((target) => isWithin(target, child));
     return (
       child !== undefined &&
-      all.some((each) => mayExit(each, parent)) &&
+      all.some((each) => mayExit(each, parent) && !isWithinStay(each, parent)) &&
       !all.some((each) => isWithinStay(each, parent) && leadsThere(each))
     );
   };

@@ -6,7 +6,7 @@ import {
   pathOf,
   unlessThrown,
 } from '@synod/statechart/internal';
-import type { EventObject } from 'xstate';
+import type { AnyStateMachine, EventObject } from 'xstate';
 import { parseFunction, propertyKeyName } from '../../code/source.ts';
 import { stimulusOf } from '../../explore/stimuli.ts';
 import { schemasOf } from '../../payloads/options.ts';
@@ -21,6 +21,7 @@ import { withActorPaths } from '../../values/refs.ts';
 import {
   eventDescriptorsOf,
   eventlessReadersOf,
+  eventlessTypesOf,
   hasEventless,
   typesTaken,
   typesUnhandled,
@@ -221,7 +222,11 @@ const assume = ({ app, actor }: ActorInState, title: string): void =>
 
 function unhandledStepsOf(at: ActorInState): readonly AppStep[] {
   if (at.actor.kind === 'machine')
-    return outsideEventsOf(at, (states) => [...typesUnhandled(states), ...declaredForEventless(at)]);
+    return outsideEventsOf(at, (states) => [
+      ...typesUnhandled(states),
+      ...eventlessTypesOf(at.actor.ref.logic as AnyStateMachine),
+      ...declaredForEventless(at),
+    ]);
   // `stepsOfActor` lists the cases in every state.
   return hasCases(at.member, at.actor, 'relay') ? [] : inferredRelaysOf(at, typesUnhandled);
 }

@@ -2,7 +2,6 @@ import { defineProtocol } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { simulate } from '../src/index.ts';
-import { runSeeds } from '../src/internal.ts';
 import { only } from './support.ts';
 
 const idle = defineProtocol({
@@ -11,13 +10,13 @@ const idle = defineProtocol({
   machine: createMachine({ initial: 'off', states: { off: { on: { 'lamp.*': 'on' } }, on: {} } }),
 });
 const specificationWith = (settings: object) => only({ idle }, [{ address: 'a@n1', role: 'idle' }], settings);
-const notesOf = (settings: object) => simulate(specificationWith(settings), { seconds: 1, schedule: [] }).notes;
+const run = (settings: object) => simulate(specificationWith(settings), { seconds: 1, schedule: [] });
 const request = { to: 'a@n1', event: { type: 'lamp.switch' }, atMs: 1 };
 const progress = { about: 'nothing', withinMs: 10, holds: () => true };
 const majority = { ...progress, isMajority: () => false };
 const oracle = { name: 'O', source: 'this test', observe: () => () => true };
 
-describe('the notes on the settings of a simulation', () => {
+describe('the wrong settings of a simulation', () => {
   it.each<[subject: string, advice: string, settings: object]>([
     ['network', '"network" belongs to a model', { network: { order: 'fifo' } }],
     ['faults', 'is an object; use a list', { faults: { crashes: 1 } }],
@@ -29,20 +28,16 @@ describe('the notes on the settings of a simulation', () => {
     ['majority.forksAfter', 'which no role declares', { majority: { ...majority, forksAfter: ['Vote'] } }],
     ['requests[].times', 'each request once', { requests: [{ ...request, times: 'always' }] }],
     ['requests[].event', 'has no transition', { requests: [request, { ...request, event: { type: 'lamps' } }] }],
-  ])('name %s: %s', (subject, advice, settings) => {
-    expect(notesOf(settings)).toMatchObject([{ subject, message: expect.stringContaining(advice) }]);
+  ])('are refused, such as %s: %s', (subject, advice, settings) => {
+    expect(() => run(settings)).toThrow(`"${subject}" of the simulation`);
+    expect(() => run(settings)).toThrow(advice);
   });
 
-  it('are absent for correct settings', () => {
-    expect(notesOf({ requests: [request], progress, majority, oracles: [oracle], faults: ['all'] })).toBeUndefined();
+  it('do not include correct ones', () => {
+    expect(run({ requests: [request], progress, majority, oracles: [oracle], faults: ['all'] }).violations).toEqual([]);
   });
 
-  it('appear once for many seeds, and fail none with strict', () => {
-    const result = runSeeds(specificationWith({ echo: true }), { from: 1, to: 3 }, { seconds: 1, strict: true });
-    expect(result).toMatchObject({ failing: [], notes: [{ code: 'SETTING_UNKNOWN', subject: 'echo' }] });
-  });
-
-  it('explain a setting with which the run cannot start', () => {
-    expect(() => notesOf({ requests: request })).toThrow('"requests" of the simulation is an object; use a list.');
+  it('include a setting with which the run cannot start', () => {
+    expect(() => run({ requests: request })).toThrow('"requests" of the simulation is an object; use a list.');
   });
 });

@@ -1,4 +1,4 @@
-// Finds the settings of a model or simulation that do not do what they say.
+// Refuses the settings of a model, simulation or lesson that would not do what they say.
 
 import { adviceFor, type Places, SynodError } from '@synod/statechart/internal';
 import type { StateProperty } from '../define/property.ts';
@@ -9,34 +9,20 @@ import { mismatchesOf, namesByPath } from './shape.ts';
 import type { SimulationConfiguration } from './simulation.ts';
 import type { CheckConfiguration, Roles } from './specification.ts';
 
-/** A remark on a setting of a model or simulation. It changes no verdict, also with `strict`. */
-export interface SettingNote {
-  /** `SETTING_UNKNOWN`, `SETTING_MISSHAPEN` or `SETTING_UNUSED`. */
-  readonly code: string;
-  /** The path of the setting, such as `faults.drop` or `members[].stable`. */
-  readonly subject: string;
-  readonly message: string;
-}
-
 const SHAPES = { model: MODEL, simulation: SIMULATION, lesson: LESSON };
 
 type Owner = keyof typeof SHAPES;
 
-/** `text` is the rest of a sentence about the setting. */
-export const settingNote = (code: string, owner: Owner, subject: string, text: string): SettingNote => ({
-  code,
-  subject,
-  message: `"${subject}" of the ${owner} ${text}.`,
-});
+/** `text` is the rest of a sentence about the setting at `path`. */
+const problemOf = (owner: Owner, path: string, text: string): string => `"${path}" of the ${owner} ${text}.`;
 
-/** Joins lists of notes, and keeps one of each message. The result does not depend on their order. */
-export const mergeNotes = (...lists: (readonly SettingNote[] | undefined)[]): readonly SettingNote[] =>
-  [...new Map(lists.flatMap((list = []) => list).map((note) => [note.message, note])).values()].sort((a, b) =>
-    a.message < b.message ? -1 : 1,
-  );
+function refuse(code: string, problems: readonly string[]): void {
+  if (problems.length > 0) throw new SynodError(code, [...new Set(problems)].join(' '));
+}
 
-export const notesOfLesson = (lesson: Lesson, roles: Roles): readonly SettingNote[] =>
-  notesOfCluster('lesson', lesson, { ...roles, ...lesson.roles });
+/** @throws SynodError `SIMULATION_INVALID`. */
+export const checkLessonSettings = (lesson: Lesson, roles: Roles): void =>
+  refuse('SIMULATION_INVALID', problemsOfCluster('lesson', lesson, { ...roles, ...lesson.roles }));
 
 /** Names the setting that rules out a model's `crashStop`, and says what to do. */
 export function conflictOfCrashStop({ crashStop, faults, network }: CheckConfiguration): string | undefined {
@@ -47,32 +33,36 @@ export function conflictOfCrashStop({ crashStop, faults, network }: CheckConfigu
     : undefined;
 }
 
-export function notesOfModel(model: CheckConfiguration, roles: Roles): readonly SettingNote[] {
-  const unused = (subject: string, text: string) => [settingNote('SETTING_UNUSED', 'model', subject, text)];
+/** @throws SynodError `MODEL_INVALID`. */
+export function checkModelSettings(model: CheckConfiguration, roles: Roles): void {
+  const unused = (subject: string, text: string) => [problemOf('model', subject, text)];
   const { members, faults, crashStop } = model;
   const conflict = conflictOfCrashStop(model);
-  return [
-    ...notesOfCluster('model', model, roles),
+  refuse('MODEL_INVALID', [
+    ...problemsOfCluster('model', model, roles),
     ...(itemsOf(members).some(({ changesOnRestart }) => changesOnRestart?.length)
       ? unused('members[].changesOnRestart', 'has no effect; only a simulation applies it')
       : []),
-    ...(crashStop && !conflict && !faults?.crashes && !faults?.lostDisks
+    ...(crashStop && !conflict && (faults?.crashes ?? faults?.lostDisks) === undefined
       ? unused('crashStop', 'has no effect, because no node crashes; set "faults.crashes"')
       : []),
     ...(conflict ? unused('crashStop', `has no effect with ${conflict}`) : []),
-  ];
+  ]);
 }
 
-/** `faults` are the names of the simulator's faults. */
-export function notesOfSimulation(
+/**
+ * `faults` are the names of the simulator's faults.
+ * @throws SynodError `SIMULATION_INVALID`.
+ */
+export function checkSimulationSettings(
   simulation: SimulationConfiguration,
   roles: Roles,
   faults: readonly string[],
-): readonly SettingNote[] {
-  const unused = (subject: string, text: string) => [settingNote('SETTING_UNUSED', 'simulation', subject, text)];
+): void {
+  const unused = (subject: string, text: string) => [problemOf('simulation', subject, text)];
   const messages = Object.values(roles).flatMap((role) => Object.keys(role.messages));
-  return [
-    ...notesOfCluster('simulation', simulation, roles),
+  refuse('SIMULATION_INVALID', [
+    ...problemsOfCluster('simulation', simulation, roles),
     ...(itemsOf(simulation.requests).some(({ times }) => times === 'always')
       ? unused('requests[].times', 'has no effect; a simulation makes each request once, at its "atMs"')
       : []),
@@ -86,21 +76,7 @@ export function notesOfSimulation(
       .flatMap((type) =>
         unused('majority.forksAfter', `has "${type}", which no role declares${advice(type, messages)}`),
       ),
-  ];
-}
-
-/**
- * Calls a function that uses a configuration. A misshapen setting can make it throw a `TypeError`.
- * @throws SynodError `code` in place of that error, with the notes.
- */
-export function explainedBy<T>(notes: readonly SettingNote[], code: string, read: () => T): T {
-  try {
-    return read();
-  } catch (cause) {
-    if (!(cause instanceof TypeError) || !notes.some((note) => note.code === 'SETTING_MISSHAPEN')) throw cause;
-    const text = notes.map(({ message }) => message).join(' ');
-    throw new SynodError(code, `${text} The run failed with "${cause.message}".`, { cause });
-  }
+  ]);
 }
 
 type Cluster = Pick<ClusterConfiguration, 'members'> &
@@ -108,11 +84,11 @@ type Cluster = Pick<ClusterConfiguration, 'members'> &
     readonly requests?: readonly ExternalRequest[];
   };
 
-function notesOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly SettingNote[] {
-  const misshapen = mismatchesOf(cluster, SHAPES[owner], () => placesFor(owner)).map(({ path, isUnknown, text }) =>
-    settingNote(isUnknown ? 'SETTING_UNKNOWN' : 'SETTING_MISSHAPEN', owner, path, text),
+function problemsOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readonly string[] {
+  const misshapen = mismatchesOf(cluster, SHAPES[owner], () => placesFor(owner)).map(({ path, text }) =>
+    problemOf(owner, path, text),
   );
-  const unused = (subject: string, text: string) => settingNote('SETTING_UNUSED', owner, subject, text);
+  const unused = (subject: string, text: string) => problemOf(owner, subject, text);
   return [
     ...misshapen,
     ...itemsOf(cluster.properties)
@@ -167,7 +143,7 @@ const matches = (descriptor: string, type: string): boolean =>
 const advice = (name: string, names: readonly string[]): string =>
   names.length > 0 ? `; ${adviceFor(name, names, {})}` : '';
 
-/** The items of a setting that should be a list. Its shape has a note of its own. */
+/** The items of a setting that should be a list. Its shape is judged separately. */
 const itemsOf = <T>(list: readonly T[] | undefined): readonly T[] => (Array.isArray(list) ? list.filter(Boolean) : []);
 
 /** The names of all settings by their place: first the owner's, then those of the other kind. */
