@@ -159,7 +159,7 @@ describe('synod check --write-cases', () => {
     const [, entry = ''] = /assume: (\[.*\])$/m.exec((await synod('check', 'safe.ts')).out) ?? [];
     writeFileSync(path('cases.json'), `{ "assume": ${entry.replaceAll("'", '"').replace('[', '["clock", ')} }`);
     const { code, out } = await synod('check', 'safe.ts', '--cases', 'cases.json', '--assumptions');
-    expect(out).toMatch(/Note: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: holds/s);
+    expect(out).toMatch(/Warning: 'clock' in "assume" accepts no gap.*Gaps that the cases accept.*Verdict: holds/s);
     expect(code).toBe(0);
   });
 
@@ -204,24 +204,25 @@ describe('a file of cases beside a machine', () => {
       'door.synod-cases.mjs': other,
     };
 
-    it.each(['check door.mjs --strict', 'check . --strict', 'property door.mjs', 'generate door.mjs'])(
-      'gets a warning from synod %s',
-      async (command) => {
-        const { code, text } = await project(door).synod(...command.split(' '));
-        expect(text).toContain('Warning: door.synod-cases.mjs is not used, because it has no export "cases".');
-        expect(code, text).toBe(0);
-      },
-    );
+    it.each(['check door.mjs', 'property door.mjs', 'generate door.mjs'])('is refused by synod %s', async (command) => {
+      const { code, text } = await project(door).synod(...command.split(' '));
+      expect(text).toContain('door.synod-cases.mjs exports no "cases", "properties" or "check"');
+      expect(code, text).toBe(2);
+    });
 
-    it('does not hide the file that is named after the machine', async () => {
-      const { synod } = project({ ...files, 'page.synod-cases.mjs': other, 'page.page.synod-cases.mjs': PAGE_CASES });
-      expect((await synod('check', 'page.mjs')).text).toContain('The cases come from page.page.synod-cases.mjs.');
+    it.each(['check', 'property'])('gives its rules to synod %s', async (command) => {
+      const rule = `{ name: 'Shut', kind: 'always', holds: (s) => !s.matches('b') }`;
+      for (const exported of [`properties = [${rule}]`, `check = { properties: [${rule}] }`]) {
+        const { synod } = project({ ...door, 'door.synod-cases.mjs': `export const ${exported};` });
+        expect(await synod(command, 'door.mjs', '--save', 'run.json')).toMatchObject({ code: 1 });
+        expect((await synod('replay', 'run.json', '--as-test')).text).toContain('door.synod-cases.mjs');
+      }
     });
 
     it('is not replaced by --write-cases', async () => {
       const { synod, read } = project(door);
       const { code, text } = await synod('check', 'door.mjs', '--write-cases');
-      expect(text).toMatch(/CASES_EXIST.*has no export "cases"/s);
+      expect(text).toMatch(/exports no "cases"/);
       expect(code).toBe(2);
       expect(read('door.synod-cases.mjs')).toBe(other);
     });
@@ -230,9 +231,9 @@ describe('a file of cases beside a machine', () => {
   it('gives way to --cases and to the export', async () => {
     const { synod, path } = project({
       'page.mjs': PAGE,
-      'page.synod-cases.mjs': 'throw new Error("loaded");',
+      'page.synod-cases.mjs': 'export const cases = { events: { NONE: [] } };',
       'own.mjs': PAGE + PAGE_CASES,
-      'own.synod-cases.mjs': 'throw new Error("loaded");',
+      'own.synod-cases.mjs': 'export const cases = { events: { NONE: [] } };',
       'cases.json': '{ "firstEvents": ["INIT"], "events": { "INIT": [{ "user": {} }] } }',
     });
     expect((await synod('check', 'page.mjs', '--cases', 'cases.json')).code).toBe(0);

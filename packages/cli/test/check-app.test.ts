@@ -93,10 +93,14 @@ it('writes a regression test that reads the types of promises', async () => {
 
 it.each([
   ['cases = { input: [] }', 'cases has no option "input"; the closest name is "inputs".'],
-  ['chek = {}', 'app.mjs exports has no option "chek"; the closest name is "check".'],
-])('names a misspelt export or key: %s', async (exported, warning) => {
+  ['chek = { maxEvents: 2 }', 'app.mjs exports "chek", which no command uses; name it "check".'],
+  ['propertys = [{ holds: () => true }]', 'name it "properties"'],
+])('refuses a misspelt export or key: %s', async (exported, error) => {
   const file = await moduleWith(`export { soundMachine } from '${MODULE}'; export const ${exported};`);
-  expect((await synod('check', file, '--max-depth', '1')).err).toContain(warning);
+  expect(await synod('check', file, '--max-depth', '1')).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(error),
+  });
 });
 
 it.each([['check'], ['property', '--runs', '2'], ['mutate']])(

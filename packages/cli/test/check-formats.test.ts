@@ -45,8 +45,9 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
   it('says what it has reached, and fails on the rest if the module is strict', async () => {
     const { code, out } = await check(`${UNREACHED}export const check = { strict: true };`);
     expect(out).toContain(
-      'Warning: No run can reach the state door.lost: no path of the chart leads there.\n  at a.mjs:3\n✗ The strict check fails on 1 unreached state.',
+      'Warning: No run can reach the state door.lost: no path of the chart leads there.\n  at a.mjs:3\n',
     );
+    expect(out).toContain("accept: ['unreached:door.lost']\n✗ The strict check fails on 1 unreached state.");
     expect(out).toMatch(/reached 2 of 3 states and 1 of 1 transition/i);
     expect(code).toBe(1);
   });
@@ -60,7 +61,7 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
       1,
       /^a.mjs:3: error: No run can reach the state door.lost: no path of the chart leads there.$/,
     ],
-    [closed('b'), ['--strict'], 0, /^a.mjs:3: warning: The search did not pass the guard of "a → b on TRY.*".$/],
+    [closed('b'), ['--strict'], 1, /^a.mjs:3: error: The search did not pass the guard of "a → b on TRY.*".$/],
     [
       closed('c'),
       [],
@@ -68,15 +69,15 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
       /^a.mjs:3: warning: The search did not pass the guard of "a → c .*". Not reached behind it: door.c.$/,
     ],
     [closed('c'), ['--max-events', '1'], 0, /^$/],
-    [LAST_TRY, ['--strict'], 0, /^a.mjs:\d: warning: Nothing leaves the state b .*$/],
+    [LAST_TRY, ['--strict'], 1, /^a.mjs:\d: error: Nothing leaves the state b .*$/],
     [
       LAST_TRY.replace('\n  } }', '\n  lost: {} } }'),
       ['--strict'],
       1,
-      /^a.mjs:\d: warning: Nothing leaves the state b .*\na.mjs:4: error: No run can reach .*$/,
+      /^a.mjs:\d: error: Nothing leaves the state b .*\na.mjs:4: error: No run can reach .*$/,
     ],
     [TWICE, [], 0, /^a.mjs:3: warning: No run can reach the state door.lost: no path of the chart leads there.$/],
-    [CRASHES, [], 0, /^a.mjs:3: warning: The action .* context.link, .*$/],
+    [CRASHES, [], 1, /^a.mjs:3: error: The action .* context.link, .*$/],
     [moduleOf('{}'), [], 3, /^a.mjs:2: error: No verdict: No step was possible.*$/],
   ])('prints only the findings with --lines: case %#', async (text, flags, status, line) => {
     const { code, out, err } = await check(text, '--lines', ...flags);
@@ -85,10 +86,10 @@ describe.each(few(['a.mjs', '.']))('synod check %s', (target) => {
     expect(code).toBe(status);
   });
 
-  it('gives no tick to a rule that a warning breaks, and lists a closed guard once', async () => {
+  it('gives no tick to a rule that a defect breaks, and lists a closed guard once', async () => {
     const { out } = await check(CRASHES);
     expect(out).not.toContain('✓ No errors');
-    expect(out).toMatch(/(! No errors are thrown:|1 rule) broken in a warning.*Verdict: holds .*1 rule broken in a/s);
+    expect(out).toMatch(/✗ The action .* would throw.*Verdict: violated/s);
     expect((await check(closed('c'))).out).not.toMatch(/not (reached|taken):/);
   });
 

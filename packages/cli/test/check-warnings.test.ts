@@ -10,7 +10,7 @@ const run = (folder: string, ...args: string[]) =>
   startCommandWith(process.execPath, [MAIN, ...args], undefined, folder).ended;
 
 const BLOCKED = `import { createMachine } from 'xstate';
-const child = createMachine({ id: 'child', initial: 'busy', states: {
+export const cases = { accept: ['overridden:app.a#GO[1]'] }; const child = createMachine({ id: 'child', initial: 'busy', states: {
   busy: { on: { END: { guard: () => false, target: 'done' }, WAIT: 'idle' } }, idle: { on: { WORK: 'busy' } }, done: { type: 'final' } } });
 export const app = createMachine({ id: 'app', initial: 'a', states: {
   a: { invoke: { src: child, onDone: 'b' }, on: { STAY: {},
@@ -28,9 +28,6 @@ it('prints one warning for each cause, and the proved ones first', async () => {
   expect(out.trimEnd().split('\n')).toEqual([
     'a.mjs:11: error: No run can reach the state app.first: no path of the chart leads there. Not reached behind it: app.orphan, app.later.',
     expect.stringMatching(
-      /^a.mjs:7: error: No run can take "a → shadowed .*": an earlier .* it: app.shadowed, app.d.$/,
-    ),
-    expect.stringMatching(
       /^a.mjs:3: error: The search did not pass the guard of "child: .* child.done, app.b, app.c.$/,
     ),
   ]);
@@ -42,8 +39,8 @@ it('prints one warning for each cause, and the proved ones first', async () => {
 
 it('reports only proved causes after a bounded search', async () => {
   const { out } = await run(appFolder({ 'a.mjs': BLOCKED }), 'check', 'a.mjs', '--max-events', '1');
-  expect(out.match(/^Warning: .{10}/gm)).toEqual(['Warning: No run can', 'Warning: No run can']);
-  expect(out).toContain('States not reached: app.b, app.c, child.done.');
+  expect(out.match(/^Warning: .{10}/gm)).toEqual(['Warning: No run can']);
+  expect(out).toContain('States not reached: app.b, app.c, app.shadowed, app.d, child.done.');
 });
 
 it('claims no proof for the default of an initial history state', async () => {
@@ -55,7 +52,7 @@ export const app = createMachine({ id: 'app', initial: 'a', states: {
   expect(out).toMatch(/^a.mjs:3: warning: The search did not pass the guard .* it: app.b.\n$/);
 });
 
-it('notes the declared events that nothing handles, and passes --strict', async () => {
+it('warns of the declared events that nothing handles, and fails --strict', async () => {
   const folder = appFolder({
     'events.ts': `export type Events =
   | { type: 'GO' | 'mouse.up' | 'SAVED' | 'PING' | 'WAKE' }
@@ -67,15 +64,15 @@ export const app = setup({ types: { events: {} as Events }, schemas: { events: {
   DROP: schema } } }).createMachine({
   invoke: { id: 'socket', src: fromCallback(() => {}) }, initial: 'a',
   on: { 'mouse.*': {}, GO: { actions: [emit({ type: 'SAVED' }), sendTo('socket', { type: 'PING' })] } },
-  states: { a: { always: { guard: ({ event }) => event.type === 'WAKE', actions: [], target: 'a' } } },
+  states: { a: { always: { guard: ({ event }) => event.type === 'WAKE', target: 'b' } }, b: {} },
 });`,
   });
   const { out, code } = await run(folder, 'check', 'a.ts', '--strict');
-  expect(out.match(/^Note: .*/gm)).toEqual([
-    'Note: No state handles the declared event KEEP (events.ts:3).',
-    'Note: No state handles the declared event DROP (a.ts:5).',
+  expect(out.match(/^Warning: No state .*\n.*/gm)).toEqual([
+    'Warning: No state handles the declared event KEEP.\n  at events.ts:3',
+    'Warning: No state handles the declared event DROP.\n  at a.ts:5',
   ]);
-  expect(code).toBe(0);
+  expect(code).toBe(1);
 });
 
 it('quotes the written name in an error of the engine, also for a folder', async () => {

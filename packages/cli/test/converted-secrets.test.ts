@@ -4,7 +4,7 @@ import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
-import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { emptyDirectory, replayedFailure, synod } from '@synod/test-support/command/synod';
 import { CaseCredentials } from '@synod/testgen/internal';
 import { PlayedMachine } from '@synod/workbench/machine/play';
 import { expect, it } from 'vitest';
@@ -32,7 +32,7 @@ it('a saved run has no converted credential and none as a key, and repeats', asy
   const text = await readFile(file, 'utf8');
   expect(text).not.toMatch(SECRET);
   expect(text).toContain('"password":{"$synod":"case","value":[["cases","events","LOGIN","0","account","password"]]}');
-  const replayed = await synodJson('replay', file);
+  const replayed = await replayedFailure(file);
   expect(replayed).toMatchObject({ repeats: true });
   expect(JSON.stringify(replayed)).not.toContain('differsAt');
   expect(out).toContain('the state is admin');
@@ -110,7 +110,7 @@ it.each([
   for (const command of [['check'], ['check', '--json'], ['property', '--seed', '1', '--no-round-trip']]) {
     expect(JSON.stringify(await synod(...command, module, '--save', file))).not.toMatch(SECRET);
     expect(await readFile(file, 'utf8')).not.toMatch(SECRET);
-    expect(await synodJson('replay', file)).toMatchObject({ repeats: true });
+    expect(await replayedFailure(file)).toMatchObject({ repeats: true });
   }
 });
 

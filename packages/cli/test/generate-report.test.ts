@@ -62,7 +62,7 @@ describe('an error of the machine', () => {
 describe('an error on an empty id', () => {
   it('is a warning if the check calls it a guess, also with --check and --json', async () => {
     const checked = JSON.parse((await synod('check', `${MODULE}#visit`, '--json', '--no-save')).out);
-    expect(checked).toMatchObject({ failures: [], warnings: [{ kind: 'guess' }] });
+    expect(checked).toMatchObject({ failures: [], doubts: [{ kind: 'guess' }] });
     const { code, errors, args } = await generate('visit');
     expect(errors).toEqual([
       expect.stringMatching(/^warning .*There is no visit.* rests on invented values.*events\["OPEN"\]/),

@@ -25,11 +25,11 @@ it.skipIf(!executablePath)(
       'The system differs from its model after 1 step: context.quantity: expected 8, received 0',
     );
     expect(found.code).toBe(1);
-    expect((await runInOwnProcess('replay', file)).code).toBe(0);
+    expect((await runInOwnProcess('replay', file)).code).toBe(1);
 
     vi.stubEnv('BUG', undefined);
     expect(await runInOwnProcess('replay', file)).toMatchObject({
-      code: 1,
+      code: 0,
       out: expect.stringContaining('does not repeat'),
     });
     expect((await property(example('page-adapter.ts'), '--runs', '2', '--no-save')).code).toBe(0);

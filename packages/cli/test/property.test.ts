@@ -41,10 +41,10 @@ describe('synod property', () => {
     });
   });
 
-  it('warns of a guess, and prints no internal ids: status 0', async () => {
+  it('passes over a failure that the code rules out, and prints no internal ids: status 0', async () => {
     const module = fileURLToPath(new URL('./fixtures/guessed-failure.mjs', import.meta.url));
     const { code, out } = await synod('property', module, '--seed', '1', '--runs', '20');
-    expect(out).toContain('Warning: "No errors are thrown" is violated with a failure of the actor of loading');
+    expect(out).not.toContain('is violated with');
     expect(out).toContain('never fire in a restored machine: after 500 in ready.');
     expect(out.replaceAll(/actors\[".*?"\]/g, '')).not.toMatch(/\(machine\)|xstate\./);
     expect(code).toBe(0);
@@ -82,7 +82,7 @@ describe('synod property', () => {
         { property: 'never two', replay: second },
       ],
     });
-    expect((await synod('replay', second)).out).toContain('✓ The run repeats: it violates the same property again.');
+    expect((await synod('replay', second)).out).toContain('✗ The run repeats: it violates the same property again.');
   });
 
   it('saves nothing with --no-save', async () => {
@@ -106,8 +106,8 @@ describe('synod replay of a run of synod property', () => {
     const { file } = await failing();
     const { code, out } = await synod('replay', file);
     expect(out).toMatch(/^counter of .*counter\.mjs#counterMachine, seed 7: 1 steps\./);
-    expect(out).toContain('✓ The run repeats: it violates the same property again.');
-    expect(code).toBe(0);
+    expect(out).toContain('✗ The run repeats: it violates the same property again.');
+    expect(code).toBe(1);
   });
 
   it('finds properties that are in another module than the machine', async () => {
@@ -123,7 +123,7 @@ describe('synod replay of a run of synod property', () => {
       file,
     );
     expect(code).toBe(1);
-    expect((await synod('replay', file)).out).toContain('✓ The run repeats: it violates the same property again.');
+    expect((await synod('replay', file)).out).toContain('✗ The run repeats: it violates the same property again.');
   });
 
   it("replays a run of a protocol's role", async () => {
@@ -132,16 +132,16 @@ describe('synod replay of a run of synod property', () => {
     const { code } = await synod('property', ...role, '--seed', '1', '--save', file);
     expect(code).toBe(1);
     const { code: again, out } = await synod('replay', file);
-    expect(out).toContain('✓ The run repeats: it violates the same property again.');
-    expect(again).toBe(0);
+    expect(out).toContain('✗ The run repeats: it violates the same property again.');
+    expect(again).toBe(1);
   });
 
-  it('reports a run that does not repeat: status 1', async () => {
+  it('reports a run that does not repeat: status 0', async () => {
     const { file } = await failing();
     await writeFile(file, (await readFile(file, 'utf8')).replace('"by":7', '"by":3'));
     const { code, out } = await synod('replay', file, '--json');
     expect(JSON.parse(out)).toMatchObject({ repeats: false, sameFailure: false, differsAt: 1 });
-    expect(code).toBe(1);
+    expect(code).toBe(0);
   });
 });
 

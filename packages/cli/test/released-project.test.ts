@@ -86,7 +86,7 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
       expect(await read(file)).toContain('(secret)');
       // A process that has loaded `marked` would also hide its secret field in `relay`.
       const { code, out, err } = await runInOwnProcess('replay', path(file), '--module', path(`${name}.mjs`));
-      expect(code, out + err).toBe(0);
+      expect([code, out], err).toEqual([1, expect.stringContaining('The run repeats')]);
       const { verdicts } = await loadRecording(path(file), path(`${name}.mjs`));
       expect(verdicts?.properties).toContainEqual(
         expect.objectContaining({ name: 'One has not heard', verdict: 'violated' }),
@@ -124,7 +124,7 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     const { directory, read } = await projectOf(release);
     const file = `checkout-${name}.json`;
     const { code, out, err } = await startCommand(['replay', file, '--json'], undefined, directory).ended;
-    expect(code, err).toBe(0);
+    expect(code, err).toBe(1);
     expect(JSON.parse(out)).toMatchObject({
       repeats: true,
       steps: { length: JSON.parse(await read(file)).steps.length },

@@ -33,15 +33,15 @@ describe('synod replay', () => {
     expect(out).toMatch(/server@s1 +client@n1 +client@n2/);
     expect(out).toMatch(/✗ Mutual Exclusion \(always\) at \d+ ms/);
     expect(out).toMatch(
-      /✓ The run repeats: the \d+ records are the same, and Mutual Exclusion is violated at \d+ ms\./,
+      /✗ The run repeats: the \d+ records are the same, and Mutual Exclusion is violated at \d+ ms\./,
     );
-    expect(code).toBe(0);
+    expect(code).toBe(1);
   });
 
   it('names the first step that differs: status 1', async () => {
     const file = await saved((whole) => whole.replace('"event":"Acquire","state"', '"event":"Acquired","state"'));
     const { code, out } = await replay(file);
-    expect(out).toMatch(/✗ First difference: Step \d+, "transition" of server@s1 at [\d.]+ ms, differs in "event"/);
+    expect(out).toMatch(/First difference: Step \d+, "transition" of server@s1 at [\d.]+ ms, differs in "event"/);
     expect(code).toBe(1);
     const json = JSON.parse((await replay(file, '--json')).out);
     expect(json).toMatchObject({ repeats: false, sameViolation: true, sameTrace: false });
@@ -52,15 +52,13 @@ describe('synod replay', () => {
     const file = await saved((whole) => whole.replaceAll('"type":"Grant"', '"type":"Granted"'));
     const { out } = await replay(file);
     expect(out).toContain('Granted');
-    expect(out).toContain(
-      '✗ The protocol has changed since this run was recorded. The diagram shows the recorded run.',
-    );
+    expect(out).toContain('The protocol has changed since this run was recorded. The diagram shows the recorded run.');
   });
 
   it('ignores renamed actions', async () => {
     const file = await saved((whole) => whole.replaceAll('"queue"]', '"enqueue"]'));
     expect(await readFile(file, 'utf8')).toContain('"actions":["enqueue"]');
-    expect((await replay(file)).code).toBe(0);
+    expect((await replay(file)).out).toContain('The run repeats');
   });
 
   it('shows a run that cannot be run again, and says why: status 2', async () => {
@@ -73,12 +71,12 @@ describe('synod replay', () => {
     expect(code).toBe(2);
   });
 
-  it('reports that the property now holds: status 1', async () => {
+  it('reports that the property now holds: status 0', async () => {
     const { code, out } = await synod('replay', await saved(), '--module', LOCK);
     expect(out).toContain(
       'The run does not repeat: now no property is violated; in the file, Mutual Exclusion is violated',
     );
-    expect(code).toBe(1);
+    expect(code).toBe(0);
   });
 
   it('writes a regression test, to a file or to the output', async () => {

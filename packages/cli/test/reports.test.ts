@@ -20,7 +20,7 @@ it.each([
     const { code, out, err } = await synod(command, THROWING, ...flags, '--save', file);
     expect(out + err).toContain(`no queue (${THROWING}:6); caused by: no memory`);
     expect(code).toBe(1);
-    expect(await synod('replay', file, '--module', THROWING)).toMatchObject({ code: 0 });
+    expect(await synod('replay', file, '--module', THROWING)).toMatchObject({ code: 1 });
   },
 );
 

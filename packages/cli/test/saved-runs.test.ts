@@ -5,7 +5,7 @@ import { readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
-import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { emptyDirectory, replayedFailure, synod } from '@synod/test-support/command/synod';
 import { releasesFrom } from '@synod/test-support/old-build';
 import { loadRecording } from '@synod/workbench/labs/open-run';
 import { loadMachineSource } from '@synod/workbench/load/machine-source';
@@ -17,7 +17,7 @@ const MODULE = fileURLToPath(new URL('./fixtures/released/upload.mjs', import.me
 const COUNTER = fileURLToPath(new URL('./fixtures/counter.mjs', import.meta.url));
 
 async function expectToOpen(file: string, steps: number) {
-  expect(await synodJson('replay', file)).toMatchObject({ repeats: true, steps: { length: steps } });
+  expect(await replayedFailure(file)).toMatchObject({ repeats: true, steps: { length: steps } });
   expect((await loadRecording(file)).records).toContainEqual(
     expect.objectContaining({ type: 'transition', at: steps }),
   );

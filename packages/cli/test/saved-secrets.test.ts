@@ -5,7 +5,7 @@ import { readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ROOT, runInCleanShell } from '@synod/test-support/command/packed';
-import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { emptyDirectory, replayedFailure, synod } from '@synod/test-support/command/synod';
 import { createPayloads, generateTests, loadMachine, writeTests } from '@synod/testgen';
 import { loadRecording } from '@synod/workbench/labs/open-run';
 import { expect, it } from 'vitest';
@@ -21,7 +21,7 @@ it.each([['check'], ['sim', '--seeds', '1..20'], ['property', '--seed', '1']])(
     const text = await readFile(file, 'utf8');
     expect(text).not.toMatch(SECRET);
     expect(text).toContain('"user":"ann"');
-    expect(await synodJson('replay', file)).toMatchObject({ repeats: true });
+    expect(await replayedFailure(file)).toMatchObject({ repeats: true });
     expect(JSON.stringify(await loadRecording(file))).not.toMatch(SECRET);
 
     await writeFile(file, text.replaceAll('"pin"]', '"gone"]'));

@@ -7,7 +7,7 @@ import { Storyteller } from '@synod/inspector';
 import type { NarratedStory } from '@synod/inspector/internal';
 import { simulate } from '@synod/simulator';
 import { parseFaults } from '@synod/simulator/internal';
-import { emptyDirectory, synod, synodJson } from '@synod/test-support/command/synod';
+import { emptyDirectory, replayedFailure, synod } from '@synod/test-support/command/synod';
 import { loadNamedSpecification, specificationNames } from '@synod/workbench/load/specifications';
 import { expect, it } from 'vitest';
 import { LOCK_WRONG } from './support/lock.ts';
@@ -33,7 +33,7 @@ it('a delivery of causal broadcast names the sender of the message', async () =>
 it('the story of a counterexample names both conflicting steps and the message', async () => {
   const file = join(await emptyDirectory(), 'found.json');
   await synod('check', '3pc', '--partition', '--nodes', '2', '--save', file);
-  const { story } = await synodJson<{ story: NarratedStory }>('replay', file);
+  const { story } = await replayedFailure<{ story: NarratedStory }>(file);
   expect(story.why).toMatch(
     /^Agreement is violated\. c committed the transaction, but p\d aborted it\. c committed at step \d+; p\d aborted at step \d+; the partition at step \d+ prevented c and p\d from communicating\. PreCommit from c to p\d, sent at step \d+, did not arrive/,
   );
@@ -42,7 +42,7 @@ it('the story of a counterexample names both conflicting steps and the message',
 it("the story of a deadlock names the stuck states, and steps quote the message's schema", async () => {
   const file = join(await emptyDirectory(), 'found.json');
   await synod('check', 'maekawa', '--mutant', 'never-inquires', '--first', '--save', file);
-  const { story } = await synodJson<{ story: NarratedStory }>('replay', file);
+  const { story } = await replayedFailure<{ story: NarratedStory }>(file);
   expect(story.why).toMatch(
     /is violated\. No request of n1, n2 and n3 ever gets all the locks that it needs\. The run comes to a halt after step \d+; n1, n2 and n3 stay in requesting and locked\.$/,
   );
@@ -52,7 +52,7 @@ it("the story of a deadlock names the stuck states, and steps quote the message'
 it('the story of a cycle names its start and the stuck actors', async () => {
   const file = join(await emptyDirectory(), 'found.json');
   await synod('check', '2pc', '--model', 'blocking', '--nodes', '2', '--save', file);
-  const { story } = await synodJson<{ story: NarratedStory }>('replay', file);
+  const { story } = await replayedFailure<{ story: NarratedStory }>(file);
   expect(story.why).toMatch(
     /repeats forever from step \d+ to step \d+; n1 and n2 stay in prepared; c had crashed at step/,
   );

@@ -21,10 +21,10 @@ it.each([
   expect([code, out + err]).toEqual([status, expect.stringContaining(text)]);
 });
 
-it('synod replay re-executes a counterexample, and fails if its steps do not reproduce', async () => {
+it('synod replay re-executes a counterexample, and searches again if its steps do not reproduce', async () => {
   const path = join(await emptyDirectory(), 'found.json');
   await synod('check', '3pc', '--partition', '--first', '--save', path);
-  expect(await synod('replay', path)).toMatchObject({ code: 0, out: expect.stringContaining('The run repeats') });
+  expect(await synod('replay', path)).toMatchObject({ code: 1, out: expect.stringContaining('The run repeats') });
   const file = JSON.parse(await readFile(path, 'utf8'));
   const replayed = async (changed: object) => {
     await writeFile(path, JSON.stringify({ ...file, ...changed }));
@@ -32,5 +32,5 @@ it('synod replay re-executes a counterexample, and fails if its steps do not rep
     return [code, JSON.parse(out).repeats];
   };
   expect(await replayed({ steps: file.steps.toReversed() })).toEqual([1, false]);
-  expect(await replayed({ protocol: 'elsewhere' })).toEqual([0, null]);
+  expect(await replayed({ protocol: 'elsewhere' })).toEqual([3, null]);
 });

@@ -83,14 +83,16 @@ describe('messages', () => {
     ['NOT_SERIALISABLE', { when: /now/ }, ping({ when: v.any() }), 'an instance of RegExp'],
     ['MESSAGE_CHANGED', { extra: 1 }, ping({}), '"extra"'],
     ['MESSAGE_CHANGED', { op: undefined }, ping({ op: v.optional(v.number(), 1) }), '"op"'],
-  ])('%s for %o is a warning, and with strict a violation', (code, fields, messages, cause) => {
+  ])('%s for %o is reported, and violates if it is refused or the check is strict', (code, fields, messages, cause) => {
     const { checked, simulated, repeated } = specify(sender(fields), receiver(messages));
     for (const { warnings } of [checked(), simulated()]) {
       expect(warnings).toEqual([{ code, subject: 'Ping from a to b', message: expect.stringContaining(cause) }]);
       expect(warnings?.[0]?.message).toContain('Ping from a@n1 to b@n2');
     }
-    expect(checked().properties.map(({ verdict }) => verdict)).toEqual(['holds', 'holds']);
-    expect(simulated().violations).toEqual([]);
+    const refusals = code === 'MESSAGE_CHANGED' ? [] : [STRICT];
+    const violated = checked().properties.filter(({ verdict }) => verdict === 'violated');
+    expect(violated.map(({ name }) => name)).toEqual(refusals);
+    expect(simulated().violations.map(({ property }) => property)).toEqual(refusals);
     expect(repeated({ strict: true })).toBe(`${STRICT} is violated.`);
     expect(simulated(true).violations).toMatchObject([{ property: STRICT, part: 'a@n1', atMs: 100 }]);
   });
@@ -158,7 +160,7 @@ describe('random numbers and time', () => {
     const { checked, repeated } = coin(guard);
     const first = checked();
     expect(first).toMatchObject({ complete: true, draws: 1, fixed: [{ value, actor: 'a@n1', event: 'go' }] });
-    expect(first.properties[0]?.verdict).toBe('holds');
+    expect(first.properties[0]?.verdict).toBe(value === 'time' ? 'unknown' : 'holds');
     expect(describeCheckResult(first)).toContain('Complete for 1 draw of the');
     expect(checked({ draws: 25 })).toMatchObject({ draws: 25, distinct: 50 });
     expect(repeated({ draws: 25 })).toBe('Never bad is violated.');

@@ -1,7 +1,7 @@
 /** @module-tag slow */
 
 import { join } from 'node:path';
-import { emptyDirectory, synodJson } from '@synod/test-support/command/synod';
+import { emptyDirectory, replayedFailure, synodJson } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 import type { FlpReport } from '../src/flp/report.ts';
 
@@ -19,7 +19,7 @@ it('flp: saves a replayable non-terminating run; with a random coin, the round c
     '--save',
     file,
   );
-  expect(await synodJson('replay', file)).toMatchObject({
+  expect(await replayedFailure(file)).toMatchObject({
     property: 'Termination',
     verdict: 'violated',
     cycleFrom: lasso.stemSteps,

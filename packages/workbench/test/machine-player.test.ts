@@ -50,7 +50,7 @@ it.each([
 it('names a misspelt export', async () => {
   const { player, save } = play(moduleOf('{}', 'export const casse = { inputs: [1] };'));
   await save();
-  await expect.poll(() => player.state.check?.optionWarnings).toEqual([expect.stringContaining('"cases"')]);
+  await expect.poll(() => player.state.checkProblem).toContain('name it "cases"');
 });
 
 it('undoes each change of the run in turn', async () => {

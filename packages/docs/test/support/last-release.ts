@@ -23,6 +23,10 @@ const UPGRADE_STEPS: readonly { readonly files: readonly string[]; edit(text: st
         .replaceAll('import { createSystem } from', 'import { createMemoryStorage, createSystem } from')
         .replaceAll("createSystem({ node: 'a' })", "createSystem({ node: 'a', storage: createMemoryStorage() })"),
   },
+  {
+    files: ['lease', 'replay'].map((page) => `${DOCS}/book/${page}.md`),
+    edit: (text) => text.replaceAll(/```sh(\nnpx synod replay \S+( --module \w+)?\n)/g, '```sh fails$1'),
+  },
 ];
 
 function takeUpgradeSteps(checkout: string): void {

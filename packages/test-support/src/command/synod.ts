@@ -88,6 +88,13 @@ export async function synodJson<T = Record<string, unknown>>(...args: string[]):
   return JSON.parse(out) as T;
 }
 
+/** Returns the JSON of `synod replay` for a run that still fails. */
+export async function replayedFailure<T = Record<string, unknown>>(...args: string[]): Promise<T> {
+  const { code, out, err } = await synod('replay', ...args, '--json');
+  if (code !== 1) throw new Error(`synod replay ${args.join(' ')} ended with ${code}: ${err}`);
+  return JSON.parse(out) as T;
+}
+
 export interface StartedCommand {
   readonly child: ChildProcess;
   readonly ended: Promise<CommandResult>;

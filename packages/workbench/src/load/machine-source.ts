@@ -117,6 +117,7 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     ignored,
     notes: [
       ...notesOnCases({ casesFile, fromFile, subjects }),
+      ...ignored.map((problem) => `Warning: ${problem}`),
       ...(text.endsWith(')') ? [] : argumentNotes(name, loading.recipe?.args)),
       ...describeLoading(file),
       ...payloads.notes,
