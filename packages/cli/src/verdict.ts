@@ -21,7 +21,7 @@ interface Warned {
 /** The warnings about a protocol and its refused messages, one on each line, and their names. */
 export function describeWarnings({ warnings = [] }: Warned, more: readonly string[] = []): string[] {
   const names = [...more, ...warnings.map(({ code, subject }) => `${code}:${subject}`)].map(stringLiteral);
-  const advice = `To accept a finding, add its name to what "configure" returns: accept: [${names.join(', ')}]`;
+  const advice = `To accept a finding, add its name to the specification: accept: [${names.join(', ')}]`;
   return [
     ...warnings.map((warning) => {
       const { code, message, seed } = warning;

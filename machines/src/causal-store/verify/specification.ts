@@ -97,6 +97,8 @@ export const specification = defineSpecification({
   roles: { replica: causalStore, client },
   lesson,
   cases: { replica: { events: invalidRequests } },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: [
     answer,
     conflict(

@@ -11,6 +11,8 @@ export const specification = defineSpecification({
   name: 'heartbeat-detector',
   title: 'Heartbeat detector',
   roles: { detector: detectorProtocol as unknown as Protocol, heart: heartProtocol as unknown as Protocol },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: detectorModels,
   simulations: detectorSimulations,
   lesson,

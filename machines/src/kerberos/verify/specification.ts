@@ -16,6 +16,8 @@ export const specification = defineSpecification({
   title: 'Kerberos',
   roles: { client, authenticationServer, ticketGrantingServer, service, intruder },
   lesson,
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models,
   simulations,
   mutants,

@@ -139,6 +139,8 @@ export const specification = defineSpecification({
   title: 'Network Time Protocol',
   roles: { clock: ntp },
   lesson: { ...lesson, properties: [bestSample, noStepOnASpike] },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: [
     {
       name: 'first-time',

@@ -11,6 +11,8 @@ export const specification = defineSpecification({
   name: 'phi-accrual',
   title: 'φ accrual detector',
   roles: { detector: phiProtocol as unknown as Protocol, heart: heartProtocol as unknown as Protocol },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: phiModels,
   simulations: phiSimulations,
   lesson,

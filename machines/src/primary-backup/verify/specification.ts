@@ -32,6 +32,8 @@ export const specification = defineSpecification({
   title: 'Primary and backups',
   roles: { server, viewService, client },
   cases: { server: { events: invalidRequests } },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models,
   simulations: [
     simulation(

@@ -43,6 +43,8 @@ export const specification = defineSpecification({
       ],
     },
   },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models,
   simulations: [
     simulation(

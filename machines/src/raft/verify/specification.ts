@@ -33,6 +33,8 @@ export const specification = defineSpecification({
     reader: reader as unknown as Protocol,
     figure2: figure2(keyValue) as unknown as Protocol,
   },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: [...raftModels, ...featureModels, ...diskModels, ...deploymentModels, figure2Model],
   simulations: [...raftSimulations, swarm],
   lesson,

@@ -12,6 +12,8 @@ export const specification = defineSpecification({
   title: 'Remote procedure call',
   roles: { caller, callee },
   lesson,
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models,
   simulations,
   mutants,

@@ -28,6 +28,8 @@ export const specification = defineSpecification({
     },
     store: { events: [{ type: 'store.rewind' }] },
   },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models,
   simulations: [swarm],
   mutants,

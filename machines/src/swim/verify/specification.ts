@@ -13,6 +13,8 @@ export const specification = defineSpecification({
   title: 'SWIM',
   charts: { status: statusMachine },
   roles: { member: swimProtocol as unknown as Protocol },
+  // No time passes in a model. The simulations check what depends on it.
+  accept: ['time'],
   models: swimModels,
   simulations: swimSimulations,
   lesson,

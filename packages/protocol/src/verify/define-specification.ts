@@ -39,6 +39,8 @@ export interface SpecificationDefinition extends Pick<Specification, 'name' | 'r
   readonly title?: string;
   /** Properties of the models and simulations that name none. Default: those of the roles' protocols. */
   readonly properties?: readonly Property[];
+  /** The findings that the models and simulations accept if they name none, such as `time`. */
+  readonly accept?: readonly string[];
   readonly models?: readonly ModelDefinition[];
   readonly simulations?: readonly SimulationDefinition[];
   readonly mutants?: readonly MutantDefinition[];
@@ -47,7 +49,7 @@ export interface SpecificationDefinition extends Pick<Specification, 'name' | 'r
 const NODES = { default: 3, min: 1, max: 9 } as const;
 const NO_CLIENTS = { default: 0, min: 0, max: 0 } as const;
 
-const OPTIONS = 'name title roles properties models simulations mutants cases charts lesson';
+const OPTIONS = 'name title roles properties accept models simulations mutants cases charts lesson';
 const MODEL_OPTIONS = 'name about nodes expected configure';
 const SIMULATION_OPTIONS = 'name about nodes clients swarm live configure';
 
@@ -56,6 +58,7 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
   checkOptions('defineSpecification', definition, OPTIONS);
   const {
     properties = propertiesOf(definition.roles),
+    accept,
     models = [],
     simulations = [],
     mutants = [],
@@ -67,7 +70,7 @@ export function defineSpecification(definition: SpecificationDefinition): Specif
   for (const mutant of mutants)
     checkOptions('A mutant', mutant, 'name mistake source role mutate violates check simulate');
   const withProperties = <T extends ClusterConfiguration>(given: Configured<T>) =>
-    ({ ...given, properties: given.properties ?? properties }) as unknown as T;
+    ({ ...(accept && { accept }), ...given, properties: given.properties ?? properties }) as unknown as T;
   const [first] = models;
   const names = properties.map(({ name }) => name);
   const specification: Specification = {
