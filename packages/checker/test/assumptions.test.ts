@@ -1,11 +1,12 @@
-import { type CheckConfiguration, defineProtocol, upTo } from '@synod/protocol';
+import { type CheckConfiguration, upTo } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check } from '../src/index.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const waiting = { initial: 'armed', states: { armed: { after: { 1: 'fired' } }, fired: {} } };
 const states = Object.fromEntries(upTo(10).map((index) => [`t${index}`, waiting]));
-const clock = defineProtocol({ name: 'clock', machine: createMachine({ type: 'parallel', states }), messages: {} });
+const clock = toyProtocol({ name: 'clock', machine: createMachine({ type: 'parallel', states }), messages: {} });
 
 /** Each combination of the two actors' states occurs before, during and after a partition. */
 const countStates = (timerMayFire: NonNullable<CheckConfiguration['timerMayFire']>): number =>

@@ -1,16 +1,9 @@
-import {
-  type Address,
-  type CheckConfiguration,
-  defineProtocol,
-  inRole,
-  type NodeView,
-  type SendEvent,
-  send,
-} from '@synod/protocol';
+import { type Address, type CheckConfiguration, inRole, type NodeView, type SendEvent, send } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 interface Context {
   readonly peers: readonly Address[];
@@ -34,7 +27,7 @@ const machine = setup({
   on: { greet: { actions: 'greet' }, Hello: { actions: 'log' }, down: { actions: 'log' } },
 });
 
-const roles = { peer: defineProtocol({ name: 'peer', machine, messages: {} }) };
+const roles = { peer: toyProtocol({ name: 'peer', machine, messages: {} }) };
 
 function model(nodes: readonly string[], more: Partial<CheckConfiguration>): CheckConfiguration {
   const all = nodes.map((node): Address => `peer@${node}`);

@@ -1,16 +1,10 @@
-import {
-  type Address,
-  type CheckConfiguration,
-  defineProtocol,
-  type NodeView,
-  type SendEvent,
-  send,
-} from '@synod/protocol';
+import { type Address, type CheckConfiguration, type NodeView, type SendEvent, send } from '@synod/protocol';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 // Random protocols whose behaviour depends on order, identity and the fields of errors.
 // The oracle tries every schedule, and never compares two states.
@@ -120,7 +114,7 @@ function rolesOf(program: Program) {
       '*': { actions: assign(({ context, event }) => apply(program, context as Store, event)) },
     },
   });
-  return { store: defineProtocol({ name: 'store', machine, messages: {}, durable: ['a'] }) };
+  return { store: toyProtocol({ name: 'store', machine, messages: {}, durable: ['a'] }) };
 }
 
 function modelOf(program: Program, expected: ReadonlySet<string>): CheckConfiguration {

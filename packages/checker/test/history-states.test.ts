@@ -1,8 +1,9 @@
-import { type Address, defineProtocol } from '@synod/protocol';
+import type { Address } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const machine = createMachine({
   initial: 'on',
@@ -20,7 +21,7 @@ it('tells states apart by what their history states remember', () => {
       requests: ['go', 'pause', 'resume'].map((type) => ({ to, event: { type }, times: 'always' as const })),
       properties: [property('always', 'up', ([node]) => node?.up === true)],
     },
-    { player: defineProtocol({ name: 'player', machine, messages: {} }) },
+    { player: toyProtocol({ name: 'player', machine, messages: {} }) },
   );
   expect(properties.map(({ verdict }) => verdict)).toEqual(['holds', 'holds']);
   // Without a history: a, b. With a: off, a, b. With b: off, b.

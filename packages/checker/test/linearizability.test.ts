@@ -1,17 +1,12 @@
 /** @module-tag slow */
 
-import {
-  type CheckConfiguration,
-  defineProtocol,
-  nextRandom,
-  type OperationEvent,
-  type SequentialObject,
-} from '@synod/protocol';
+import { type CheckConfiguration, nextRandom, type OperationEvent, type SequentialObject } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { type HistoryEvent, judgeLinearizable } from '../src/history/index.ts';
 import { check } from '../src/index.ts';
 import { HistorySummaries } from '../src/space/histories.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 /** One counter for each key. An operation returns its value and increments it. */
 const counter: SequentialObject<number, string, number> = {
@@ -58,7 +53,7 @@ function checkClients(nodes: readonly string[], end: OperationEvent, more: Parti
     states: { asking: { after: { 1: { target: 'answered', actions: emit(end) } } }, answered: {} },
   });
   const members = nodes.map((node) => ({ address: `client@${node}` as const, role: 'client' }));
-  const client = defineProtocol({ name: 'client', machine, messages: {} });
+  const client = toyProtocol({ name: 'client', machine, messages: {} });
   return check({ members, properties: [], object: counter, ...more }, { client }).properties[0];
 }
 

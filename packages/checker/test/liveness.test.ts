@@ -1,9 +1,10 @@
-import { type CheckConfiguration, defineProtocol, type NodeView } from '@synod/protocol';
+import type { CheckConfiguration, NodeView } from '@synod/protocol';
 import type { Roles } from '@synod/protocol/internal/verify';
 import { describe, expect, it } from 'vitest';
 import { setup } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const delays = { delays: { while: 10 } };
 
@@ -29,9 +30,9 @@ const candle = setup(delays).createMachine({
 });
 
 const roles: Roles = {
-  wheel: defineProtocol({ name: 'wheel', machine: wheel, messages: {} }),
-  candle: defineProtocol({ name: 'candle', machine: candle, messages: {} }),
-  watcher: defineProtocol({ name: 'watcher', machine: watcher, messages: {} }),
+  wheel: toyProtocol({ name: 'wheel', machine: wheel, messages: {} }),
+  candle: toyProtocol({ name: 'candle', machine: candle, messages: {} }),
+  watcher: toyProtocol({ name: 'watcher', machine: watcher, messages: {} }),
 };
 
 const value = (nodes: readonly NodeView[], role: string) => nodes.find((node) => node.role === role)?.value;

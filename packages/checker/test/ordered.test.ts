@@ -3,7 +3,6 @@
 import {
   type Address,
   type CheckConfiguration,
-  defineProtocol,
   type NodeView,
   type Received,
   type SendEvent,
@@ -14,6 +13,7 @@ import { describe, expect, it } from 'vitest';
 import { assign, setup } from 'xstate';
 import { check } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 // Two challengers keep claiming higher rounds from a judge, like duelling proposers (Paxos Made Simple §2.4). Round
 // numbers grow without bound.
@@ -87,8 +87,8 @@ const judge = (patient: boolean) =>
   });
 
 const rolesWith = (patient: boolean): Roles => ({
-  challenger: defineProtocol({ name: 'challenger', machine: challenger, messages: {} }),
-  judge: defineProtocol({ name: 'judge', machine: judge(patient), messages: {} }),
+  challenger: toyProtocol({ name: 'challenger', machine: challenger, messages: {} }),
+  judge: toyProtocol({ name: 'judge', machine: judge(patient), messages: {} }),
 });
 
 const duel: CheckConfiguration = {

@@ -1,8 +1,8 @@
-import { defineProtocol } from '@synod/protocol';
 import { type Engine, engineFor } from '@synod/statechart';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check } from '../src/index.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 it("the caller's engine takes the steps of the search, and none with other seeds or times", () => {
   const machine = createMachine({ initial: 'off', states: { off: { on: { flip: 'on' } }, on: {} } });
@@ -26,7 +26,7 @@ it("the caller's engine takes the steps of the search, and none with other seeds
       requests: [{ to: 'lamp@n1', event: { type: 'flip' } }],
       properties: [{ name: 'Anything', source: 'a test', kind: 'always', holds: () => true }],
     },
-    { lamp: defineProtocol({ name: 'lamp', machine, messages: {} }) },
+    { lamp: toyProtocol({ name: 'lamp', machine, messages: {} }) },
     { engineOf: () => watching },
   );
   expect([seeds.size, [...times]]).toEqual([1, [0]]);

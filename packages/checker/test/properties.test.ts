@@ -1,12 +1,13 @@
 /** @module-tag slow */
 
-import { type CheckConfiguration, defineProtocol, type NodeView, restrictToRole, send } from '@synod/protocol';
+import { type CheckConfiguration, type NodeView, restrictToRole, send } from '@synod/protocol';
 import type { StateProperty } from '@synod/protocol/internal/define';
 import { canonical } from '@synod/protocol/internal/values';
 import { describe, expect, it } from 'vitest';
 import { createMachine } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';
 import { ear, heard, mouth, property, roles, talk, verdict } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 type Condition = StateProperty['holds'];
 const leadsTo = (when: Condition, holds: Condition): StateProperty => ({
@@ -20,7 +21,7 @@ const isSent: Condition = (_, { inFlight }) => inFlight.length > 0;
 const isQuiet: Condition = (_, { inFlight }) => inFlight.length === 0;
 const hears = (words: string) => (nodes: readonly NodeView[]) => heard(nodes) === words;
 const actionsOf = ({ trace }: ReturnType<typeof verdict>) => trace?.steps.map(({ action }) => action);
-const deaf = { ...roles, hearing: defineProtocol({ name: 'deaf', machine: createMachine({}), messages: {} }) };
+const deaf = { ...roles, hearing: toyProtocol({ name: 'deaf', machine: createMachine({}), messages: {} }) };
 
 describe('leadsTo', () => {
   it.each([
@@ -66,7 +67,7 @@ describe('leadsTo', () => {
       ],
       { stale: () => true },
     );
-    const { properties } = check(model, { ...deaf, saying: defineProtocol({ name: 'heart', machine, messages: {} }) });
+    const { properties } = check(model, { ...deaf, saying: toyProtocol({ name: 'heart', machine, messages: {} }) });
     expect(properties.map(({ verdict }) => verdict)).toEqual(['violated', 'violated', 'holds']);
   });
 });

@@ -1,9 +1,10 @@
 /** @module-tag slow */
 
-import { defineProtocol, defineSpecification, type Property } from '@synod/protocol';
+import { defineSpecification, type Property } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { assign, createMachine } from 'xstate';
 import { recheck } from '../src/index.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const machine = createMachine({
   context: { ticks: 0 },
@@ -25,7 +26,7 @@ const machine = createMachine({
 const clocks = (...properties: Property[]) =>
   defineSpecification({
     name: 'clocks',
-    roles: { clock: defineProtocol({ name: 'clock', machine, messages: {} }) },
+    roles: { clock: toyProtocol({ name: 'clock', machine, messages: {} }) },
     properties,
     models: [
       {

@@ -3,7 +3,6 @@
 import {
   type Address,
   type CheckConfiguration,
-  defineProtocol,
   inRole,
   type NodeView,
   type Property,
@@ -19,6 +18,7 @@ import { assign, setup } from 'xstate';
 import { type CheckOptions, check } from '../src/index.ts';
 import { applyRenaming } from '../src/reduce/renaming.ts';
 import { heard, property, talk, roles as talkers } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 // Interchangeable voters: each notifies the others once, and records who notified it.
 
@@ -65,7 +65,7 @@ const proud = voter.provide({
 });
 
 const rolesWith = (machine: typeof voter): Roles => ({
-  voter: defineProtocol({ name: 'voter', machine, messages: {} }),
+  voter: toyProtocol({ name: 'voter', machine, messages: {} }),
 });
 
 const election = (count: number, more: Partial<CheckConfiguration> = {}): CheckConfiguration => {
@@ -264,7 +264,7 @@ describe('stale messages', () => {
     context: { heard: [] },
     on: { Word: { guard: 'isNew', actions: 'write' } },
   });
-  const roles: Roles = { ...talkers, hearing: defineProtocol({ name: 'highest', machine: highest, messages: {} }) };
+  const roles: Roles = { ...talkers, hearing: toyProtocol({ name: 'highest', machine: highest, messages: {} }) };
   const model = (stale: (number: number, last: number) => boolean) =>
     talk(
       4,

@@ -1,7 +1,6 @@
 import {
   type Address,
   type CheckConfiguration,
-  defineProtocol,
   inRole,
   type NodeView,
   type Property,
@@ -14,6 +13,7 @@ import type { Roles } from '@synod/protocol/internal/verify';
 import { assign, setup } from 'xstate';
 import { type CheckOptions, type CheckResult, check } from '../src/index.ts';
 import type { PropertyResult } from '../src/result.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 // A sender that sends 1, 2, … on request, and a receiver that stores them. The states are few enough to count by hand.
 
@@ -69,9 +69,9 @@ const hasty = saying.provide({
 });
 
 export const roles: Roles = {
-  saying: defineProtocol({ name: 'saying', machine: saying, messages: {}, durable: ['last'] }),
-  hasty: defineProtocol({ name: 'hasty', machine: hasty, messages: {}, durable: ['last'] }),
-  hearing: defineProtocol({ name: 'hearing', machine: hearing, messages: {} }),
+  saying: toyProtocol({ name: 'saying', machine: saying, messages: {}, durable: ['last'] }),
+  hasty: toyProtocol({ name: 'hasty', machine: hasty, messages: {}, durable: ['last'] }),
+  hearing: toyProtocol({ name: 'hearing', machine: hearing, messages: {} }),
 };
 
 export const mouth: Address = 'mouth@a';

@@ -1,21 +1,15 @@
 /** @module-tag slow */
 
-import {
-  type Address,
-  type CheckConfiguration,
-  defineProtocol,
-  type NodeView,
-  type SendEvent,
-  send,
-} from '@synod/protocol';
+import { type Address, type CheckConfiguration, type NodeView, type SendEvent, send } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, emit, raise, setup } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';
 import { property } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const to: Address = 'server@s';
 const emitted = {} as SendEvent<{ type: string; token?: object }>;
-const role = (machine: AnyStateMachine) => defineProtocol({ name: 'role', machine, messages: {} });
+const role = (machine: AnyStateMachine) => toyProtocol({ name: 'role', machine, messages: {} });
 const contextOf = (nodes: readonly NodeView[]) =>
   nodes[0]?.context as { waiting: object; first?: string; result?: unknown };
 const reaches = (result: unknown) => property('sometimes', `${result}`, (nodes) => contextOf(nodes).result === result);
@@ -111,7 +105,7 @@ describe('the order of keys', () => {
       context: ({ input }) => ({ waiting: {}, result: Object.keys(Object(input).recovered?.waiting ?? {}).join('') }),
       on: { '*': { actions: assign(({ context, event }) => ({ waiting: { ...context.waiting, [event.type]: 1 } })) } },
     });
-    const durable = defineProtocol({ name: 'server', machine, messages: {}, durable: ['waiting'] });
+    const durable = toyProtocol({ name: 'server', machine, messages: {}, durable: ['waiting'] });
     const model = { ...alone('a', 'b'), faults: { crashes: 1 }, properties: [reaches('ab'), reaches('ba')] };
     expect(verdicts(model, { server: durable })).toEqual(['holds', 'holds']);
   });

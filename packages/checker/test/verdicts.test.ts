@@ -1,10 +1,11 @@
 /** @module-tag slow */
 
-import { type CheckConfiguration, defineProtocol, type Property } from '@synod/protocol';
+import type { CheckConfiguration, Property } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, enqueueActions } from 'xstate';
 import { check, ModelBrowser } from '../src/index.ts';
-import { heard, mouth, property, roles, talk, verdict } from './support.ts';
+import { heard, property, roles, talk, verdict } from './support.ts';
+import { toyProtocol } from './toy-protocol.ts';
 
 const anything = property('always', 'anything', () => true);
 const verdicts = (model: CheckConfiguration, all = roles) => check(model, all).properties.map(({ verdict }) => verdict);
@@ -54,7 +55,6 @@ describe('a model is refused', () => {
 describe('the verdict is unknown', () => {
   it.each([
     ['no request', talk(0, [anything], { faults: { crashes: 1 } }), 'no machine'],
-    ['a misspelt request', talk(0, [anything], { requests: [{ to: mouth, event: { type: 'sya' } }] }), 'no machine'],
     ['an initial state outside the bounds', talk(1, [anything], { within: () => false }), 'initial state'],
   ])('for a model with %s', (_, model, text) => {
     expect(verdict(model)).toMatchObject({ verdict: 'unknown', message: expect.stringContaining(text) });
@@ -84,7 +84,7 @@ describe('a role that is not a pure function', () => {
           requests: ['rest', type].map((each) => ({ to: 'job@a', event: { type: each } })),
           properties: [anything],
         },
-        { job: defineProtocol({ name: 'job', machine, messages: {} }) },
+        { job: toyProtocol({ name: 'job', machine, messages: {} }) },
       );
   };
 

@@ -74,9 +74,18 @@ it('tries the pauses and random numbers of --waits and --draws, and replays such
   expect((await synod('replay', file)).out).toContain('"Stays" is violated');
 });
 
-it('says that it does not use the cases of a module with several machines, and saves nothing with --no-save', async () => {
-  const { out, err } = await synod('check', COUNTER, '--no-save', '--first');
-  expect(err).toContain('The export "cases" is not used');
+it('uses the cases of a module with several machines, and saves nothing with --no-save', async () => {
+  const file = await moduleWith(`export { counterMachine, soundMachine, small as cases } from '${MODULE}';`);
+  const { out } = await synod(
+    'check',
+    `${file}#counterMachine`,
+    '--properties',
+    `${MODULE}#others`,
+    '--no-save',
+    '--assumptions',
+  );
+  expect(out).toContain('Given cases stand for all values of');
+  expect((await synod('check', `${file}#soundMachine`)).code).toBe(0);
   expect(out).not.toContain('synod replay');
 });
 

@@ -91,8 +91,8 @@ it('prints the table after Ctrl-C, although a module never returns', async () =>
 });
 
 it('shows a mistake in the exports of a module', async () => {
-  const folder = appFolder({ 'a.mjs': moduleOf(SOUND, 'export const casse = {};') });
-  expect((await synod('check', folder)).err).toMatch(/a\.mjs: synod: OPTION_UNKNOWN: .* has no option "casse"/);
+  const folder = appFolder({ 'a.mjs': moduleOf(SOUND, 'export const casse = { inputs: [1] };') });
+  expect(await synod('check', folder)).toMatchObject({ code: 2, out: expect.stringContaining('exports "casse"') });
 });
 
 it('gives each machine its own modules, globals, environment and aliases, although they share compiled code', async () => {

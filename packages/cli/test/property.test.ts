@@ -18,10 +18,25 @@ async function failing() {
 }
 
 describe('synod property', () => {
+  it('is unknown if a property was never reached: status 3', async () => {
+    const { code, out } = await synod('property', SOUND, '--seed', '3', '--runs', '5');
+    expect([code, out]).toEqual([3, expect.stringContaining('never reached: a hundred')]);
+  });
+
   it('explores a machine whose properties hold: status 0', async () => {
-    const { code, out } = await synod('property', SOUND, '--seed', '3', '--runs', '50', '--length', '20');
+    const { code, out } = await synod(
+      'property',
+      SOUND,
+      '--properties',
+      `${MODULE}#bounded`,
+      '--seed',
+      '3',
+      '--runs',
+      '50',
+      '--length',
+      '20',
+    );
     expect(out).toMatch(/^seed 3: 50 runs, [\d,]+ steps, 4 distinct worlds in [\d.]+ s\./);
-    expect(out).toContain('never reached: a hundred');
     expect(out).toContain('✓ no run violates a property');
     expect(out).toMatch(/\nVerdict: passed \(50 random runs of at most 20 steps; seed 3\)\.\n?$/);
     expect(code).toBe(0);
@@ -57,7 +72,7 @@ describe('synod property', () => {
   });
 
   it('supports --json, --properties, --cases and --real together', async () => {
-    const args = ['--properties', `${MODULE}#others`, '--cases', `${MODULE}#cases`, '--real', '--no-save', '--json'];
+    const args = ['--properties', `${MODULE}#others`, '--cases', `${MODULE}#small`, '--real', '--no-save', '--json'];
     const { code, out } = await synod('property', COUNTER, '--seed', '1', ...args);
     expect(JSON.parse(out)).toMatchObject({
       machine: 'counter',
@@ -151,7 +166,7 @@ describe('bad input gives a one-sentence error and exit status 2', () => {
     [[`${MODULE}#nope`], /"nope".*counterMachine/],
     [[`${MODULE}#notMachine`], /not an XState v5 machine/],
     [[COUNTER, '--cases', `${MODULE}#wrong`], /PAYLOAD_UNKNOWN: .*"JUMPED".*UP/],
-    [[COUNTER, '--properties', `${MODULE}#cases`], /PROPERTY_INVALID/],
+    [[COUNTER, '--properties', `${MODULE}#small`], /PROPERTY_INVALID/],
     [[COUNTER, '--runs', 'many'], /--runs.*integer/],
   ])('%s', async (args, says) => {
     const { status, says: said } = await refused('property', '--no-save', '--seed', '1', ...args);

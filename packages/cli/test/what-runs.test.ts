@@ -31,7 +31,7 @@ const role = (name: string, config: Any, more: Any = {}): Protocol =>
 /** A specification in which `a@n1` gets one request. No member may reach the state `bad`. */
 function specify(a: Protocol, b?: Protocol, to: Address = 'b@n2', more: Partial<CheckConfiguration> = {}) {
   const members = [{ address: 'a@n1', role: 'a' }, ...(b ? [{ address: to, role: 'b' }] : [])];
-  const configure = (): Any => ({ members, requests: [{ to: 'a@n1', event: { type: 'go' }, atMs: 100 }], ...more });
+  const requests = a.machine.events.includes('go') ? [{ to: 'a@n1', event: { type: 'go' } }] : [];
   const specification = defineSpecification({
     name: 'test',
     roles: { a, ...(b && { b }) },
@@ -43,8 +43,10 @@ function specify(a: Protocol, b?: Protocol, to: Address = 'b@n2', more: Partial<
         holds: (all: Any[]) => all.every(({ value }) => value !== 'bad'),
       },
     ],
-    models: [{ name: 'once', configure }],
-    simulations: [{ name: 'once', configure }],
+    models: [{ name: 'once', configure: () => ({ members, requests, ...more }) }],
+    simulations: [
+      { name: 'once', configure: () => ({ members, requests: requests.map((each) => ({ ...each, atMs: 100 })) }) },
+    ],
   } as Any);
   const [model] = specification.models as Any;
   const checked = (options?: CheckOptions) => check(model.configure(model.nodes.default), specification.roles, options);

@@ -71,7 +71,7 @@ export { mutantsOf } from './mutation/mutants.ts';
 export type { SurvivingMutant } from './mutation/score.ts';
 export { type PayloadSource, payloadsThatThrow, spaceOfSlot } from './payloads/create.ts';
 export { withoutType } from './payloads/events.ts';
-export { PAYLOAD_OPTIONS } from './payloads/options.ts';
+export { PAYLOAD_OPTIONS, rejectUnknownPayloads } from './payloads/options.ts';
 export { MAX_SAMPLE_LISTS } from './payloads/slot.ts';
 export { metaTestNotes, statePathsOf } from './play/assertions.ts';
 export type { FailingTest } from './play/failing.ts';

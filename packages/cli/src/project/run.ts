@@ -36,8 +36,13 @@ export async function runProjectCheck(folder: string, flags: AppCommandOptions, 
   const report: ProjectReport = { folder, verdict, files, excluded, machines };
   const diagnostics = machines.flatMap(diagnosticsOfRow);
   printReport({ lines: describeProject(report, flags, searched), json: report, diagnostics }, flags, output);
-  return machines.some(failsStrictly) ? EXIT.failed : VERDICT_EXIT[verdict];
+  if (verdict === 'violated' || machines.some(failsStrictly)) return EXIT.failed;
+  return machines.some(hasInvalidSettings) ? EXIT.usage : VERDICT_EXIT[verdict];
 }
+
+/** Whether a machine was not checked because of its rules, cases or options. */
+const hasInvalidSettings = (row: MachineRow): boolean =>
+  row.verdict === 'unchecked' && /^(CHECK_OPTIONS$|OPTION_|PAYLOAD_|PROPERTY_)/.test(row.code ?? '');
 
 /** A folder gets the weakest verdict of its machines. */
 function verdictOfFolder(machines: readonly MachineRow[]): ProjectReport['verdict'] {

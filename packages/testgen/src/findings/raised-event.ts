@@ -9,7 +9,7 @@ import { Budget } from '../world/work.ts';
 
 const LIMITS = { states: 2_000, work: 20_000 };
 
-/** Finds the violations that occur only if an event that the machines send also comes from outside, as from a button. */
+/** Finds the violations that occur only if an event that the machines send also comes from outside. */
 export async function findRaisedEvents(app: App, { failures }: AppResult): Promise<readonly AppFinding[]> {
   const { machine, options } = app;
   const { seeds: _, ...others } = options;

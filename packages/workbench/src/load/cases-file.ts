@@ -36,7 +36,7 @@ interface LoadedCasesFile {
 
 /**
  * Loads the first of a machine's files.
- * @throws SynodError `EXPORT_NOT_FOUND` if it exports nothing that a check uses.
+ * @throws SynodError `CHECK_OPTIONS` if it exports nothing that a check uses.
  */
 export async function loadCasesFile(module: string, name: string, isOnly: boolean): Promise<LoadedCasesFile> {
   const paths = candidatesOf(module, name, isOnly);
@@ -46,7 +46,7 @@ export async function loadCasesFile(module: string, name: string, isOnly: boolea
   if (SETTING_EXPORTS.some((each) => exports[each] !== undefined))
     return { casesFile: { path, exists: true }, exports };
   throw new SynodError(
-    'EXPORT_NOT_FOUND',
+    'CHECK_OPTIONS',
     `${path} exports no "cases", "properties" or "check"; add one, or rename the file.`,
   );
 }

@@ -3,7 +3,7 @@ import { describeLoading } from '@synod/files/internal/modules';
 import type { Specification } from '@synod/protocol';
 import { truncateText } from '@synod/protocol/internal/trace';
 import { isPlainObject } from '@synod/protocol/internal/values';
-import { misspeltName } from '@synod/statechart/internal';
+import { isMachine, misspeltName, unlessThrown } from '@synod/statechart/internal';
 import { usageError } from '@synod/terminal/options';
 import { createPayloads, createSubject, loadMachine, loadTypes, type PayloadOptions } from '@synod/testgen';
 import {
@@ -15,10 +15,12 @@ import {
   type PayloadSource,
   type Payloads,
   type ReachabilityGoal,
+  rejectUnknownPayloads,
   type TestSubject,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
 import { loadCases } from '@synod/testgen/load';
+import type { AnyStateMachine } from 'xstate';
 import { type CasesFile, loadCasesFile, notesOnCases, SETTING_EXPORTS } from './cases-file.ts';
 import { isSpecificationName, loadNamedSpecification, locateSpecification } from './specifications.ts';
 
@@ -85,7 +87,8 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   const { machine, exports, file, name, isOnly, ...loading } = await loadMachine(text);
   const ofFile = await loadCasesFile(file, name, isOnly && !loading.isLocal);
   const ofCheck = (from: ModuleExports) => asRecord(asRecord(from.check).cases);
-  const own = cases === undefined ? (isOnly ? exports.cases : undefined) : await loadCases(cases);
+  const isOwn = isOnly || (ofFile.exports.cases === undefined && sharesCases(machine, exports));
+  const own = cases === undefined ? (isOwn ? exports.cases : undefined) : await loadCases(cases);
   const hasOwn = own !== undefined || asRecord(exports.check).cases !== undefined;
   const fromFile = SETTING_EXPORTS.filter((key) => ofFile.exports[key] !== undefined && !(key === 'cases' && hasOwn));
   const casesFile = hasOwn && fromFile.length === 0 ? undefined : ofFile.casesFile;
@@ -97,11 +100,6 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
     ...fromFile
       .filter((key) => key !== 'cases' && exports[key] !== undefined && exports[key] !== beside[key])
       .map((key) => `${basename(file)} and ${ofFile.casesFile.path} both export "${key}"; keep it in one file.`),
-    ...(!hasOwn && !ofFile.casesFile.exists && hasOnlyKeys(exports.cases, PAYLOAD_OPTIONS)
-      ? [
-          `The export "cases" of ${basename(file)} does not say which of its machines it is for; move it to ${ofFile.casesFile.path}, or add --cases MODULE#cases.`,
-        ]
-      : []),
   ];
   const payloads = createPayloads(machine, { seed, types: await loadTypes(`${file}#${name}`, machine), ...given });
   const subjects = { module: file, name, ...loading };
@@ -125,13 +123,21 @@ async function exportOf(text: string, { seed, cases }: MachineSourceOptions): Pr
   };
 }
 
+/** The cases of a module with several machines apply to each, unless they name events or actors of only another. */
+function sharesCases(machine: AnyStateMachine, exports: ModuleExports): boolean {
+  if (!hasOnlyKeys(exports.cases, PAYLOAD_OPTIONS)) return false;
+  const fits = (each: AnyStateMachine) =>
+    unlessThrown(() => rejectUnknownPayloads(each, exports.cases as PayloadOptions) ?? true) === true;
+  return fits(machine) || !Object.values(exports).filter(isMachine).some(fits);
+}
+
 /** Whether a value is an object with some of the options that `names` lists, and with no other key. */
 const hasOnlyKeys = (value: unknown, names: string): boolean =>
   isPlainObject(value) &&
   Object.keys(value).length > 0 &&
   Object.keys(value).every((key) => names.split(/\s+/).includes(key));
 
-/** A module may export anything else, so a misspelt name counts only if its value has the form of the missing export. */
+/** A module may export anything else, so a misspelt name counts only if its value has the form of that export. */
 function ignoredExportsOf(file: string, exports: ModuleExports): readonly string[] {
   const forms = {
     properties: (value: unknown) => Array.isArray(value) && value.some((each) => 'holds' in asRecord(each)),

@@ -9,7 +9,7 @@ export interface Gap {
   readonly text: string;
 }
 
-/** Records the accepted gaps as assumptions, and returns the others. None is accepted if the search has seen nothing. */
+/** Records the accepted gaps as assumptions, and returns the others. A search that saw nothing accepts none. */
 export function acceptGaps(app: App, all: readonly Gap[]): Pick<AppResult, 'gaps' | 'namedGaps' | 'accepted'> {
   const named = whyNoGapIsAccepted(app) ? [] : all.flatMap(({ name, text }) => (name ? { name, text } : []));
   const accepted = named.filter(({ name }) => app.assumes(name));
