@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import type { EntityRow, EntityTable } from '../../src/contract/store.ts';
 import { range, TestInstances } from '../instances.ts';
 import { claimMachine, claimsApi, requestOf, throwSecret } from './served-claims.ts';
 
@@ -31,7 +32,7 @@ async function servedLists(count: number, options = {}) {
     const body = await response.json();
     return { ...body, status: response.status, ids: body.items?.map(({ id }: { id: string }) => Number(id.slice(1))) };
   }
-  return { get, logs: world.logs };
+  return { get, world, logs: world.logs };
 }
 
 describe('a list', () => {
@@ -104,6 +105,16 @@ describe('a list', () => {
     const { get, logs } = await servedLists(4, { lists: { all: () => query } });
     for (const _ of range(2)) expect(await get('ann', 'list=all')).toMatchObject({ status: 200, ids });
     expect(logs.map(({ text }) => text)).toContainEqual(expect.stringContaining('"team", because no entity has'));
+  });
+
+  it('fails for a damaged entity, but only if it selects that', async () => {
+    const { get, world } = await servedLists(2);
+    const [table] = [...world.tables.values()] as [EntityTable];
+    const load = table.load.bind(table);
+    const damaged = (row: EntityRow) => (row.id === 'c0001' ? { ...row, data: Uint8Array.of(0xc1) } : row);
+    expect((await get('ann', 'list=mine')).status).toBe(200);
+    vi.spyOn(table, 'load').mockImplementation(async (...args) => (await load(...args)).map(damaged));
+    expect([(await get('ann', 'list=mine')).status, (await get('bob', 'list=mine')).status]).toEqual([200, 500]);
   });
 
   it('fails instead of reading ever more hidden entities', { tags: 'exhaustive' }, async () => {
