@@ -3,8 +3,8 @@ import { parentOf } from '../actor.ts';
 import { type ActorPath, type ActorStep, eventWithCaller, stepOfEvent } from './steps.ts';
 
 /** Takes a step under XState. `find` returns the actor at a path, or the root without one. */
-export function takeActorStep(step: ActorStep, find: (path: ActorPath | undefined) => AnyActorRef): void {
-  if ('send' in step) find(step.to).send(eventWithCaller(step));
+export function takeActorStep(step: ActorStep, find: (path: ActorPath | undefined) => AnyActorRef, at?: number): void {
+  if ('send' in step) find(step.to).send(eventWithCaller(step, at));
   else if ('relay' in step) parentOf(find(step.relay))?.send(step.event);
   else if ('done' in step) find(step.done).send({ type: 'xstate.promise.resolve', data: step.output });
   else if ('fail' in step) find(step.fail).send({ type: 'xstate.promise.reject', data: step.error });

@@ -1,5 +1,6 @@
 import type { AnyEventObject, EventObject } from 'xstate';
-import { withCaller } from '../sender.ts';
+import type { Address } from '../message.ts';
+import { withCaller, withSender } from '../sender.ts';
 
 /** Any event. The index signature lets event literals in tests have extra fields. */
 export type AnyEvent = EventObject | { readonly type: string; readonly [field: string]: unknown };
@@ -12,8 +13,8 @@ export type ActorPath = string;
 
 /** A step that one actor takes. Generated, saved and copied tests all use it. */
 export type ActorStep =
-  /** Sends an event to the machine, or to the child machine `to`. `callerOf` returns `by` for it. */
-  | { readonly send: AnyEvent; readonly to?: ActorPath; readonly by?: unknown }
+  /** Sends an event to the machine, or to the child machine `to`. `callerOf` returns `by`, and `senderOf` `sender`. */
+  | { readonly send: AnyEvent; readonly to?: ActorPath; readonly by?: unknown; readonly sender?: Address | undefined }
   /** Finishes an actor with an output, as when a promise resolves or an observable completes. */
   | { readonly done: ActorPath; readonly output?: unknown }
   /** Makes an actor fail. */
@@ -23,9 +24,14 @@ export type ActorStep =
   /** Makes an observable yield a value. */
   | { readonly next: ActorPath; readonly value: unknown };
 
-/** Returns the event of a step as its machine receives it. */
-export const eventWithCaller = ({ send, by }: { readonly send: AnyEvent; readonly by?: unknown }): AnyEvent =>
-  by === undefined ? send : withCaller(send, by);
+/** Returns the event of a step as its machine receives it. `at` is the time of a step that has a sender. */
+export function eventWithCaller(
+  { send, by, sender }: { readonly send: AnyEvent; readonly by?: unknown; readonly sender?: Address | undefined },
+  at?: number,
+): AnyEvent {
+  const event = sender === undefined ? send : withSender(send, sender, at);
+  return by === undefined ? event : withCaller(event, by);
+}
 
 /**
  * Advances time by this many milliseconds. Due timers fire in order.

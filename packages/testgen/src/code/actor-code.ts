@@ -1,5 +1,6 @@
-import { sqlFunctionOf } from '@synod/statechart/internal';
+import { sqlFunctionOf, systemActorKindOf } from '@synod/statechart/internal';
 import { tryReadProperty } from './term.ts';
 
-/** Returns what the app has passed to `fromPromise`, `fromSql`, `fromCallback` or the like. */
-export const codeOfLogic = (logic: unknown): unknown => sqlFunctionOf(logic) ?? tryReadProperty(logic, 'config');
+/** Returns what the app has passed to `fromPromise`, `fromSql`, `fromCallback` or the like. Not for `fromAsk`. */
+export const codeOfLogic = (logic: unknown): unknown =>
+  systemActorKindOf(logic) ? undefined : (sqlFunctionOf(logic) ?? tryReadProperty(logic, 'config'));

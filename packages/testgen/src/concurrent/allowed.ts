@@ -32,9 +32,9 @@ export function findObstacle(
   const orders = new Map([['', { world: start, left: [...commands.keys()] }]]);
   for (const { world, left } of orders.values())
     for (const at of left) {
-      const { client, send, by } = commands[at] as ClientCommand;
+      const { client, send, by, sender } = commands[at] as ClientCommand;
       if (left.some((other) => other < at && commands[other]?.client === client)) continue;
-      const edge = graph.step(world, sendStepOf({ send, by }));
+      const edge = graph.step(world, sendStepOf({ send, by, sender }));
       if (!edge || mixer?.hasDoubtfulFraction([edge])) return 'model';
       if (!isSent(refusals, edge)) return 'refusal';
       const rest = left.filter((other) => other !== at);

@@ -91,11 +91,11 @@ async function sendAndJudge(player: SystemPlayer, world: SubjectState, played: P
   if (!system.send)
     throw new SynodError('ADAPTER_INCOMPLETE', 'Clients send events, but the adapter has no method "send"; add it.');
   let { ids } = played;
-  const events = commands.map(({ send, by }) => {
+  const events = commands.map(({ send, by, sender }) => {
     ids.assertShown(world.context, { send }, () => `The concurrent command ${describeStimulus({ send })}`);
     const substituted = ids.substitute({ send });
     ids = substituted.ids;
-    return eventWithCaller(deepCopy({ ...(substituted.stimulus as { readonly send: AnyEvent }), by }));
+    return eventWithCaller(deepCopy({ ...(substituted.stimulus as { readonly send: AnyEvent }), by, sender }));
   });
   await system.setGuards?.({});
   const log = new CallLog();

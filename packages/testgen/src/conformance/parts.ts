@@ -41,7 +41,9 @@ function listParts(root: object): readonly ValuePart[] {
 
 /** Lists the parts of a stimulus's payload. Their fields begin with the event's type or the actor's path. */
 export const partsOfPayload = memoizeWeak((stimulus: Stimulus): readonly ValuePart[] => {
-  const all = listParts(stimulus).filter(({ keys }) => keys[0] !== 'guards' && keys[0] !== 'by');
+  const all = listParts(stimulus).filter(
+    ({ keys }) => keys[0] !== 'guards' && keys[0] !== 'by' && keys[0] !== 'sender',
+  );
   const isPayload = ({ keys }: ValuePart) => PAYLOAD_KEYS.includes(keys[0]) && keys[1] !== 'type';
   const owner = all.flatMap((part) => (!isPayload(part) && typeof part.value === 'string' ? part.value : [])).join();
   return all.filter(isPayload).map(({ keys, field, name, value }) => ({ keys, field: owner + field, name, value }));

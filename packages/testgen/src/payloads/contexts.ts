@@ -1,6 +1,13 @@
-import { contextFactoryOf, unlessThrown, VirtualEnvironment, withVirtualEnvironment } from '@synod/statechart/internal';
+import {
+  contextFactoryOf,
+  unlessThrown,
+  VirtualEnvironment,
+  withPlace,
+  withVirtualEnvironment,
+} from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { ActorView, SubjectState } from '../steps/subject.ts';
+import { TEST_PLACE } from '../world/place.ts';
 
 /** Returns a machine's initial context, or undefined if its factory throws. */
 export function tryInitialContext(machine: AnyStateMachine, input: unknown): unknown {
@@ -16,4 +23,5 @@ export function parentContextOf({ path }: ActorView, world: SubjectState): unkno
 }
 
 /** Evaluates the machine's functions at virtual time 0, so that results do not depend on the date. */
-export const atStart = <T>(ask: () => T): T => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), ask);
+export const atStart = <T>(ask: () => T): T =>
+  withPlace(TEST_PLACE, () => withVirtualEnvironment(new VirtualEnvironment({ now: 0 }, 0), ask));

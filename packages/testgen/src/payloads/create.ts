@@ -13,10 +13,12 @@ import type { ItemLimits } from './new-items.ts';
 import { inferenceNotes } from './notes.ts';
 import { checkPayloadFields, type PayloadOptions, rejectUnknownPayloads, schemasOf } from './options.ts';
 import { proposalsOf, samplesForTests, samplesWithThrowing } from './samples.ts';
+import { createSenders } from './senders.ts';
 import { eventTypesSentToParent, writtenEventsOf } from './sent-events.ts';
 import type { PayloadSlot } from './slot.ts';
 import { PayloadSlots, type SlotUse } from './slots.ts';
 import { type SampleSpace, sampleSpaceOf } from './space.ts';
+import { sendingKindIn, systemEventsOf } from './system-actors.ts';
 import { createPayloadVariants } from './variants.ts';
 import { wildcardTypesOf } from './wildcard.ts';
 
@@ -83,7 +85,8 @@ function buildPayloads(
   const infersCallers = callers?.isGiven === false;
   checkPayloadFields(options);
   const predicates = predicatesOf(properties);
-  const slots = new PayloadSlots(machine, options, { ...use, callers: callers?.known ?? [], predicates });
+  const senders = createSenders(machine, predicates);
+  const slots = new PayloadSlots(machine, options, { ...use, callers: callers?.known ?? [], senders, predicates });
   // Report invalid cases and schemas before anything runs.
   for (const type of Object.keys({ ...options.events, ...schemas.events })) slots.event(type);
   const ofCallers = infersCallers ? ['Callers were inferred from the code; give cases as "callers".'] : [];
@@ -91,6 +94,7 @@ function buildPayloads(
     inputs: slots.start.inputs,
     notes: [...inferenceNotes(machine, options, schemas), ...ofCallers],
     ...(callers && { callers }),
+    ...(senders && { senders }),
     options,
     ...samplesFrom(machine, options, slots, samplesOf),
     variants(calls, texts = []) {
@@ -126,7 +130,10 @@ function samplesFrom(
     values: (kind, actor, world, limit) =>
       atStart(() => {
         const slot = slots.actor(kind, actor);
+        const sending = sendingKindIn(machine, actor);
+        if (sending === 'registry' && kind === 'done') return [];
         if (slot) return samplesOf(slot, parentContextOf(actor, world), limit);
+        if (sending) return systemEventsOf(sending, actor.input);
         const types = eventTypesSentToParent(machine, actor);
         return types.flatMap((type) => samples.events(type, world, shareOf(limit, types))).slice(0, limit);
       }),

@@ -20,6 +20,7 @@ import { summaryOf } from '../summary/summary.ts';
 import { asRecord } from '../values/as-record.ts';
 import { memoizeWeak } from '../values/memoize.ts';
 import { eventDescriptorsOf } from '../world/unhandled.ts';
+import { SYSTEM_EVENT_TYPES, sendingKindOf } from './system-actors.ts';
 
 /**
  * The event types that the source code of one machine sends, by receiver.
@@ -46,9 +47,12 @@ export const sentEventTypesOf = memoizeWeak((machine: AnyStateMachine): SentEven
   for (const action of allActionsOf(machine))
     if (typeof action === 'function')
       for (const [receiver, event] of sendsOf(action)) sent[receiver].push(...eventTypesOf(event));
-  for (const logic of actorLogicsOf(machine))
-    if (['callback', 'events'].includes(logicKindOf(logic as never)))
+  for (const logic of actorLogicsOf(machine)) {
+    const sending = sendingKindOf(logic);
+    if (sending) sent.self.push(SYSTEM_EVENT_TYPES[sending]);
+    else if (['callback', 'events'].includes(logicKindOf(logic as never)))
       sent.self.push(...eventTypesOf(codeOfLogic(logic)));
+  }
   return sent;
 });
 

@@ -1,7 +1,7 @@
 import { actorLabel } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
 import type { Callable } from '../code/source.ts';
-import type { ActorView } from '../steps/subject.ts';
+import type { ActorView, SenderSource } from '../steps/subject.ts';
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { errorClassesUsedBy } from '../summary/used.ts';
 import { deepCopy } from '../values/deep-copy.ts';
@@ -26,8 +26,10 @@ import {
   schemasOf,
 } from './options.ts';
 import { payloadValidatorOf } from './schema/standard.ts';
+import { evaluatorsWithSenders } from './senders.ts';
 import type { PayloadSlot } from './slot.ts';
 import { receiverOf } from './spawned.ts';
+import { ASK_ERRORS, systemKindIn } from './system-actors.ts';
 import type { TypeShape } from './types/shape.ts';
 import { payloadSamplesOfType } from './types/values.ts';
 import { drawValues, validateCases } from './values.ts';
@@ -41,6 +43,7 @@ export interface SlotUse {
   /** Whether only a few values are derived from earlier ones. */
   readonly isBounded: boolean;
   readonly callers: readonly unknown[];
+  readonly senders: SenderSource | undefined;
   /** The functions of the properties. */
   readonly predicates: readonly Callable[];
   /** The fields that code reads. Only a check has them. */
@@ -121,7 +124,10 @@ export class PayloadSlots {
     const own: Partial<PayloadSlot> = {
       type,
       model: this.#model(type, [], machine),
-      evaluators: evaluatorsWithCallers(eventEvaluatorsOf(machine, type), this.#use.callers),
+      evaluators: evaluatorsWithCallers(
+        evaluatorsWithSenders(eventEvaluatorsOf(machine, type), this.#use.senders),
+        this.#use.callers,
+      ),
       isEvent: true,
       isOfSpawned,
       // A schema may describe the event with or without its `type`.
@@ -132,13 +138,15 @@ export class PayloadSlots {
     return this.#slot(what, given, declared, own, machine);
   }
 
-  #actor(kind: ActorValueKind, { path, src }: ActorView): PayloadSlot | undefined {
+  #actor(kind: ActorValueKind, actor: ActorView): PayloadSlot | undefined {
+    const { path, src } = actor;
     const id = path.split('/').at(-1) ?? path;
     const names = [path, id, src];
     const what = `${{ done: 'the output', fail: 'the error', relay: 'events', next: 'values' }[kind]} of ${actorLabel(id)}`;
     const [source, schema] = [this.#options, this.#schemas].map(({ actors }) => entryForActor(actors, names, kind));
-    const given = classifyValueSource(source, schema, what);
     const isGiven = source !== undefined || schema !== undefined;
+    const isOfAsk = !isGiven && kind === 'fail' && systemKindIn(this.#machine, actor) === 'ask';
+    const given = classifyValueSource(isOfAsk ? ASK_ERRORS : source, schema, what);
     if (kind === 'relay') return isGiven ? this.#slot(what, given, undefined, { isEvent: true }) : undefined;
     const types = names.map((name) => this.#options.types?.actors.get(name)).find((each) => each !== undefined);
     const { event, at } = ACTOR_RESULT_EVENTS[kind];

@@ -1,6 +1,7 @@
 import { assert, SynodError } from '@synod/protocol';
 import { describeLogicAs } from '@synod/protocol/internal/observer';
 import {
+  type ActorPlace,
   ActorStandIn,
   type ActorStep,
   callerOf,
@@ -15,6 +16,7 @@ import {
   parentOf,
   pathOf,
   type StartingPoint,
+  senderOf,
   setParentStandIn,
   standInLogic,
   takeActorStep,
@@ -22,6 +24,7 @@ import {
   VirtualTimers,
   type WholeAppOptions,
   withPatchedGlobals,
+  withPlace,
   withTimerTimestamp,
   withVirtualEnvironment,
 } from '@synod/statechart/internal';
@@ -42,6 +45,7 @@ import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/te
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { withActorPaths } from '../values/refs.ts';
 import { withGuardResults, withGuardStubs } from '../world/guard-stubs.ts';
+import { TEST_PLACE } from '../world/place.ts';
 import { ChildSteps } from './child-steps.ts';
 import { startingAt, supplyOuterActors, withPlaceholderActors, withRecordedActions } from './stand-in.ts';
 
@@ -82,6 +86,8 @@ export const machineAdapter = (machine: AnyStateMachine, options: MachineAdapter
 export class MachineRun implements Implementation {
   /** Steps are synchronous, so a second observation would be the same. */
   readonly deadlineMs = 0;
+  /** What `addressOf` and `seedOf` read. */
+  place: ActorPlace | undefined = TEST_PLACE;
   readonly #machine: AnyStateMachine;
   readonly #snapshot: unknown;
   readonly #options: MachineRunOptions;
@@ -153,7 +159,8 @@ export class MachineRun implements Implementation {
 
   send(event: EventObject): void {
     // XState ignores events in a final state, but warns about each.
-    if (this.#running.getSnapshot().status !== 'done') this.#take({ send: event, by: callerOf(event) });
+    if (this.#running.getSnapshot().status !== 'done')
+      this.#take({ send: event, by: callerOf(event), sender: senderOf(event) });
   }
 
   wait(ms: number): void {
@@ -166,7 +173,8 @@ export class MachineRun implements Implementation {
     this.step(() => this.#clock.advance(ms));
   }
 
-  readonly sendTo = (to: ActorPath, send: EventObject): void => this.#take({ send, to, by: callerOf(send) });
+  readonly sendTo = (to: ActorPath, send: EventObject): void =>
+    this.#take({ send, to, by: callerOf(send), sender: senderOf(send) });
   readonly done = (done: ActorPath, output: unknown): void => this.#take({ done, output });
   readonly fail = (fail: ActorPath, error: unknown): void => this.#take({ fail, error });
   readonly relay = (relay: ActorPath, event: EventObject): void => this.#take({ relay, event });
@@ -174,7 +182,9 @@ export class MachineRun implements Implementation {
 
   #take(step: ActorStep): void {
     const fields = Object.entries(step).map(([key, value]) => [key, this.#withClasses(value)]);
-    this.step(() => takeActorStep(Object.fromEntries(fields), (path) => (path ? this.#actor(path) : this.#running)));
+    this.step(() =>
+      takeActorStep(Object.fromEntries(fields), (path) => (path ? this.#actor(path) : this.#running), this.#clock.now),
+    );
   }
 
   observe(expected?: Expectation): Expectation {
@@ -229,7 +239,7 @@ export class MachineRun implements Implementation {
   /** Runs `work` with the same time and random numbers as in the search that generated the test. */
   step(work: () => void): void {
     this.#environment = new VirtualEnvironment(this.#clock, this.#environment.drawn);
-    withVirtualEnvironment(this.#environment, () => withGuardResults(this.#guards, work));
+    withPlace(this.place, () => withVirtualEnvironment(this.#environment, () => withGuardResults(this.#guards, work)));
   }
 
   get #running(): AnyActorRef {

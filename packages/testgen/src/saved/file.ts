@@ -105,6 +105,7 @@ const COMMAND = v.strictObject({
   client: v.pipe(upTo(MAX_CLIENTS - 1), v.integer()),
   send: v.looseObject({ type: text }),
   by: v.optional(v.unknown()),
+  sender: v.optional(text),
   delayMs: v.optional(upTo(60_000)),
   ticks: v.optional(upTo(1_000)),
 });

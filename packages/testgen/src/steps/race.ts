@@ -1,4 +1,5 @@
 import type { Operation } from '@synod/checker/history';
+import type { Address } from '@synod/protocol';
 import type { AnyEvent } from './test-case.ts';
 
 export const MAX_CLIENTS = 8;
@@ -9,6 +10,7 @@ export interface ClientCommand {
   readonly client: number;
   readonly send: AnyEvent;
   readonly by?: unknown;
+  readonly sender?: Address | undefined;
   /** How long the client waits before it sends the event. */
   readonly delayMs?: number;
   /** How many microtasks the client waits before it sends the event. */

@@ -1,4 +1,4 @@
-import { assert } from '@synod/protocol';
+import { type Address, assert } from '@synod/protocol';
 import { callerOf, eventWithCaller } from '@synod/statechart/internal';
 import type { Payloads, SubjectStep } from './subject.ts';
 import type { AnyEvent, Expectation, Stimulus, TestStep } from './test-case.ts';
@@ -12,25 +12,37 @@ export const stimulusOfStep = (step: TestStep): Stimulus => ({
 export interface SendStep {
   readonly send: AnyEvent;
   readonly by?: unknown;
+  readonly sender?: Address | undefined;
 }
 
-/** Extracts the event and its caller from a step or a command. */
-export const sendStepOf = ({ send, by }: SendStep): SendStep => (by === undefined ? { send } : { send, by });
+/** Extracts the event, its caller and its sender from a step or a command. */
+export const sendStepOf = ({ send, by, sender }: SendStep): SendStep => ({
+  send,
+  ...(by !== undefined && { by }),
+  ...(sender && { sender }),
+});
 
-/** Returns a step for each event and caller. The steps without a caller come last. */
+/** Returns a step for each event, sender and caller. The steps without a caller come last. */
 export function sendStepsOf(
-  { callers }: Pick<Payloads, 'callers'>,
+  { callers, senders }: Pick<Payloads, 'callers' | 'senders'>,
   events: readonly AnyEvent[],
   receiver: { readonly context?: unknown },
 ): readonly SendStep[] {
-  const anonymous = events.map((send) => ({ send }));
+  const anonymous = senders
+    ? events.flatMap((send) => senders.of(send, receiver.context).map((sender) => ({ send, sender })))
+    : events.map((send) => ({ send }));
   if (!callers) return anonymous;
-  return [...events.flatMap((send) => callers.of(send, receiver.context).map((by) => ({ send, by }))), ...anonymous];
+  return [
+    ...anonymous.flatMap((step) => callers.of(step.send, receiver.context).map((by) => ({ ...step, by }))),
+    ...anonymous,
+  ];
 }
 
-/** Returns a stimulus for properties, which may read its caller with `callerOf`. */
+/** Returns a stimulus for properties, which may call `callerOf` and `senderOf` with its event. */
 export const stimulusForProperties = (stimulus: Stimulus): Stimulus =>
-  stimulus.by !== undefined && 'send' in stimulus ? { ...stimulus, send: eventWithCaller(stimulus) } : stimulus;
+  'send' in stimulus && (stimulus.by !== undefined || stimulus.sender)
+    ? { ...stimulus, send: eventWithCaller(stimulus) }
+    : stimulus;
 
 /** A message has no caller, even if it forwards an event that has one. */
 export const withoutCaller = (event: AnyEvent): AnyEvent => (callerOf(event) === undefined ? event : { ...event });

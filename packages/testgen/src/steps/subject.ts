@@ -1,4 +1,4 @@
-import type { Chart } from '@synod/protocol';
+import type { Address, Chart } from '@synod/protocol';
 import type { TransitionRef } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject, StateValue } from 'xstate';
 import type { StubCalls } from '../values/returns.ts';
@@ -109,6 +109,14 @@ export type PendingStimulus =
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'done' | 'fail' | 'relay' | 'next'; readonly actor: ActorView };
 
+/** Supplies the senders of events from outside. */
+export interface SenderSource {
+  /** The senders that do not depend on a state. */
+  readonly known: readonly Address[];
+  /** A case that was made with `withSender` keeps its own. */
+  of(event: EventObject, context: unknown): readonly Address[];
+}
+
 /** Supplies the callers of events from outside. */
 export interface CallerSource {
   /** The callers that do not depend on a state. */
@@ -125,6 +133,8 @@ export interface Payloads {
   readonly inputs: readonly unknown[];
   /** Absent if events have no callers. */
   readonly callers?: CallerSource | undefined;
+  /** Absent if no code reads the sender of an event. */
+  readonly senders?: SenderSource | undefined;
   /**
    * Returns events of one type, simplest first.
    * They may use values from the context. `to` is the receiving child machine, if any.

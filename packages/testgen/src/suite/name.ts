@@ -87,7 +87,8 @@ export function lastPayloadText(steps: readonly Pick<SearchStep, 'stimulus'>[]):
   const carried =
     'send' in last ? rest(last.send) : 'done' in last ? last.output : 'fail' in last ? last.error : undefined;
   const payload = carried === undefined ? '' : displayValue(carried).replaceAll(/\s+/g, ' ');
-  const text = last.by === undefined ? payload : `${payload || 'a call'}${describeCaller(last)}`;
+  const called = last.by === undefined ? payload : `${payload || 'a call'}${describeCaller(last)}`;
+  const text = 'send' in last && last.sender ? `${called || 'a message'} from ${last.sender}` : called;
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
 }
 

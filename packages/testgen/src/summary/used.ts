@@ -2,7 +2,7 @@ import { isObject } from '@synod/protocol/internal/values';
 import { isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { isCallee } from '../code/callee.ts';
+import { isCallee, readsSender } from '../code/callee.ts';
 import { outerValueOf, unbound } from '../code/captured.ts';
 import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
@@ -55,6 +55,10 @@ export const callerReadersBy = memoizeWeak((machine: AnyStateMachine) => callerR
 
 /** The same for other functions, such as those of properties. */
 export const callerReadersIn = (functions: readonly unknown[]) => callerReadersOf(nodesOf(functions));
+
+/** Whether some functions or their helpers name `senderOf` or `receivedAt`. */
+export const namesSenderOf = (functions: readonly unknown[]): boolean =>
+  [...nodesOf(functions)].some(([node, fn]) => readsSender(outerValueOf(node, fn)));
 
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [

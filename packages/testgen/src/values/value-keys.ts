@@ -6,7 +6,7 @@ import {
   isReadable,
   withSymbolFields,
 } from '@synod/protocol/internal/values';
-import { callerOf } from '@synod/statechart/internal';
+import { callerOf, senderOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import type { ValueInterner } from './interner.ts';
 import { memoizeWeak } from './memoize.ts';
@@ -225,7 +225,8 @@ export class ValueKeys {
     if (node.actor) return this.#values.of(value);
     if (Array.isArray(value)) return this.#listId('list', value, node);
     const by = Object.hasOwn(value, 'type') ? callerOf(value as EventObject) : undefined;
-    if (by !== undefined) return this.#listId('called', [{ ...value }, by], node);
+    const sender = Object.hasOwn(value, 'type') ? senderOf(value as EventObject) : undefined;
+    if (by !== undefined || sender) return this.#listId('called', [{ ...value }, by, sender], node);
     if (isPlainObject(value))
       return this.#listId(this.#values.shapeOf(value).id, withSymbolFields(value, Object.values(value)), node);
     // Reading an instance may need V8's inspector, which is slow.

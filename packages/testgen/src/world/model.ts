@@ -1,5 +1,6 @@
 import { isSynodError } from '@synod/protocol';
 import {
+  type ActorPlace,
   ActorStandIn,
   actorLabel,
   callerOf,
@@ -11,9 +12,12 @@ import {
   type PureMachine,
   type PureStepInput,
   type PureStepResult,
+  senderOf,
   unlessThrown,
   type WholeAppOptions,
   withCaller,
+  withPlace,
+  withSender,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
 import { codeOfLogic } from '../code/actor-code.ts';
@@ -35,6 +39,7 @@ import { guardResultsOf, withGuardResults, withGuardStubs } from './guard-stubs.
 import { type OpenState, StateKeys } from './key.ts';
 import { eventsKeptBackBy, eventsReleasedBy, type OnlyAfter } from './only-after.ts';
 import { OpaqueObjects } from './opaque-objects.ts';
+import { TEST_PLACE } from './place.ts';
 import { countChange, RepeatedQuestion, type SkippedChange, withCountedReads } from './skipped-code.ts';
 import { addOverheadOfPayloads, addWork, addWorkOfStep, WORK } from './work.ts';
 import { type LazySubjectState, LazySubjectStep } from './world.ts';
@@ -88,6 +93,8 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   onDecision: WholeAppOptions['onDecision'];
   /** Receives the events that the machines of an app process. `sample` is the original of an untouched copy. */
   onEvent: ((ref: PureActorRef, event: EventObject | undefined, sample?: object) => void) | undefined;
+  /** What `addressOf` and `seedOf` read. An entity has none. */
+  place: ActorPlace | undefined = TEST_PLACE;
   /** The event of the current step, until a machine gets it. */
   #sent: { readonly copy: object; readonly sample: object } | undefined;
   /** The stand-ins that `system.get` has returned, by system id. Undefined if nothing else can be in the system. */
@@ -289,21 +296,24 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   /** Copies an action for the machine. Protocols need no copy, because they never mutate messages. */
-  prepare({ action }: TInput): ModelInput['action'] {
+  prepare({ action, atMs }: TInput, nowMs = atMs): ModelInput['action'] {
     if (this.hosted) return action;
     addOverheadOfPayloads(Object.values(action));
     const copy = withErrorClasses(this.options.original ?? this.machine, deepCopy(action));
     if ('event' in copy && 'event' in action && copy.event !== action.event)
       this.#sent = { copy: copy.event, sample: action.event };
-    const by = action.kind === 'send' ? callerOf(action.event) : undefined;
-    return by === undefined || copy.kind !== 'send' ? copy : { ...copy, event: withCaller(copy.event, deepCopy(by)) };
+    if (action.kind !== 'send' || copy.kind !== 'send') return copy;
+    const by = callerOf(action.event);
+    const sender = senderOf(action.event);
+    const event = sender ? withSender(copy.event, sender, nowMs) : copy.event;
+    return { ...copy, event: by === undefined ? event : withCaller(event, deepCopy(by)) };
   }
 
   #compute(before: LazySubjectState | undefined, input: TInput): PureStepResult {
     this.skippedCalls = [];
     try {
       const run = () => changeListener.during(this.#onChange, () => this.#run(before, input));
-      const result = skipListener.during(this.#onSkip, run);
+      const result = withPlace(this.place, () => skipListener.during(this.#onSkip, run));
       if (this.wholeApp) this.#noteActors(result);
       addWorkOfStep(before?.open, result);
       return result;
@@ -314,7 +324,7 @@ export class MachineModel<TInput extends ModelInput = ModelInput> {
   }
 
   #run(before: LazySubjectState | undefined, input: TInput): PureStepResult {
-    const action = this.prepare(input);
+    const action = this.prepare(input, input.atMs ?? before?.open.now);
     const now = input.atMs;
     if (action.kind === 'start') {
       const start = splitInput(action.input);

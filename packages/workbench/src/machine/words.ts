@@ -80,6 +80,7 @@ export function labelOf(step: AppStep, state: AppState, values: PageValues): str
   const notes = [
     ...Object.entries(step.guards ?? {}).map(([guard, result]) => `${guard} is ${result}`),
     ...('by' in step && step.by !== undefined ? [`by ${values.preview(step.by)}`] : []),
+    ...('sender' in step && step.sender ? [`from ${step.sender}`] : []),
     ...(step.nth ? [`no. ${step.nth + 1}`] : []),
     ...(step.draw ? [`draw ${step.draw + 1}`] : []),
   ];

@@ -4,6 +4,7 @@ import {
   type PureActorState,
   type PureStepResult,
   parentOf,
+  seedFrom,
   withSender,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
@@ -48,6 +49,7 @@ export class AppMember extends MachineModel<MemberInput> {
   readonly payloads: CheckPayloads;
   /** Under Synod's runtime, only the events of entities have callers. */
   readonly callers: CheckPayloads['callers'];
+  readonly senders: CheckPayloads['senders'];
   readonly outside: OutsideEvents;
   /** Whether the machine has sent an event to its parent in some run. */
   tellsParent = false;
@@ -70,7 +72,9 @@ export class AppMember extends MachineModel<MemberInput> {
     this.isDurable = this.isEntity || actor?.persist === true;
     this.payloads = payloads;
     this.callers = actor ? undefined : payloads.callers;
+    this.senders = payloads.senders;
     this.outside = outside;
+    if (place) this.place = actor && { address: name as Address, seed: seedFrom(name) };
     if (place) this.outerActors = undefined;
   }
 

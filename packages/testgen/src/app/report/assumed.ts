@@ -57,6 +57,7 @@ function noteValues(app: App): void {
     for (const name of [...Object.keys({ ...(inputs && { 'the input': inputs }), ...events }), ...given])
       assumptions.add('values', 'Given cases stand for all values of', actorTitle(name));
     for (const name of payloads.slots.namesWithSamplesLeftOut()) assumptions.add('values', SKIPPED.samples, name);
+    for (const sender of payloads.senders?.known ?? []) assumptions.add('values', 'Senders of outside events', sender);
     if (!callers) continue;
     const who = callers.isGiven ? counted(callers.known.length, 'given caller') : 'callers inferred from the code';
     assumptions.add('values', `Callers: each outside event comes from ${who}, and without a caller.`);

@@ -120,7 +120,7 @@ function tellStep(
 
 function tellOutsideStep(step: OutsideStep, isTaken: boolean, showPath: PathTitle): string {
   if ('send' in step)
-    return `${showEvent(step.send)}${step.by === undefined ? '' : ` by ${show(step.by)}`} arrives${step.to ? ` at ${showPath(step.to)}` : ''}`;
+    return `${showEvent(step.send)}${step.by === undefined ? '' : ` by ${show(step.by)}`} arrives${step.sender ? ` from ${step.sender}` : ''}${step.to ? ` at ${showPath(step.to)}` : ''}`;
   if ('wait' in step) return `${step.wait} ms have passed`;
   return `the timer "${eventTitle(step.fire)}"${step.of ? ` of ${showPath(step.of)}` : ''} ${isTaken ? 'fires' : 'ends while its node is down'}`;
 }

@@ -66,6 +66,7 @@ class RealMember {
       openGuards: member.openGuards,
       inspect: (event) => this.#listener(event),
     });
+    this.#run.place = member.place;
   }
 
   /** Returns the machine as it was before its last step. */

@@ -57,7 +57,7 @@ export function chosenPayloads(app: App, state: AppState, causes?: readonly Step
     const payload = causes?.includes(causeOf(step)) !== false && payloadOfStep(app, state, step);
     if (!payload || !inputOfStep(app, state, step)) continue;
     const { member, kind, field, value, type, actor, receiver, slot } = payload;
-    const key = `${member.name} ${actor.path} ${type} ${structuralKey(Reflect.get(step, 'by'))}`;
+    const key = `${member.name} ${actor.path} ${type} ${structuralKey(Reflect.get(step, 'by'))} ${Reflect.get(step, 'sender')}`;
     const create = (): ChosenPayload => ({
       type,
       cases: casesKeyOf(payload),

@@ -1,22 +1,30 @@
-import { type PureActorState, pathTitle } from '@synod/statechart/internal';
+import { type PureActorState, pathTitle, systemActorKindOf } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { type LiteralFields, literalFieldsOf, objectFieldsOf } from '../../code/literal-fields.ts';
 import { tryReadProperty } from '../../code/term.ts';
 import { withFieldValues } from '../../payloads/compose.ts';
 import { allowsValue } from '../../payloads/space.ts';
+import { SYSTEM_EVENT_TYPES, sendingKindOf } from '../../payloads/system-actors.ts';
 import { sendOrdersOf } from '../../summary/send-order.ts';
-import type { SendOrder } from '../../summary/send-usage.ts';
+import { SendOrder } from '../../summary/send-usage.ts';
 import { distinctByValue, structuralKey } from '../../values/identity.ts';
 import { memoizeWeak } from '../../values/memoize.ts';
 import { type AppMember, indexOfActor } from '../model/member.ts';
 import type { AppState, MemberStep } from '../model/state.ts';
 
+/** The errors of `fromAsk` count as cases. */
 export const hasCases = (member: AppMember, { path, ref, src }: PureActorState, kind: 'relay' | 'fail'): boolean =>
+  (kind === 'fail' && systemActorKindOf(ref.logic) === 'ask') ||
   [path, ref.id, src].some((name) => member.payloads.options?.actors?.[name]?.[kind]);
 
-/** Returns what the code of a callback proves about its events. `relay` cases replace the code. */
-export const ordersOf = (member: AppMember, actor: PureActorState): ReadonlyMap<string, SendOrder> =>
-  actor.kind === 'callback' && !hasCases(member, actor, 'relay') ? sendOrdersOf(actor.ref.logic) : new Map();
+const ORDERS_OF_WATCH = new Map([[SYSTEM_EVENT_TYPES.watch, new SendOrder()]]);
+
+/** Returns what the code of a callback proves about its events. A watch sends once. `relay` cases replace both. */
+export function ordersOf(member: AppMember, actor: PureActorState): ReadonlyMap<string, SendOrder> {
+  if (hasCases(member, actor, 'relay')) return new Map();
+  if (actor.kind === 'callback') return sendOrdersOf(actor.ref.logic);
+  return sendingKindOf(actor.ref.logic) === 'watch' ? ORDERS_OF_WATCH : new Map();
+}
 
 const mayFollow = (order: SendOrder | undefined, type: string) => !order || order.isFree || order.after.has(type);
 

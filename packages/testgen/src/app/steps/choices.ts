@@ -4,6 +4,7 @@ import {
   type PureActorState,
   parentOf,
   pathOf,
+  systemActorKindOf,
   unlessThrown,
 } from '@synod/statechart/internal';
 import type { AnyStateMachine, EventObject } from 'xstate';
@@ -36,6 +37,7 @@ import { canFail, withPlainRejection } from './failing-actors.ts';
 import { whyKeptBack } from './only-after.ts';
 import { isSender, noteSender, typesOfSender, withFieldsOfSender } from './senders.ts';
 import { titleOfActor } from './step-payload.ts';
+import { stepsOfSystemActor } from './system-actors.ts';
 import { inputOfStep } from './transition.ts';
 
 /** Lists the steps to try in a state, grouped by the event type, actor, timer or message that they belong to. */
@@ -189,6 +191,8 @@ function stepsOfActor(at: ActorInState): readonly AppStep[] {
   const { kind, ref, path } = actor;
   if (kind === 'machine') return outsideEventsOf(at, typesTaken);
   if (kind === 'transition') return [];
+  const ofSystem = stepsOfSystemActor(at);
+  if (ofSystem) return ofSystem;
   const hasRelays = hasCases(member, actor, 'relay');
   if (!hasRelays) noteSender(app, member, actor, parentIn(world, ref));
   const relays = hasRelays ? stepsWithValues(at, 'relay') : inferredRelaysOf(at, typesTaken);
@@ -278,6 +282,7 @@ function typesSentDirectly({ app, member, world, actor }: ActorInState, typesOf:
 function typesSentBack(at: ActorInState, typesOf: typeof typesTaken): readonly string[] {
   const { state, member, world, actor } = at;
   const { ref, kind } = actor;
+  if (systemActorKindOf(ref.logic)) return [];
   const parent =
     (kind === 'events' || (kind === 'callback' && canSend(asRecord(ref.logic).config as () => unknown))) &&
     parentIn(world, ref);

@@ -2,6 +2,7 @@ import { isMachine, type PureActorState } from '@synod/statechart/internal';
 import type { EventObject } from 'xstate';
 import { ACTOR_RESULT_EVENTS } from '../../payloads/options.ts';
 import type { PayloadSlot } from '../../payloads/slot.ts';
+import { sendingKindOf } from '../../payloads/system-actors.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { actorTitle } from '../../targets/titles.ts';
 import type { App } from '../model/app.ts';
@@ -27,7 +28,7 @@ export interface StepPayload {
   readonly slot: PayloadSlot;
 }
 
-/** Returns undefined for a step without a chosen value, which includes the result of a fake. */
+/** Returns undefined for a step without a chosen value, which includes the result of a fake, and a watch's event. */
 export function payloadOfStep({ members, main }: App, state: AppState, step: AppStep): StepPayload | undefined {
   const kind = KINDS.find((each) => each in step);
   const member = members.get(step.on ?? '') ?? main;
@@ -36,6 +37,7 @@ export function payloadOfStep({ members, main }: App, state: AppState, step: App
   const path = 'send' in step ? (step.to ?? '') : Reflect.get(step, kind);
   const actor = activeActorsOf(world).filter((each) => each.path === path)[step.nth ?? 0];
   if (!actor || (kind === 'done' && state.calls.some(({ ref }) => ref === actor.ref))) return undefined;
+  if (kind !== 'send' && kind !== 'fail' && sendingKindOf(actor.ref.logic)) return undefined;
   const { slots } = member.payloads;
   const value = Reflect.get(step, PAYLOAD_FIELDS[kind]);
   const type = kind === 'send' || kind === 'relay' ? value.type : ACTOR_RESULT_EVENTS[kind].event + actor.ref.id;
@@ -70,15 +72,29 @@ export const casesKeyOf = ({ slot, type, actor, kind }: StepPayload): string =>
 export function distinctSamples(app: App, state: AppState, steps: readonly AppStep[]): readonly AppStep[] {
   // A `step` property can read any part of a sample.
   if (steps.length < 2 || app.properties.some(({ kind }) => kind === 'step')) return steps;
-  const taken: { readonly slot: unknown; readonly by: unknown; readonly event: EventObject }[] = [];
+  const taken: {
+    readonly slot: unknown;
+    readonly by: unknown;
+    readonly sender: unknown;
+    readonly event: EventObject;
+  }[] = [];
   return steps.filter((step) => {
     const isPlain = !(step.nth || step.guards || step.draw || 'fail' in step || 'next' in step);
     const payload = isPlain ? payloadOfStep(app, state, step) : undefined;
     const machine = payload?.receiver?.ref.logic;
     if (!payload || payload.slot.cases || !isMachine(machine)) return true;
-    const own = { slot: payload.slot, by: 'by' in step ? step.by : undefined, event: eventOf(payload) };
+    const own = {
+      slot: payload.slot,
+      by: Reflect.get(step, 'by'),
+      sender: Reflect.get(step, 'sender'),
+      event: eventOf(payload),
+    };
     const isRepeated = taken.some(
-      ({ slot, by, event }) => slot === own.slot && by === own.by && app.relevance.areAlike(machine, event, own.event),
+      ({ slot, by, sender, event }) =>
+        slot === own.slot &&
+        by === own.by &&
+        sender === own.sender &&
+        app.relevance.areAlike(machine, event, own.event),
     );
     if (!isRepeated) taken.push(own);
     return !isRepeated;

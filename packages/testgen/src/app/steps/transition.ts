@@ -6,6 +6,7 @@ import type { Stimulus } from '../../steps/test-case.ts';
 import { valueText } from '../../values/cycles.ts';
 import { withActorPaths } from '../../values/refs.ts';
 import { canStillArrive, isStepOf, newDueEvents } from '../../world/first-events.ts';
+import { CLIENT } from '../../world/place.ts';
 import { toPureStepInput } from '../../world/subject.ts';
 import { addWork, WORK } from '../../world/work.ts';
 import type { App } from '../model/app.ts';
@@ -24,9 +25,6 @@ import { AppDraft } from './draft.ts';
 import { runFake } from './fakes.ts';
 import { whyKeptBack } from './only-after.ts';
 import { judgeStep } from './properties.ts';
-
-/** The sender of outside events in a deployed app. */
-const CLIENT = 'client@outside';
 
 const NO_PAST = { timers: 0, pauses: 0, draws: 0 };
 
@@ -240,7 +238,7 @@ function planMachineStep(state: AppState, member: AppMember, step: Extract<AppSt
   if (!actor) return undefined;
   const call = 'done' in step && state.calls.find(({ ref }) => ref === actor.ref);
   if (call) return planResult(state, call, step);
-  const input = { action: { nth, ...action }, guards, draw, sender: CLIENT };
+  const input = { action: { nth, ...action }, guards, draw, sender: ('send' in step && step.sender) || CLIENT };
   const apply = (draft: AppDraft) => {
     if ('relay' in step && advancesCallback(state, member, actor, step.event.type))
       draft.state.sends = [...state.sends, { member, ref: actor.ref, type: step.event.type }];

@@ -1,0 +1,36 @@
+import { parentOf, pathOf, systemActorKindOf } from '@synod/statechart/internal';
+import { SYSTEM_EVENT_TYPES, sendingKindOf, systemEventsOf } from '../../payloads/system-actors.ts';
+import type { AppStep } from '../../steps/app-step.ts';
+import { asRecord } from '../../values/as-record.ts';
+import { canSendNow, hasCases } from './callbacks.ts';
+import type { ActorInState } from './choices.ts';
+import { hasErrorHandler } from './failing-actors.ts';
+import { titleOfActor } from './step-payload.ts';
+
+/** Lists the steps of an actor of `fromWatch` or `fromRegistry`. Undefined for other actors, and for `relay` cases. */
+export function stepsOfSystemActor(at: ActorInState): readonly AppStep[] | undefined {
+  const { app, state, member, world, actor } = at;
+  const { ref, path, input } = actor;
+  if (systemActorKindOf(ref.logic) === 'ask' && app.members.has(String(asRecord(input).to)))
+    app.assumptions.add(
+      'outer',
+      'Requests that get an invented reply, and do not reach their actor',
+      titleOfActor(actor),
+    );
+  const kind = sendingKindOf(ref.logic);
+  if (!kind || hasCases(member, actor, 'relay')) return undefined;
+  const type = SYSTEM_EVENT_TYPES[kind];
+  app.noteSent(member, type, pathOf(parentOf(ref) ?? ref));
+  if (kind === 'watch' && !canSendNow(state, member, actor, type)) return [{ done: path }];
+  if (kind === 'registry')
+    app.assumptions.add('values', 'A name in the registry has up to two actors, and may change at any time.');
+  const events = kind === 'watch' && isAlive(at) ? [] : systemEventsOf(kind, input);
+  const errors = hasErrorHandler(actor, world) ? member.payloads.values('fail', actor, world, app.maxValues) : [];
+  return [...events.map((event) => ({ relay: path, event })), ...errors.map((error) => ({ fail: path, error }))];
+}
+
+/** Whether the watched actor is deployed, runs, and cannot have crashed. Any other may have ended. */
+function isAlive({ app, state, actor }: ActorInState): boolean {
+  const watched = app.members.get(String(asRecord(actor.input).actor));
+  return !!watched && state.worlds.get(watched)?.status === 'active' && state.left.crashes === app.limits.crashes;
+}
