@@ -52,11 +52,15 @@ function* itemsOf(value: unknown, path: string): Generator<string> {
 const ABSENT = Symbol('absent');
 
 /** Reads the entries of a container by their keys. Undefined for any other value. */
-function readerOf(value: unknown): { readonly kind: string; at(key: never): unknown } | undefined {
+function readerOf(
+  value: unknown,
+): { readonly kind: string; readonly size?: number; at(key: never): unknown } | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
-  if (Array.isArray(value)) return { kind: 'array', at: (key) => (key < value.length ? value[key] : ABSENT) };
-  if (isMap(value)) return { kind: 'map', at: (key) => (value.has(key) ? value.get(key) : ABSENT) };
-  if (isSet(value)) return { kind: 'set', at: (key) => value.has(key) || ABSENT };
+  if (Array.isArray(value))
+    return { kind: 'array', size: value.length, at: (key) => (key < value.length ? value[key] : ABSENT) };
+  if (isMap(value))
+    return { kind: 'map', size: value.size, at: (key) => value.get(key) ?? (value.has(key) ? value.get(key) : ABSENT) };
+  if (isSet(value)) return { kind: 'set', size: value.size, at: (key) => value.has(key) || ABSENT };
   if (!isPlain(value)) return undefined;
   const has = (key: never) => Object.prototype.propertyIsEnumerable.call(value, key) && value[key] !== undefined;
   return { kind: 'record', at: (key) => (has(key) ? value[key] : ABSENT) };
@@ -75,10 +79,13 @@ export function* changedItems(before: unknown, after: unknown, path = ''): Gener
     if (after !== ABSENT) for (const item of itemsOf(after, path)) yield [item, 1];
     return;
   }
+  let kept = 0;
   for (const [key, item] of entriesOf(after as object) ?? []) {
     const former = was.at(key as never);
+    if (former !== ABSENT) kept++;
     if (former !== item) yield* changedItems(former, item, `${path}/${canonicalText(key)}`);
   }
+  if (kept === was.size) return;
   for (const [key, item] of entriesOf(before as object) ?? [])
     if (is.at(key as never) === ABSENT) yield* changedItems(item, ABSENT, `${path}/${canonicalText(key)}`);
 }
