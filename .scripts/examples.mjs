@@ -51,7 +51,8 @@ async function generateShop() {
     await symlink(join(root, 'node_modules'), join(cwd, 'node_modules'), 'junction');
     const command = [join(root, 'packages/cli/dist/main.js'), ...args, ...(check ? ['--check'] : [])];
     const status = await run('node', command, { cwd, quiet: true, tolerate: true });
-    if (status === 0 && !check) await writeFile(join(shop, out), (await copied(out)).replaceAll("'@synod/", "'synod/"));
+    for (const file of status === 0 && !check ? [out, `${out}.synod.json`] : [])
+      await writeFile(join(shop, file), (await copied(file)).replaceAll("'@synod/", "'synod/"));
     return status;
   } finally {
     await rm(cwd, { recursive: true });

@@ -1,9 +1,9 @@
 /** @module-tag slow */
 
 import { spawnSync } from 'node:child_process';
-import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { emptyDirectory, MAIN } from '@synod/test-support/command/synod';
+import { emptyDirectory, MAIN, synod } from '@synod/test-support/command/synod';
 import { expect, it } from 'vitest';
 
 it('lists a lost transition in the report, in JSON and in the summary of a job', { timeout: 240_000 }, async () => {
@@ -26,4 +26,27 @@ it('lists a lost transition in the report, in JSON and in the summary of a job',
   expect((await generate({ ON: 'lit' })).stdout).toContain('1 change of behaviour:\n  lost: off → lit on <b>\n');
   await appendFile(join(cwd, 'lamp.test.js'), "it('mine', () => {});\n");
   expect((await generate({ ON: 'lit' })).stdout).toContain('Changes of behaviour are unknown');
+});
+
+it('--check fails if coverage has fallen or the record is missing, although the tests stay', async () => {
+  const directory = await emptyDirectory();
+  const out = join(directory, 'lamp.test.js');
+  const record = `${out}.synod.json`;
+  const machine = join(directory, 'lamp.json');
+  await writeFile(
+    machine,
+    JSON.stringify({ initial: 'off', states: { off: { on: { ON: 'lit' } }, lit: {}, gone: {} } }),
+  );
+  const generate = (...flags: string[]) => synod('generate', machine, '--out', out, ...flags);
+  expect((await generate()).out).toContain(`Commit ${record}`);
+  expect((await generate('--check')).code).toBe(0);
+  await writeFile(record, (await readFile(record, 'utf8')).replace('"covered": 2', '"covered": 3'));
+  expect(await generate('--check')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('The coverage of states has fallen from 3/3 to 2/3.'),
+  });
+  await rm(record);
+  expect(await generate('--check')).toMatchObject({ code: 1, out: expect.stringContaining('commit both files') });
+  await generate();
+  expect((await generate('--check')).code).toBe(0);
 });

@@ -8,7 +8,7 @@ import { expect, it } from 'vitest';
 
 const STOCK = fileURLToPath(new URL('./fixtures/stock.mjs', import.meta.url));
 const DOOR = fileURLToPath(new URL('./fixtures/door.mjs', import.meta.url));
-const DEFAULT = 'states,transitions,effects,guards,regions,delays,sometimes,conditions,items';
+const DEFAULT = 'states,transitions,effects,guards,regions,delays,sometimes,conditions,items,cases,inherited';
 
 async function project(machine = `${STOCK}#stock`) {
   const file = join(await emptyDirectory(), 'stock.test.ts');

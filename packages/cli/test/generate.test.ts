@@ -105,6 +105,8 @@ describe('synod generate', () => {
       'history',
       'conditions',
       'items',
+      'cases',
+      'inherited',
     ]);
     expect(json.coverage.guards).toEqual({ covered: 2, total: 2 });
     expect(json.unreached.every(({ code, reason }) => code === 'dead' && reason !== '')).toBe(true);

@@ -131,11 +131,16 @@ describe.each(releasesFrom('0.5.0'))('a project of $version, whose values includ
     });
   });
 
-  it.runIf(release === LAST_RELEASE)('has a generated file that is up to date', async () => {
+  it.runIf(release === LAST_RELEASE)('is told how to update its generated file', async () => {
     const { directory } = await projectOf(release);
-    const command = 'generate ./checkout.mjs --out generated.test.ts --check'.split(' ');
-    const { code, out, err } = await startCommand(command, undefined, directory).ended;
-    expect(code, out + err).toBe(0);
+    const generate = (...flags: string[]) =>
+      startCommand(['generate', './checkout.mjs', '--out', 'generated.test.ts', ...flags], undefined, directory).ended;
+    expect(await generate('--check')).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('run this command without --check, and commit both files'),
+    });
+    expect((await generate()).code).toBe(0);
+    expect((await generate('--check')).code).toBe(0);
   });
 
   it('passes its generated and copied tests, and fails the tests of its violation', async () => {

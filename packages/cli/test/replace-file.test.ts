@@ -24,7 +24,7 @@ async function generated(...flags: string[]) {
 it('keeps a copy of each file with hand-written code that generate replaces', async () => {
   const { file, replace, source, files } = await generated();
   await replace('// mine\n', '--check');
-  expect(await files()).toHaveLength(1);
+  expect((await files()).sort()).toEqual(['door.test.ts', 'door.test.ts.synod.json']);
   const copies = Object.entries({
     orig: '// mine\n',
     '2.orig': `${source}test('mine',()=>{});\n`,
@@ -39,7 +39,7 @@ it('keeps a copy of each file with hand-written code that generate replaces', as
 it.each(['vitest', 'playwright'])('keeps no copy of a file that was generated for %s', async (runner) => {
   const { replace, source, files } = await generated('--runner', runner, '--adapter', MODULE);
   await replace(source.replace('states: ', 'states: test(1) '));
-  expect(await files()).toHaveLength(1);
+  expect((await files()).sort()).toEqual(['door.test.ts', 'door.test.ts.synod.json']);
 });
 
 it('accepts and keeps CRLF and a byte order mark', async () => {
@@ -50,7 +50,7 @@ it('accepts and keeps CRLF and a byte order mark', async () => {
   expect((await replace(outdated, '--check')).code).toBe(1);
   await replace(outdated);
   expect(await read(file)).toBe(converted);
-  expect(await files()).toHaveLength(1);
+  expect((await files()).sort()).toEqual(['door.test.ts', 'door.test.ts.synod.json']);
 });
 
 it('keeps a copy of a different file that --as-test replaces, and names that flag in errors', async () => {

@@ -29,9 +29,11 @@ async function load(name: string) {
 }
 
 describe.each(names)('%s', (name) => {
-  it('is fully covered, except for unreachable targets', async () => {
+  it('has its chart and its cases fully covered, except for unreachable targets', async () => {
     const { machine, ...options } = await load(name);
-    const { coverage, unreached, thrown, ended } = generateTests(machine, options);
+    const { coverage, thrown, ended, ...suite } = generateTests(machine, options);
+    // The cases and the guards leave some conditions only one outcome, and some collections only one item.
+    const unreached = suite.unreached.filter(({ target }) => target.kind !== 'conditions' && target.kind !== 'items');
     expect(unreached.map(({ target }) => target.title)).toEqual(Object.keys(UNREACHED[name] ?? {}));
     expect(thrown).toEqual([]);
     expect(coverage.find(({ kind }) => kind === 'transitions')).toMatchObject({

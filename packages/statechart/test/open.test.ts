@@ -54,7 +54,7 @@ describe('createPureMachine', () => {
   it('records actions without running them, and leaves earlier states unchanged', () => {
     const open = createPureMachine(counter);
     const { world, actions } = open.start(undefined);
-    expect(actions).toEqual([{ path: '', type: 'wake', params: undefined }]);
+    expect(actions).toEqual([{ path: '', type: 'wake', context: { n: 0 }, params: undefined }]);
     const ticked = open.step(world, { kind: 'send', event: { type: 'TICK' } });
     expect(ticked.emitted).toEqual([{ path: '', event: { type: 'ticked' } }]);
     expect(ticked.transitions).toEqual([{ actor: '', transition: 'counter#TICK[0]' }]);

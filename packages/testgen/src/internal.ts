@@ -43,6 +43,7 @@ export {
 export { startApp, takeAppStep } from './app/steps/transition.ts';
 export type { BehaviourChange } from './changes/change.ts';
 export { compareWithFile, type FileComparison } from './changes/compare.ts';
+export { type BehaviourRecord, decodeRecord, fallenCoverage, recordOf } from './changes/record.ts';
 export { searchApp } from './check/check.ts';
 export type { ClusterStart, ClusterStep } from './cluster/case.ts';
 export { clusterOf } from './cluster/cluster.ts';

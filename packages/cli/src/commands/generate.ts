@@ -16,7 +16,8 @@ const LARGEST = Number.MAX_SAFE_INTEGER;
 
 const HELP = `
 The tests record what the machine does today. To look for bugs in it, use synod property or
-synod check. To score the tests, use synod mutate.
+synod check. To score the tests, use synod mutate. With --out, FILE.synod.json records the
+chart and the coverage for the next list of changes; commit it with the tests.
 
 Kinds of coverage:
   states       every state is entered
@@ -32,8 +33,11 @@ Kinds of coverage:
   refusals     every event that a state does not handle, or that a guard refuses, changes nothing
   boundaries   both sides of every comparison in a guard, and every given case
   history      steps after different earlier transitions, and repeated cycles
-  conditions   every part of an && or || is true once and false once, where it alone decides
+  conditions   every test of an if or ?: and every part of an && or || is true once and false
+               once, where it alone decides; every fallback is used where it has content
   items        every change of an item in a list, Map, Set or record keeps another item
+  cases        every given case is played, if possible where the machine accepts it
+  inherited    every event that a state leaves to an ancestor is sent in that state
 
 With --adapter, the default is:
   ${ADAPTER_COVERAGE.join(', ')}
@@ -57,8 +61,8 @@ Examples:
 
 Exit status:
   0  tests were generated; targets that they do not cover are listed with the reason
-  1  the file's code would change (with --check), or the machine threw an error
-     that rests on no guess
+  1  with --check: the tests or their record would change, or coverage has fallen;
+     or the machine threw an error that rests on no guess
   2  invalid input: flags, arguments, files, a module without such a machine, invalid cases
   3  stopped by Ctrl-C (the tests found so far are written), --check ran out of time,
      or the file has no tests`;
@@ -96,7 +100,7 @@ export function addGenerateCommand(program: Command): void {
     .addOption(
       new Option('--runner <name>', 'test runner; default: vitest').choices(['vitest', 'playwright', 'node', 'jest']),
     )
-    .option('--check', 'write nothing, and fail if the file would change')
+    .option('--check', 'write nothing, and fail if the tests would change or coverage has fallen')
     .option('--role <name>', 'role of the protocol', parseName)
     .addOption(casesOption)
     .option('--from <file>', 'begin at a snapshot or { state, context }: a JSON file or MODULE#EXPORT', parseFilePath)

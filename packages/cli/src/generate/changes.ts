@@ -4,6 +4,7 @@ import { countWithNoun, type Output } from '@synod/terminal/output';
 import type { GeneratedSuite } from '@synod/testgen';
 import {
   type BehaviourChange,
+  type BehaviourRecord,
   compareWithFile,
   credentialsOfSuite,
   type FileComparison,
@@ -16,19 +17,20 @@ export type BehaviourReport =
   | ({ readonly compared: true } & FileComparison)
   | { readonly compared: false; readonly reason: string };
 
-/** Compares a machine with the text of the file that its tests replace. `isChanged` says whether the file changes. */
+/** Compares a machine with the file that its tests replace, and its record. `isChanged` says whether either changes. */
 export function changesSince(
-  previous: string,
+  { source: previous, record }: { readonly source: string; readonly record: BehaviourRecord | undefined },
   isChanged: boolean,
   { subject, payloads }: MachineSource,
-  generated: GeneratedSuite,
+  generated: GeneratedSuite & { readonly record: BehaviourRecord },
 ): BehaviourReport | undefined {
   if (previous === '') return undefined;
   if (!isChanged) return { compared: true, changes: [], skippedSteps: 0 };
   if (generated.ended === 'aborted') return { compared: false, reason: 'the search was stopped' };
   if (!hasOnlyGeneratedTests(previous))
     return { compared: false, reason: 'the previous file was written or edited by hand' };
-  const comparison = compareWithFile(previous, subject, generated.tests, payloads.options);
+  if (!record) return { compared: false, reason: 'the previous file has no record beside it' };
+  const comparison = compareWithFile({ source: previous, record }, subject, generated, payloads.options);
   if (!comparison) return { compared: false, reason: 'the tests of the previous file cannot all be read' };
   const credentials = credentialsOfSuite(generated, payloads.options ?? {});
   const hide = (text: string) => credentials.title(text);
@@ -61,7 +63,7 @@ function linesOfChange({ kind, places, detail, run }: BehaviourChange): readonly
   return [
     head,
     ...(detail === '' ? [] : [`    ${detail}`]),
-    ...(run.join() === 'start' ? [] : [`    run: ${run.join('; ')}`]),
+    ...(['', 'start'].includes(run.join()) ? [] : [`    run: ${run.join('; ')}`]),
   ];
 }
 
@@ -69,7 +71,7 @@ export function describeChanges(report: BehaviourReport | undefined): readonly s
   if (!report) return [];
   if (!report.compared) return [`Changes of behaviour are unknown, because ${report.reason}.`];
   const { changes, skippedSteps } = report;
-  if (changes.length === 0) return ['The tests show no change of behaviour. They do not record tags or meta.'];
+  if (changes.length === 0) return ['The tests show no change of behaviour. They do not record meta.'];
   const lines = Object.keys(LABELS).flatMap((kind) => {
     const all = changes.filter((change) => change.kind === kind);
     const more = all.length > MAX_CHANGES ? [`  and ${all.length - MAX_CHANGES} more; --json lists all`] : [];

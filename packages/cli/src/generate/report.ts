@@ -38,6 +38,8 @@ export interface GenerateReport {
   readonly changed: boolean;
   /** Undefined if there was no file to compare with. */
   readonly behaviour: BehaviourReport | undefined;
+  /** The lines on fallen coverage, or on a missing record. */
+  readonly ofRecord: readonly string[];
 }
 
 /** Hides the credentials of the cases in the texts of a report. `remarks` names the secrets that the tests keep. */
@@ -75,17 +77,18 @@ export function withoutCredentials(
 
 /** The summary as text: coverage, uncovered targets with reasons, and whether the file was written. */
 export function formatGenerateReport(
-  { source, generated, written, failing, file, changed, behaviour }: GenerateReport,
+  { source, generated, written, failing, file, changed, behaviour, ofRecord }: GenerateReport,
   options: GenerateCommandOptions,
 ): string {
   const { tests, coverage, unreached, thrown, worlds, steps } = generated;
   const rows = coverage
     .filter(({ total }) => total > 0)
-    .map(({ kind, covered, total }) => [
-      kind,
-      `${covered}/${total}`,
-      `${((100 * covered) / total).toFixed(covered === total ? 0 : 1)} %`,
-    ]);
+    .map(({ kind, covered, total }) =>
+      // The orders of steps have no end, so there is no total.
+      kind === 'history'
+        ? [kind, `${covered}`, '']
+        : [kind, `${covered}/${total}`, `${((100 * covered) / total).toFixed(covered === total ? 0 : 1)} %`],
+    );
   const taken = tests.reduce((sum, test) => sum + test.steps.length, 0);
   const errors = thrown.filter(({ guess }) => guess === undefined);
   const guesses = thrown.filter(({ guess }) => guess !== undefined);
@@ -115,9 +118,12 @@ export function formatGenerateReport(
         `${paint('yellow', 'not written', process.stdout)} ${name}: ${unwritable.map(({ place, what }) => `${place} is ${what}`).join(', ')}; use plain data in the cases`,
     ),
   ];
-  return [...lines, ...describeChanges(behaviour), ...describeFileChange(file, changed, options.check === true)].join(
-    '\n',
-  );
+  return [
+    ...lines,
+    ...describeChanges(behaviour),
+    ...ofRecord,
+    ...describeFileChange(file, changed, options.check === true),
+  ].join('\n');
 }
 
 /**
@@ -154,7 +160,7 @@ export function describeFileChange(file: string | undefined, changed: boolean, c
 }
 
 const isWhole = (fraction: string): boolean => {
-  const [covered, total] = fraction.split('/');
+  const [covered, total = covered] = fraction.split('/');
   return covered === total;
 };
 
@@ -200,12 +206,14 @@ export function generateReportToJson({
   file,
   changed,
   behaviour,
+  ofRecord,
 }: GenerateReport): unknown {
   const { tests, coverage, unreached, thrown, worlds, steps, ended } = generated;
   return {
     machine,
     ...(file !== undefined && { file, changed }),
     ...(behaviour && { behaviour }),
+    ...(ofRecord.length > 0 && { notes: ofRecord }),
     ended,
     worlds,
     steps,

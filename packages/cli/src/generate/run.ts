@@ -15,6 +15,7 @@ import {
   differsOnlyInComments,
   type JudgedError,
   metaTestNotes,
+  recordOf,
   startNotes,
   statePathsOf,
   type WrittenFile,
@@ -28,6 +29,7 @@ import { warnOfEffects } from './effects.ts';
 import { adviceOnInvented, inventedIn, readableError } from './errors.ts';
 import { encodedLike, hasOnlyGeneratedTests, keepCopy, plainText, readExisting } from './existing-file.ts';
 import type { GenerateCommandOptions } from './options.ts';
+import { RecordFile } from './record.ts';
 import { formatGenerateReport, generateReportToJson, withoutCredentials } from './report.ts';
 import { withOwnGoals } from './sometimes.ts';
 import { loadStartingPoint } from './starting-point.ts';
@@ -40,6 +42,7 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   const format = fileFormatOf(options);
   const command = commandOf(machine, options);
   const previous = previousFile(options.out, command);
+  const recordFile = options.out === undefined ? undefined : new RecordFile(options.out);
   const { source, generated } = await loadAndGenerate(machine, { ...options, previous }, output);
   const isStopped = ['aborted', 'time', 'slow'].includes(generated.ended);
   if (isStopped && options.check === true) {
@@ -65,7 +68,9 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
   );
   const written = writeTests(generated, { ...fileOptions, ...(cases && { cases: { ...cases, values } }) });
   const replaced = options.out === undefined ? '' : plainText(readExisting(options.out));
-  const changed = await writeGenerated(written, options, output);
+  const record = recordOf(source.subject, generated);
+  const changed = (await writeGenerated(written, options, output)) || recordFile?.isOutdatedBy(record) === true;
+  if (options.check !== true) await recordFile?.write(record);
   const failing = source.isProtocol ? [] : await failingTests(source.subject, generated.tests);
   const isJudged = !source.isProtocol && generated.ended !== 'aborted';
   const thrown: readonly JudgedError[] = isJudged ? await withGuesses(source, generated.thrown) : generated.thrown;
@@ -76,7 +81,12 @@ export async function runGenerate(machine: string, options: GenerateCommandOptio
     ...withoutCredentials({ ...generated, thrown }, failing, values),
     ...(options.out !== undefined && { file: options.out }),
     changed,
-    behaviour: changesSince(replaced, changed, source, generated),
+    behaviour: changesSince({ source: replaced, record: recordFile?.previous }, changed, source, {
+      ...generated,
+      record,
+    }),
+    ofRecord:
+      replaced === '' && options.check === true ? [] : (recordFile?.describe(record, options.check === true) ?? []),
   };
   printGenerated(written, options, output, formatGenerateReport(report, options), generateReportToJson(report));
   addToJobSummary(report, output);

@@ -12,6 +12,7 @@ const FORMATS: Readonly<Record<string, FileFormat>> = {
   'synod-replay': { name: 'replay file', use: 'run it again with synod replay' },
   'synod-property-replay': { name: 'replay file of a machine', use: 'run it again with synod replay' },
   'synod-counterexample': { name: 'counterexample', use: 'open it with synod replay' },
+  'synod-behaviour': { name: 'record of behaviour', use: 'keep it beside the tests of synod generate' },
   'synod-kv-backup': { name: 'backup', use: 'found a cluster with it with synod restore' },
   'synod-entities': { name: 'backup of entities', use: 'load it with synod entities import' },
   'synod-torture': { name: 'history', use: 'check it with synod torture kv --judge' },

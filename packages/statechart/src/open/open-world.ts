@@ -78,6 +78,8 @@ export interface RecordedCustomAction {
   readonly path: string;
   readonly type: string;
   readonly params: unknown;
+  /** The context at the action's place among the assignments of its step. */
+  readonly context: Readonly<Record<string, unknown>>;
   /** Set if `runsAction` let it run. */
   readonly hasRun?: true;
 }

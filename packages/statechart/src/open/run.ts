@@ -130,7 +130,8 @@ export class StepExecution implements ActionHost {
     const runs = exec && !type.startsWith('xstate.') && this.#shared.wholeApp?.runsAction(exec, [info, params]);
     const task = () => {
       if (type.startsWith('xstate.')) return performAction(this, ref, type, params as Record<string, unknown>);
-      this.#record.action({ path: pathOf(ref), type, params, ...(runs && { hasRun: true }) });
+      const { context } = info as Pick<AnyMachineSnapshot, 'context'>;
+      this.#record.action({ path: pathOf(ref), type, params, context, ...(runs && { hasRun: true }) });
       if (runs) silenced(exec)(info as never, params);
     };
     if (this.isStarted(ref)) task();

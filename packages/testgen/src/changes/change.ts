@@ -9,7 +9,7 @@ export interface BehaviourChange {
   /** The transitions or states that show the change. */
   readonly places: readonly string[];
   readonly detail: string;
-  /** The shortest run among the tests that shows the change. */
+  /** The shortest run among the tests that shows the change. Empty if only the chart shows it. */
   readonly run: readonly string[];
 }
 

@@ -7,7 +7,9 @@ import type { TestCase } from '../steps/test-case.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
 import { runOf } from '../world/try-step.ts';
 import { type BehaviourChange, changesOf, type Occurrence } from './change.ts';
-import { outermost, parseTitle, recordedSteps, transitionOfHeading, without } from './recorded.ts';
+import { type Handler, isNew, statesThatLose } from './handlers.ts';
+import type { BehaviourRecord } from './record.ts';
+import { outermost, recordedSteps, without } from './recorded.ts';
 import { type Replay, replay } from './replay.ts';
 import { shownTest } from './shown.ts';
 import { Versions } from './versions.ts';
@@ -26,19 +28,19 @@ interface TakenTest {
 type ReplayedTest = Replay & { readonly test: PreviousTest };
 
 /**
- * Compares the generated file `previous` with a machine and its current tests.
+ * Compares a generated file and its record with a machine, its current tests and their record.
  * Returns undefined if the file has no tests that can be read.
  */
 export function compareWithFile(
-  previous: string,
+  previous: { readonly source: string; readonly record: BehaviourRecord },
   subject: TestSubject,
-  tests: readonly TestCase[],
+  { tests, record }: { readonly tests: readonly TestCase[]; readonly record: BehaviourRecord },
   cases?: unknown,
 ): FileComparison | undefined {
-  const old = readPreviousFile(previous, cases).tests;
+  const old = readPreviousFile(previous.source, cases).tests;
   if (old.length === 0 || old.some(({ start }) => start?.state === undefined)) return undefined;
   return withPatchedGlobals(() => {
-    const versions = new Versions(subject, old);
+    const versions = new Versions(subject, old, previous.record, record);
     const fields = new Set(
       tests.flatMap(({ start, steps }) => [start, ...steps]).flatMap((step) => Object.keys(step?.context ?? {})),
     );
@@ -48,11 +50,14 @@ export function compareWithFile(
       const results = [...runOf(subject, test.input, test.steps.map(stimulusOfStep))];
       return { test, taken: results.filter((each): each is SubjectStep => !isSynodError(each)) };
     });
+    const replayed = replays.flatMap(({ occurrences }) => occurrences);
+    const listed = new Set(replayed.flatMap(({ place }) => place.split(', then ')));
+    const added = versions.current.handlers.filter((each) => isNew(each, versions.previous, versions.current));
     const changes = changesOf([
-      ...replays.flatMap(({ occurrences }) => occurrences),
+      ...replayed,
       ...removedStates(old, versions),
-      ...removedTransitions(replays, versions),
-      ...additions(previous, replays, current, versions),
+      ...removedTransitions(added, listed, versions),
+      ...additions(added, listed, { replays, current, record: previous.record }, versions),
     ]);
     return { changes, skippedSteps: replays.reduce((sum, { rest }) => sum + rest.length, 0) };
   });
@@ -61,32 +66,41 @@ export function compareWithFile(
 const NOT_IN_CHART = 'no longer in the chart';
 
 function removedStates(old: readonly PreviousTest[], { oldStates, states }: Versions): readonly Occurrence[] {
-  const removed = outermost(without(oldStates, states));
-  return old.flatMap((test) =>
-    removed.flatMap((path): Occurrence[] => {
+  return outermost(without(oldStates, states)).map((path) => {
+    const runs = old.flatMap((test) => {
       const at = recordedSteps(test).findIndex(({ to }) => to.includes(path));
-      if (at < 0) return [];
-      const run = shownTest(test).lines.slice(0, at + 1);
-      return [{ kind: 'lost', place: `the state ${path}`, cause: 'states', detail: NOT_IN_CHART, run }];
-    }),
-  );
+      return at < 0 ? [] : [shownTest(test).lines.slice(0, at + 1)];
+    });
+    const [run = []] = runs.sort((a, b) => a.length - b.length);
+    return {
+      kind: 'lost',
+      place: `the state ${path}`,
+      cause: run.length > 0 ? 'states' : path,
+      detail: NOT_IN_CHART,
+      run,
+    };
+  });
 }
 
-/** Finds the removed transitions that no replay shows: those of child machines, and those behind another change. */
-function removedTransitions(replays: readonly ReplayedTest[], versions: Versions): readonly Occurrence[] {
-  const compared = replays.flatMap(({ test, rest }) => recordedSteps(test).slice(0, -rest.length || undefined));
-  const known = new Set(
-    [...versions.transitions, ...compared.flatMap((step) => versions.oldTransitionsOf(step))].map(
-      ({ unguarded }) => unguarded,
-    ),
-  );
-  return replays.flatMap(({ test, rest }): Occurrence[] => {
-    const named = transitionOfHeading(test.heading);
-    if (!named || known.has(named.unguarded)) return [];
-    const isOfChild = named.source.includes(': ');
-    if (!isOfChild && (rest.length === 0 || ![versions.root, ...versions.states].includes(named.source))) return [];
-    const { title } = named;
-    return [{ kind: 'lost', place: title, cause: title, detail: NOT_IN_CHART, run: shownTest(test).lines }];
+/**
+ * Finds the lost transitions that no replay has `listed`: those without a test, those of child machines, and those
+ * behind another change. A transition that now leads elsewhere, or to a renamed state, is not lost.
+ */
+function removedTransitions(added: readonly Handler[], listed: ReadonlySet<string>, versions: Versions) {
+  const { previous, current } = versions;
+  return previous.handlers.flatMap((old): Occurrence[] => {
+    const { actor, title, trigger, targets } = old;
+    const isRenamed = targets.some((target) => !current.has(actor, target));
+    const isReplacedIn = (state: string) =>
+      added.some(
+        (each) =>
+          each.actor === actor &&
+          each.trigger === trigger &&
+          each.appliesIn(state) &&
+          (isRenamed || listed.has(each.title)),
+      );
+    if (statesThatLose(old, current).every(isReplacedIn) || listed.has(title)) return [];
+    return [{ kind: 'lost', place: title, cause: title, detail: versions.whereLost(old) || NOT_IN_CHART, run: [] }];
   });
 }
 
@@ -100,44 +114,40 @@ function coveredBy(tests: readonly TakenTest[], { coverage }: Versions) {
   return covered;
 }
 
-/** Lists the transitions that only the current tests take, and such guard results and effects of the others. */
+/** Lists the transitions that are `added`, those that had no test, and guard results and effects that had none. */
 function additions(
-  previous: string,
-  replays: readonly ReplayedTest[],
-  current: readonly TakenTest[],
+  added: readonly Handler[],
+  changed: ReadonlySet<string>,
+  {
+    replays,
+    current,
+    record,
+  }: { replays: readonly ReplayedTest[]; current: readonly TakenTest[]; record: BehaviourRecord },
   versions: Versions,
 ): readonly Occurrence[] {
   const before = coveredBy(replays, versions);
   const now = coveredBy(current, versions);
-  const rest = replays.flatMap((each) => each.rest);
   const uncertain = replays.flatMap((each) => each.uncertain);
-  const header = previous.split(/^import /m)[0] ?? '';
-  const [, total] = /\b(\d+) of \1 transitions\b/.exec(header) ?? [];
-  const replayed = [...before.keys()].filter((id) => id.startsWith('transitions|')).length;
-  // A transition is certainly new only if the replay has accounted for every transition of the previous chart.
-  const isComplete = rest.length === 0 && replayed >= Number(total);
-  const changed = replays.flatMap(({ occurrences }) => occurrences.flatMap(({ place }) => place.split(', then ')));
   const listed = new Set(changed);
   return versions.coverage.targets.flatMap((target): Occurrence[] => {
+    if (!('transition' in target)) return [];
     const found = now.get(target.id);
-    if (!found || before.has(target.id) || !('transition' in target)) return [];
     const title = versions.titleOf(target);
-    const name = parseTitle(title);
-    const isTransition = target.kind === 'transitions';
-    // A recorded step does not show the transitions that follow its first, nor those of child machines.
-    const [first, second] = found.taken[found.at]?.transitions ?? [];
-    // An effect belongs to the whole step, so it cannot be attributed to one of several transitions.
-    if (target.kind === 'effects' && second) return [];
-    const isHidden = target.actor !== '' || (first !== undefined && first.transition !== target.transition);
-    const isSkipped =
-      (isTransition && isHidden && rest.length > 0) ||
-      (name && uncertain.some((step) => versions.triggers(step, name)));
-    const isNamed = isTransition && versions.oldTransitions.some((each) => each.title === title);
-    const isRepeated = listed.has(title);
+    const hasTitle = (each: Handler) => each.title === title;
+    const wasUntested = () => versions.previous.handlers.some((each) => hasTitle(each) && !each.isTested);
+    const isNewDetail = () => {
+      const handler = versions.current.handlers.find(hasTitle);
+      // An effect belongs to the whole step, so it cannot be attributed to one of several transitions.
+      if (target.kind === 'effects' && found?.taken[found.at]?.transitions[1]) return false;
+      if (handler && uncertain.some((step) => versions.triggers(step, handler))) return false;
+      return !before.has(target.id) && record.coverage.some(({ kind }) => kind === target.kind);
+    };
+    const isAdded = target.kind === 'transitions' && added.some(hasTitle);
+    if (listed.has(title) || !(isAdded || (found && (target.kind === 'transitions' ? wasUntested() : isNewDetail()))))
+      return [];
     listed.add(title);
-    if (isSkipped || isNamed || isRepeated || !(isTransition || header.includes(target.kind))) return [];
-    const kind = isTransition && isComplete ? 'new' : 'newly-tested';
-    const run = shownTest(found.test).lines.slice(0, found.at + 1);
-    return [{ kind, place: withoutInternalIds(target.title), cause: target.id, detail: '', run }];
+    const run = found ? shownTest(found.test).lines.slice(0, found.at + 1) : [];
+    const place = withoutInternalIds(target.title);
+    return [{ kind: isAdded ? 'new' : 'newly-tested', place, cause: target.id, detail: '', run }];
   });
 }

@@ -41,6 +41,20 @@ const callsOf = ({ actions = [], emitted = [], told = [], actors = [] }: Expecta
   ),
 ];
 
+/** Finds an action that has moved past the assignment of a field. Other actions or fields are listed elsewhere. */
+function orderDifference(was: Expectation, is: Expectation): readonly EffectDifference[] {
+  const isSetByBoth = (field: string) => [was, is].every(({ context = {} }) => field in context);
+  const [before = [], after = []] = [was, is].map(({ order = [] }) =>
+    order.flatMap((each) =>
+      typeof each === 'string' ? `calls ${each}` : each.sets.filter(isSetByBoth).map((field) => `sets ${field}`),
+    ),
+  );
+  const callsIn = (list: readonly string[]) => list.filter((each) => each.startsWith('calls')).join();
+  const [old, now] = [before, after].map((list) => list.join(', '));
+  if (old === now || callsIn(before) !== callsIn(after)) return [];
+  return [{ topic: 'order', detail: `now ${now}; before, it ${old}` }];
+}
+
 /** Follows one run in both versions. It reports a value or an actor only at the step where the versions part. */
 export class EffectComparison {
   #was: Expectation = {};
@@ -55,13 +69,17 @@ export class EffectComparison {
   }
 
   step(was: Expectation, is: Expectation): readonly EffectDifference[] {
-    const after = (before: Expectation, { context, actors = before.actors ?? [] }: Expectation) => ({
+    const after = (
+      before: Expectation,
+      { context, actors = before.actors ?? [], tags = before.tags ?? [] }: Expectation,
+    ) => ({
       context: { ...before.context, ...context },
       actors,
+      tags,
     });
     this.#was = after(this.#was, was);
     this.#is = after(this.#is, is);
-    const lasting = [...this.#context(is), ...this.#actors()];
+    const lasting = [...this.#context(is), ...this.#actors(), ...this.#tags()];
     const isSetByOne = (field: string) => field in (was.context ?? {}) !== field in (is.context ?? {});
     const fresh = lasting.filter(
       ({ topic, field }) => !this.#differing.includes(topic) || (field !== undefined && isSetByOne(field)),
@@ -73,6 +91,7 @@ export class EffectComparison {
       ...this.#fields(was, (field) => `no longer sets the field ${field}`),
       ...this.#fields(is, (field) => `now sets the field ${field}, first to ${this.#show(is.context, [field])}`),
       ...this.#calls(callsOf(was), callsOf(is)),
+      ...orderDifference(was, is),
       ...this.#values('ends with', end(was), end(is)),
     ];
   }
@@ -116,6 +135,14 @@ export class EffectComparison {
     return [
       ...without(was, is).map((path) => `the actor "${path}" no longer runs afterwards`),
       ...without(is, was).map((path) => `the actor "${path}" now runs afterwards`),
+    ].map((detail) => ({ topic: detail, detail }));
+  }
+
+  #tags(): readonly EffectDifference[] {
+    const [was = [], is = []] = [this.#was, this.#is].map(({ tags }) => tags);
+    return [
+      ...without(was, is).map((tag) => `no longer has the tag ${tag} afterwards`),
+      ...without(is, was).map((tag) => `now has the tag ${tag} afterwards`),
     ].map((detail) => ({ topic: detail, detail }));
   }
 

@@ -2,7 +2,6 @@ import { pathTitle } from '@synod/statechart/internal';
 import type { StateValue } from 'xstate';
 import type { PreviousTest } from '../previous/file.ts';
 import type { Expectation, Stimulus, TestStep } from '../steps/test-case.ts';
-import { withoutInternalIds } from '../targets/titles.ts';
 
 /** A step of a previous test, or its start. */
 export interface RecordedStep {
@@ -49,35 +48,4 @@ export function triggerOf(stimulus: Stimulus): string {
   if ('done' in stimulus) return `on ${pathTitle(stimulus.done)} done`;
   if ('fail' in stimulus) return `on ${pathTitle(stimulus.fail)} failed`;
   return 'next' in stimulus ? `on ${pathTitle(stimulus.next)} snapshot` : 'after a delay';
-}
-
-/** A transition's title, and its parts. The source of a child machine's transition begins with the child's path. */
-export interface TransitionName {
-  readonly title: string;
-  readonly unguarded: string;
-  readonly source: string;
-  readonly targets: readonly string[];
-  readonly trigger: string;
-}
-
-const TITLE = /^((.+?)(?: stays| → (.+?)) (on .+?|after .+?|always))(?: when .*)?$/s;
-
-/** The inverse of `transitionTitle`. */
-export function parseTitle(given: string): TransitionName | undefined {
-  const [title, unguarded = '', source = '', targets, trigger = ''] = TITLE.exec(withoutInternalIds(given)) ?? [];
-  if (title === undefined) return undefined;
-  return {
-    title,
-    unguarded,
-    source,
-    targets: targets?.replaceAll(' as it was', '').split(' + ') ?? [],
-    trigger: trigger.startsWith('after ') ? 'after a delay' : trigger,
-  };
-}
-
-/** Returns the transition that the heading of a test names, if any. */
-export function transitionOfHeading(heading: string): TransitionName | undefined {
-  const [, whole, guarded, withEffect] =
-    /^(?:(?:transitions|delays): (.+)|guards: guard (?:true|false) of (.+)|effects: (.+): .+)$/s.exec(heading) ?? [];
-  return parseTitle(whole ?? guarded ?? withEffect ?? '');
 }

@@ -1,4 +1,5 @@
 import { isSynodError, type SynodError } from '@synod/protocol';
+import { describeError } from '@synod/statechart/internal';
 import type { PreviousTest } from '../previous/file.ts';
 import { isRefusal } from '../steps/step.ts';
 import type { SubjectStep } from '../steps/subject.ts';
@@ -41,7 +42,7 @@ export function replay(test: PreviousTest, versions: Versions, isSharedField: (f
     const step = recorded[at] as RecordedStep;
     end = at + 1;
     if (isSynodError(result)) {
-      note(at, failure(step, result.code, copies.quotation(result.message), versions));
+      note(at, failure(step, result, copies.quotation(result.message), versions));
       break;
     }
     const from = statePaths(taken.at(-1)?.world.value);
@@ -109,16 +110,25 @@ function loss(step: RecordedStep, detail: string, versions: Versions): Found {
   const { stimulus, from, to } = step;
   const entered = innermost(without(to, from));
   const rest = `${entered === '' ? 'stays' : `→ ${entered}`} ${stimulus ? triggerOf(stimulus) : ''}`;
-  const titles = [...new Set(versions.oldTransitionsOf(step).map(({ title }) => title))];
+  const handlers = versions.oldTransitionsOf(step);
+  const titles = [...new Set(handlers.map(({ title }) => title))];
   const source = innermost(entered === '' ? from : without(from, to)) || versions.root;
   const [title] = titles.length === 1 ? titles : [];
   const reason = detail === `the guard is false for ${title}` ? 'its guard is now false in this run' : detail;
-  return { kind: 'lost', place: title ?? `${source} ${rest}`, cause: title ?? `${rest} ${detail}`, detail: reason };
+  const where = title && handlers[0] ? versions.whereLost(handlers[0]) : '';
+  return {
+    kind: 'lost',
+    place: title ?? `${source} ${rest}`,
+    cause: title ?? `${rest} ${detail}`,
+    detail: reason || where,
+  };
 }
 
-function failure(step: RecordedStep, code: SynodError['code'], message: string, versions: Versions): Found {
+function failure(step: RecordedStep, { code, cause }: SynodError, message: string, versions: Versions): Found {
   if (code === 'ACTOR_NOT_RUNNING')
     return loss(step, 'the actor of this step is not running under its old id', versions);
   const detail = withoutInternalIds(message);
-  return { kind: 'throws', place: placeOf(step, undefined, versions), cause: detail, detail };
+  // The message names the active state, and an inherited handler throws in many.
+  const same = cause === undefined ? detail : `${step.stimulus && triggerOf(step.stimulus)} ${describeError(cause)}`;
+  return { kind: 'throws', place: placeOf(step, undefined, versions), cause: same, detail };
 }

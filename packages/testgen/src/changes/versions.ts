@@ -1,45 +1,33 @@
 import { stateTitle } from '@synod/statechart/internal';
 import type { PreviousTest } from '../previous/file.ts';
 import type { SubjectStep, TestSubject } from '../steps/subject.ts';
-import { chartIndexOf, relativeStateName } from '../targets/chart-index.ts';
-import { chartTargets } from '../targets/of-chart.ts';
+import { chartIndexOf } from '../targets/chart-index.ts';
 import { withoutInternalIds } from '../targets/titles.ts';
 import { CoverageTracker } from '../targets/tracker.ts';
-import {
-  parseTitle,
-  type RecordedStep,
-  recordedSteps,
-  type TransitionName,
-  transitionOfHeading,
-  triggerOf,
-  without,
-} from './recorded.ts';
+import { type Handler, Outline, statesThatLose } from './handlers.ts';
+import type { BehaviourRecord } from './record.ts';
+import { type RecordedStep, recordedSteps, triggerOf, without } from './recorded.ts';
 
-/** The names that the previous tests and the current charts have. */
+/** The previous and the current version of a machine. */
 export class Versions {
   readonly subject: TestSubject;
   readonly coverage: CoverageTracker;
+  readonly previous: Outline;
+  readonly current: Outline;
   readonly oldStates: readonly string[];
   readonly oldFields: ReadonlySet<string>;
-  /** Only some transitions have a test that is named after them. */
-  readonly oldTransitions: readonly TransitionName[];
   readonly states: readonly string[];
-  readonly transitions: readonly TransitionName[];
   readonly root: string;
 
-  constructor(subject: TestSubject, previous: readonly PreviousTest[]) {
+  constructor(subject: TestSubject, tests: readonly PreviousTest[], before: BehaviourRecord, now: BehaviourRecord) {
     this.subject = subject;
     this.coverage = new CoverageTracker(subject, ['transitions', 'effects', 'guards']);
-    const steps = previous.flatMap(recordedSteps);
-    this.oldStates = [...new Set(steps.flatMap(({ to }) => to))];
-    this.oldFields = new Set(steps.flatMap(({ seen }) => Object.keys(seen.context ?? {})));
-    this.oldTransitions = previous.flatMap(({ heading }) => transitionOfHeading(heading) ?? []);
-    const [root = '', ...states] = [...chartIndexOf(subject.machine).states.values()].map(relativeStateName);
-    this.root = stateTitle(root);
-    this.states = states;
-    this.transitions = [...this.coverage.charts]
-      .flatMap(([actor, { index }]) => chartTargets('transitions', actor, index))
-      .flatMap(({ title }) => parseTitle(title) ?? []);
+    this.previous = new Outline(before);
+    this.current = new Outline(now);
+    this.oldStates = this.previous.statesOf('');
+    this.oldFields = new Set(tests.flatMap(recordedSteps).flatMap(({ seen }) => Object.keys(seen.context ?? {})));
+    this.states = this.current.statesOf('');
+    this.root = stateTitle(chartIndexOf(subject.machine).root.state.key);
   }
 
   titleOf({ actor, transition }: SubjectStep['transitions'][number]): string {
@@ -48,22 +36,33 @@ export class Versions {
   }
 
   /** Whether a recorded step had the trigger of a transition while its source was active. */
-  triggers({ stimulus, from }: RecordedStep, { source, trigger }: TransitionName): boolean {
-    return stimulus !== undefined && trigger === triggerOf(stimulus) && [this.root, ...from].includes(source);
+  triggers({ stimulus, from }: RecordedStep, { actor, source, trigger }: Handler): boolean {
+    if (!stimulus || actor !== ('send' in stimulus ? (stimulus.to ?? '') : '')) return false;
+    return trigger === triggerOf(stimulus) && (actor !== '' || ['', ...from].includes(source));
   }
 
   /** Returns the previous transitions that fit a recorded step. */
-  oldTransitionsOf(step: RecordedStep): readonly TransitionName[] {
+  oldTransitionsOf(step: RecordedStep): readonly Handler[] {
     const { from, to } = step;
-    const fits = ({ targets }: TransitionName) => without(targets.length > 0 ? targets : from, to).length === 0;
-    return this.oldTransitions.filter((each) => this.triggers(step, each) && fits(each));
+    const asked = this.previous.handlers.filter(
+      (each) => this.triggers(step, each) && (each.actor !== '' || each.leaves.some((at) => !at || from.includes(at))),
+    );
+    const fitting = asked.filter(({ targets }) => without(targets.length > 0 ? targets : from, to).length === 0);
+    // An eventless transition may have left the target at once.
+    return fitting.length > 0 ? fitting : asked;
+  }
+
+  /** Names the states that have lost a transition, if others still have it. */
+  whereLost(old: Handler): string {
+    const states = statesThatLose(old, this.current);
+    return states.length > 0 && states.length < old.leaves.length ? `only in ${states.join(', ')}` : '';
   }
 
   /** Whether the chart still has the states of a recorded step, and none of them handles its event. */
   isUnhandled(step: RecordedStep): boolean {
     const { stimulus, from } = step;
     if (!stimulus || !('send' in stimulus) || stimulus.to || without(from, this.states).length > 0) return false;
-    const isWildcard = ({ trigger }: TransitionName) => /\*$|^on any event$/.test(trigger);
-    return !this.transitions.some((each) => this.triggers(step, each) || isWildcard(each));
+    const isWildcard = ({ trigger }: Handler) => /\*$|^on any event$/.test(trigger);
+    return !this.current.handlers.some((each) => this.triggers(step, each) || isWildcard(each));
   }
 }

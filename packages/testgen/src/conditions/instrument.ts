@@ -2,8 +2,9 @@ import { isObject } from '@synod/protocol/internal/values';
 import { isDate } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { astChildren, type Callable, isCallable, nodesIn } from '../code/source.ts';
+import { isFilled } from '../values/filled.ts';
 import { memoizeWeak } from '../values/memoize.ts';
-import { isComparison, type Report, rewriteConditions, type Site } from './rewrite.ts';
+import { isComparison, type Report, rewriteConditions, type Site, variablesOf } from './rewrite.ts';
 
 /** A comparison in the source code of a guard, or another operand of `&&` or `||`. */
 export interface SourceCondition {
@@ -14,8 +15,21 @@ export interface SourceCondition {
   readonly isOptional: boolean;
   /** Whether the comparison is the one that `Math.min`, `Math.max` or `slice` makes. */
   readonly isClamp?: boolean;
-  /** Whether the condition is an operand of `&&` or `||`, and no literal. */
+  /** Whether the condition is an operand of `&&` or `||`, or with `branches` any test, and no literal. */
   readonly isOperand?: boolean;
+  /**
+   * Set for a value that `??`, `?:` or a default may choose. Its outcome is whether it has content, and the opposite
+   * outcome makes it undefined.
+   */
+  readonly isValue?: boolean;
+  /** Whether the condition tests the type of the event. Most transitions allow only one outcome. */
+  readonly isNarrowing?: boolean;
+}
+
+interface InstrumentOptions {
+  /** Whether the tests of `if` and `?:` and all of `<`, `<=`, `>` and `>=` count as operands, and fallbacks too. */
+  readonly branches?: boolean;
+  readonly depth?: number;
 }
 
 /**
@@ -46,9 +60,9 @@ const MAX_HELPER_LENGTH = 1_500;
 export function instrumentConditions<F extends Callable>(
   fn: F,
   listen: (condition: SourceCondition) => ConditionListener,
-  depth = 0,
+  { branches = false, depth = 0 }: InstrumentOptions = {},
 ): F {
-  const template = templateOf(fn);
+  const template = (branches ? templateWithBranchesOf : templateOf)(fn);
   if (!template) return fn;
   const { syntax, sites, closure } = template;
   const reports = sites.map((site) => {
@@ -62,7 +76,7 @@ export function instrumentConditions<F extends Callable>(
   });
   const helper = (value: unknown): unknown =>
     isCallable(value) && depth < MAX_DEPTH && Function.prototype.toString.call(value).length <= MAX_HELPER_LENGTH
-      ? instrumentConditions(value, listen, depth + 1)
+      ? instrumentConditions(value, listen, { branches, depth: depth + 1 })
       : value;
   const values = [...closure].map(([name, value]) => withHelpers(value, membersOf(syntax, name), helper));
   if (!reports.some(Boolean) && [...closure.values()].every((value, at) => value === values[at])) return fn;
@@ -102,17 +116,26 @@ function distanceOf(operator: string, operands: readonly unknown[]): number | un
   return Number.isFinite(distance) ? distance : undefined;
 }
 
-const templateOf = memoizeWeak((fn: Callable) => rewriteConditions(fn, sitesIn));
+const templateOf = memoizeWeak((fn: Callable) => rewriteConditions(fn, sitesIn.bind(undefined, false)));
+const templateWithBranchesOf = memoizeWeak((fn: Callable) => rewriteConditions(fn, sitesIn.bind(undefined, true)));
 
-function sitesIn(syntax: AnyNode, textOf: (node: AnyNode) => string): readonly InstrumentedSite[] {
+function sitesIn(branches: boolean, syntax: AnyNode, textOf: (node: AnyNode) => string): readonly InstrumentedSite[] {
   const sites: InstrumentedSite[] = [];
   const callees = new Set<string>();
   const visit = (node: AnyNode, isOperand: boolean): void => {
-    const add = (operator: string) =>
+    const add = (operator: string) => {
+      const text = textOf(node);
+      const isNarrowing = /^event\.type [!=]==? /.test(text);
       sites.push({
         node,
-        condition: { text: textOf(node), operator, isOperand: isOperand && !LITERALS.has(node.type) },
+        condition: {
+          text,
+          operator,
+          isOperand: (isOperand && !LITERALS.has(node.type)) || (branches && /[<>]/.test(operator)),
+          isNarrowing,
+        },
       });
+    };
     if (node.type === 'CallExpression' && callees.size === callees.add(textOf(node.callee)).size)
       sites.push(...calleeOf(node.callee));
     const clamp = clampOf(node, textOf);
@@ -120,11 +143,35 @@ function sitesIn(syntax: AnyNode, textOf: (node: AnyNode) => string): readonly I
     const compares = isComparison(node) && !/^(typeof |event\.type\b)/.test(textOf(node));
     if (clamp) sites.push(clamp);
     else if (compares) add(node.operator);
-    for (const child of astChildren(node)) visit(child, node.type === 'LogicalExpression' && node.operator !== '??');
+    const test = branches && (node.type === 'IfStatement' || node.type === 'ConditionalExpression') && node.test;
+    for (const child of astChildren(node))
+      visit(child, child === test || (node.type === 'LogicalExpression' && node.operator !== '??'));
     if (isOperand && !clamp && !compares && node.type !== 'LogicalExpression') add('');
   };
   visit(syntax, false);
-  return sites;
+  const isFree = (node: AnyNode) => sites.every((site) => site.node !== node);
+  const values = branches ? nodesIn(syntax).flatMap(choicesOf).filter(isFree) : [];
+  return [...sites, ...values.map((node) => valueSite(node, textOf(node)))];
+}
+
+/** Returns the sides of a `??`, a default value, and the branches of a `?:` that pass on a field. */
+function choicesOf(node: AnyNode): readonly AnyNode[] {
+  if (node.type === 'AssignmentPattern') return [node.right];
+  if (node.type === 'LogicalExpression' && node.operator === '??')
+    return [node.left, node.right].filter(({ type }) => type !== 'LogicalExpression');
+  if (node.type !== 'ConditionalExpression') return [];
+  return [node.consequent, node.alternate].filter(({ type }) => /^(Member|Chain)Expression$/.test(type));
+}
+
+/** An empty value does not show where it came from. A constant has only one value, so it counts whenever it is used. */
+function valueSite(node: AnyNode, text: string): InstrumentedSite {
+  const isConstant = variablesOf(node).every((name) => name === 'undefined');
+  const reportTo = (test: Report) => (value: unknown) => {
+    const outcome = isConstant || isFilled(value);
+    if (test(outcome) === outcome) return value;
+    return value === undefined ? null : undefined;
+  };
+  return { node, condition: { text, operator: '', isOperand: true, isValue: true }, reportTo };
 }
 
 /** Recognises `name.member`. */

@@ -50,7 +50,8 @@ export function offsetFromBoundary(
 /**
  * The conditions that a copy of a machine reports.
  * - `comparisons`: all conditions in the code of guards, and `<`, `<=`, `>` and `>=` in actions
- * - `operands`: the operands of `&&` and `||` in guards and actions, and the parts of `and` and `or`
+ * - `operands`: the operands of `&&` and `||`, the other tests and the fallbacks in guards and actions, and the parts
+ *   of `and` and `or`
  */
 export type ReportedConditions = 'comparisons' | 'operands';
 
@@ -100,9 +101,12 @@ export function withGuardListeners(
   machine: AnyStateMachine,
   guard: unknown,
   listen: (condition: SourceCondition, at: number) => ConditionListener,
+  branches = false,
 ): unknown {
   let count = 0;
-  return mapGuardConditions(machine, guard, (fn) => instrumentConditions(fn, (each) => listen(each, count++)));
+  return mapGuardConditions(machine, guard, (fn) =>
+    instrumentConditions(fn, (each) => listen(each, count++), { branches }),
+  );
 }
 
 /** Like `withGuardListeners`, for the operands of `&&`, `||`, `and` and `or`. */
@@ -113,7 +117,7 @@ const withOperandListeners: typeof withGuardListeners = (machine, whole, listen)
   const copyOf = (guard: unknown, position: readonly number[]): unknown => {
     const code = typeof guard === 'function' ? guard : machine.implementations.guards[nameOf(guard) ?? ''];
     const { guards } = asRecord(code);
-    if (!Array.isArray(guards)) return withGuardListeners(machine, guard, listenTo);
+    if (!Array.isArray(guards)) return withGuardListeners(machine, guard, listenTo, true);
     const isOperand = guardOperatorOf(code) !== 'not';
     const parts = guards.map((part, at) => {
       const text = nameOf(part) ?? `part ${[...position, at + 1].join('.')}`;
@@ -160,8 +164,9 @@ function withActionListeners(
     count++;
     return listen(condition);
   };
+  const options = { branches: reported === 'operands' };
   const copyOf = (part: unknown) =>
-    typeof part === 'function' ? instrumentConditions(part as () => unknown, listenIfReported) : part;
+    typeof part === 'function' ? instrumentConditions(part as () => unknown, listenIfReported, options) : part;
   const copy =
     typeof code === 'function'
       ? copyOf(code)

@@ -1,12 +1,16 @@
+import { canonical } from '@synod/protocol/internal/values';
 import { minimiseSteps } from '../explore/minimise.ts';
 import { StateSearch } from '../explore/search.ts';
 import type { PreviousTest } from '../previous/file.ts';
 import type { SearchBounds } from '../search/bounds.ts';
 import type { StimulusScript } from '../search/near-misses.ts';
+import type { UncoveredTarget } from '../search/reasons.ts';
 import type { Payloads, TestSubject } from '../steps/subject.ts';
 import { type ChartIndex, chartIndexOf } from '../targets/chart-index.ts';
 import type { CoverageKind, CoverageTarget } from '../targets/target.ts';
 import { titleOfRef } from '../targets/titles.ts';
+import { fieldsOf, isFilled } from '../values/filled.ts';
+import { distinctByValue } from '../values/identity.ts';
 import { entryOf } from '../values/memoize.ts';
 import { type CandidateRun, targetOf } from './candidate-runs.ts';
 import type { GuardComparison } from './comparisons.ts';
@@ -15,6 +19,7 @@ import { lastEdgeOf, type ModelEdge, ModelGraph, type ModelPath, pathBefore, sti
 import { itemChangesOf, missedCollectionsOf } from './item-changes.ts';
 import { NearbyRuns } from './nearby-runs.ts';
 import { previousRunOf } from './previous-runs.ts';
+import { StepTargets } from './step-targets.ts';
 import { ModelSurvey } from './survey.ts';
 
 /** A step that covers a target, or comes near to it. */
@@ -23,7 +28,11 @@ interface Attempt {
   /** The targets for which a changed run to this step may succeed. */
   readonly near: readonly CoverageTarget[];
   /** Only the first attempt with each target, situation and success is changed. */
-  readonly situation: number;
+  readonly situation: number | string;
+  /** How far a comparison is from its other outcome. An attempt that comes nearer than all before it is changed too. */
+  readonly distance?: number | undefined;
+  /** The texts that a condition names. */
+  readonly texts?: readonly string[];
   succeeds(): boolean;
 }
 
@@ -31,6 +40,11 @@ interface Attempt {
 const MAX_STATES = 150;
 /** Larger collections count as the same situation. */
 const MAX_SIZE = 3;
+/** Maximum situations, and maximum nearer attempts, whose runs are changed for one target. */
+const MAX_SITUATIONS = 4;
+const MAX_APPROACHES = 12;
+
+const NOT_FOUND = 'no run was found that shows it';
 
 const prefixesOf = (run: ModelPath | undefined): readonly ModelPath[] =>
   run ? [...run.edges.map((_, at) => pathBefore(run, at)), run] : [];
@@ -39,8 +53,8 @@ const prefixesOf = (run: ModelPath | undefined): readonly ModelPath[] =>
 const endOf = ({ edges, world }: ModelPath): object => edges.at(-1) ?? world;
 
 /**
- * Searches for the runs of `conditions` and `items`. It changes the known runs to a condition or a collection in one
- * respect at a time. If targets remain, it explores the states around those runs.
+ * Searches for the runs of `DETAIL_KINDS`. It adds steps to the known runs, or changes those to a condition or a
+ * collection in one respect at a time. If targets remain, it explores the states around those runs.
  */
 export class DetailSearch {
   readonly #index: ChartIndex;
@@ -51,6 +65,17 @@ export class DetailSearch {
   readonly #known: ModelPath[] = [];
   readonly #targets = new Map<string, CoverageTarget>();
   readonly #witnesses = new Map<CoverageTarget, ModelPath>();
+  readonly #steps: StepTargets;
+  /** The first run in which a guard refuses each case, and the cases for which no better run was found. */
+  readonly #refusedCases = new Map<CoverageTarget, ModelPath>();
+  readonly #neverAccepted = new Set<CoverageTarget>();
+  /** The outcomes that count only if a run has them, because the event of a transition mostly decides them. */
+  readonly #narrowing = new Set<CoverageTarget>();
+  /** Whether each step of a target of `items` has changed all of several items. Such a reset has no item to keep. */
+  readonly #resets = new Map<CoverageTarget, boolean>();
+  /** For each comparison, the runs that repeat steps of its nearest run. They come before all other sources. */
+  readonly #approaches = new Map<CoverageTarget, Iterator<ModelPath | undefined>>();
+  readonly #changed = new Map<CoverageTarget, { readonly situations: Set<unknown>; readonly distances: number[] }>();
   readonly #situations = new Set<string>();
   /** For a kind of step and a field: whether such a step has changed the field, or has only missed it so far. */
   readonly #hits = new Map<string, boolean>();
@@ -68,30 +93,63 @@ export class DetailSearch {
     this.#index = chartIndexOf(subject.machine);
     this.#kinds = kinds;
     this.#bounds = bounds;
+    this.#steps = new StepTargets(this.#index, payloads, kinds);
+    for (const comparison of kinds.includes('conditions') ? this.#survey.graph.comparisons : [])
+      this.#targetsOf(comparison);
+    for (const target of this.#steps.all) this.#targets.set(target.id, target);
   }
 
-  /** Yields after each unit of work. */
-  *explore(known: Iterable<StimulusScript>): Generator<void> {
+  /** Takes the known runs, and from their states the steps of `cases` and `inherited`. Yields between states. */
+  *extend(known: Iterable<StimulusScript>): Generator<void> {
     const { graph } = this.#survey;
     for (const { input, stimuli } of known) {
       const path = graph.run(input, stimuli);
       if (path) this.#known.push(path);
       yield this.#record(path);
     }
+    for (const start of this.#survey.starts) if (this.#steps.ofStart(start.input)) yield this.#record(start);
+    const prefixes = this.#known.flatMap(prefixesOf).toSorted((a, b) => a.edges.length - b.edges.length);
+    for (const first of distinctByValue(prefixes, ({ world }) => world.key)) {
+      if (!this.#steps.possibleIn(first.world).some(this.#isOpen)) continue;
+      let path = first;
+      for (const stimulus of this.#survey.handledIn(first.world)) {
+        const open = this.#steps.ofStep(path.world, stimulus).filter(({ target }) => this.#isOpen(target));
+        if (open.length === 0) continue;
+        const next = graph.follow(path, [stimulus]);
+        this.#record(next);
+        // Steps that stay in a state share one test.
+        const stays = canonical(next.world.value) === canonical(first.world.value) && next.world.status === 'active';
+        if (open.some(({ target }) => this.#isOpen(target))) this.#record(graph.follow(first, [stimulus]));
+        else if (stays) path = next;
+      }
+      yield;
+    }
+  }
+
+  /** Searches for the targets that `extend` has left. Yields after each unit of work. */
+  *explore(): Generator<void> {
+    const { graph } = this.#survey;
     yield* this.#improve();
     for (const path of this.#states.nodes(Math.min(MAX_STATES, this.#bounds.worlds))) {
-      if (this.#witnesses.size === this.#targets.size && [...this.#hits.values()].every(Boolean)) return;
+      if (![...this.#targets.values()].some(this.#isOpen) && [...this.#hits.values()].every(Boolean)) return;
       for (const stimulus of this.#survey.handledIn(path.world)) this.#record(graph.follow(path, [stimulus]));
       yield;
       yield* this.#improve();
     }
   }
 
+  readonly #isOpen = (target: CoverageTarget): boolean => !this.#witnesses.has(target) && !this.#narrowing.has(target);
+
   /**
-   * Returns runs for the targets that the runs of other tests leave, and the targets that those cover.
+   * Returns runs for the targets that the runs of other tests leave, the targets that those cover, and the others.
    * A previous test in `allowed` stays while it covers its target.
    */
   runsBeside(allowed: readonly PreviousTest[], tests: readonly StimulusScript[]) {
+    for (const [target, path] of this.#refusedCases)
+      if (this.#isOpen(target)) {
+        this.#neverAccepted.add(target);
+        this.#witnesses.set(target, path);
+      }
     const covered = new Set<CoverageTarget>();
     const claim = (path: ModelPath | undefined) =>
       prefixesOf(path)
@@ -102,7 +160,10 @@ export class DetailSearch {
           return [target];
         });
     const tested = tests.flatMap(({ input, stimuli }) => claim(this.#survey.graph.run(input, stimuli)));
-    const runs = [...this.#targets.values()].flatMap((target): CandidateRun[] => {
+    const lengthOf = (target: CoverageTarget) => this.#witnesses.get(target)?.edges.length ?? 0;
+    // A longer run may cover the targets of shorter ones.
+    const longestFirst = [...this.#targets.values()].sort((a, b) => lengthOf(b) - lengthOf(a));
+    const runs = longestFirst.flatMap((target): CandidateRun[] => {
       const found = this.#witnesses.get(target);
       if (!found) return [];
       const covers = (run: ModelPath) =>
@@ -113,7 +174,13 @@ export class DetailSearch {
       covered.add(target);
       return [{ path, targets: [target, ...claim(path)] }];
     });
-    return { runs, tested };
+    const order = [...this.#targets.values()];
+    const placeOf = ({ target, targets }: CandidateRun) => order.indexOf((target ?? targets[0]) as CoverageTarget);
+    const missed = order.filter(
+      (target) => !covered.has(target) && !this.#narrowing.has(target) && !this.#resets.get(target),
+    );
+    const unreached = missed.map((target): UncoveredTarget => ({ target, code: 'bounds', reason: NOT_FOUND }));
+    return { runs: runs.sort((a, b) => placeOf(a) - placeOf(b)), tested, unreached };
   }
 
   /** Changes the runs so far, and drives the numbers of the remaining comparisons to the other side. */
@@ -122,7 +189,8 @@ export class DetailSearch {
     do {
       yield* this.#changeRuns();
       for (const side of this.#kinds.includes('conditions') ? boundaries.sides : []) {
-        if (!side.nearest || this.#witnesses.has(this.#targetOf(side.comparison, side.outcome))) continue;
+        if (!side.nearest || side.comparison.isValue || !this.#isOpen(this.#targetOf(side.comparison, side.outcome)))
+          continue;
         boundaries.climb(side, () => []);
         yield this.#record(side.witness?.path);
       }
@@ -131,12 +199,22 @@ export class DetailSearch {
 
   *#changeRuns(): Generator<void> {
     for (let source = this.#sources.shift(); source; source = this.#sources.shift()) {
+      yield* this.#approach();
       if (source.isDone()) continue;
       const { done, value } = source.runs.next();
       if (done) continue;
       this.#sources.push(source);
       yield this.#record(value);
     }
+  }
+
+  *#approach(): Generator<void> {
+    for (const [target, runs] of this.#approaches)
+      while (this.#approaches.get(target) === runs) {
+        const { done, value } = runs.next();
+        if (done) this.#approaches.delete(target);
+        else yield this.#record(value);
+      }
   }
 
   #record(run: ModelPath | undefined): void {
@@ -156,14 +234,34 @@ export class DetailSearch {
     }
   }
 
-  #judge({ target, near, situation, succeeds }: Attempt, found: ModelPath): void {
-    if (this.#witnesses.has(target)) return;
-    const key = `${target.id} ${situation}`;
-    if (succeeds()) this.#witnesses.set(target, this.#shortened(found, target));
-    else if (this.#situations.has(key)) return;
-    this.#situations.add(key);
-    const isDone = () => near.every((each) => this.#witnesses.has(each));
-    this.#sources.push({ isDone, runs: this.#runsNear(this.#witnesses.get(target) ?? found, near) });
+  #judge(attempt: Attempt, found: ModelPath): void {
+    const { target, near, succeeds } = attempt;
+    const isFirst = !this.#witnesses.has(target) && succeeds();
+    const isOfStep = target.kind === 'cases' || target.kind === 'inherited';
+    if (isFirst) this.#witnesses.set(target, isOfStep ? found : this.#shortened(found, target));
+    else if (target.kind === 'cases' && found.edges.at(-1)?.isUnhandled === false)
+      entryOf(this.#refusedCases, target, () => found);
+    const isDone = () => !near.some(this.#isOpen);
+    if (isDone()) return;
+    const { isNew, isNearer } = this.#note(attempt);
+    if (isNearer && found.edges.length > 0) {
+      this.#approaches.delete(target);
+      this.#approaches.set(target, this.#nearby.withMoreItems(found));
+    }
+    if (!isNew && !isNearer && !isFirst) return;
+    const path = isFirst ? (this.#witnesses.get(target) as ModelPath) : found;
+    this.#sources.push({ isDone, runs: this.#runsNear(path, attempt) });
+  }
+
+  /** Notes an attempt. Returns whether it is in a new situation, or nearer to its boundary than all before it. */
+  #note({ target, situation, distance }: Attempt): { readonly isNew: boolean; readonly isNearer: boolean } {
+    const { situations, distances } = entryOf(this.#changed, target, () => ({ situations: new Set(), distances: [] }));
+    const gap = Math.abs(distance ?? Infinity);
+    const isNearer = distances.length < MAX_APPROACHES && gap < (distances.at(-1) ?? Infinity);
+    const isNew = situations.size < MAX_SITUATIONS && !situations.has(situation);
+    if (isNearer) distances.push(gap);
+    if (isNew) situations.add(situation);
+    return { isNew, isNearer };
   }
 
   /** A collection has no targets until a step changes it, which may need other values than the known ones. */
@@ -192,8 +290,9 @@ export class DetailSearch {
     return shortest;
   }
 
-  *#runsNear(path: ModelPath, near: Attempt['near']): Generator<ModelPath | undefined> {
-    if (near.some(({ kind }) => kind === 'items')) yield* this.#nearby.withMoreItems(path);
+  *#runsNear(path: ModelPath, { target, near, texts = [] }: Attempt): Generator<ModelPath | undefined> {
+    yield* this.#nearby.withTexts(path, texts);
+    if (target.kind === 'items') yield* this.#nearby.withMoreItems(path);
     yield* this.#nearby.withOneChange(path);
     for (const other of near.flatMap((target) => this.#witnesses.get(target) ?? [])) {
       yield* this.#nearby.joined(path, other);
@@ -202,14 +301,23 @@ export class DetailSearch {
     for (const known of this.#known) yield this.#survey.graph.follow(known, stimuliOfPath(path));
   }
 
-  #targetOf({ id, text, title }: GuardComparison, outcome: boolean): CoverageTarget {
+  #targetsOf(comparison: GuardComparison): readonly CoverageTarget[] {
+    return (comparison.isValue ? [true] : [true, false]).map((outcome) => this.#targetOf(comparison, outcome));
+  }
+
+  #targetOf({ id, text, title, isValue, isNarrowing }: GuardComparison, outcome: boolean): CoverageTarget {
     const key = `${id}=${outcome}`;
-    return entryOf(this.#targets, key, () => targetOf('conditions', key, `${text} is ${outcome}: ${title}`));
+    return entryOf(this.#targets, key, () => {
+      const target = targetOf('conditions', key, `${text} is ${isValue ? 'used' : outcome}: ${title}`);
+      if (isNarrowing) this.#narrowing.add(target);
+      return target;
+    });
   }
 
   #attemptsAt(path: ModelPath): readonly Attempt[] {
     return entryOf(this.#attempts, endOf(path), () => [
       ...this.#atConditions(path),
+      ...this.#atStep(path),
       ...path.edges.slice(-1).flatMap((edge) => this.#atItems(edge)),
     ]);
   }
@@ -217,12 +325,36 @@ export class DetailSearch {
   #atConditions(path: ModelPath): readonly Attempt[] {
     if (!this.#kinds.includes('conditions')) return [];
     const results = path.edges.at(-1)?.comparisons ?? this.#survey.graph.comparisonsAtStart(path.input);
-    return results.map((result) => ({
-      target: this.#targetOf(result.comparison, result.outcome),
-      near: [true, false].map((outcome) => this.#targetOf(result.comparison, outcome)),
+    const context = fieldsOf(path.edges.at(-1)?.from.context);
+    const filled = results.length > 0 ? Object.keys(context).filter((field) => isFilled(context[field])) : [];
+    return results.map((result) => {
+      const { comparison, outcome, distance } = result;
+      const { isValue, text, operator } = comparison;
+      return {
+        target: this.#targetOf(comparison, isValue || outcome),
+        near: this.#targetsOf(comparison),
+        situation: filled.filter((field) => text.includes(field)).join(),
+        distance: /[<>]/.test(operator) ? distance : undefined,
+        texts: [...text.matchAll(/(['"])(.+?)\1/g)].map(([, , inner = '']) => inner),
+        succeeds: () => (outcome || !isValue) && this.#survey.graph.shows(path, result),
+      };
+    });
+  }
+
+  #atStep({ input, edges }: ModelPath): readonly Attempt[] {
+    const edge = edges.at(-1);
+    const attempt = (target: CoverageTarget, succeeds: () => boolean) => ({
+      target,
+      near: [target],
       situation: 0,
-      succeeds: () => this.#survey.graph.shows(path, result),
-    }));
+      succeeds,
+    });
+    if (!edge) return [this.#steps.ofStart(input) ?? []].flat().map((target) => attempt(target, () => true));
+    return this.#steps
+      .ofStep(edge.from, edge.stimulus)
+      .map(({ target, isCoveredBy }) =>
+        attempt(target, () => isCoveredBy(edge.taken) || (this.#neverAccepted.has(target) && !edge.isUnhandled)),
+      );
   }
 
   #atItems(edge: ModelEdge): readonly Attempt[] {
@@ -230,12 +362,13 @@ export class DetailSearch {
     const refs = [...taken].filter((ref) => this.#index.transitions.has(ref));
     const [first] = refs;
     if (!this.#kinds.includes('items') || first === undefined) return [];
-    return itemChangesOf(edge).flatMap(({ title, size, keeps }) =>
+    return itemChangesOf(edge).flatMap(({ title, size, isWhole, keeps }) =>
       Object.entries(keeps).map(([item, isKept]) => {
         const effect = `${title}, and keeps ${item}`;
         const key = `${refs} ${effect}`;
         const create = () => targetOf('items', key, `${titleOfRef(this.#index, first)}: ${effect}`);
         const target = entryOf(this.#targets, key, create);
+        if (size > 1) this.#resets.set(target, isWhole && this.#resets.get(target) !== false);
         return { target, near: [target], situation: Math.min(size, MAX_SIZE), succeeds: () => isKept };
       }),
     );

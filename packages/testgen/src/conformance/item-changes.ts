@@ -12,6 +12,8 @@ export interface ItemChange {
   readonly title: string;
   /** The number of items before the step. */
   readonly size: number;
+  /** Whether the step has changed or removed every item. */
+  readonly isWhole: boolean;
   /** The items that a test should keep, such as `an earlier one`, and whether the step has kept such an item. */
   readonly keeps: Readonly<Record<string, boolean>>;
 }
@@ -48,7 +50,10 @@ export function itemChangesOf({ from, stimulus, taken }: ModelEdge): readonly It
         ? { 'an earlier one': Number(kept[0]) < Number(first), 'a later one': Number(kept.at(-1)) > Number(first) }
         : { another: verb === 'changes' ? kept.length > 0 : touched.length < before.size };
     const inner = verb === 'changes' ? changesAt(`${name}[]`, old, updated, depth + 1) : [];
-    return [{ title: `${verb} an item of ${name}`, size: before.size, keeps }, ...inner];
+    return [
+      { title: `${verb} an item of ${name}`, size: before.size, isWhole: touched.length === before.size, keeps },
+      ...inner,
+    ];
   }
 
   return Object.entries(taken.seen.context ?? {}).flatMap(([field, value]) =>

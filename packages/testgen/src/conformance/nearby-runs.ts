@@ -58,6 +58,16 @@ export class NearbyRuns {
     for (const slot of slots) for (const changed of slot.variants().slice(0, MAX_VARIANTS)) yield slot.runWith(changed);
   }
 
+  /** Yields runs in which one text of a payload is one of `texts`. */
+  *withTexts(path: ModelPath, texts: readonly string[]): Runs {
+    for (const slot of texts.length > 0 ? this.#slotsOf(path).toReversed() : [])
+      for (const { keys, value } of partsOfPayload(slot.stimulus))
+        for (const text of typeof value === 'string' ? texts : []) {
+          const changed = withPart(slot.stimulus, keys, text);
+          if (text !== value && slot.allows(changed)) yield slot.runWith(changed);
+        }
+  }
+
   /** Yields runs in which a payload has one more item, or in which steps are repeated with other values. */
   *withMoreItems(path: ModelPath): Runs {
     const stimuli = stimuliOfPath(path);

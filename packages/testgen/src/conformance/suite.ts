@@ -33,7 +33,7 @@ export function recordModelRun(subject: TestSubject, input: unknown, stimuli: re
 
 const isTimed = ({ steps }: PreviousTest): boolean => steps.some(({ optional }) => optional);
 
-/** Collects the tests of refusals, boundaries, history, conditions and items. */
+/** Collects the tests of `CONFORMANCE_KINDS` and `DETAIL_KINDS`. */
 export class ConformanceSuite {
   unreached: UncoveredTarget[] = [];
   readonly #candidates = new Map<string, CandidateRun>();
@@ -81,12 +81,13 @@ export class ConformanceSuite {
 
   /** Adds the runs of a search for the targets that neither `others` nor this suite's tests cover. */
   addDetails(search: DetailSearch, others: readonly GeneratedTest[], allowed: readonly PreviousTest[]): void {
-    const { runs, tested } = search.runsBeside(allowed, [
+    const { runs, tested, unreached } = search.runsBeside(allowed, [
       ...others.map(({ input, steps }) => ({ input, stimuli: steps.map(stimulusOfStep) })),
       ...[...this.#candidates.values()].map(({ path }) => ({ input: path.input, stimuli: stimuliOfPath(path) })),
     ]);
     for (const run of runs) this.add(run);
     this.#tested.push(...tested);
+    this.unreached = this.unreached.concat(unreached);
   }
 
   get covered(): readonly CoverageTarget[] {

@@ -1,7 +1,7 @@
 import { SynodError } from '@synod/protocol';
 import { checkOptions, withPatchedGlobals } from '@synod/statechart/internal';
 import type { AnyStateMachine } from 'xstate';
-import { untestedSides } from '../conformance/candidate-runs.ts';
+import { targetOf, untestedSides } from '../conformance/candidate-runs.ts';
 import { DetailSearch } from '../conformance/details.ts';
 import { ConformanceSuite } from '../conformance/suite.ts';
 import { ModelSurvey } from '../conformance/survey.ts';
@@ -24,6 +24,7 @@ import {
   COVERAGE_KINDS,
   type CoverageCount,
   type CoverageKind,
+  type CoverageTarget,
   DEFAULT_COVERAGE,
   DETAIL_KINDS,
 } from '../targets/target.ts';
@@ -41,8 +42,8 @@ export const WITHIN_GENERATE = { bounds: 'depth patience seconds values work wor
 /** The options of `generateTests`. */
 export interface GenerateOptions {
   /**
-   * Default: `states`, `transitions`, `effects`, `guards`, `regions`, `delays`, `sometimes`, `conditions`, `items`.
-   * For a separate system, use `ADAPTER_COVERAGE`.
+   * Default: `states`, `transitions`, `effects`, `guards`, `regions`, `delays`, `sometimes`, `conditions`, `items`,
+   * `cases`, `inherited`. For a separate system, use `ADAPTER_COVERAGE`.
    */
   readonly coverage?: readonly CoverageKind[];
   /** Where the tests begin: a snapshot, or a state and fields of the context. Default: the initial state. */
@@ -114,7 +115,7 @@ export async function generateTestsAsync(
 
 /** The limit of the search for the sides of comparisons, if `boundaries` is not asked for. */
 const SIDES_WORK = 30_000;
-/** The limit of the search for `conditions` and `items`. */
+/** The limit of each of the two searches for `DETAIL_KINDS`. */
 const DETAILS_WORK = 60_000;
 const INTERRUPTED: readonly SearchEndReason[] = ['aborted', 'slow', 'time'];
 
@@ -165,16 +166,22 @@ function* generating(
   }
   if (DETAIL_KINDS.some((kind) => kinds.includes(kind)) && !subject.hosted && !INTERRUPTED.includes(ended)) {
     const details = new DetailSearch(subject, payloads, bounds, kinds);
-    const work = details.explore([...new Set(searched.witnesses.values())].map((node) => scriptOf(node)));
-    const stop = yield* runPhase(work, { ...bounds, work: DETAILS_WORK }, () => progress, options.signal);
-    if (stop && INTERRUPTED.includes(stop)) ended = stop;
-    else conformance.addDetails(details, kept, allowed);
+    const known = [...new Set(searched.witnesses.values())].map((node) => scriptOf(node));
+    for (const work of [details.extend(known), details.explore()]) {
+      if (INTERRUPTED.includes(ended)) break;
+      const stop = yield* runPhase(work, { ...bounds, work: DETAILS_WORK }, () => progress, options.signal);
+      if (stop && INTERRUPTED.includes(stop)) ended = stop;
+    }
+    if (!INTERRUPTED.includes(ended)) conformance.addDetails(details, kept, allowed);
   }
   const tests = placeLikePrevious(conformance.appendTo(kept, subject, coverage), previous);
+  const ofChart = explainUncovered(coverage, searched);
+  const unreached = [...ofChart, ...unobservedTargets(ofChart, coverage, kinds), ...conformance.unreached];
+  const covered = [...coverage.targets.filter(({ id }) => coverage.isCovered(id)), ...conformance.covered];
   return {
     tests,
-    coverage: countsOf(coverage, conformance, kinds),
-    unreached: [...explainUncovered(coverage, searched), ...conformance.unreached],
+    coverage: countsOf(kinds, covered, unreached),
+    unreached,
     thrown: searched.notes.thrown,
     worlds: searched.worlds,
     steps: searched.steps,
@@ -203,15 +210,38 @@ const INCLUDED_KINDS: Readonly<Partial<Record<CoverageKind, readonly CoverageKin
   history: ['transitions'],
   conditions: ['transitions'],
   items: ['transitions', 'effects'],
+  cases: ['transitions'],
+  inherited: ['transitions'],
 };
 
-function countsOf(
+/**
+ * Effects and refusals become targets when a step shows them. So that their counts include what no step has shown, a
+ * missed transition with actions stands for its effects, and a missed state for its refusals.
+ */
+function unobservedTargets(
+  missed: readonly UncoveredTarget[],
   coverage: CoverageTracker,
-  conformance: ConformanceSuite,
   kinds: readonly CoverageKind[],
+): readonly UncoveredTarget[] {
+  return missed.flatMap(({ target, ...why }): readonly UncoveredTarget[] => {
+    const { id, title, actor } = target;
+    const index = coverage.indexOf(actor);
+    if (target.kind === 'transitions' && kinds.includes('effects')) {
+      const { transition } = target;
+      if (!index?.transitions.get(transition)?.transition.actions.length) return [];
+      return [{ ...why, target: { kind: 'effects', id: `effects|${id}`, title, actor, transition, effect: 'any' } }];
+    }
+    const isLeaf = target.kind === 'states' && actor === '' && index?.states.get(target.state)?.children.length === 0;
+    return isLeaf && kinds.includes('refusals') ? [{ ...why, target: targetOf('refusals', id, title) }] : [];
+  });
+}
+
+function countsOf(
+  kinds: readonly CoverageKind[],
+  covered: readonly CoverageTarget[],
+  unreached: readonly UncoveredTarget[],
 ): readonly CoverageCount[] {
-  const covered = [...coverage.targets.filter(({ id }) => coverage.isCovered(id)), ...conformance.covered];
-  const all = [...coverage.targets, ...conformance.covered, ...conformance.unreached.map(({ target }) => target)];
+  const all = [...covered, ...unreached.map(({ target }) => target)];
   return kinds.map((kind) => ({
     kind,
     covered: covered.filter((target) => target.kind === kind).length,

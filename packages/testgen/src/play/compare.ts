@@ -41,11 +41,13 @@ export class ExpectationChecker {
     const context = Object.entries((known && observed.context) ?? {});
     const all: readonly Comparison[] = [
       ['state', sorted(expected.state), expected.state === undefined ? undefined : sorted(state)],
+      ['tags', expected.tags, expected.tags && observed.tags && [...observed.tags].sort()],
       ['status', expected.status ?? 'active', status],
       ['output', expected.output, output, 'output' in observed],
       ...context.map(([key, value]): Comparison => [`context.${key}`, known?.[key], value, true]),
       // An omitted list is expected to be empty.
       ...EFFECTS.map((field): Comparison => [field, expected[field] ?? [], observed[field]]),
+      ['order', expected.order, expected.order && observed.order],
       ['actors', this.#actors.toSorted(), actors?.map(({ path }) => path).sort()],
       ['children', expected.children, expected.children && observed.children],
     ];

@@ -41,6 +41,7 @@ import {
 } from 'xstate';
 import { mutationsAsAssigns } from '../in-place/as-assign.ts';
 import type { Adapter, Implementation } from '../steps/implementation.ts';
+import { type ActionCall, orderOf } from '../steps/order.ts';
 import type { ActorPath, AnyEvent, Expectation, GuardResults } from '../steps/test-case.ts';
 import { withErrorClasses } from '../summary/error-classes.ts';
 import { withActorPaths } from '../values/refs.ts';
@@ -104,6 +105,9 @@ export class MachineRun implements Implementation {
   #root: AnyActorRef | undefined;
   /** Observations since the last call of `observe`. */
   #actions: NonNullable<Expectation['actions']>[number][] = [];
+  #calls: ActionCall[] = [];
+  /** The context at the last call of `observe`. */
+  #observedContext: ActionCall['context'] | undefined;
   #emitted: AnyEvent[] = [];
   #told: { readonly to: ActorPath; readonly event: AnyEvent }[] = [];
   #born = new Set<AnyActorRef>();
@@ -188,13 +192,17 @@ export class MachineRun implements Implementation {
   }
 
   observe(expected?: Expectation): Expectation {
-    const { value, status, output, context } = this.#running.getSnapshot() as AnyMachineSnapshot;
+    const { value, status, output, context, tags } = this.#running.getSnapshot() as AnyMachineSnapshot;
+    // A field that the machine has lost altogether must be reported too.
+    for (const key of Object.keys(expected?.context ?? {})) this.#keys.add(key);
     const observed: Expectation = {
       ...(value !== undefined && { state: value }),
+      ...(expected?.tags && { tags: [...(tags ?? [])].sort() }),
       status: status === 'stopped' ? 'done' : status,
       output,
       ...(context !== undefined && { context: this.#contextOf(context) }),
       actions: this.#actions,
+      ...(expected?.order && { order: orderOf(this.#observedContext, this.#calls, context) }),
       emitted: this.#emitted,
       told: this.#told,
       actors: this.#actors().map(({ path, ref }) => ({
@@ -205,6 +213,8 @@ export class MachineRun implements Implementation {
     };
     this.#children.clear();
     this.#actions = [];
+    this.#calls = [];
+    this.#observedContext = context;
     this.#emitted = [];
     this.#told = [];
     this.#born = new Set();
@@ -271,7 +281,8 @@ export class MachineRun implements Implementation {
             if (this.#options.hosted) return withTimerTimestamp(event, this.#lateMs);
             return event.type.startsWith('xstate.after.') ? markPunctual(event) : event;
           },
-          action: (type, params) => {
+          action: (type, params, context) => {
+            if (!isChild) this.#calls.push({ name: type, context });
             if (isChild) this.#children.add(actor, 'actions', params === undefined ? type : { type, params });
             else this.#actions.push(params === undefined ? type : { type, params: withActorPaths(params) });
           },

@@ -8,12 +8,12 @@ import {
   withExecutor,
   withRealEnvironment,
 } from '@synod/statechart/internal';
-import type { AnyActor, AnyActorLogic, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyActor, AnyActorLogic, AnyMachineSnapshot, AnyStateMachine, EventObject, MachineContext } from 'xstate';
 import { memoizeWeak } from '../values/memoize.ts';
 
 /** Options for recording a machine's custom actions. */
 export interface ActionRecorder {
-  action(type: string, params: unknown): void;
+  action(type: string, params: unknown, context: MachineContext): void;
   /** Whether a custom action is run as well. */
   runs(implementation: (...args: never[]) => unknown, args: readonly unknown[]): boolean;
   /** Whether the actions that run print nothing. */
@@ -30,7 +30,12 @@ export function withRecordedActions(machine: AnyStateMachine, calls: ActionRecor
   const logic = withExecutor(machine, (action, proceed) => {
     const { type, params, exec, info } = action;
     const own = !type.startsWith('xstate.');
-    if (own) calls.action(type === '(anonymous)' ? '(inline)' : type, params);
+    if (own)
+      calls.action(
+        type === '(anonymous)' ? '(inline)' : type,
+        params,
+        (info as Pick<AnyMachineSnapshot, 'context'>).context,
+      );
     if (own && exec && calls.isSilent) Object.assign(action, { exec: silenced(exec) });
     // XState gives an unnamed timer a random id. That must not consume the machine's seeded random numbers.
     if (!own && isDelayed(params)) withRealEnvironment(proceed);

@@ -17,6 +17,8 @@ export type Stimulus = (ActorStep | WaitStep) & { readonly guards?: GuardResults
  */
 export interface Expectation {
   readonly state?: StateValue;
+  /** The tags of the active states, sorted. If omitted, they are not checked. */
+  readonly tags?: readonly string[];
   /** Default: `active`. */
   readonly status?: 'active' | 'done' | 'error';
   readonly output?: unknown;
@@ -24,6 +26,8 @@ export interface Expectation {
   readonly context?: Readonly<Record<string, unknown>>;
   /** The machine's custom actions, in order: names, or objects for actions with params. */
   readonly actions?: readonly (string | { readonly type: string; readonly params: unknown })[];
+  /** The names of the custom actions, and between them the fields that change. If omitted, it is not checked. */
+  readonly order?: readonly (string | { readonly sets: readonly string[] })[];
   /** The emitted events, in order. */
   readonly emitted?: readonly AnyEvent[];
   /** The events sent to stand-in actors, in order. */

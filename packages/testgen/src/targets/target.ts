@@ -6,8 +6,8 @@ export const CONFORMANCE_KINDS = ['refusals', 'boundaries', 'history'] as const;
 
 export type ConformanceKind = (typeof CONFORMANCE_KINDS)[number];
 
-/** The kinds of coverage that look inside guards and assignments. Synod 0.5 and earlier do not have them. */
-export const DETAIL_KINDS = ['conditions', 'items'] as const;
+/** The kinds of coverage whose runs are found by changing those of the chart's targets. */
+export const DETAIL_KINDS = ['conditions', 'items', 'cases', 'inherited'] as const;
 
 export type DetailKind = (typeof DETAIL_KINDS)[number];
 
@@ -36,8 +36,11 @@ export const COVERAGE_KINDS = [
  * - `refusals`: each event in each state that does not handle it, or where a guard refuses it
  * - `boundaries`: both sides of each comparison in a guard, and each given case
  * - `history`: steps after different earlier transitions, and repeated cycles
- * - `conditions`: each part of an `&&`, `||`, `and` or `or`, both true and false where it alone decides
+ * - `conditions`: each test of an `if` or `?:`, and each part of an `&&`, `||`, `and` or `or`, both true and false
+ *   where it alone decides; each fallback where it has content
  * - `items`: each change of an item in a collection, beside an item that must stay
+ * - `cases`: each given case, if possible where the machine accepts it
+ * - `inherited`: each event that a state leaves to an ancestor, in that state
  */
 export type CoverageKind = (typeof COVERAGE_KINDS)[number];
 

@@ -5,6 +5,9 @@ import {
   type PureStepResult,
   snapshotOf,
 } from '@synod/statechart/internal';
+import type { AnyStateMachine } from 'xstate';
+import { stateNodesOf } from '../code/machine-parts.ts';
+import { orderOf } from '../steps/order.ts';
 import type { AnyEvent, Expectation } from '../steps/test-case.ts';
 import { hasSameHiddenContent } from '../values/equality.ts';
 import type { Fields } from '../values/filled.ts';
@@ -14,28 +17,36 @@ import type { StateKeys } from './key.ts';
 
 /** Returns the observable results of a step. Empty fields are omitted; `state` is always present. */
 export function observeStep(step: PureStepResult, before: ActorTreeState | undefined, keys: StateKeys): Expectation {
-  const { value, status, output, context } = snapshotOf(step.world);
-  const changed = changes(before && snapshotOf(before).context, context, keys);
-  const actions = step.actions
+  const { value, status, output, context, machine, tags } = snapshotOf(step.world);
+  const old = before && snapshotOf(before);
+  const changed = changes(old?.context, context, keys);
+  const calls = step.actions
     .filter(({ path }) => path === '')
-    .map(({ type, params }) => {
-      const name = type === '(anonymous)' ? '(inline)' : type;
-      return params === undefined ? name : { type: name, params: withActorPaths(params) };
-    });
+    .map((each) => ({ ...each, name: each.type === '(anonymous)' ? '(inline)' : each.type }));
+  const actions = calls.map(({ name, params }) =>
+    params === undefined ? name : { type: name, params: withActorPaths(params) },
+  );
+  const order = calls.length > 0 ? orderOf(old?.context, calls, context) : [];
+  const showsOrder = order.length > calls.length || (calls.length > 0 && !old && changed);
+  const showsTags = hasTags(machine) && JSON.stringify(value) !== JSON.stringify(old?.value);
   const emitted = step.emitted.filter(({ path }) => path === '').map(({ event }) => withActorPaths(event) as AnyEvent);
   const told = step.told.map(({ path, event }) => ({ to: path, event: withActorPaths(event) as AnyEvent }));
   const actors = actorsOf(step, before);
   return {
     state: value,
+    ...(showsTags && { tags: [...tags].sort() }),
     ...(status !== 'active' && { status: status === 'error' ? 'error' : 'done' }),
     ...(output !== undefined && { output: withActorPaths(output) }),
     ...(changed && { context: changed }),
     ...(actions.length > 0 && { actions }),
+    ...(showsOrder && { order }),
     ...(emitted.length > 0 && { emitted }),
     ...(told.length > 0 && { told }),
     ...(actors && { actors }),
   };
 }
+
+const hasTags = memoizeWeak(({ root }: AnyStateMachine) => stateNodesOf(root).some(({ tags }) => tags.length > 0));
 
 /** Returns the running actors, or undefined if they are unchanged. */
 function actorsOf({ world, born }: PureStepResult, before: ActorTreeState | undefined): Expectation['actors'] {

@@ -1,16 +1,21 @@
 import { expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromPromise, raise } from 'xstate';
 import { compareWithFile } from '../../src/changes/compare.ts';
+import { type BehaviourRecord, decodeRecord, recordOf } from '../../src/changes/record.ts';
 import { createSubject, generateTests, writeTests } from '../../src/index.ts';
 
 type Config = Parameters<typeof createMachine>[0];
 
-const fileOf = (machine: AnyStateMachine, options = {}) =>
-  writeTests(generateTests(machine, options), { module: './machine.ts', name: 'machine' }).source;
+function fileOf(machine: AnyStateMachine, options = {}) {
+  const suite = generateTests(machine, options);
+  const { source } = writeTests(suite, { module: './machine.ts', name: 'machine' });
+  const record = decodeRecord(JSON.stringify(recordOf(createSubject(machine), suite)), 'record') as BehaviourRecord;
+  return { source, record, tests: suite.tests };
+}
 
-function compare(file: string, config: object) {
+function compare(file: Parameters<typeof compareWithFile>[0], config: object) {
   const machine = createMachine(config as Config);
-  return compareWithFile(file, createSubject(machine), generateTests(machine).tests)?.changes;
+  return compareWithFile(file, createSubject(machine), fileOf(machine))?.changes;
 }
 
 const changes = (before: object, after: object, options = {}) =>
@@ -101,12 +106,12 @@ it('follows an unnamed actor whose id has changed', () => {
   ]);
 });
 
-it('calls a transition new only if the previous tests took all transitions', () => {
+it('tells a new transition from one that had no test', () => {
   const after = form({ name: { on: { NEXT: 'address', SKIP: 'review' } } });
   expect(changes(form(), after)).toEqual(['new: name → review on SKIP']);
   const partial = changes(form(), after, { coverage: ['states'] });
   expect(partial).toContain('newly-tested: address → name on BACK');
-  expect(partial?.filter((line) => line.startsWith('new:'))).toEqual([]);
+  expect(partial?.filter((line) => line.startsWith('new:'))).toEqual(['new: name → review on SKIP']);
 });
 
 it('reports an error, and hides secrets', () => {
@@ -124,11 +129,65 @@ it('reports an error, and hides secrets', () => {
 });
 
 it('does not compare with a file that it cannot read', () => {
-  expect(compare(`<<<<<<<\n${fileOf(createMachine(form() as Config))}`, form())).toBeUndefined();
+  const { source, record } = fileOf(createMachine(form() as Config));
+  expect(compare({ source: `<<<<<<<\n${source}`, record }, form())).toBeUndefined();
 });
 
 it('does not give a raised transition the effect of the one that has raised it', () => {
   const before = { context: { drafts: 0 }, initial: 'a', states: { a: { on: { SHOW: 'b' } }, b: {} } };
   const on = { KEEP: { actions: [assign({ drafts: 1 }), raise({ type: 'SHOW' })] } };
   expect(changes(before, { ...before, on })).toEqual(['new: the machine stays on KEEP']);
+});
+
+const game = (...owners: string[]) => {
+  const pause = (state: string) => (owners.includes(state) ? { PAUSE: '#paused' } : {});
+  const states = { flying: { on: { LAND: 'landed', ...pause('flying') } }, landed: { on: pause('landed') } };
+  return {
+    initial: 'playing',
+    states: { playing: { initial: 'flying', on: pause('playing'), states }, paused: { id: 'paused' } },
+  };
+};
+
+it.each([[undefined], [['states']]])('says where a handler that has moved is lost; coverage %j', (coverage) => {
+  expect(changes(game('playing'), game('flying'), { coverage })).toEqual([
+    'lost: playing → paused on PAUSE: only in playing.landed',
+  ]);
+});
+
+it('lists nothing for a handler that has moved, and applies in the same states', () => {
+  expect(changes(game('playing'), game('flying', 'landed'))).toEqual([]);
+  expect(changes(game('flying', 'landed'), game('playing'))).toEqual([]);
+});
+
+it('lists a transition and a state that no test reaches', () => {
+  const locked = form({ name: { on: { NEXT: 'address', ADMIN: { guard: () => false, target: 'admin' } } }, admin: {} });
+  expect(changes(form(), locked)).toEqual([expect.stringMatching(/^new: name → admin on ADMIN/)]);
+  expect(changes(locked, form())).toEqual([
+    'lost: the state admin: no longer in the chart',
+    expect.stringMatching(/^lost: name → admin on ADMIN/),
+  ]);
+});
+
+it('needs neither the comments nor the titles of the file', () => {
+  const { source, record } = fileOf(createMachine(form() as Config));
+  const bare = source.replaceAll(/^\/\/.*/gm, '').replaceAll(/(describe|it)\('.*',/g, "$1('',");
+  const after = form({ name: { on: { SKIP: 'review' } } });
+  expect(compare({ source: bare, record }, after)).toEqual(compare({ source, record }, after));
+});
+
+it('lists other tags, and an action that has moved past an assignment', () => {
+  expect(changes(form(), form({ sent: { type: 'final', tags: 'over' } }))).toEqual([
+    'effect: review → sent on SEND: now has the tag over afterwards',
+  ]);
+  const keeping = (...actions: unknown[]) => form({}, { on: { KEEP: { actions } } });
+  expect(changes(keeping(assign({ drafts: 1 }), 'save'), keeping('save', assign({ drafts: 1 })))).toEqual([
+    'effect: the machine stays on KEEP: now calls save, sets drafts; before, it sets drafts, calls save',
+  ]);
+});
+
+it('refuses a record of a later version, and takes a damaged one for none', () => {
+  const later = JSON.stringify({ format: 'synod-behaviour', version: 2 });
+  expect(() => decodeRecord(later, 'a.json')).toThrow(expect.objectContaining({ code: 'RECORD_VERSION' }));
+  expect(decodeRecord(later.replace('2', '1'), 'a.json')).toBeUndefined();
+  expect(decodeRecord('<<<<<<<', 'a.json')).toBeUndefined();
 });

@@ -12,7 +12,9 @@ async function expectToCatch<T>(create: (part: T) => AnyStateMachine, correct: T
   const machine = create(correct);
   const file = { module: './machine.ts', name: 'machine' };
   const suite = generateTests(machine);
-  expect(suite.unreached).toEqual([]);
+  expect(suite.unreached.filter(({ target }) => !['conditions', 'items', 'inherited'].includes(target.kind))).toEqual(
+    [],
+  );
   expect(await failingTests(createSubject(machine), suite.tests)).toEqual([]);
   for (const [at, bug] of bugs.entries())
     expect(await failingTests(createSubject(create(bug)), suite.tests), `bug ${at}`).not.toEqual([]);
@@ -184,8 +186,99 @@ describe('the default tests catch each missing part', () => {
   });
 });
 
-it('a redundant part of an && leaves a machine fully covered, as in earlier releases', () => {
+describe('the default tests catch', () => {
+  const feed = (list: string) => createMachine({ context: { list: null }, on: { UPDATE: set('list', list) } });
+
+  it.each([
+    ['??', 'event.list ?? context.list', ['event.list ?? null', 'context.list']],
+    ['?:', 'event.list ? event.list : context.list', ['event.list ? event.list : null']],
+    ['a default', '{ const { list = context.list } = event; return list; }', ['event.list ?? null']],
+  ])('another fallback of %s', async (_, correct, bugs) => {
+    const machine = feed(correct);
+    const payloads = createPayloads(machine, { events: { UPDATE: [{ list: ['a'] }, { list: [] }, {}] } });
+    const { tests } = generateTests(machine, { payloads, coverage: ['conditions'] });
+    for (const bug of bugs) expect(await failingTests(createSubject(feed(bug)), tests), bug).not.toEqual([]);
+  });
+
+  it('a missing if', () => {
+    const body = (test: string) => `{ if (${test}) return context.list; return [...(context.list ?? []), event.id]; }`;
+    return expectToCatch(feed, body('context.list?.length >= 5'), [body('false'), body('context.list?.length >= 6')]);
+  });
+
+  it('a lost field of the context', () =>
+    expectToCatch((context: object) => createMachine({ context }), { tries: 0, name: 'a' }, [{ tries: 0 }]));
+
+  it('other tags', () => {
+    const create = (tags: string[]) =>
+      createMachine({ initial: 'idle', states: { idle: { on: { LOAD: 'loading' } }, loading: { tags } } });
+    return expectToCatch(create, ['busy'], [[], ['busy', 'locked']]);
+  });
+
+  it.each(['entry', 'on'])('an action that has moved past an assignment: %s', (place) => {
+    const create = (actions: unknown[]) =>
+      createMachine({
+        context: { folder: '', count: 0 },
+        [place]: place === 'on' ? { OPEN: { actions } } : actions,
+      } as never);
+    const keep = assign({ folder: 'inbox' });
+    const count = assign({ count: 1 });
+    return expectToCatch(
+      create,
+      [keep, 'report', count],
+      [
+        ['report', keep, count],
+        [count, 'report', keep],
+      ],
+    );
+  });
+
+  it('a handler that only one child has kept', () => {
+    const create = (owner: string) => {
+      const pause = (state: string) => (owner === state ? { PAUSE: '#paused' } : {});
+      const states = { flying: { on: { LAND: 'landed', ...pause('flying') } }, landed: { on: pause('landed') } };
+      return createMachine({
+        initial: 'playing',
+        states: { playing: { initial: 'flying', on: pause('playing'), states }, paused: { id: 'paused' } },
+      } as never);
+    };
+    return expectToCatch(create, 'playing', ['flying', 'landed']);
+  });
+});
+
+it('each case is played, where the machine accepts it if it ever does', () => {
+  const machine = createMachine({
+    context: { limit: 1 },
+    on: { RAISE: set('limit', '5'), TAKE: { guard: code('event.amount <= context.limit'), actions: 'take' } },
+  });
+  const amounts = [0, 1, 4, 5, 8, 9];
+  const payloads = createPayloads(machine, { events: { TAKE: amounts.map((amount) => ({ amount })) } });
+  const { tests, coverage } = generateTests(machine, { payloads });
+  const steps = tests.flatMap((test) => test.steps) as { send: { amount?: number }; actions?: unknown }[];
+  const played = (some: typeof steps) => amounts.filter((amount) => some.some(({ send }) => send.amount === amount));
+  expect(played(steps)).toEqual(amounts);
+  expect(played(steps.filter(({ actions }) => actions))).toEqual([0, 1, 4, 5]);
+  expect(coverage).toContainEqual({ kind: 'cases', covered: 6, total: 6 });
+});
+
+it('the counts include the conditions and effects that no test has', () => {
   const { unreached, coverage } = generateTests(form(code('context.tries > 0 && context.tries > 1')));
+  expect(unreached.map(({ target }) => target.title)).toEqual([expect.stringMatching(/^context.tries > 0 is false/)]);
+  expect(coverage).toContainEqual({ kind: 'conditions', covered: 3, total: 4 });
+  const closed = createMachine({ on: { OPEN: { guard: () => false, actions: 'open' } } });
+  expect(generateTests(closed).coverage).toContainEqual({ kind: 'effects', covered: 0, total: 1 });
+});
+
+it('a step that clears a list has no item to keep', () => {
+  const { unreached } = generateTests(added([], `[...context.items, ${ITEM}]`)('[]'));
   expect(unreached).toEqual([]);
-  expect(coverage).toContainEqual({ kind: 'conditions', covered: 3, total: 3 });
+});
+
+it('a limit is reached with ever new items', () => {
+  const add = 'context.ids.includes(event.id) ? context.ids : [...context.ids, event.id]';
+  const create = (limit: string) =>
+    createMachine({
+      context: { ids: [] },
+      on: { LOCK: { guard: code(`context.ids.length ${limit}`), ...set('ids', add) } },
+    });
+  return expectToCatch(create, '< 8', ['<= 8']);
 });

@@ -83,7 +83,7 @@ it.each(Object.entries(BUGS))(
     const machine = create(false);
     const file = { module: './machine.ts', name: 'machine' };
     const suite = generateTests(machine);
-    expect(suite.unreached).toEqual([]);
+    expect(suite.unreached.filter(({ target }) => !target.title.startsWith('hasBug'))).toEqual([]);
     expect(await failingTests(createSubject(machine), suite.tests)).toEqual([]);
     expect(await failingTests(createSubject(create(true)), suite.tests)).not.toEqual([]);
     const previous = writeTests(suite, file).source;

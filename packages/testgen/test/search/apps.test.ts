@@ -78,7 +78,9 @@ describe('the search', () => {
       },
     });
     const { tests, thrown, unreached } = generateTests(machine);
-    expect([...thrown, ...unreached]).toEqual([]);
+    expect(thrown).toEqual([]);
+    // SEND has no effect, and neither collection ever has a second item.
+    expect(new Set(unreached.map(({ target }) => target.kind))).toEqual(new Set(['conditions', 'items']));
     for (const test of tests) await play(machineAdapter(machine), test);
   });
 });

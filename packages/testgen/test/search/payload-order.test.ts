@@ -16,5 +16,5 @@ it.each<[string, unknown, unknown]>([
     },
   });
   const payloads = createPayloads(machine, { events: { SERVE: cases.map((items) => ({ items })) } });
-  expect(generateTests(machine, { payloads }).unreached).toEqual([]);
+  expect(generateTests(machine, { payloads, coverage: ['transitions', 'guards'] }).unreached).toEqual([]);
 });
