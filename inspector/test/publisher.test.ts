@@ -1,6 +1,9 @@
+import { swim } from '@synod/machines/swim';
 import type { TraceRecord } from '@synod/protocol';
+import { createTestCluster } from '@synod/runtime';
 import { connectPage, fakeSpawn, fakeStep } from '@synod/test-support/inspector';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createMachine } from 'xstate';
 import { type InspectorServer, startInspector } from '../src/index.ts';
 import { type Publisher, publishTrace } from '../src/publisher/publisher.ts';
 
@@ -52,6 +55,40 @@ describe('a publisher', () => {
     say(fakeStep('n1', 'green', 1));
     await expect.poll(() => inspector.world.n1?.actors['light@n1']?.state).toBe('green');
     expect(inspector.world.n1).toMatchObject({ up: true, about: { node: 'n1', pid: 5 } });
+  });
+
+  it.each([
+    ['token', (inspector: InspectorServer) => ({ publishUrl: inspector.publishUrl, publisherToken: 'wrong' })],
+    [
+      'url (status 404)',
+      ({ publishUrl, publisherToken }: InspectorServer) => ({ publishUrl: `${publishUrl}x`, publisherToken }),
+    ],
+  ])('says that the inspector refuses its %s', async (what, addressOf) => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+    onTestFinished(() => warn.mockRestore());
+    const inspector = await startInspector();
+    running.push(inspector);
+    publish(addressOf(inspector), system().trace$);
+    await expect.poll(() => warn.mock.calls).toEqual([[expect.stringContaining(`Check the ${what}`)]]);
+  });
+
+  it('leaves out the actors of the membership, and notes its changes', async () => {
+    const inspector = await startInspector({ background: true });
+    running.push(inspector);
+    const { publishUrl: url, publisherToken: token } = inspector;
+    const test = await createTestCluster({ nodes: ['a', 'b'], membership: swim({ seeds: ['a'] }), log: false });
+    running.push(test);
+    const { a, b } = test.nodes;
+    for (const each of [a, b]) await each.spawn('app', createMachine({}));
+    const page = await connectPage(inspector);
+    running.push(publishTrace({ url, token, node: 'a', trace$: a.trace$ }));
+    running.push(publishTrace({ url, token, node: 'b', trace$: b.trace$, membership: true }));
+    const actorsOf = (node: string) => Object.keys(inspector.world[node]?.actors ?? {});
+    await expect.poll(() => [actorsOf('a'), actorsOf('b').length]).toEqual([['app@a'], 3]);
+    await test.kill('b');
+    await test.clock.advance(30_000);
+    await expect.poll(() => JSON.stringify(page.frames)).toContain('a sees that b has failed.');
+    expect(actorsOf('a')).toEqual(['app@a']);
   });
 
   it('does not subscribe to the trace while there is no inspector', async () => {

@@ -23,17 +23,19 @@ it('synod inspect with no file or cluster accepts plain XState apps at the URLs 
   expect((await ended).code).toBe(0);
 });
 
-it('synod inspect keeps the URL for apps after a restart, even if a second inspector ran meanwhile', async () => {
+it('synod inspect keeps the addresses for apps and systems after a restart, even if a second inspector ran meanwhile', async () => {
   const directory = await emptyDirectory();
   const start = async () => {
     const command = startCommand(['inspect', '--json'], undefined, directory);
-    return { ...command, appUrl: JSON.parse((await command.saw(/\{.*\}/s))[0]).appUrl as string };
+    const { appUrl, publishUrl, publisherToken } = JSON.parse((await command.saw(/\{.*\}/s))[0]);
+    await openTestSocket(publishUrl, { authorization: `Bearer ${publisherToken}` }).opened;
+    return { ...command, appUrl, publisherToken };
   };
   const first = await start();
   expect((await start()).appUrl).not.toBe(first.appUrl);
   first.child.kill('SIGINT');
   await first.ended;
-  expect((await start()).appUrl).toBe(first.appUrl);
+  expect(await start()).toMatchObject({ appUrl: first.appUrl, publisherToken: first.publisherToken });
 });
 
 it.each(['short', 'with space in it, and long enough'])(

@@ -3,6 +3,7 @@ import { IN_DOUBT_NOTE } from '@synod/protocol/internal/trace';
 import { formatStateValue } from '../chart/active.ts';
 import { TraceScan } from '../store/scan.ts';
 import type { TraceStore } from '../store/trace-store.ts';
+import { MEMBER_NOTE } from '../system/members.ts';
 import { RECORD_KIND_CODES } from '../system/read.ts';
 import { NODE_DOWN, NODE_GONE, type SystemState, TRACE_LATE } from '../system/state.ts';
 import type { TimeUnit } from '../time-text.ts';
@@ -201,9 +202,11 @@ export class Narrator extends TraceScan {
       const text = `${this.#titled(node)} ${code === NODE_GONE ? 'left the cluster' : 'went down'}`;
       this.#ends(index, text, code === NODE_GONE);
     }
-    const record = ['CONTROL', IN_DOUBT_NOTE, TRACE_LATE].includes(code) ? trace.peekRecord(index) : undefined;
+    const record = ['CONTROL', IN_DOUBT_NOTE, TRACE_LATE, MEMBER_NOTE].includes(code)
+      ? trace.peekRecord(index)
+      : undefined;
     if (record?.type !== 'note') return;
-    if (code === TRACE_LATE)
+    if (code === TRACE_LATE || code === MEMBER_NOTE)
       return this.#addLine({ index, at: trace.at(index), who: '', text: record.text, tone: 'major' });
     if (record.actor !== undefined) {
       // The steps after a person's request are narrated even if they repeat earlier ones.

@@ -13,6 +13,9 @@ export interface SeenMember {
 /** Members by name. */
 export type SeenMembers = Readonly<Record<string, SeenMember>>;
 
+/** The code of the note that stands for a member's change, in a trace without the membership's actors. */
+export const MEMBER_NOTE = 'MEMBER_CHANGED';
+
 /** Maximum number of members kept per actor, to bound memory. */
 export const MAX_SEEN_MEMBERS = 1_000;
 

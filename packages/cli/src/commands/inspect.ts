@@ -78,7 +78,7 @@ export function addInspectCommand(program: Command): void {
     .addHelpText('after', HELP)
     .addHelpText(
       'after',
-      '\nThe URL for apps is kept in .synod/inspector-url, and stays the same between runs.\nTo choose the tokens, set SYNOD_APP_TOKEN and SYNOD_RECEIVER_TOKEN.',
+      '\nThe URL for apps and the token for actor systems are kept in .synod, and stay the same between runs.\nTo choose the tokens, set SYNOD_APP_TOKEN and SYNOD_RECEIVER_TOKEN.',
     )
     .action(async (named: string | undefined, options: InspectCommandOptions) => {
       const output = new Output(options.json === true);

@@ -11,7 +11,18 @@ export async function readAppAddress(): Promise<{ readonly port: number; readonl
   return token !== undefined && URL.canParse(text) ? { port: Number(port), token } : undefined;
 }
 
-export async function saveAppUrl(url: string): Promise<void> {
-  await mkdir(dirname(APP_URL_FILE), { recursive: true });
-  await writeFile(APP_URL_FILE, `${url}\n`, { mode: 0o600 });
+export const saveAppUrl = (url: string): Promise<void> => save(APP_URL_FILE, url);
+
+/** Holds the token of actor systems. It is not that of apps, which is in the code of their pages. */
+const PUBLISHER_TOKEN_FILE = '.synod/inspector-token';
+
+/** Returns undefined if the file is missing or damaged. */
+export const readPublisherToken = async (): Promise<string | undefined> =>
+  /^[\w-]{20,}$/m.exec(await readFile(PUBLISHER_TOKEN_FILE, 'utf8').catch(() => ''))?.[0];
+
+export const savePublisherToken = (token: string): Promise<void> => save(PUBLISHER_TOKEN_FILE, token);
+
+async function save(file: string, line: string): Promise<void> {
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, `${line}\n`, { mode: 0o600 });
 }

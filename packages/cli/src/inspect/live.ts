@@ -5,7 +5,7 @@ import { interruptible, untilAborted } from '@synod/terminal/interrupt';
 import { refusePort, usageError } from '@synod/terminal/options';
 import { type Output, paint } from '@synod/terminal/output';
 import { TOURS } from '@synod/workbench/tours/tours';
-import { APP_URL_FILE, readAppAddress, saveAppUrl } from './app-address.ts';
+import { APP_URL_FILE, readAppAddress, readPublisherToken, saveAppUrl, savePublisherToken } from './app-address.ts';
 
 /** Minimum length of a token. Shorter ones can be guessed. */
 const MIN_TOKEN = 20;
@@ -25,18 +25,23 @@ export async function runInspector(
   }
 }
 
-/** Runs an inspector for apps until Ctrl-C. It keeps the port and the app token of its last run in this directory. */
+/** Runs an inspector for apps until Ctrl-C. It keeps the port and the tokens of its last run in this directory. */
 export async function inspectApps(port: number, output: Output): Promise<void> {
   const saved = await readAppAddress();
   const ownToken = given('SYNOD_APP_TOKEN');
   const receiverToken = given('SYNOD_RECEIVER_TOKEN');
   const appToken = ownToken ?? saved?.token;
-  const tokens = { ...(appToken !== undefined && { appToken }), ...(receiverToken !== undefined && { receiverToken }) };
+  const publisherToken = await readPublisherToken();
+  const tokens = {
+    ...(publisherToken !== undefined && { publisherToken }),
+    ...(appToken !== undefined && { appToken }),
+    ...(receiverToken !== undefined && { receiverToken }),
+  };
   try {
     await runInspector({ port: port || (saved?.port ?? 0), ...tokens }, async (inspector) => {
       // A token from the environment is not written to disk.
       if (ownToken === undefined)
-        await saveAppUrl(inspector.appUrl).catch((error) =>
+        await Promise.all([saveAppUrl(inspector.appUrl), savePublisherToken(inspector.publisherToken)]).catch((error) =>
           output.remark(`The URL for apps will change at the next start: ${describeError(error)}`),
         );
       printAddresses(inspector, output);
@@ -51,17 +56,21 @@ export async function inspectApps(port: number, output: Output): Promise<void> {
 }
 
 function printAddresses(inspector: InspectorServer, output: Output): void {
-  const { appUrl, statelyUrl, receiverServer } = inspector;
+  const { appUrl, publishUrl, publisherToken, statelyUrl, receiverServer } = inspector;
   const url = inspector.newUrl({ faults: true });
   const lines = [
     ['Page', url],
     ['XState v5', `createActor(machine, { inspect: createSynodInspector({ url: '${appUrl}' }) })`],
+    [
+      'Actor systems',
+      `publishTrace({ url: '${publishUrl}', token: '${publisherToken}', node: system.node, trace$: system.trace$ })`,
+    ],
     ['@statelyai/inspect', `createWebSocketInspector({ url: '${statelyUrl}' })`],
     ['@xstate/inspect', `createWebSocketReceiver({ server: '${receiverServer}' })`],
   ].map(([label = '', text]) => `${paint('bold', label.padEnd(20), process.stdout)}${text}`);
-  output.result(lines.join('\n'), { url, appUrl, statelyUrl, receiverServer });
+  output.result(lines.join('\n'), { url, appUrl, publishUrl, publisherToken, statelyUrl, receiverServer });
   output.remark(
-    'No cluster is running here, so this inspector waits for apps to connect, and its page offers guided tours. Import createSynodInspector from @synod/inspector/xstate. The URL of the page works once. Press Ctrl-C to stop.',
+    'No cluster is running here, so this inspector waits for apps to connect, and its page offers guided tours. Import createSynodInspector from @synod/inspector/xstate, or publishTrace from @synod/inspector/publisher. The URL of the page works once. Press Ctrl-C to stop.',
   );
 }
 

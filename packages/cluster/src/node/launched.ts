@@ -66,7 +66,14 @@ export function observe(setup: NodeSetup, system: System, machine: string, more:
     void closed.then((error) => error && process.stderr.write(`${node}: ${error.message}\n`));
   }
   return (
-    inspector && publishTrace({ ...inspector, node, about: { ...about, [GAPLESS_FIELD]: true }, trace$: system.trace$ })
+    inspector &&
+    publishTrace({
+      ...inspector,
+      node,
+      about: { ...about, [GAPLESS_FIELD]: true },
+      trace$: system.trace$,
+      membership: true,
+    })
   );
 }
 

@@ -81,6 +81,7 @@ export class HostedMember {
         node: system.node,
         about: { ...about, [GAPLESS_FIELD]: true },
         trace$: system.trace$,
+        membership: true,
       });
   }
 
