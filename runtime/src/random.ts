@@ -1,5 +1,7 @@
 import { nextRandom } from '@synod/protocol';
 
+export { randomKey } from '@synod/protocol/internal/define';
+
 /** Creates a seeded generator of uniform numbers in [0, 1). */
 export function createSeededRandom(seed: number): () => number {
   let state = seed;
@@ -12,7 +14,3 @@ export function createSeededRandom(seed: number): () => number {
 
 /** Returns an unpredictable seed. */
 export const randomSeed = (): number => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
-
-/** 256 bits from the system's secure generator, as 64 hexadecimal digits. They do not depend on any seed. */
-export const randomKey = (): string =>
-  Array.from(crypto.getRandomValues(new Uint8Array(32)), (byte) => byte.toString(16).padStart(2, '0')).join('');

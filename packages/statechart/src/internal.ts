@@ -137,6 +137,7 @@ export {
   seedOf,
   withPlace,
 } from './place.ts';
+export { adaptToCreateActor } from './plain-actor.ts';
 export * from './play/player.ts';
 export * from './play/steps.ts';
 export type {

@@ -14,5 +14,5 @@ export {
 } from './property.ts';
 export { isProtocol } from './protocol.ts';
 export { isSingletonAddress, singletonNodeOf } from './singleton-address.ts';
-export { type HostValueSource, seededEntropy, withHostValues } from './supplies.ts';
+export { type HostValueSource, randomKey, seededEntropy, withHostValues } from './supplies.ts';
 export type { SystemServices } from './system-actors.ts';

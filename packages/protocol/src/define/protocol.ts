@@ -1,6 +1,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import {
   type Address,
+  adaptToCreateActor,
   assert,
   checkOptions,
   checkSupported,
@@ -10,7 +11,7 @@ import {
 import type { AnyStateMachine } from 'xstate';
 import { declareSecrets, secretFieldsOfSchema } from '../secrets/secret-marks.ts';
 import type { Property } from './property.ts';
-import type { HostValues } from './supplies.ts';
+import { type HostValues, valuesWithoutHost } from './supplies.ts';
 
 /**
  * The fields that the runtime adds to the input of a protocol. After a restart, `recovered` holds the durable
@@ -95,6 +96,7 @@ export function defineProtocol<TMachine extends AnyStateMachine>(
       `${name}: message "${type}" has a schema but no state of the machine receives it`,
     );
   }
+  adaptToCreateActor(machine, (simulated) => valuesWithoutHost(needs, simulated));
   const secrets = secretsOf(definition);
   if (secrets) declareSecrets(machine.events, secrets);
   const optional = {

@@ -28,6 +28,13 @@ export function withHostValues<E extends EventObject>(
   return { ...event, ...Object.fromEntries(needs.map((need) => [need, supplier[need]()])) };
 }
 
+/** The fields of an event under XState's `createActor`. A simulated clock gives both times. */
+export function valuesWithoutHost(needs: readonly (keyof HostValues)[] | undefined, simulated: number | undefined) {
+  const supplier = { entropy: randomKey, wall: () => simulated ?? Date.now() };
+  const values = (needs ?? []).map((need) => [need, supplier[need]()]);
+  return { at: simulated ?? performance.now(), ...Object.fromEntries(values) } as object;
+}
+
 /**
  * Deterministic entropy for simulations and models, derived from `text`. It is predictable, so never use it for
  * security.
@@ -36,3 +43,7 @@ export function seededEntropy(text: string): string {
   const word = (index: number) => Math.floor(nextRandom(seedFrom(`${index}/${text}`))[0] * 2 ** 32);
   return Array.from({ length: 8 }, (_, index) => word(index).toString(16).padStart(8, '0')).join('');
 }
+
+/** 256 bits from the system's secure generator, as 64 hexadecimal digits. They do not depend on any seed. */
+export const randomKey = (): string =>
+  Array.from(crypto.getRandomValues(new Uint8Array(32)), (byte) => byte.toString(16).padStart(2, '0')).join('');
