@@ -39,7 +39,10 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
   readonly on: EmitSubscriber<TMachine>;
   /** Sends a message whose type is only known at run time. */
   send<const TMessage extends Message>(event: UntypedMessage<TMessage>): void;
-  /** Sends the actor an event from the app, for example `client.propose`. Its sender is the node's `system` address. */
+  /**
+   * Sends the actor an event from the app, for example `client.propose`. Its sender is the node's `system` address.
+   * @throws SynodError `MAILBOX_FULL`.
+   */
   // This overload is last, because the compiler reports errors against the last overload.
   send(event: EventOf<TMachine>): void;
   /**
@@ -50,7 +53,9 @@ export interface Actor<TMachine extends AnyStateMachine = AnyStateMachine>
    */
   dispatch<const TMessage extends Message>(event: UntypedMessage<TMessage>): Promise<SnapshotFrom<TMachine>>;
   dispatch(event: EventOf<TMachine>): Promise<SnapshotFrom<TMachine>>;
-  /** Stops the actor gracefully. */
+  /** Resolves when the mailbox has room for one more `send`. Await it before each send of a burst. */
+  room(): Promise<void>;
+  /** Stops the actor, once it has taken its waiting messages. */
   stop(): Promise<void>;
   /** The actor's name. */
   readonly id: string;
@@ -107,6 +112,10 @@ class Handle {
   readonly getSnapshot = (): AnyMachineSnapshot => this.#cell.snapshots.latest as AnyMachineSnapshot;
 
   readonly stop = (): Promise<void> => this.#cell.stop();
+
+  room(): Promise<void> {
+    return this.#cell.room();
+  }
 
   readonly on = (type: string, handler: (event: unknown) => void) =>
     detachable(this.#cell.emitted$.subscribe((event) => (type === '*' || type === event.type) && handler(event)));
@@ -178,8 +187,9 @@ class Handle {
     return { get, subscribe };
   }
 
-  /** XState's `sendTo` calls this. */
+  /** XState's `sendTo` calls this. Its step must not fail for lack of room. */
   [DELIVER](event: Message): void {
+    this.#cell.reserve();
     this.send(event);
   }
 

@@ -4,6 +4,7 @@ import type { TraceEvent } from '@synod/protocol/internal/trace';
 import { describeError } from '@synod/statechart/internal';
 import type { Observable } from 'rxjs';
 import type { EventObject } from 'xstate';
+import { isAskName } from './asks.ts';
 import type { RecordedActor } from './cells/recorded-actor.ts';
 import { StepWriter } from './cells/step-writer.ts';
 import type { CellPhase, CellRecord, CellStep, LeasedCellOptions } from './cells/types.ts';
@@ -18,6 +19,7 @@ import {
   actorParkedError,
   actorStartingError,
   eventRefusedError,
+  eventsDroppedText,
   notStoredError,
 } from './system-errors.ts';
 
@@ -49,6 +51,8 @@ export abstract class Cell {
   protected recovered = false;
   /** While true, the actor takes nothing from its mailbox. */
   protected isHeld = false;
+  /** Whether the actor takes its last messages. */
+  protected isStopping = false;
   /** Created at the first failure. */
   protected supervisor: Supervisor | undefined;
   protected readonly mailbox: Mailbox;
@@ -170,6 +174,11 @@ export abstract class Cell {
     return this.mailbox.room();
   }
 
+  /** Lets the app's next `send` pass, even if the mailbox is full. */
+  reserve(): void {
+    this.mailbox.reserve();
+  }
+
   /**
    * Pauses this actor until the mailbox of `receiver` has room. A protocol goes on, because its peers would take it for
    * dead. So does an actor for which the receiver itself waits, because neither would ever go on.
@@ -202,8 +211,17 @@ export abstract class Cell {
     await this.#restart(1);
   }
 
-  /** Stops the actor once the outputs of its completed steps are sent. */
+  /** Stops gracefully. An app's machine first takes its waiting messages, and runs its waiting effects. */
   stop(): Promise<void> {
+    const hasQueue = this.phase === 'running' && this.mailbox.length > 0 && !this.hasExpired?.();
+    if (this.isProtocol || !(hasQueue || this.isHeld)) return this.stopNow();
+    this.isStopping = true;
+    this.post({ kind: 'task', run: () => void this.stopNow() });
+    return this.snapshots.ended();
+  }
+
+  /** Stops without another step or effect, once the outputs of the completed steps are sent. */
+  stopNow(): Promise<void> {
     if (this.hasEnded) return this.writer.outbox.length > 0 ? this.snapshots.ended() : Promise.resolve();
     this.#halt('ended');
     this.writer.outbox.whenEmpty(() => {
@@ -215,14 +233,16 @@ export abstract class Cell {
 
   /** Ends the actor at once, as a crash of the node does. */
   kill(): void {
+    const isAwaited = !this.isProtocol && (this.isStopping || this.hasEnded);
     this.#halt('ended', false);
     if (this.writer.outbox.length > 0) this.writer.abandon(notStoredError());
+    if (isAwaited) this.snapshots.complete();
   }
 
   /** Stores a step and sends its outputs. Stops the actor if its machine has finished. */
   protected conclude(step: CellStep): void {
     this.writer.write(step);
-    if (!step.isActive) void this.stop();
+    if (!step.isActive) void this.stopNow();
   }
 
   /** Refuses an event on which the machine threw. The result notifies the caller, or else logs a warning. */
@@ -269,8 +289,12 @@ export abstract class Cell {
       this.#halt('parked');
     } else this.#halt('ended');
     this.reportCrash(error, verdict.directive);
-    if (verdict.directive === 'park') return this.snapshots.parked(error);
-    if (verdict.directive === 'restart') return;
+    if (verdict.directive === 'park') {
+      this.snapshots.parked(error);
+      if (this.isParked) host.parked(actorOf(address));
+    }
+    if (verdict.directive === 'park' || verdict.directive === 'restart')
+      return void (this.isStopping && this.stopNow());
     writer.outbox.whenEmpty(() => {
       this.failure = { error };
       this.#end(describeError(error));
@@ -309,20 +333,24 @@ export abstract class Cell {
 
   async #restart(attempt: number): Promise<void> {
     if (this.phase !== 'backingOff') return;
-    if (this.hasExpired?.()) return this.stop();
+    if (this.hasExpired?.()) return this.stopNow();
     this.host.tracer.record({ type: 'restart', actor: this.address, attempt });
     await this.start().catch((cause: unknown) => this.hasEnded || this.fail(cause));
   }
 
-  #halt(phase: 'parked' | 'ended', rejectsAsks = !this.isProtocol): void {
+  /** With `reports`, each waiting message fails its request, or is logged. */
+  #halt(phase: 'parked' | 'ended', reports = !this.isProtocol): void {
     this.phase = phase;
     this.release();
     const { tracer } = this.host;
-    for (const entry of this.mailbox.drain()) {
+    const waiting = this.mailbox.drain();
+    for (const entry of waiting) {
       const { id, from, to, message } = entry;
       tracer.record({ type: 'drop', reason: 'stopped', id: tracer.idOf(id), from, to, message: message.type });
-      this.reject(entry, this.isParked ? actorParkedError(to, this.failure?.error) : actorEndedError(to), rejectsAsks);
+      this.reject(entry, this.isParked ? actorParkedError(to, this.failure?.error) : actorEndedError(to), reports);
     }
+    const lost = reports ? waiting.filter(({ receipt, from }) => !receipt && !isAskName(actorOf(from))) : [];
+    if (lost[0]) this.host.warn('EVENTS_DROPPED', eventsDroppedText(this.address, phase, lost.length, lost[0].message));
     this.mailbox.wake();
   }
 
@@ -335,8 +363,8 @@ export abstract class Cell {
   #takeSteps(): void {
     for (let steps = 0; steps < TURN; steps++) {
       if (this.phase !== 'running' || this.isHeld) return;
-      if (this.hasExpired?.()) return void this.stop();
-      if (this.#awaited) return;
+      if (this.hasExpired?.()) return void this.stopNow();
+      if (this.#awaited && !this.isStopping) return;
       const { outbox } = this.writer;
       if (outbox.length >= MAX_UNSYNCED) return outbox.whenEmpty(() => this.schedule());
       const entry = this.mailbox.shift();

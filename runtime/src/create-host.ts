@@ -32,6 +32,7 @@ export interface SystemInternals {
 
 interface HostParts
   extends Pick<CellHost, 'clock' | 'storage' | 'tracer' | 'instruments' | 'takesSnapshots' | 'started' | 'terminated'> {
+  readonly parked: CellHost['parked'];
   readonly node: string;
   readonly seed: number;
   readonly incarnation: number;

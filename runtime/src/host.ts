@@ -43,6 +43,8 @@ export interface CellHost {
   started(actor: string): void;
   /** Reports a failure of an actor's machine or storage, with the supervisor's decision. */
   crashed(actor: Address, error: unknown, directive: Directive): void;
+  /** Reports that an actor was parked. */
+  parked(actor: string): void;
   /** Reports that an actor has ended permanently. */
   terminated(actor: string, reason: string): void;
   /** Stops the system because of an actor's failure. */

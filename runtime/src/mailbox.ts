@@ -67,7 +67,7 @@ export class Mailbox {
   #carried = 0;
   /** The number of messages from the app's `send`. */
   #own = 0;
-  /** The number of sends for which `room` has promised a place. */
+  /** The number of sends for which a place is reserved. */
   #promised = 0;
   #waiting: { readonly senders: (() => void)[]; readonly app: (() => void)[] } | undefined;
 
@@ -103,6 +103,11 @@ export class Mailbox {
   /** Resolves when the app may send. Each call keeps a place for one message, because many may wait together. */
   async room(): Promise<void> {
     if (this.#isFullForApp) await new Promise<void>((resolve) => this.#waiters().app.push(resolve));
+    this.reserve();
+  }
+
+  /** Lets one more message of the app enter, even if the mailbox is full. */
+  reserve(): void {
     this.#promised++;
   }
 

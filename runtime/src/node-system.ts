@@ -110,9 +110,8 @@ export class NodeSystem implements System {
     const parts = { node, tracer, instruments, transport, cells, asks, reporter, control, resumed, rules };
     this.post = new MessageRouter({ ...parts, clock, incarnationId: this.#incarnationId });
     const send = this.post.send.bind(this.post);
-    this.#diskNotifier = new DiskNotifier(storage, cells, (to, event) => this.send(to, event));
+    this.#diskNotifier = new DiskNotifier(storage, cells, (to, event) => send(this.#embedder, to, event));
     this.disk$ = this.#diskNotifier.condition$;
-    const isAlive = (actor: string) => cells.has(actor);
     this.#remote = new RemoteSnapshots({
       node,
       clock,
@@ -120,10 +119,11 @@ export class NodeSystem implements System {
       cells,
       send: this.post.sendLossy.bind(this.post),
     });
-    this.#watches = new ActorWatches({ node, clock, send, isAlive, endOf: (other) => this.#cluster?.endOf(other) });
+    this.#watches = new ActorWatches({ node, clock, send, cells, transport, cluster: () => this.#cluster });
     const lifecycle = {
       isStopping: () => this.#stopping !== undefined,
-      started: (actor: string) => this.#diskNotifier.notify(actor),
+      started: (actor: string) => this.#started(actor),
+      parked: (actor: string) => this.#parked(actor),
       terminated: (actor: string, reason: string) => this.#terminated(actor, reason),
       close: (error: unknown) => void this.#close(error),
     };
@@ -192,6 +192,7 @@ export class NodeSystem implements System {
       sendLossy: this.internals.sendLossy,
       post: this.post,
       isAlive: (actor) => this.#cells.has(actor),
+      isParked: (actor) => this.#cells.get(actor)?.isParked === true,
       nodeEnded: (node, reason) => {
         this.post.sessions?.nodeEnded(node, reason, (life) => this.#cluster?.hasEnded(node, life) !== false);
         this.#watches.nodeEnded(node, reason);
@@ -204,6 +205,9 @@ export class NodeSystem implements System {
         void this.#close(error);
       },
     });
+    // The inspector's publisher leaves these actors out. Neither package imports the other.
+    const { member, gossip } = options.membership;
+    Reflect.set(this.trace$, Symbol.for('synod.membershipActors'), [member.name, gossip.name]);
     this.#tracer.pruner.isMember = this.#cluster.has.bind(this.#cluster);
     return this.#cluster.start();
   }
@@ -218,6 +222,10 @@ export class NodeSystem implements System {
     if (this.#stopping) throw systemStoppedError();
     if (isSingletonAddress(to)) return (await this.#singletons.ask(to, message, options)) as TReply;
     return (await this.#asks.ask(to, options, (from) => this.post.submit(from, to, message))) as TReply;
+  }
+
+  room(to: Address): Promise<void> {
+    return this.post.room(to);
   }
 
   at(node: string): RemoteNode {
@@ -325,6 +333,16 @@ export class NodeSystem implements System {
     for (const part of parts) part?.close();
     this.storage.close();
     this.#tracer.complete();
+  }
+
+  #started(actor: string): void {
+    this.#diskNotifier.notify(actor);
+    this.#cluster?.registry.relist(actor);
+  }
+
+  #parked(actor: string): void {
+    this.#cluster?.registry.relist(actor);
+    this.#watches.terminated(actor, 'parked');
   }
 
   #terminated(actor: string, reason: string): void {

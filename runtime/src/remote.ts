@@ -10,7 +10,7 @@ export interface RemoteSnapshot<TMachine extends AnyStateMachine = AnyStateMachi
   readonly value: StateValueFrom<TMachine>;
   readonly context: ContextFrom<TMachine>;
   readonly output?: OutputFrom<TMachine>;
-  /** The text of the error with which the machine ended. */
+  /** The text of the error with which the machine ended or was parked. */
   readonly error?: string;
   /** The paths of up to 20 values that were omitted because they cannot be stored, such as `context.socket`. */
   readonly omitted: readonly string[];
@@ -22,7 +22,7 @@ export interface RemoteActor<TMachine extends AnyStateMachine = AnyStateMachine>
   /**
    * Emits the current snapshot, then each new one; a slow or disconnected reader skips to the latest. Completes when
    * the actor ends. Continues after an outage or a restart of the actor's node. Fails with `ACTOR_UNKNOWN` if there is
-   * no such actor.
+   * no such actor. While the actor is parked, its snapshot has the status `error`.
    */
   readonly snapshots$: Observable<RemoteSnapshot<TMachine>>;
   /** Sends a message whose type is only known at run time. */
@@ -30,6 +30,8 @@ export interface RemoteActor<TMachine extends AnyStateMachine = AnyStateMachine>
   /** As `System.send`. */
   // This overload is last, because the compiler reports errors against the last overload.
   send(message: EventOf<TMachine>): void;
+  /** As `System.room`. */
+  room(): Promise<void>;
   /** As `System.ask`. */
   ask<TReply extends Message = Message>(message: EventOf<TMachine>, options?: AskOptions): Promise<TReply>;
 }
@@ -48,6 +50,7 @@ export interface RemoteNode {
 export function remoteNode(
   system: {
     send(to: Address, message: Message): void;
+    room(to: Address): Promise<void>;
     ask<TReply extends Message>(to: Address, message: Message, options?: AskOptions): Promise<TReply>;
   },
   snapshots: { of(actor: Address): Observable<RemoteSnapshot> },
@@ -61,6 +64,7 @@ export function remoteNode(
         address: to,
         snapshots$: snapshots.of(to),
         send: (message: Message) => system.send(to, message),
+        room: () => system.room(to),
         ask: (message, options) => system.ask(to, message, options),
       };
       return actor as unknown as RemoteActor<TMachine>;

@@ -17,7 +17,7 @@ export type PeerRules = Readonly<Record<string, readonly string[]>> | Allows;
 const ABOUT_ACTOR: ReadonlySet<string> = new Set(['Watch', 'Unwatch', 'Observe', 'Unobserve']);
 
 /** Replies to this node's `system` address. Their handlers accept them only from the node that was asked. */
-const ANSWERS: ReadonlySet<string> = new Set(['Terminated', 'Observed', 'Refused']);
+const ANSWERS: ReadonlySet<string> = new Set(['Watching', 'Terminated', 'Observed', 'Refused']);
 
 /** @throws SynodError `RULES_INVALID`. */
 export function readRules(rules: PeerRules): Allows {

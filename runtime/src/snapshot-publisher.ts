@@ -1,7 +1,7 @@
 import type { Address } from '@synod/protocol';
 import { withoutSecrets } from '@synod/protocol/internal/secrets';
 import { describeError } from '@synod/statechart/internal';
-import type { Subscription } from 'rxjs';
+import { merge, type Subscription } from 'rxjs';
 import type { AnyMachineSnapshot } from 'xstate';
 import type { Cell } from './cell.ts';
 import type { Clock } from './clock.ts';
@@ -53,6 +53,11 @@ function sendableSnapshot(snapshot: AnyMachineSnapshot, secrets?: readonly strin
   };
 }
 
+/** A parked actor keeps its last snapshot, which would look healthy. */
+function currentSnapshotOf({ snapshots: { latest }, isParked, failure }: Cell): AnyMachineSnapshot | undefined {
+  return latest && isParked ? ({ ...latest, status: 'error', error: failure?.error } as AnyMachineSnapshot) : latest;
+}
+
 /**
  * Sends the snapshots of local actors to other nodes. A reader requests the next snapshot after receiving the previous
  * one, so nothing is buffered for it.
@@ -86,7 +91,7 @@ export class SnapshotPublisher {
       published.readers.delete(other);
     }
     if (!published.subscription) this.#follow(actor, cell, published);
-    else if (published.version !== seen) this.#publish(actor, published, cell.snapshots.latest);
+    else if (published.version !== seen) this.#publish(actor, published, currentSnapshotOf(cell));
   }
 
   unobserve(actor: string, from: Address): void {
@@ -105,10 +110,10 @@ export class SnapshotPublisher {
 
   #follow(actor: string, cell: Cell, published: Published): void {
     this.#published.set(actor, published);
-    published.subscription = cell.snapshots.all$.subscribe({
-      next: (snapshot) => {
+    published.subscription = merge(cell.snapshots.parked$, cell.snapshots.all$).subscribe({
+      next: () => {
         published.version = `${this.#host.incarnationId}/${++this.#versions}`;
-        this.#publish(actor, published, snapshot);
+        this.#publish(actor, published, currentSnapshotOf(cell));
       },
       complete: () => {
         this.#published.delete(actor);

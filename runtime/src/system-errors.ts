@@ -1,4 +1,4 @@
-import { type Address, SynodError } from '@synod/protocol';
+import { type Address, type Message, SynodError } from '@synod/protocol';
 import { describeError } from '@synod/statechart/internal';
 
 export const nameInvalidError = (what: 'a node' | 'an actor', name: string) => {
@@ -51,6 +51,12 @@ export const actorParkedError = (actor: Address, cause: unknown): SynodError =>
     `${actor} is parked until it is resumed or erased. It failed with: ${describeError(cause)}`,
     { cause },
   );
+
+export function eventsDroppedText(actor: Address, phase: 'parked' | 'ended', count: number, first: Message): string {
+  const what = phase === 'parked' ? 'was parked' : 'has ended';
+  const type = JSON.stringify(first.type.slice(0, 100));
+  return `${actor} ${what} before it could take ${count} of its events, first ${type}; stop their senders first, or await dispatch.`;
+}
 
 export const notStoredError = (): SynodError =>
   new SynodError('SYSTEM_STOPPED', 'The actor system stopped before the step was known to be stored.', {

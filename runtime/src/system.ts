@@ -126,10 +126,12 @@ export interface System {
     ...options: SpawnArguments<TMachine>
   ): Promise<Actor<TMachine>>;
   /**
-   * Sends a message from the app, at most once. `send<Reserve>(…)` checks it against a type. The trace shows an
-   * undeliverable message as `drop`.
+   * Sends a message from the app. `send<Reserve>(…)` checks it against a type. An undeliverable message is logged.
+   * @throws SynodError `MAILBOX_FULL` if the app's messages fill the mailbox of an actor of this node.
    */
   send<TMessage extends Message = AnyMessage>(to: Address, message: TMessage): void;
+  /** Resolves when there is room for one more message to an actor of any node. Await it before each send of a burst. */
+  room(to: Address): Promise<void>;
   /**
    * Sends a message and waits for the first reply.
    * @throws SynodError `ASK_TIMEOUT` (unless it is `definite`, the receiver may process the message), `ACTOR_UNKNOWN`,
@@ -143,8 +145,8 @@ export interface System {
   /** Another node, or this one, by its name: `system.at('b').actor('order').snapshots$`. */
   at(node: string): RemoteNode;
   /**
-   * Emits once when `actor`, on any node, has ended permanently or does not exist.
-   * With membership, it also emits when the actor's node died, left or restarted.
+   * Emits once when `actor`, on any node, has ended, is parked or does not exist. With membership, it also emits when
+   * the actor's node died, left or restarted, or has been neither a member nor connected for a minute.
    */
   watch(actor: Address, options?: WatchOptions): Observable<Terminated>;
   /**
@@ -156,7 +158,7 @@ export interface System {
    * `snapshots`, `NOT_SERIALISABLE`, `SYSTEM_STOPPED`.
    */
   snapshot(options?: SnapshotOptions): Promise<SystemSnapshot>;
-  /** Stops an actor gracefully. Resolves at once when there is no actor with this name. */
+  /** Stops an actor after its waiting messages. Resolves at once when there is no actor with this name. */
   stop(name: string): Promise<void>;
   /** Stops an actor, if it runs or is parked, and deletes what it has stored. */
   erase(name: string): Promise<void>;

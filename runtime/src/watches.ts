@@ -4,6 +4,7 @@ import { Observable, type Subscriber } from 'rxjs';
 import * as v from 'valibot';
 import type { Clock, Timer } from './clock.ts';
 import { oneOf } from './one-of.ts';
+import type { Transport } from './transport/transport.ts';
 
 export type { Terminated };
 
@@ -13,6 +14,8 @@ const addressSchema = v.custom<Address>(isAddress);
 /** Messages between the `system` actors of two nodes. */
 const control = oneOf('type', [
   v.object({ type: v.literal('Watch'), actor: name }),
+  /** Answers `Watch` for an actor that runs. */
+  v.object({ type: v.literal('Watching'), actor: name }),
   v.object({ type: v.literal('Unwatch'), actor: name }),
   v.object({ type: v.literal('Terminated'), actor: addressSchema, reason: v.string() }),
 ]);
@@ -33,13 +36,30 @@ export const WATCH_RENEWAL_MS = 5_000;
  */
 const WATCH_EXPIRY_MS = 600_000;
 
+/** A minute of renewals. They are counted, so that a pause of this node does not look like the other's end. */
+const MAX_UNANSWERED = 60_000 / WATCH_RENEWAL_MS;
+
+interface WatchedCluster {
+  has(node: string): boolean;
+  /** The reason why all actors of another node have ended, if they are known to have ended. */
+  endOf(node: string): string | undefined;
+  /** Announces the end of a node that is no member. */
+  giveUp(node: string): void;
+}
+
+interface Renewal {
+  readonly timer: Timer;
+  /** The renewals since the actor's node last answered, was connected or was a member. */
+  unanswered: number;
+}
+
 export interface WatchHost {
   readonly node: string;
   readonly clock: Clock;
-  /** Whether an actor with this name runs on this node. */
-  isAlive(actor: string): boolean;
-  /** The reason why all actors of another node have ended, if they are known to have ended. */
-  endOf(node: string): string | undefined;
+  readonly cells: ReadonlyMap<string, { readonly isParked: boolean }>;
+  readonly transport: Pick<Transport, 'releaseOf'> | undefined;
+  /** Undefined without membership. */
+  cluster(): WatchedCluster | undefined;
   send(from: Address, to: Address, message: Message): void;
 }
 
@@ -48,7 +68,7 @@ export class ActorWatches {
   readonly #host: WatchHost;
   readonly #self: Address;
   readonly #subscribers = new Map<Address, Set<Subscriber<Terminated>>>();
-  readonly #renewals = new Map<Address, Timer>();
+  readonly #renewals = new Map<Address, Renewal>();
   /** Remote watchers by actor of this node, with the times of their last renewals, oldest first. */
   readonly #watchers = new Map<string, Map<Address, number>>();
 
@@ -57,14 +77,10 @@ export class ActorWatches {
     this.#self = address(SYSTEM_ACTOR, host.node);
   }
 
-  /** Emits once when `actor` has ended permanently or does not exist, then completes. */
+  /** Emits once when `actor` has ended, is parked or does not exist, then completes. */
   watch(actor: Address): Observable<Terminated> {
     return new Observable((subscriber) => {
-      const ended = this.#isLocal(actor)
-        ? this.#host.isAlive(actorOf(actor))
-          ? undefined
-          : 'unknown'
-        : this.#host.endOf(nodeOf(actor));
+      const ended = this.#isLocal(actor) ? this.#endOf(actorOf(actor)) : this.#host.cluster()?.endOf(nodeOf(actor));
       if (ended !== undefined) {
         subscriber.next({ type: 'Terminated', actor, reason: ended });
         subscriber.complete();
@@ -79,7 +95,7 @@ export class ActorWatches {
     });
   }
 
-  /** Must be called when an actor of this node has ended. */
+  /** Must be called when an actor of this node has ended or was parked. */
   terminated(actor: string, reason: string): void {
     const terminated: Terminated = { type: 'Terminated', actor: address(actor, this.#host.node), reason };
     const watchers = this.#watchers.get(actor)?.keys() ?? [];
@@ -101,12 +117,9 @@ export class ActorWatches {
     const parsed = v.safeParse(control, message);
     if (!parsed.success || actorOf(from) !== SYSTEM_ACTOR) return false;
     const { output } = parsed;
-    if (output.type === 'Watch') {
-      if (!this.#host.isAlive(output.actor)) {
-        const actor = address(output.actor, this.#host.node);
-        this.#host.send(this.#self, from, { type: 'Terminated', actor, reason: 'unknown' } as Terminated);
-      } else this.#addWatcher(output.actor, from);
-    } else if (output.type === 'Unwatch') this.#watchers.get(output.actor)?.delete(from);
+    if (output.type === 'Watch') this.#answer(output.actor, from);
+    else if (output.type === 'Watching') this.#answered(address(output.actor, nodeOf(from)));
+    else if (output.type === 'Unwatch') this.#watchers.get(output.actor)?.delete(from);
     // Only the actor's own node may report that it ended.
     else if (output.type === 'Terminated' && nodeOf(output.actor) === nodeOf(from)) this.#announce(output);
     else return false;
@@ -114,10 +127,32 @@ export class ActorWatches {
   }
 
   close(): void {
-    for (const renewal of this.#renewals.values()) renewal.cancel();
+    for (const renewal of this.#renewals.values()) renewal.timer.cancel();
     this.#renewals.clear();
     for (const subscribers of this.#subscribers.values()) for (const subscriber of subscribers) subscriber.complete();
     this.#subscribers.clear();
+  }
+
+  /** Why an actor of this node takes no messages, if it does not. */
+  #endOf(actor: string): string | undefined {
+    const cell = this.#host.cells.get(actor);
+    if (!cell) return 'unknown';
+    return cell.isParked ? 'parked' : undefined;
+  }
+
+  #answer(actor: string, watcher: Address): void {
+    const reason = this.#endOf(actor);
+    if (reason === undefined) this.#addWatcher(actor, watcher);
+    const answer: ControlMessage =
+      reason === undefined
+        ? { type: 'Watching', actor }
+        : { type: 'Terminated', actor: address(actor, this.#host.node), reason };
+    this.#host.send(this.#self, watcher, answer);
+  }
+
+  #answered(actor: Address): void {
+    const renewal = this.#renewals.get(actor);
+    if (renewal) renewal.unanswered = 0;
   }
 
   #addWatcher(actor: string, watcher: Address): void {
@@ -136,18 +171,21 @@ export class ActorWatches {
   }
 
   #renew(actor: Address): void {
+    const { clock, transport } = this.#host;
+    const cluster = this.#host.cluster();
+    const node = nodeOf(actor);
+    const isPresent = !cluster || cluster.has(node) || transport?.releaseOf?.(node) !== undefined;
+    const unanswered = isPresent ? 0 : (this.#renewals.get(actor)?.unanswered ?? 0) + 1;
+    if (unanswered > MAX_UNANSWERED) return cluster?.giveUp(node);
+    this.#renewals.set(actor, { timer: clock.setTimer(() => this.#renew(actor), WATCH_RENEWAL_MS), unanswered });
     this.#control(actor, 'Watch');
-    this.#renewals.set(
-      actor,
-      this.#host.clock.setTimer(() => this.#renew(actor), WATCH_RENEWAL_MS),
-    );
   }
 
   #unwatch(actor: Address): void {
     this.#subscribers.delete(actor);
     const renewal = this.#renewals.get(actor);
     if (!renewal) return;
-    renewal.cancel();
+    renewal.timer.cancel();
     this.#renewals.delete(actor);
     this.#control(actor, 'Unwatch');
   }
@@ -159,7 +197,7 @@ export class ActorWatches {
 
   #announce(terminated: Terminated): void {
     const subscribers = [...(this.#subscribers.get(terminated.actor) ?? [])];
-    this.#renewals.get(terminated.actor)?.cancel();
+    this.#renewals.get(terminated.actor)?.timer.cancel();
     this.#renewals.delete(terminated.actor);
     this.#subscribers.delete(terminated.actor);
     for (const subscriber of subscribers) {

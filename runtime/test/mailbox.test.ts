@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { type Address, type Message, sendToActor } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assign, createMachine } from 'xstate';
+import { assign, createActor, createMachine, sendTo } from 'xstate';
 import { createMemoryStorage } from '../src/index.ts';
 import { Mailbox, type MailboxEntry } from '../src/mailbox.ts';
 import { counter, crashable, ofType, traced } from './support.ts';
@@ -49,6 +49,26 @@ describe('a full mailbox', () => {
     expect(() => actor.send({ type: 'N', n: 10 })).toThrow(full);
     expect(() => system.send('sink@a', { type: 'N', n: 10 })).toThrow(full);
     await expect.poll(() => taken).toEqual(range(10));
+  });
+
+  it.each(['in turn', 'together'])('takes a whole burst of senders that await room %s', async (how) => {
+    const { system } = await crashable();
+    const taken: number[] = [];
+    const actor = await system.spawn('sink', noting(taken), { mailbox, persist: true });
+    const send = (n: number) => system.room('sink@a').then(() => actor.send({ type: 'N', n }));
+    if (how === 'together') await Promise.all(range(500).map(send));
+    else for (const n of range(500)) await send(n);
+    await actor.stop();
+    expect(taken).toEqual(range(500));
+  });
+
+  it('fails no step that uses sendTo', async () => {
+    const { system } = await crashable();
+    const taken: number[] = [];
+    const sink = await system.spawn('sink', noting(taken), { mailbox });
+    const entry = range(30).map((n) => sendTo(sink, { type: 'N', n }));
+    expect(createActor(createMachine({ entry })).start().getSnapshot().status).toBe('active');
+    await expect.poll(() => taken).toEqual(range(30));
   });
 
   it('pauses an actor that sends to it, until there is room', async () => {
@@ -111,6 +131,34 @@ describe('a full mailbox', () => {
     });
     expect(ofType(trace, 'drop')).toMatchObject([{ reason: 'mailbox-full', to: 'c@n1', message: 'Read' }]);
     await system.shutdown();
+  });
+});
+
+describe.each([
+  ['compiled', assign({ count: ({ context }) => context.count + 1 })],
+  ['interpreted', [assign({ count: ({ context }) => context.count + 1 }), () => {}]],
+])('the waiting messages of a machine that is %s', (_, actions) => {
+  const machine = createMachine({
+    context: { count: 0 },
+    initial: 'counting',
+    states: { counting: { on: { N: { actions: actions as never }, End: 'done' } }, done: { type: 'final' } },
+  });
+
+  it('are taken before a shutdown', async () => {
+    const { system, log } = await crashable();
+    const actor = await system.spawn('m', machine);
+    for (let count = 0; count < 500; count++) actor.send({ type: 'N' });
+    await system.shutdown();
+    expect([actor.getSnapshot().context.count, log]).toEqual([500, []]);
+  });
+
+  it('are logged if it ends before them', async () => {
+    const { system, log } = await crashable();
+    const actor = await system.spawn('m', machine);
+    for (const type of ['End', 'N', 'N']) actor.send({ type });
+    await expect
+      .poll(() => log)
+      .toMatchObject([{ code: 'EVENTS_DROPPED', text: expect.stringContaining('take 2 of') }]);
   });
 });
 

@@ -48,7 +48,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
   /** The step whose effects wait for the disk. */
   protected waiting: StepTransaction | undefined;
   protected readonly name = actorOf(this.address);
-  protected isStopping = false;
   readonly #options: CellOptions;
   readonly #policy: SavePolicy;
   /** Set for a persisted actor. An entity's driver applies the schemas itself. */
@@ -168,31 +167,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!once || isNewWarning(this.host.tracer, this.protocol.machine, text)) this.host.warn(code, text);
   }
 
-  /** Stops gracefully: effects that wait for the disk still run, and a persisted actor takes its queued messages. */
-  override stop(): Promise<void> {
-    const hasQueue = this.isDurable && this.phase === 'running' && this.mailbox.length > 0 && !this.hasExpired?.();
-    if (!this.isHeld && !hasQueue) return this.#stopAndReport();
-    this.isStopping = true;
-    this.post({ kind: 'task', run: () => void this.#stopAndReport() });
-    return this.snapshots.ended();
-  }
-
-  /** Stops without another step or effect, so that nothing is written after an erasure. */
-  stopNow(): Promise<void> {
-    return super.stop();
-  }
-
-  override kill(): void {
-    const isAwaited = this.isStopping || this.hasEnded;
-    super.kill();
-    if (isAwaited) this.snapshots.complete();
-  }
-
-  protected override fail(error: unknown, entry?: ArrivedMessage): void {
-    super.fail(error, entry);
-    if (this.isStopping) void this.#stopAndReport();
-  }
-
   protected release(): void {
     const { live } = this;
     if (live && !this.#isAudited) this.#policy.audit(this.host, () => this.save());
@@ -288,18 +262,6 @@ export abstract class ActorCell extends Cell implements ActorHost {
     if (!this.host.tracer.watched) return;
     const isOutdated = isAfterEffects || failed.microsteps > 0 || failed.deliveries > 1;
     for (const record of this.present()) if (isOutdated) this.host.tracer.record(record);
-  }
-
-  /** The caller of `dispatch` gets an error instead of a line in the log. */
-  #stopAndReport(): Promise<void> {
-    const dropped = this.isDurable ? this.mailbox.messages.filter(({ receipt }) => !receipt) : [];
-    const [first] = dropped;
-    if (first)
-      this.host.warn(
-        'EVENTS_DROPPED',
-        `The persisted actor ${this.address} has stopped before it could take ${dropped.length} of its events, first ${JSON.stringify(first.message.type)}; stop their senders first, or await dispatch.`,
-      );
-    return super.stop();
   }
 
   #checkChildren(): void {

@@ -30,6 +30,7 @@ export interface ClusterHost {
   sendLossy(to: Address, message: Message): void;
   readonly post: Pick<MessageRouter, 'deliver' | 'isDuplicate'>;
   isAlive(actor: string): boolean;
+  isParked(actor: string): boolean;
   /** Reports that all actors of a node have ended. */
   nodeEnded(node: string, reason: string): void;
   note(text: string, code: string): void;

@@ -60,7 +60,7 @@ export class NodeCluster implements ClusterHandle {
       note: host.note,
     });
     const facts = this.#facts;
-    this.registry = new FactRegistry({ node, facts, isAlive });
+    this.registry = new FactRegistry({ node, facts, isAlive, isParked: (actor) => host.isParked(actor) });
     const publish = (other: string, topic: string, message: Message) =>
       this.#sendControl(other, { type: 'Publish', topic, message });
     this.topics = new FactTopics({ node, self: address(SYSTEM_ACTOR, node), facts, isAlive, publish, send });
@@ -176,6 +176,11 @@ export class NodeCluster implements ClusterHandle {
     if (member) return incarnationIdOf(member) !== life;
     const gone = this.gone.find((each) => each.node === node);
     return !gone || (incarnationIdOf(gone) ?? life) === life;
+  }
+
+  /** Announces the end of a node that has been neither a member nor connected for too long. */
+  giveUp(node: string): void {
+    this.#host.nodeEnded(node, 'node-unreachable');
   }
 
   /** Must be called when an actor of this node has ended. */

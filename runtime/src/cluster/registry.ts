@@ -9,6 +9,7 @@ import type { GossipedFacts } from './facts.ts';
 export interface Registry {
   /**
    * Registers an actor of this node under a name until the actor ends. Several actors, on any nodes, may share a name.
+   * While an actor is parked, no lookup finds it.
    * @throws SynodError `SERVICE_INVALID`, `ACTOR_UNKNOWN`, `REGISTRY_FULL`.
    */
   register(name: string, actor: Address): void;
@@ -30,6 +31,7 @@ interface RegistryHost {
   readonly node: string;
   readonly facts: GossipedFacts;
   isAlive(actor: string): boolean;
+  isParked(actor: string): boolean;
 }
 
 /** A registry on top of gossiped facts: for each name, a node publishes which of its actors have it. */
@@ -37,6 +39,8 @@ export class FactRegistry implements Registry {
   readonly #host: RegistryHost;
   /** This node's actors by name. */
   readonly #own = new Map<string, Set<string>>();
+  /** The registered actors that were left out because they were parked. */
+  readonly #unlisted = new Set<string>();
 
   constructor(host: RegistryHost) {
     this.#host = host;
@@ -59,7 +63,14 @@ export class FactRegistry implements Registry {
 
   /** Must be called when an actor of this node has ended. */
   ended(actor: string): void {
+    this.#unlisted.delete(actor);
     for (const name of [...this.#own.keys()]) this.#remove(name, actor);
+  }
+
+  /** Must be called when an actor of this node was parked, or has started. */
+  relist(actor: string): void {
+    if (!this.#host.isParked(actor) && !this.#unlisted.delete(actor)) return;
+    for (const [name, actors] of this.#own) if (actors.has(actor)) this.#publish(name, actors);
   }
 
   lookup(name: string): readonly Address[] {
@@ -94,7 +105,12 @@ export class FactRegistry implements Registry {
   }
 
   #publish(name: string, actors: ReadonlySet<string>): void {
-    this.#host.facts.put(PREFIX + name, actors.size === 0 ? null : [...actors].sort().join(' '));
+    const listed: string[] = [];
+    for (const actor of actors) {
+      if (this.#host.isParked(actor)) this.#unlisted.add(actor);
+      else listed.push(actor);
+    }
+    this.#host.facts.put(PREFIX + name, listed.length === 0 ? null : listed.sort().join(' '));
   }
 }
 
