@@ -1,6 +1,7 @@
 // The interface for packages that store actors themselves, such as `synod/entities`. Apps do not need it.
 
 import { assert } from '@synod/protocol';
+import { type Clock, systemClock } from './clock.ts';
 import type { NodeSystem } from './node-system.ts';
 import type { System } from './system.ts';
 import { storageMissingError } from './system-errors.ts';
@@ -29,6 +30,10 @@ export function internalsOf(system: System): NodeSystem['internals'] {
   assert(internals?.isStopping, 'the option system must be the result of createSystem');
   return internals;
 }
+
+/** The clock of a system: the default for all that runs on it. */
+export const clockOf = (system: System): Clock =>
+  (system as Partial<NodeSystem> | undefined)?.internals?.host.clock ?? systemClock;
 
 /**
  * Refuses to keep `what` in a storage that the app has not chosen. `alternative` is the option that needs no storage.

@@ -1,6 +1,7 @@
 import type { AppliedEntry } from '@synod/machines/internal/raft';
 import type { Replica } from '@synod/replicated/internal/replica';
-import { type Clock, type System, systemClock, type Timer } from '@synod/runtime';
+import type { Clock, System, Timer } from '@synod/runtime';
+import { clockOf } from '@synod/runtime/internal/hosting';
 import { distinctUntilChanged, map } from 'rxjs';
 import type { KvChange, KvFilter } from './changes.ts';
 import type { KvCommand, KvResponse } from './commands.ts';
@@ -41,7 +42,7 @@ export class LocalCopy<State, Command, Response> {
   #lagCheck: Timer | undefined;
 
   constructor(replica: Replica<State, Command, Response>, options: LocalCopyOptions<State, Command, Response>) {
-    const { system, clock = systemClock, maxChanges = 4_096, storeOf, execute } = options;
+    const { system, clock = clockOf(system), maxChanges = 4_096, storeOf, execute } = options;
     this.#changesOf = options.changesOf;
     this.#clock = clock;
     this.applied = () => ({ revision: replica.context.lastApplied, state: storeOf(replica.state) });

@@ -12,7 +12,8 @@ import {
   startReplica,
   startRequestHandler,
 } from '@synod/replicated/internal/replica';
-import { type Clock, systemClock } from '@synod/runtime';
+import type { Clock } from '@synod/runtime';
+import { clockOf } from '@synod/runtime/internal/hosting';
 import { checkOptions } from '@synod/statechart/internal';
 import { map, type Observable, takeUntil } from 'rxjs';
 import type { KvApi, KvOptions } from './api.ts';
@@ -117,7 +118,7 @@ export async function createKvNode(options: KvNodeOptions): Promise<KvNode> {
   checkNodeOptions('createKvNode', options, KV_NODE_OPTIONS, { within: WITHIN_KV_NODE });
   await checkUnsharded(options);
   const replica = await startReplica(kvStore, { detector: true, ...options, errors: requestErrors });
-  const { system, clock = systemClock } = options;
+  const { system, clock = clockOf(system) } = options;
   const copy = new LocalCopy(replica, {
     ...options,
     storeOf: (state) => state,
@@ -148,7 +149,7 @@ interface NodeParts {
 }
 
 function routerOf(options: KvNodeOptions, { replica, copy }: NodeParts): KvRouter {
-  const { system, clock = systemClock } = options;
+  const { system, clock = clockOf(system) } = options;
   const leader = () => replica.context.leader && nodeOf(replica.context.leader);
   return {
     shards: 1,
@@ -187,7 +188,7 @@ class ReplicatedKvNode extends KvRequests implements KvNode {
 
   constructor(options: KvNodeOptions, parts: NodeParts) {
     super(routerOf(options, parts));
-    const { system, clock = systemClock } = options;
+    const { system, clock = clockOf(system) } = options;
     const { replica, copy, comparer } = parts;
     const { actor, leader$, members$, identityRefused$ } = replica;
     this.#handler = parts.handler;

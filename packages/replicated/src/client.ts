@@ -1,7 +1,8 @@
 import { applyCommand } from '@synod/machines/internal/raft';
 import type { RaftContext, StateMachine } from '@synod/machines/raft';
 import { actorOf, SynodError } from '@synod/protocol';
-import { type Clock, type System, systemClock } from '@synod/runtime';
+import type { Clock, System } from '@synod/runtime';
+import { clockOf } from '@synod/runtime/internal/hosting';
 import { createErrors, type FailedDisk, type RequestErrors } from './errors.ts';
 import { LeaderClient, type LeaderClientDeps } from './leader.ts';
 import { type ChangeCheck, changeMembers, type MemberChange, reconfigure } from './members.ts';
@@ -21,7 +22,7 @@ export function millisecondsOf(given: number | undefined, fallback: number): num
 export interface ClientOptions {
   /** The hosting actor system. The replica stops when the system does, but never stops the system. */
   readonly system: System;
-  /** The system's clock, if it was given one. Default: the real clock, even if the system has another. */
+  /** Default: the system's clock. */
   readonly clock?: Clock;
   /** Milliseconds until a request without a `timeoutMs` of its own fails. Default 5,000. */
   readonly timeoutMs?: number;
@@ -67,7 +68,7 @@ export class RaftGroupClient<State, Command, Response> {
   #isClosed = false;
 
   constructor(stateMachine: StateMachine<State, Command, Response>, options: ClientOptions, group: Group) {
-    const { system, clock = systemClock, errors = createErrors() } = options;
+    const { system, clock = clockOf(system), errors = createErrors() } = options;
     const timeoutMs = millisecondsOf(options.timeoutMs, DEFAULT_TIMEOUT_MS);
     const attemptTimeoutMs = millisecondsOf(options.attemptTimeoutMs, 1_000);
     const { pace = createBatchSchedulers(clock) } = group;

@@ -1,8 +1,8 @@
 import { type RaftContext, type RaftInput, type RaftSettings, raft, type StateMachine } from '@synod/machines/raft';
 import { actorOf, address, nodeOf, type SynodError } from '@synod/protocol';
-import { type Clock, type SpawnOptions, systemClock } from '@synod/runtime';
+import type { Clock, SpawnOptions } from '@synod/runtime';
 import type { StorageCondition } from '@synod/runtime/internal';
-import { internalsOf, type LagCheck, logOf, requireStorage } from '@synod/runtime/internal/hosting';
+import { clockOf, internalsOf, type LagCheck, logOf, requireStorage } from '@synod/runtime/internal/hosting';
 import {
   type BehaviorSubject,
   distinctUntilChanged,
@@ -108,7 +108,7 @@ export class Replica<State, Command, Response> {
   #isClosed = false;
 
   constructor(stateMachine: StateMachine<State, Command, Response>, options: ReplicaOptions, actor: RaftActor) {
-    const { system, clock = systemClock, errors = createErrors() } = options;
+    const { system, clock = clockOf(system), errors = createErrors() } = options;
     this.node = system.node;
     this.actor = actor;
     this.#clock = clock;

@@ -2,8 +2,8 @@ import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import { applyCommand, hasMixedSchemas } from '@synod/machines/internal/raft';
 import { isSynodError, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { systemClock } from '@synod/runtime';
 import { checkSerialisable } from '@synod/runtime/internal';
+import { clockOf } from '@synod/runtime/internal/hosting';
 import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { distinctUntilChanged, map, mergeMap, type Observable, takeUntil } from 'rxjs';
 import { DEFAULT_TIMEOUT_MS, millisecondsOf } from './client.ts';
@@ -134,7 +134,7 @@ export async function startReplicated<State, Command, Answer>(
   const machine = isUsers
     ? toRaftStateMachine(stateMachine, checker)
     : toRaftStateMachine({ ...stateMachine, isImmutable: true });
-  const { system, clock = systemClock, raft } = rest;
+  const { system, clock = clockOf(system), raft } = rest;
   // Without a copy of the state, a test of the log would change the replica's own.
   const past =
     isUsers && !machine.applier.copyProblem
@@ -176,7 +176,7 @@ export class ReplicatedStateMachine<State, Command, Answer> implements Replicate
   constructor(
     {
       system,
-      clock = systemClock,
+      clock = clockOf(system),
       stateMachine,
       timeoutMs = DEFAULT_TIMEOUT_MS,
     }: ReplicateOptions<State, Command, Answer>,

@@ -94,6 +94,28 @@ describe('a watch on a node that is no member', () => {
     expect(reasons).toEqual(['node-unreachable']);
   });
 
+  it('lets no earlier message reach a later actor of that name', async () => {
+    const test = await createTestCluster({ nodes: ['a', 'b'], membership, log: false });
+    onTestFinished(test.stop);
+    await test.kill('b');
+    await test.restart('a');
+    test.partition(['b']);
+    const { a } = test.nodes;
+    const taken: string[] = [];
+    const reasons = watch(a, 'worker@b');
+    await test.clock.advance(59_000);
+    a.send('worker@b', { type: 'Old' });
+    await test.clock.advance(1_000);
+    expect(reasons).toEqual(['node-unreachable']);
+    const b = await test.restart('b');
+    await b.spawn('worker', createMachine({ on: { '*': { actions: ({ event }) => taken.push(event.type) } } }));
+    test.heal();
+    await test.clock.advance(20_000);
+    a.send('worker@b', { type: 'New' });
+    await test.clock.advance(5_000);
+    expect(taken).toEqual(['New']);
+  });
+
   it('does not fire without membership', async () => {
     const { clock, a } = await start(false);
     const reasons = watch(a, 'worker@gone');

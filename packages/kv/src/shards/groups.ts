@@ -9,7 +9,8 @@ import {
   type ReplicaOptions,
   startReplica,
 } from '@synod/replicated/internal/replica';
-import { type Clock, systemClock, type Timer } from '@synod/runtime';
+import type { Clock, Timer } from '@synod/runtime';
+import { clockOf } from '@synod/runtime/internal/hosting';
 import { distinctUntilChanged, filter, map, merge, type Observable, Subject, share, takeUntil } from 'rxjs';
 import type { KvOptions } from '../node.ts';
 import { requestErrors } from '../request-errors.ts';
@@ -94,7 +95,7 @@ export class ShardGroups<State, Command, Response> implements Shards<State, Comm
 
   constructor(parts: GroupsParts<State, Command, Response>) {
     const { options, directory, routing, localReplicas } = parts;
-    const { system, clock = systemClock, figuresOf = () => ({}) } = options;
+    const { system, clock = clockOf(system), figuresOf = () => ({}) } = options;
     this.#parts = parts;
     this.node = system.node;
     this.count = options.shards;

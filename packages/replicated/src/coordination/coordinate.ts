@@ -1,9 +1,9 @@
 import { RAFT_OPTIONS } from '@synod/machines/internal/_shared';
 import type { Protocol, SynodError } from '@synod/protocol';
 import { checkNodeOptions } from '@synod/protocol/internal/host';
-import { type SpawnOptions, systemClock } from '@synod/runtime';
+import type { SpawnOptions } from '@synod/runtime';
 import type { SpawnArguments } from '@synod/runtime/internal';
-import { logOf } from '@synod/runtime/internal/hosting';
+import { clockOf, logOf } from '@synod/runtime/internal/hosting';
 import { checkOptions, isPlainObject } from '@synod/statechart/internal';
 import { BehaviorSubject, distinctUntilChanged, map, shareReplay } from 'rxjs';
 import type { AnyStateMachine } from 'xstate';
@@ -79,7 +79,7 @@ export async function coordinate(options: CoordinateOptions): Promise<Coordinati
   const warn = ({ code, message }: SynodError) => logOf(options?.system)?.warn(code, message);
   const { leaseMs, clockDriftBound } = readCoordinateArguments(options, warn);
   const { name = 'coordination', leaseMs: _lease, clockDriftBound: _bound, ...rest } = options;
-  const { system, clock = systemClock } = rest;
+  const { system, clock = clockOf(system) } = rest;
   const { node } = system;
   const { replicated: log, actor: raft } = await startReplicated({ ...rest, name, ...leaseTableGroup });
   const expiry = new LeaseExpiry({ log, clock, leaseMs });

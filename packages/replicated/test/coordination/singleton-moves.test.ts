@@ -1,6 +1,13 @@
 /** @module-tag slow */
 
-import { createMemoryNetwork, createSystem, createVirtualClock, type LogEntry } from '@synod/runtime';
+import {
+  createMemoryNetwork,
+  createSystem,
+  createTestCluster,
+  createVirtualClock,
+  type LogEntry,
+  type System,
+} from '@synod/runtime';
 import { expect, it, onTestFinished } from 'vitest';
 import { createMachine } from 'xstate';
 import { coordinate } from '../../src/coordination/coordinate.ts';
@@ -70,6 +77,21 @@ it('announces an address only when the actor runs there', async () => {
   void host.system.shutdown();
   await clock.advance(10_000);
   expect(taken.sort()).toEqual(others.flatMap(({ system }) => [system.node, system.node]));
+});
+
+it('runs in a test cluster, on the clock of its system', async () => {
+  const setup = async (system: System) => {
+    const cluster = await coordinate({ system, peers: NODES.filter((node) => node !== system.node) });
+    (await cluster.singleton('one', createMachine({}))).address$.subscribe((to) => addresses.set(system.node, to));
+  };
+  const addresses = new Map<string, string | null>();
+  const test = await createTestCluster({ nodes: NODES, setup, log: false });
+  onTestFinished(test.stop);
+  const host = String(addresses.get('a')).slice('one@'.length);
+  await test.kill(host);
+  await test.clock.advance(20_000);
+  const other = NODES.find((node) => node !== host) as string;
+  expect(addresses.get(other)).toMatch(new RegExp(`^one@[^${host}]$`));
 });
 
 it('keeps at most 10,000 messages, and logs those that have waited for a minute', async () => {

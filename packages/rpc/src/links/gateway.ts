@@ -40,7 +40,9 @@ export async function spawnGateway(
     context: {},
     on: { ...inwards, 'rpc.send': { actions: 'passOut' } },
   });
-  const actor = await system.spawn(name, defineProtocol({ name: 'rpc-gateway', channels: 'lossy', machine, messages }));
+  const protocol = defineProtocol({ name: 'rpc-gateway', channels: 'lossy', machine, messages });
+  // A lost frame is sent again, so a burst of calls need not throw.
+  const actor = await system.spawn(name, protocol, { mailbox: { overflow: 'drop-newest' } });
   /** The delivery of each activity's last call. */
   const deliveries = new Map<string, RequestDelivery>();
   const linkTo = (to: Address): GatewayLink => ({
