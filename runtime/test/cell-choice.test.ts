@@ -69,6 +69,23 @@ it('a compiled machine that multiplies its events does not fill the mailbox of t
   expect(await finalCountOf(receiver)).toBe(20_000);
 });
 
+it('a compiled machine and an interpreted one get the same event, sender and time', async () => {
+  const note = (event: { type: string }) => ({
+    event,
+    from: senderOf(event),
+    hasTime: receivedAt(event) !== undefined,
+  });
+  const machines = [assign(({ event }) => note(event)), assign((args) => note(args.event))].map(
+    (actions): AnyStateMachine => createMachine({ on: { GO: { actions } } } as never),
+  );
+  expect(machines.map(mayNeedActor)).toEqual([false, true]);
+  for (const machine of machines) {
+    const { context } = await (await spawn(machine)).dispatch({ type: 'GO' });
+    expect(context).toStrictEqual({ event: { type: 'GO' }, from: 'system@a', hasTime: true });
+    expect([senderOf(context.event), senderOf({ ...context.event })]).toEqual(['system@a', undefined]);
+  }
+});
+
 it('a method or a getter of an event sees its sender and time', async () => {
   class Visit {
     readonly type = 'VISIT';

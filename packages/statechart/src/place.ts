@@ -1,5 +1,6 @@
 import { processWide } from './copies.ts';
 import { SynodError } from './errors.ts';
+import { markHostReader } from './host-reader.ts';
 import type { Address } from './message.ts';
 
 /** Where a machine runs. Its children share its place. */
@@ -22,7 +23,7 @@ const HOST = Symbol.for('synod.host');
 /** XState's `self`, as the functions of a machine get it. */
 export type Self = { readonly system: object };
 
-const simulated = processWide<{ place?: ActorPlace | undefined }>('simulatedPlace', () => ({}));
+const simulated = /* @__PURE__ */ processWide<{ place?: ActorPlace | undefined }>('simulatedPlace', () => ({}));
 
 export function setHost(system: object, host: MachineHost): void {
   (system as { [HOST]?: MachineHost })[HOST] = host;
@@ -56,10 +57,16 @@ function placeOf(self: Self, name: string): ActorPlace {
  * For a child, it is the address of its root machine.
  * @throws SynodError `HOST_REQUIRED` unless `system.spawn` has started the machine.
  */
-export const addressOf = (self: Self): Address => placeOf(self, 'addressOf').address;
+export const addressOf: (self: Self) => Address = /* @__PURE__ */ markHostReader(
+  'self',
+  (self: Self) => placeOf(self, 'addressOf').address,
+);
 
 /**
  * A seed for `nextRandom`, derived from the system's `seed`. It differs between actors, and their children share it.
  * @throws SynodError `HOST_REQUIRED` unless `system.spawn` has started the machine.
  */
-export const seedOf = (self: Self): number => placeOf(self, 'seedOf').seed;
+export const seedOf: (self: Self) => number = /* @__PURE__ */ markHostReader(
+  'self',
+  (self: Self) => placeOf(self, 'seedOf').seed,
+);

@@ -1,4 +1,6 @@
 import type { EventObject } from 'xstate';
+import { processWide } from './copies.ts';
+import { markHostReader } from './host-reader.ts';
 import type { Address } from './message.ts';
 import { isPlainObject } from './realms.ts';
 
@@ -9,6 +11,32 @@ const RECEIVED_AT = Symbol.for('synod.at');
 
 type Stamped = { readonly [SENDER]?: Address; readonly [RECEIVED_AT]?: number };
 
+/** Returns its argument from `new`, so that a subclass adds its private fields to that object. */
+const Given = function (this: unknown, object: object) {
+  return object;
+} as unknown as new (
+  object: object,
+) => object;
+
+/** Holds the same values in private fields, which cost a tenth as much. A copy of the event loses them. */
+const Receipt = /* @__PURE__ */ processWide(
+  'Receipt',
+  () =>
+    class Receipt extends Given {
+      readonly #from: Address;
+      readonly #at: number;
+
+      constructor(event: object, from: Address, at: number) {
+        super(event);
+        this.#from = from;
+        this.#at = at;
+      }
+
+      static from = (event: object) => (#from in Object(event) ? (event as Receipt).#from : undefined);
+      static at = (event: object) => (#at in Object(event) ? (event as Receipt).#at : undefined);
+    },
+);
+
 /** Whether a hidden property of this name holds a sender or a receipt time. */
 export const isSenderKey = (key: PropertyKey): boolean => key === SENDER || key === RECEIVED_AT;
 
@@ -17,10 +45,16 @@ export const isSenderKey = (key: PropertyKey): boolean => key === SENDER || key 
  * copy of the event, and for events from within the machine, such as those of timers and children. Protocols read
  * `event.from`.
  */
-export const senderOf = (event: EventObject): Address | undefined => (event as Stamped)[SENDER];
+export const senderOf: (event: EventObject) => Address | undefined = /* @__PURE__ */ markHostReader(
+  'event',
+  (event: EventObject) => (event as Stamped)[SENDER] ?? Receipt.from(event),
+);
 
 /** When an app's machine received a message or a delayed event, in milliseconds on the system's monotonic clock. */
-export const receivedAt = (event: EventObject): number | undefined => (event as Stamped)[RECEIVED_AT];
+export const receivedAt: (event: EventObject) => number | undefined = /* @__PURE__ */ markHostReader(
+  'event',
+  (event: EventObject) => (event as Stamped)[RECEIVED_AT] ?? Receipt.at(event),
+);
 
 /** A shared descriptor, to avoid two allocations per message. */
 const HIDDEN: PropertyDescriptor = { value: undefined, writable: true, enumerable: false, configurable: true };
@@ -40,6 +74,12 @@ export function withSender<E extends EventObject>(event: E, from: Address | unde
   if (at !== undefined) defineHidden(received, RECEIVED_AT, at);
   return received;
 }
+
+/** A faster `withSender` for a compiled machine, whose host never copies an event. */
+export const withReceipt = <E extends EventObject>(event: E, from: Address, at: number): E =>
+  isPlainObject(event)
+    ? (new Receipt(Object.assign({}, event), from, at) as unknown as E)
+    : withSender(event, from, at);
 
 /** Removes what an earlier delivery of the same instance has added. */
 function withoutSender<E extends object>(event: E): E {

@@ -15,7 +15,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, setup } from 'xstate';
 import type { AppOptions } from '../src/app/model/options.ts';
-import { searchMachine } from '../src/check/check.ts';
+import { searchMachine } from '../src/findings/check-machine.ts';
 import { generateTests } from '../src/generate/generate.ts';
 import { createPayloads } from '../src/payloads/create.ts';
 import { play } from '../src/play/guarded-play.ts';
@@ -112,8 +112,8 @@ describe.each(Object.entries(MACHINES))('a machine that %s', (_, machine) => {
   });
 
   it('is covered by tests that pass', async () => {
-    const { tests, coverage } = generateTests(machine, { payloads: createPayloads(machine) });
-    expect(coverage.filter(({ covered, total }) => covered < total)).toEqual([]);
+    const { tests, coverage, unreached } = generateTests(machine, { payloads: createPayloads(machine) });
+    expect([unreached, coverage.filter(({ covered, total }) => covered < total)]).toEqual([[], []]);
     expect(tests.length).toBeGreaterThan(0);
     for (const test of tests) await play(machineAdapter(machine), test);
   });
@@ -141,8 +141,8 @@ it('the check finds what only a second sender can do', async () => {
 it('a case keeps the sender that withSender has given it', async () => {
   const machine = lockWith(({ event }) => nodeOf(senderOf(event) as never) === 'hq');
   const events = { Release: [withSender({ type: 'Release' }, 'a@hq'), withSender({ type: 'Release' }, 'a@web')] };
-  const { coverage } = generateTests(machine, { payloads: createPayloads(machine, { events }) });
-  expect(coverage.filter(({ covered, total }) => covered < total)).toEqual([]);
+  const { coverage, unreached } = generateTests(machine, { payloads: createPayloads(machine, { events }) });
+  expect([unreached, coverage.filter(({ covered, total }) => covered < total)]).toEqual([[], []]);
 });
 
 it('a watch sends one Terminated for its actor, and then finishes', async () => {

@@ -2,7 +2,7 @@ import { type Address, type Message, type Protocol, senderOf, withSender } from 
 import { isAddress } from '@synod/protocol/internal/define';
 import type { MessageValidation, TimerEffect } from '@synod/protocol/internal/host';
 import type { Effect, Engine, Step } from '@synod/statechart';
-import { setDueTime } from '@synod/statechart/internal';
+import { setDueTime, withReceipt } from '@synod/statechart/internal';
 import { withWallClock } from '@synod/statechart/internal/host';
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { wallClockOf, wallTime } from '../clock.ts';
@@ -83,7 +83,7 @@ export class MachineCell extends ProtocolCell {
   }
 
   protected override eventOf(entry: MailboxEntry, at: number): EventObject {
-    if (entry.kind !== 'timer') return withSender(entry.message, entry.from, at);
+    if (entry.kind !== 'timer') return withReceipt(entry.message, entry.from, at);
     return setDueTime(withSender(entry.event, senderOf(entry.event), at), wallTime(this.host.clock));
   }
 }

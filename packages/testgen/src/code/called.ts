@@ -100,6 +100,6 @@ function functionOf(callee: AnyNode, names: VariableBindings, resolve: Resolve):
 function written(value: unknown): ResolvedCallee | undefined {
   if (typeof value !== 'function' || Function.prototype.toString.call(value).length > MAX_SOURCE_LENGTH)
     return undefined;
-  const syntax = isCallee(value, 'caller') ? undefined : parseFunction(value as Callable);
+  const syntax = isCallee(value, 'caller') || isCallee(value, 'host') ? undefined : parseFunction(value as Callable);
   return syntax && { syntax, names: closureBindings(value as Callable) };
 }

@@ -1,4 +1,4 @@
-import { callerOf, receivedAt, senderOf, withCaller, withSender } from '@synod/statechart/internal';
+import { callerOf, hostReadOf, withCaller } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import * as xstate from 'xstate';
 import { asRecord } from '../values/as-record.ts';
@@ -27,6 +27,8 @@ export type Callee =
   | { readonly kind: 'logic' }
   /** Synod's `callerOf`. */
   | { readonly kind: 'caller' }
+  /** Synod's `senderOf`, `receivedAt`, `addressOf` or `seedOf`. */
+  | { readonly kind: 'host' }
   /** Returns a random id. */
   | { readonly kind: 'id' }
   /** The `setTimeout` of `node:timers/promises`. */
@@ -51,13 +53,14 @@ export const isCallee = (value: unknown, kind: Callee['kind']): boolean =>
 
 const classify: (fn: Callable) => Callee = memoizeWeak((fn) => {
   if (fn === callerOf) return { kind: 'caller' };
+  if (hostReadOf(fn)) return { kind: 'host' };
   if (fn === process.getBuiltinModule?.('node:timers/promises').setTimeout) return { kind: 'sleep' };
   const syntax = isMock(fn) ? undefined : parseFunction(internFunction(fn));
   if (!syntax) return { kind: 'unreadable' };
   const creator = creatorOf(fn, syntax);
   if (creator) return { kind: 'action', creator };
   if (createsLogic(fn, syntax)) return { kind: 'logic' };
-  if (readsKey(CALLER_KEYS, fn, syntax)) return { kind: 'caller' };
+  if (readsCaller(fn, syntax)) return { kind: 'caller' };
   if (setsName(fn, syntax)) return { kind: 'naming' };
   return { kind: fn === xstate.assertEvent || assertsEvent(syntax) ? 'assertion' : 'source', syntax };
 });
@@ -119,19 +122,10 @@ function createsLogic(fn: Callable, syntax: FunctionNode): boolean {
 
 const CALLER_KEYS: readonly unknown[] = Object.getOwnPropertySymbols(withCaller({ type: '' }, true));
 
-const SENDER_KEYS: readonly unknown[] = Object.getOwnPropertySymbols(withSender({ type: '' }, 'a@a', 0));
-
-/** Whether a value is `senderOf` or `receivedAt` of any copy of Synod. */
-export function readsSender(value: unknown): boolean {
-  if (value === senderOf || value === receivedAt) return true;
-  const callee = isCallable(value) && calleeOf(value);
-  return !!callee && callee.kind === 'source' && readsKey(SENDER_KEYS, value as Callable, callee.syntax);
-}
-
-/** Whether a function is `(event) => event[key]`, with one of these symbols. */
-function readsKey(keys: readonly unknown[], fn: Callable, { body, params: [event] }: FunctionNode): boolean {
+/** Whether a function is `(event) => event[key]`, with the symbol under which an event has its caller. */
+function readsCaller(fn: Callable, { body, params: [event] }: FunctionNode): boolean {
   if (body.type !== 'MemberExpression' || !body.computed || event?.type !== 'Identifier') return false;
-  return asRecord(body.object).name === event.name && keys.includes(outerValueOf(body.property, fn));
+  return asRecord(body.object).name === event.name && CALLER_KEYS.includes(outerValueOf(body.property, fn));
 }
 
 /** Whether a function is `(target, value) => defineProperty(target, 'name', { value, configurable: true })`. */

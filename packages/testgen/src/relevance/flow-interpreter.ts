@@ -54,7 +54,7 @@ export class FlowInterpreter extends Interpreter {
     if (callee.kind === 'action' && isBuiltIn(`enqueue.${callee.creator}`))
       return callBuiltIn(`enqueue.${callee.creator}`, call);
     if (readsSnapshot(fn)) this.effects.giveUp();
-    const syntax = callee.kind === 'unreadable' ? undefined : parseFunction(fn);
+    const syntax = callee.kind === 'unreadable' || callee.kind === 'host' ? undefined : parseFunction(fn);
     return (syntax && isSupported(syntax) && this.enter(syntax, fn, form, call)) || callUnseen(call);
   }
 

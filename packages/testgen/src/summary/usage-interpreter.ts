@@ -148,6 +148,8 @@ export class UsageInterpreter extends Interpreter {
         return FORMS.data;
       case 'caller':
         return this.#caller.value;
+      case 'host':
+        return FORMS.data;
       case 'naming':
         return call.args[0];
       case 'id':

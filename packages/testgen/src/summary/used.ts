@@ -1,8 +1,8 @@
 import { isObject } from '@synod/protocol/internal/values';
-import { isMachine, machineAndDescendants } from '@synod/statechart/internal';
+import { hostReadOf, isMachine, machineAndDescendants } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import type { AnyStateMachine } from 'xstate';
-import { isCallee, readsSender } from '../code/callee.ts';
+import { isCallee } from '../code/callee.ts';
 import { outerValueOf, unbound } from '../code/captured.ts';
 import { allActionsOf, stateNodesOf } from '../code/machine-parts.ts';
 import { type Callable, isCallable, nodesIn, parseFunction, propertyKeyName } from '../code/source.ts';
@@ -27,7 +27,7 @@ function nodesOf(roots: readonly unknown[]): ReadonlyMap<AnyNode, Callable> {
       nodes.set(node, fn);
       if (node.type === 'CallExpression' && functions.size < most)
         for (const value of [node.callee, ...node.arguments].map((part) => outerValueOf(part, fn)))
-          if (isCallable(value)) functions.add(value);
+          if (isCallable(value) && !hostReadOf(value)) functions.add(value);
     }
   }
   return nodes;
@@ -58,7 +58,7 @@ export const callerReadersIn = (functions: readonly unknown[]) => callerReadersO
 
 /** Whether some functions or their helpers name `senderOf` or `receivedAt`. */
 export const namesSenderOf = (functions: readonly unknown[]): boolean =>
-  [...nodesOf(functions)].some(([node, fn]) => readsSender(outerValueOf(node, fn)));
+  [...nodesOf(functions)].some(([node, fn]) => hostReadOf(outerValueOf(node, fn)) === 'event');
 
 /** Returns the literals in some functions and their helpers, and the values that they take from closures. */
 export const constantsUsedBy = (functions: readonly unknown[]): readonly unknown[] => [
