@@ -44,9 +44,10 @@ it.each([500, 6_000, 10_000])(
   },
 );
 
-it('a compiled machine drops what one burst has beyond its capacity', async () => {
+it('a compiled machine refuses what one burst has beyond its capacity', async () => {
   const actor = await spawn(compiled);
-  for (let sent = 0; sent < 12_000; sent++) actor.send({ type: 'ADD' });
+  for (let sent = 0; sent < 10_000; sent++) actor.send({ type: 'ADD' });
+  expect(() => actor.send({ type: 'ADD' })).toThrow('is full');
   expect(await finalCountOf(actor)).toBe(10_000);
 });
 

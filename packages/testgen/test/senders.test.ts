@@ -119,6 +119,13 @@ describe.each(Object.entries(MACHINES))('a machine that %s', (_, machine) => {
   });
 });
 
+it("the conditions of a message count, and those of Synod's own code do not", () => {
+  const actions = sendToActor('log@b', ({ event }) => ({ type: Object(event).isLoud ? 'Rang' : 'Knocked' }));
+  const machine = chart({ on: { RING: { actions } } });
+  const { coverage } = generateTests(machine, { payloads: createPayloads(machine) });
+  expect(coverage).toContainEqual({ kind: 'conditions', covered: 2, total: 2 });
+});
+
 it('the check finds what only a second sender can do', async () => {
   const properties: AppOptions['properties'] = [
     {

@@ -1,5 +1,6 @@
+import { actorOf, isSynodError, nodeOf } from '@synod/protocol';
 import { isObject } from '@synod/protocol/internal/values';
-import { isDate } from '@synod/statechart/internal';
+import { hostReadOf, isDate } from '@synod/statechart/internal';
 import type { AnyNode } from 'acorn';
 import { astChildren, type Callable, isCallable, nodesIn } from '../code/source.ts';
 import { isFilled } from '../values/filled.ts';
@@ -30,6 +31,8 @@ interface InstrumentOptions {
   /** Whether the tests of `if` and `?:` and all of `<`, `<=`, `>` and `>=` count as operands, and fallbacks too. */
   readonly branches?: boolean;
   readonly depth?: number;
+  /** Set for the function of `sendToActor`, whose own conditions are not the app's: the arguments that it calls. */
+  readonly wraps?: readonly unknown[] | undefined;
 }
 
 /**
@@ -53,6 +56,10 @@ const LITERALS = new Set(['Literal', 'TemplateLiteral', 'ArrayExpression', 'Obje
 const MAX_DEPTH = 2;
 const MAX_HELPER_LENGTH = 1_500;
 
+/** The conditions of Synod's functions are not the app's to cover. */
+const isOfSynod = (fn: unknown): boolean =>
+  hostReadOf(fn) !== undefined || fn === isSynodError || fn === nodeOf || fn === actorOf;
+
 /**
  * Compiles a copy of a function and its helpers, in which each condition reports to the listener that `listen` returns
  * for it. Returns the function itself if it has no conditions or cannot be compiled.
@@ -60,24 +67,28 @@ const MAX_HELPER_LENGTH = 1_500;
 export function instrumentConditions<F extends Callable>(
   fn: F,
   listen: (condition: SourceCondition) => ConditionListener,
-  { branches = false, depth = 0 }: InstrumentOptions = {},
+  { branches = false, depth = 0, wraps }: InstrumentOptions = {},
 ): F {
   const template = (branches ? templateWithBranchesOf : templateOf)(fn);
   if (!template) return fn;
   const { syntax, sites, closure } = template;
   const reports = sites.map((site) => {
     if (!('condition' in site)) return undefined;
-    const listener = listen({ ...site.condition, isOptional: depth > 0 || site.condition.isClamp === true });
+    const isOptional = depth > 0 || site.condition.isClamp === true;
+    const listener: ConditionListener = wraps ? (outcome) => outcome : listen({ ...site.condition, isOptional });
     const test: Report = (value, ...operands) => {
       const outcome = listener(Boolean(value), distanceOf(site.condition.operator, operands));
       return outcome === Boolean(value) ? value : outcome;
     };
     return site.reportTo?.(test) ?? test;
   });
-  const helper = (value: unknown): unknown =>
-    isCallable(value) && depth < MAX_DEPTH && Function.prototype.toString.call(value).length <= MAX_HELPER_LENGTH
-      ? instrumentConditions(value, listen, { branches, depth: depth + 1 })
+  const helper = (value: unknown): unknown => {
+    if (!isCallable(value) || isOfSynod(value)) return value;
+    if (wraps?.includes(value)) return instrumentConditions(value, listen, { branches });
+    return depth < MAX_DEPTH && Function.prototype.toString.call(value).length <= MAX_HELPER_LENGTH
+      ? instrumentConditions(value, listen, { branches, depth: depth + 1, wraps })
       : value;
+  };
   const values = [...closure].map(([name, value]) => withHelpers(value, membersOf(syntax, name), helper));
   if (!reports.some(Boolean) && [...closure.values()].every((value, at) => value === values[at])) return fn;
   for (const [at, site] of sites.entries()) {

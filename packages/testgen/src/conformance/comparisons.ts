@@ -150,7 +150,7 @@ function withActionListeners(
   listen: (condition: SourceCondition) => ConditionListener,
 ): unknown {
   if (typeof action !== 'function') return action;
-  const { type, event } = asRecord(action);
+  const { type, event, expressions, messages = expressions } = asRecord(action);
   const [create, code] =
     type === 'xstate.emit'
       ? [xstate.emit, typeof event === 'function' && event]
@@ -164,7 +164,7 @@ function withActionListeners(
     count++;
     return listen(condition);
   };
-  const options = { branches: reported === 'operands' };
+  const options = { branches: reported === 'operands', wraps: messages as readonly unknown[] | undefined };
   const copyOf = (part: unknown) =>
     typeof part === 'function' ? instrumentConditions(part as () => unknown, listenIfReported, options) : part;
   const copy =
