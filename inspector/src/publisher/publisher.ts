@@ -32,6 +32,8 @@ export interface PublishOptions {
 
 const OPTIONS = 'url token node about trace$ entities membership';
 
+const REFUSED = 'PUBLISHER_REFUSED';
+
 /** The inspector's close codes for a trace that it refuses. */
 const REFUSALS: ReadonlySet<number> = new Set([4400, 4409]);
 
@@ -48,7 +50,7 @@ export function publishTrace(options: PublishOptions): Publisher {
   let hasWarned = false;
   const refused = (why: string) => {
     // biome-ignore lint/suspicious/noConsole: without a connection, only the console can tell the developer
-    if (!hasWarned) console.warn(`PUBLISHER_REFUSED: The inspector refuses the trace of ${node}; still trying. ${why}`);
+    if (!hasWarned) console.warn(`${REFUSED}: The inspector refuses the trace of ${node}; still trying. ${why}`);
     hasWarned = true;
   };
   const connect = () =>
