@@ -65,7 +65,7 @@ describe('leadsTo', () => {
         ),
         property('eventually', 'never', () => false),
       ],
-      { stale: () => true },
+      { stale: () => true, accept: ['MESSAGE_UNKNOWN:Word from saying to hearing'] },
     );
     const { properties } = check(model, { ...deaf, saying: toyProtocol({ name: 'heart', machine, messages: {} }) });
     expect(properties.map(({ verdict }) => verdict)).toEqual(['violated', 'violated', 'holds']);
@@ -152,10 +152,10 @@ describe('lazy loss', () => {
 
 it.each([
   ['has no function "when"', { properties: [{ ...leadsTo(isSent, isQuiet), when: undefined }] }],
-  ['has a deadline', { properties: [{ ...leadsTo(isSent, isQuiet), withinMs: 5 }] }],
-  ['has no function "holds"', { properties: [{ name: 'it', kind: 'deadlock' }] }],
+  ['"properties[].withinMs" of the model is unknown', { properties: [{ ...leadsTo(isSent, isQuiet), withinMs: 5 }] }],
+  ['"properties[].holds" of the model is missing', { properties: [{ name: 'it', kind: 'deadlock' }] }],
   ['"lazyLoss" needs', { network: { order: 'fifo', lossy: true, capacity: 1, lazyLoss: true } }],
-  ['cannot be combined with "object"', { ordered: ['number'], object: { initial: 0 } }],
+  ['cannot be combined with "object"', { ordered: ['number'], object: { initial: 0, apply: () => [0, 0] } }],
 ])('a model is refused with: %s', (message, more) => {
   expect(() => verdict(talk(1, [], more as Partial<CheckConfiguration>))).toThrow(message);
 });

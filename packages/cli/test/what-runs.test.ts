@@ -31,7 +31,9 @@ const role = (name: string, config: Any, more: Any = {}): Protocol =>
 /** A specification in which `a@n1` gets one request. No member may reach the state `bad`. */
 function specify(a: Protocol, b?: Protocol, to: Address = 'b@n2', more: Partial<CheckConfiguration> = {}) {
   const members = [{ address: 'a@n1', role: 'a' }, ...(b ? [{ address: to, role: 'b' }] : [])];
-  const requests = a.machine.events.includes('go') ? [{ to: 'a@n1', event: { type: 'go' } }] : [];
+  const requests = ['go', '*'].some((type) => a.machine.events.includes(type))
+    ? [{ to: 'a@n1', event: { type: 'go' } }]
+    : [];
   const specification = defineSpecification({
     name: 'test',
     roles: { a, ...(b && { b }) },

@@ -49,6 +49,9 @@ const createConversation = (isFixed: boolean) =>
 export const racy = createConversation(false);
 export const fixed = createConversation(true);
 
+/** `TRANSCRIBED` comes only from a child. */
+export const check = { outside: ['SPOKE'] };
+
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'Every response is accepted',

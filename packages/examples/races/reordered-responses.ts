@@ -68,6 +68,9 @@ const createDictation = (isFixed: boolean) =>
 export const racy = createDictation(false);
 export const fixed = createDictation(true);
 
+/** `TRANSCRIBED` comes only from a child. */
+export const check = { outside: ['SPOKE'] };
+
 export const properties: MachineProperty<Context>[] = [
   {
     name: 'Phrases are in the order of speech',

@@ -30,6 +30,7 @@ async function search(name: string, version: 'racy' | 'fixed') {
   const properties = (exports.properties ?? []) as MachineProperty[];
   expect(properties.length).toBeLessThanOrEqual(1);
   const result = await searchMachine(machine, {
+    ...(exports.check as object),
     properties,
     cases: { types: await loadTypes(reference, machine) },
     maxSeconds: 10,

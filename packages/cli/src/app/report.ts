@@ -62,7 +62,8 @@ export const describeProblems = (report: AppReport, flags: AppCommandOptions): r
 /** Says where to give real values, if reports rest on doubtful ones. */
 export function adviceOnCases(reports: readonly AppReport[]): readonly string[] {
   const doubtful = reports.filter(
-    ({ doubts, gaps }) => doubts.some(({ kind }) => kind === 'guess') || gaps.some((gap) => /\bcases\b/.test(gap)),
+    ({ doubts, gaps }) =>
+      doubts.some(({ cases, firstEvents }) => cases ?? firstEvents) || gaps.some((gap) => /\bcases\b/.test(gap)),
   );
   const paths = doubtful.flatMap(({ casesFile }) => (casesFile?.exists ? casesFile.path : []));
   const bare = doubtful.find(({ casesFile }) => casesFile?.exists === false);

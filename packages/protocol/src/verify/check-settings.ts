@@ -1,6 +1,7 @@
 // Refuses the settings of a model, simulation or lesson that would not do what they say.
 
-import { adviceFor, type Places, SynodError } from '@synod/statechart/internal';
+import { adviceFor, misspeltName, type Places, SynodError } from '@synod/statechart/internal';
+import type { AnyStateNode } from 'xstate';
 import type { StateProperty } from '../define/property.ts';
 import type { ClusterConfiguration, ExternalRequest } from './cluster.ts';
 import type { Lesson } from './lesson.ts';
@@ -100,18 +101,24 @@ function problemsOfCluster(owner: Owner, cluster: Cluster, roles: Roles): readon
   ];
 }
 
+/** XState tries eventless transitions after any event, so a request without a handler can still move such a machine. */
+const hasEventless = ({ always, states }: AnyStateNode): boolean =>
+  Boolean(always?.length) || Object.values(states).some(hasEventless);
+
 /** Describes each type of request for which the receiver's machine has no transition in any state. */
 function unhandledRequests({ members, requests }: Cluster, roles: Roles): string[] {
   const typesOf = new Map(itemsOf(members).map(({ role }) => [role, new Set<unknown>()]));
   const roleOf = new Map(itemsOf(members).map(({ address, role }) => [address, role]));
   for (const { to, event } of itemsOf(requests)) typesOf.get(roleOf.get(to) as string)?.add(event?.type);
   return [...typesOf].flatMap(([role, types]) => {
-    const known: readonly string[] | undefined = roles[role]?.machine?.events;
-    if (!known) return [];
+    const machine = roles[role]?.machine;
+    const known: readonly string[] | undefined = machine?.events;
+    if (!machine || !known) return [];
     const own = known.filter((each) => !each.startsWith('xstate.'));
     return [...types]
       .filter((type) => typeof type === 'string')
       .filter((type) => !known.some((descriptor) => matches(descriptor, type)))
+      .filter((type) => !hasEventless(machine.root) || misspeltName(type, own))
       .map((type) => `has the type "${type}", for which the role "${role}" has no transition${advice(type, own)}`);
   });
 }

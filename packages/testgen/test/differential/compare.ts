@@ -3,6 +3,7 @@ import type { AppOptions, AppProperty, AppSnapshot } from '../../src/app/model/o
 import { searchApp } from '../../src/check/check.ts';
 import type { MachineProperty } from '../../src/properties/property.ts';
 import { explore } from '../../src/random/explore.ts';
+import { contradictionsIn, falseDefectsIn } from './grades.ts';
 import { leavesOf, type Subject } from './machine.ts';
 import { Oracle, type Outcome, type Reading } from './oracle.ts';
 import { carrierOf, ignores, outsideOf, type Plan, payloadOf } from './plan.ts';
@@ -179,8 +180,13 @@ async function check(subject: Subject, oracle: Oracle, limits: object = {}): Pro
   const { plan } = subject;
   const { property, unseenIn } = stepRecorder(subject);
   const properties = [...propertiesOf(subject), ...(plan.rules.some(({ kind }) => kind === 'step') ? [property] : [])];
-  const { verdicts, failures, doubts, warnings, bounds } = await search(subject, { properties, ...limits });
-  const faults = falseAlarms(plan, oracle, failures);
+  const result = await search(subject, { properties, ...limits });
+  const { verdicts, failures, doubts, warnings, bounds } = result;
+  const faults = [
+    ...falseAlarms(plan, oracle, failures),
+    ...contradictionsIn(result),
+    ...(await falseDefectsIn(subject, oracle, result)),
+  ];
   // `growing.ts` judges a verdict within bounds.
   if (bounds.some((each) => each.startsWith('Small model'))) return { verdicts, faults };
   // No search can invert the checksum, so the check must name it as an assumption.
@@ -211,18 +217,19 @@ async function sim(given: Subject, oracle: Oracle): Promise<Comparison> {
   const subject = { ...given, plan };
   const { run, properties } = recorder(subject);
   const seeds = { from: plan.seed, to: plan.seed };
-  const { verdicts, failures } = await search(subject, {
+  const result = await search(subject, {
     properties,
     seeds,
     maxDepth: RUN_LENGTH,
     outside: outsideOf(plan),
     ignore: [],
   });
+  const { verdicts, failures } = result;
   // No property sees the error that ends a run, so the recorder cannot tell that run from the searches after it.
   const misses = failures.some(({ kind }) => kind === 'error')
     ? []
     : missesInRun(plan, oracle, run, verdicts, { read: untimed, outcomes: ['violated', 'stuck'] });
-  return { verdicts, faults: [...misses, ...falseAlarms(plan, oracle, failures)] };
+  return { verdicts, faults: [...misses, ...falseAlarms(plan, oracle, failures), ...contradictionsIn(result)] };
 }
 
 async function property(given: Subject, known: Oracle): Promise<Comparison> {

@@ -162,7 +162,7 @@ it('check gives the same verdict after the fields are renamed', () =>
     seeds: [],
     runs: 20,
     share: 0.05,
-    required: ['holds', 'violated', 'guess'],
+    required: ['holds', 'violated', 'unknown', 'guess'],
     rare: [],
     planOf: randomNames,
     compare: compareNames,
