@@ -19,7 +19,7 @@ import type { SnapshotOptions } from './snapshot/service.ts';
 import type { SystemSnapshot } from './snapshot/system-snapshot.ts';
 import type { Storage, StorageCondition } from './storage/storage.ts';
 import type { Transport } from './transport/transport.ts';
-import type { AnyMessage, SpawnArguments, UntypedInput, UntypedLogic } from './typing.ts';
+import type { AnyMessage, SpawnArguments, Spawnable, UntypedInput, UntypedLogic } from './typing.ts';
 import type { Terminated } from './watches.ts';
 
 /** The options of `createSystem`. */
@@ -120,10 +120,10 @@ export interface System {
    * `SYSTEM_STOPPED`, or an error of storage or machine.
    */
   // This overload is last, because the compiler reports errors against the last overload.
-  spawn<TMachine extends AnyStateMachine>(
+  spawn<TMachine extends AnyStateMachine, TName extends string = never>(
     name: string,
-    logic: TMachine | Protocol<TMachine>,
-    ...options: SpawnArguments<TMachine>
+    logic: Spawnable<TMachine, TName>,
+    ...options: SpawnArguments<TMachine, TName>
   ): Promise<Actor<TMachine>>;
   /**
    * Sends a message from the app. `send<Reserve>(…)` checks it against a type. An undeliverable message is logged.

@@ -1,4 +1,4 @@
-import type { Address, HostInput, HostValues, Message } from '@synod/protocol';
+import type { Address, HostInput, HostValues, Message, Protocol } from '@synod/protocol';
 import type { AnyStateMachine, EmittedFrom, EventFrom, InputFrom } from 'xstate';
 import type { CellOptions } from './cells/types.ts';
 
@@ -33,20 +33,28 @@ export type EmitSubscriber<TMachine extends AnyStateMachine> = <TType extends Em
 
 type Optional<TInput, TKey extends PropertyKey> = Omit<TInput, TKey> & Partial<Pick<TInput, TKey & keyof TInput>>;
 
-/** A machine's input as the app passes it to `spawn`. The fields that the runtime adds are optional. */
+/** A protocol's input as the app passes it to `spawn`. The fields that the runtime adds are optional. */
 export type InputOf<TMachine extends AnyStateMachine> = Optional<InputFrom<TMachine>, keyof HostInput>;
 
 /** Whether the machine declares its input. */
 type HasInput<TMachine extends AnyStateMachine> =
   unknown extends InputFrom<TMachine> ? false : null extends InputFrom<TMachine> ? false : true;
 
+/** Infers `TName` from a protocol. For a machine, which gets no `HostInput`, it keeps its default `never`. */
+export type Spawnable<TMachine extends AnyStateMachine, TName extends string> =
+  | TMachine
+  | (Protocol<TMachine> & { readonly name: TName });
+
+type WithInput<TInput> =
+  Record<never, never> extends TInput
+    ? [options?: Omit<CellOptions, 'input'> & { readonly input?: TInput | undefined }]
+    : [options: Omit<CellOptions, 'input'> & { readonly input: TInput }];
+
 /** The last argument of `spawn`. It can be left out unless the machine needs input. */
-export type SpawnArguments<TMachine extends AnyStateMachine> =
+export type SpawnArguments<TMachine extends AnyStateMachine, TName extends string = string> =
   HasInput<TMachine> extends false
     ? [options?: CellOptions]
-    : Record<never, never> extends InputOf<TMachine>
-      ? [options?: Omit<CellOptions, 'input'> & { readonly input?: InputOf<TMachine> | undefined }]
-      : [options: Omit<CellOptions, 'input'> & { readonly input: InputOf<TMachine> }];
+    : WithInput<[TName] extends [never] ? Optional<InputFrom<TMachine>, never> : InputOf<TMachine>>;
 
 /** `TOptions` if the fields of its input are only known at run time; otherwise `never`. */
 export type UntypedInput<TOptions extends CellOptions> = string extends keyof NonNullable<TOptions['input']>

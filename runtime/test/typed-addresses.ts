@@ -2,6 +2,7 @@
 import {
   type Address,
   type AddressOf,
+  defineProtocol,
   fromAsk,
   fromRegistry,
   fromWatch,
@@ -83,5 +84,12 @@ export async function handles(system: System): Promise<Actor> {
   // @ts-expect-error So has that of a remote one.
   sendToActor(system.at('b').actor<typeof stock>('stock').address, { type: 'Clos' });
   sendToActor(system.at('b').actor('stock').address, { type: 'Anything', with: 1 });
+  const seeded = setup({ types: { input: {} as { seed: number; size: number } } }).createMachine({});
+  // @ts-expect-error Only a protocol gets a seed.
+  await system.spawn('seeded', seeded, { input: { size: 1 } });
+  await system.spawn('seeded', seeded, { input: { size: 1, seed: 1 } });
+  await system.spawn('seeded', defineProtocol({ name: 'seeded', machine: seeded, messages: {} }), {
+    input: { size: 1 },
+  });
   return actor;
 }

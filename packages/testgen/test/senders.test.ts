@@ -22,7 +22,9 @@ import { play } from '../src/play/guarded-play.ts';
 import { machineAdapter } from '../src/play/machine-adapter.ts';
 
 const chart = (config: object): AnyStateMachine =>
-  setup({ actors: { ask: fromAsk(), watch: fromWatch(), follow: fromRegistry() } }).createMachine(config as never);
+  setup({ actors: { ask: fromAsk(), watch: fromWatch(), follow: fromRegistry() } }).createMachine(
+    config as never,
+  ) as never;
 
 const answer = sendToActor(({ event }) => senderOf(event), { type: 'Reserved' });
 

@@ -23,11 +23,11 @@ async function start() {
   });
   const cluster = await createTestCluster({
     nodes: NODES,
-    membership: swim({ seeds: [{ node: 'a' }, { node: 'b' }] }),
+    membership: swim({ seeds: ['a', 'b'] }),
     log: (entry) => log.push(entry),
     async setup(system) {
       const peers = NODES.filter((node) => node !== system.node);
-      const coordination = await coordinate({ system, clock: internalsOf(system).host.clock, peers });
+      const coordination = await coordinate({ system, peers });
       if (system.node !== 'c') await coordination.singleton('one', one);
     },
   });
