@@ -122,7 +122,7 @@ export class MessageRouter {
       this.#deliver(actor, { kind: 'message', id, from, to, message, traceparent, receipt, pacing: paced });
     } else if (this.sessions) {
       const envelope = this.#envelopeOf(id, from, to, message, traceparent);
-      const sender = actorOf(from);
+      const sender = this.#localActor(from) ?? '';
       const channels = cells.get(sender)?.protocol.channels;
       if (channels === 'lossy' || envelope[DELIVERY]?.isLossy) return this.sessions.bypass(envelope);
       const isCounted = channels === 'reliable' && isLossLogged(to);

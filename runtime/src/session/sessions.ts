@@ -49,6 +49,7 @@ export class Sessions {
   /** No message has arrived since this time from a node without an entry. */
   #knownSince: number;
   #sweptAt: number;
+  #last: { readonly actor: Address; readonly peer: PeerSessions } | undefined;
   #isStopped = false;
 
   constructor(host: SessionsHost) {
@@ -61,7 +62,7 @@ export class Sessions {
   /** Sends a message in the session. With `isBarrier`, no later message outside the session overtakes it. */
   send(envelope: Envelope, isBarrier: boolean): void {
     if (this.#isStopped) this.#host.lose('stopped', envelope, 'NODE_STOPPED: This node has stopped; start it again.');
-    else this.#use(nodeOf(envelope.to)).outgoing.send(envelope, isBarrier);
+    else this.#useAt(envelope.to).outgoing.send(envelope, isBarrier);
   }
 
   /** Sends a message at most once, outside the session. */
@@ -75,7 +76,7 @@ export class Sessions {
   receive(envelope: Envelope): boolean {
     const { from, session } = envelope;
     if (session) {
-      if (!this.#isStopped) this.#use(nodeOf(from)).incoming.arrive(envelope, session);
+      if (!this.#isStopped) this.#useAt(from).incoming.arrive(envelope, session);
       return true;
     }
     if (this.#peers.size > 0) this.#peers.get(nodeOf(from))?.incoming.flush();
@@ -168,6 +169,12 @@ export class Sessions {
     peer.incoming.receive({ ...(message as ToReceiver), ...facts.output });
   }
 
+  /** Most messages concern the same actor as the one before, and comparing costs less than splitting and hashing. */
+  #useAt(actor: Address): PeerSessions {
+    if (this.#last?.actor !== actor) this.#last = { actor, peer: this.#use(nodeOf(actor)) };
+    return this.#last.peer;
+  }
+
   #use(node: string): PeerSessions {
     const peer = this.#peers.get(node) ?? this.#add(node);
     peer.isUsed = true;
@@ -214,5 +221,6 @@ export class Sessions {
       peer.isUsed = false;
     }
     this.#sweptAt = now;
+    this.#last = undefined;
   }
 }
