@@ -1,4 +1,4 @@
-import { type VectorClock, vectorMerge } from '@synod/clocks';
+import type { VectorClock } from '@synod/clocks';
 import { type Address, nodeOf, type TraceRecord } from '@synod/protocol';
 import type { TraceBase, TraceEvent } from '@synod/protocol/internal/trace';
 import { Observable, Subject } from 'rxjs';
@@ -33,7 +33,9 @@ export class Tracer {
   readonly #node: string;
   readonly #time: Clock;
   /** This node's entry may be outdated; `#own` has its current value. */
-  #vector: VectorClock = {};
+  #vector: Record<string, number> = {};
+  /** Whether `#vector` has been handed out, so that a change needs a copy. A run of messages then costs only one. */
+  #isShared = false;
   #own: number;
   #seq = 0;
   #isPruned = false;
@@ -77,7 +79,8 @@ export class Tracer {
 
   /** The vector clock of this node. */
   get clock(): VectorClock {
-    if ((this.#vector[this.#node] ?? 0) !== this.#own) this.#vector = { ...this.#vector, [this.#node]: this.#own };
+    if ((this.#vector[this.#node] ?? 0) !== this.#own) this.#set(this.#node, this.#own);
+    this.#isShared = true;
     return this.#vector;
   }
 
@@ -91,14 +94,17 @@ export class Tracer {
    * With `from`, the clock may be pruned.
    */
   receive(stamp: VectorClock, from?: Address): void {
-    const pruned = from && this.pruner.prune(this.clock, this.#time.now());
+    const pruned = from && this.pruner.prune(this.#vector, this.#time.now());
     if (pruned) {
       this.#vector = pruned;
       this.#isPruned = true;
       this.record(PRUNED);
     }
-    const { clock } = this;
-    this.#vector = vectorMerge(clock, from && this.#isPruned ? this.pruner.admit(clock, stamp, nodeOf(from)) : stamp);
+    const admitted = from && this.#isPruned ? this.pruner.admit(this.clock, stamp, nodeOf(from)) : stamp;
+    for (const node in admitted) {
+      const count = admitted[node] ?? 0;
+      if (node !== this.#node && count > (this.#vector[node] ?? 0)) this.#set(node, count);
+    }
     this.#own++;
   }
 
@@ -115,6 +121,12 @@ export class Tracer {
   complete(): void {
     this.#records.complete();
     this.subscribed$.complete();
+  }
+
+  #set(node: string, count: number): void {
+    if (this.#isShared) this.#vector = { ...this.#vector };
+    this.#isShared = false;
+    this.#vector[node] = count;
   }
 
   #stamp(seq: number): TraceBase {

@@ -35,4 +35,4 @@ export interface Link {
 }
 
 /** Where the tickets or attempts of a link begin. All values have the same size on the wire, so runs repeat. */
-export const randomOrigin = (): number => 2 ** 30 + (randomSeed() >>> 1);
+export const randomOrigin = (): number => 2 ** 16 + (randomSeed() >>> 2);

@@ -48,6 +48,8 @@ export class OutgoingSession {
   readonly #chart: ChartRunner<SenderContext, ToSender | SenderRequest>;
   #buffer = new SendBuffer();
   #isDue = false;
+  /** The time of the first message that the chart has not got yet. */
+  #turnAt = 0;
   /** The detail for the end that this node has asked for. */
   #cause = '';
   /** The last message of the receiver. */
@@ -92,7 +94,8 @@ export class OutgoingSession {
     }
     // A transport of the app may read the message, and the app may have reused it by then.
     envelope.message = { ...envelope.message };
-    const message = { envelope, bytes: envelope[ENCODED], sentAt: link.clock.now(), isGivenUp: false };
+    if (!this.#isDue) this.#turnAt = link.clock.now();
+    const message = { envelope, bytes: envelope[ENCODED], sentAt: this.#turnAt, isGivenUp: false };
     this.#buffer.push(message);
     deliveryOf(envelope)?.held({ withdrawn: () => this.#giveUp(message, 'unreachable', WITHDRAWN) });
     if (isBarrier) this.#barrier = { number: this.#buffer.last, behind: this.#barrier?.behind ?? [] };

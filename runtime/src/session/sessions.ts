@@ -192,7 +192,7 @@ export class Sessions {
       peer: to,
       clock,
       lose,
-      wrap: (message, facts) => ({ id, from, to, message: { ...message, ...facts, life, run: this.#run }, clock: {} }),
+      wrap: (message, facts) => ({ id, from, to, message: Object.assign({ life, run: this.#run }, message, facts), clock: {} }),
       transmit: (envelope) => transport.send(envelope),
     };
     const outgoing = new OutgoingSession(link);
