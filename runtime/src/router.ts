@@ -64,6 +64,8 @@ export class MessageRouter {
   readonly #parts: RouterParts;
   /** The actor names of recent local addresses, so that an address is not split and hashed for each message. */
   readonly #names = new Map<Address, string>();
+  /** An actor whose mailbox the last message from another node has filled. */
+  #filled: Cell | undefined;
   readonly #allows: ReturnType<typeof readRules> | undefined;
 
   constructor(parts: RouterParts) {
@@ -178,7 +180,7 @@ export class MessageRouter {
 
   /**
    * Handles a message from another node. The transport has verified `from`, but the message is untrusted.
-   * Returns its receiver if that has no more room.
+   * Returns a receiver that has no more room. A publication may have several.
    */
   #receive(envelope: Envelope): Cell | undefined {
     const { tracer, control, asks, reporter, cells, resumed } = this.#parts;
@@ -192,19 +194,19 @@ export class MessageRouter {
       return void this.#refuse(envelope, 'forbidden', refusal, refusal.message);
     }
     tracer.receive(envelope.clock, from);
+    this.#filled = undefined;
     const actor = actorOf(to);
     if (actor === SYSTEM_ACTOR && actorOf(from) === SYSTEM_ACTOR) {
       // The node's services answer at once, and the trace must show the cause before its effects.
       tracer.record({ type: 'deliver', id, from, to, message: message.type });
-      if (control(envelope)) return undefined;
+      if (control(envelope)) return this.#filled;
     }
-    const cell = cells.get(actor);
     // A node that starts from a snapshot keeps the messages for actors that do not run yet.
-    const gap = envelope.nth !== undefined && (cell || resumed) && this.gaps.check(actor, envelope);
+    const gap = envelope.nth !== undefined && (cells.has(actor) || resumed) && this.gaps.check(actor, envelope);
     if (gap) return void this.#refuse(envelope, 'invalid-message', gap, gap.message);
     this.deliver(envelope);
     this.arrived?.(envelope);
-    return cell?.isFull ? cell : undefined;
+    return this.#filled;
   }
 
   /** Delivers to a newly spawned actor the messages that were in flight to it in the snapshot. */
@@ -249,7 +251,8 @@ export class MessageRouter {
       if (tracer.watched) tracer.record({ type: 'deliver', id: tracer.idOf(id), from, to, message: message.type });
       const refused = cell?.post(entry);
       if (refused) this.#refuse(refused, 'mailbox-full', mailboxFull(to));
-      else if (cell?.isFull && nodeOf(from) === this.#parts.node) cells.get(actorOf(from))?.waitFor(cell);
+      else if (cell?.isFull && nodeOf(from) !== this.#parts.node) this.#filled = cell;
+      else if (cell?.isFull) cells.get(actorOf(from))?.waitFor(cell);
     } else if (!this.#parts.resumed?.keep(entry)) this.#refuse(entry, 'dead-letter', actorUnknownError(to));
   }
 

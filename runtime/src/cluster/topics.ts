@@ -12,8 +12,8 @@ export interface Publication<TMessage extends Message = Message> {
 }
 
 /**
- * Publish/subscribe across all nodes, at most once. A message is lost for a subscriber if its subscription is not yet
- * known to the publishing node, or if the connection breaks. Messages from one node to one subscriber arrive in order.
+ * Publish/subscribe across all nodes. Messages from one node to one subscriber arrive once and in order, until their
+ * session ends. A subscriber misses those that were published before its subscription was known to that node.
  */
 export interface Topics {
   /**
