@@ -30,6 +30,9 @@ const WINDOW_BYTES = 4 * MIB;
 /** A session ends when its receiver has confirmed nothing for this long, unless it only lacks room. */
 const TIMEOUT_MS = 60_000;
 
+/** A shorter stall is not worth a step. */
+const PATIENT_MS = 5_000;
+
 const RESOLVED = Promise.resolve();
 
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
@@ -123,6 +126,11 @@ export class OutgoingSession {
 
   probe(): void {
     this.#chart.take({ type: 'session.probe' });
+  }
+
+  /** Must be called when a message of the receiver is delivered. On a slow link, its Acks wait behind such messages. */
+  extend(): void {
+    if (this.#chart.context.stalledMs > PATIENT_MS) this.#chart.take({ type: 'session.extend' });
   }
 
   receive(message: ToSender & SenderFacts): void {

@@ -192,13 +192,23 @@ export class Sessions {
       peer: to,
       clock,
       lose,
-      wrap: (message, facts) => ({ id, from, to, message: Object.assign({ life, run: this.#run }, message, facts), clock: {} }),
+      wrap: (message, facts) => ({
+        id,
+        from,
+        to,
+        message: Object.assign({ life, run: this.#run }, message, facts),
+        clock: {},
+      }),
       transmit: (envelope) => transport.send(envelope),
     };
     const outgoing = new OutgoingSession(link);
+    const take: Deliver = (envelope) => {
+      outgoing.extend();
+      return deliver(envelope);
+    };
     const peer = {
       outgoing,
-      incoming: new IncomingSession(link, deliver, this.#knownSince),
+      incoming: new IncomingSession(link, take, this.#knownSince),
       isUsed: true,
       toldLoss: 0,
     };

@@ -58,14 +58,16 @@ describe.each(['listed', 'on demand'])('with peers %s, at 1 Mbit/s', (kind) => {
     }),
   );
 
-  it.each(['a', 'b', 'a and b'])('a transfer fails within 7 seconds when the bytes of %s get lost', (cut) =>
+  it.each(['a', 'b', 'a and b'])('a connection ends within 7 seconds when the bytes of %s get lost', (cut) =>
     runScenario(SLOW_LINKS, async (world) => {
       const { a, b } = await pair(world);
-      const failure = a.system.ask('sink@b', put(4_000_000), { timeoutMs: 17_000 }).catch((error) => error);
+      const failure = a.system.ask('sink@b', put(4_000_000), { timeoutMs: 100_000 }).catch((error) => error);
       b.system.send('sink@a', put(4_000_000));
       await world.sleep(10_000);
       expect(a.transport.stats().dropped).toEqual({});
       world.network.cut((from) => cut.split(' ').includes(from));
+      await world.sleep(7_000);
+      expect(a.transport.stats().dropped.unreachable).toBeGreaterThan(0);
       expect(await failure).toMatchObject({ code: 'MESSAGE_UNDELIVERED', definite: false });
     }),
   );
@@ -101,16 +103,17 @@ it('a request that times out in a wrapper of the transport is never sent', async
   const clock = createVirtualClock();
   const network = createMemoryNetwork();
   const transport = createFaultyTransport(network.transport(), { clock });
-  transport.setFaults({ groups: [], links: [{ kind: 'delay', addMs: [500, 500] }] });
   const a = await createSystem({ node: 'a', transport, clock });
   const b = await createSystem({ node: 'b', transport: network.transport(), clock });
   onTestFinished(async () => void (await Promise.all([a.kill(), b.kill()])));
   const seen = await sink(b);
+  await a.ask('sink@b', { type: 'Hello' });
+  transport.setFaults({ groups: [], links: [{ kind: 'delay', addMs: [500, 500] }] });
   const asks = Promise.allSettled([
     a.ask('sink@b', { type: 'Charge' }, { timeoutMs: 100 }),
     a.ask('sink@b', { type: 'Last' }),
   ]);
-  await clock.advance(1_000);
+  await clock.advance(2_000);
   await asks;
-  expect(seen).toEqual(['Last']);
+  expect(seen).toEqual(['Hello', 'Last']);
 });

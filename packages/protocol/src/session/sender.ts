@@ -40,10 +40,14 @@ export interface SenderInput extends HostInput<Pick<SenderContext, 'attempt'>> {
   readonly origin?: number;
 }
 
-/** The host's requests: to send `count` more messages, to ask for an Ack now, and to end the session. */
+/**
+ * The host's requests: to send `count` more messages, to ask for an Ack now, to be patient because the Acks may be
+ * behind the peer's own messages, and to end the session.
+ */
 export type SenderRequest =
   | { readonly type: 'session.send'; readonly count: number }
   | { readonly type: 'session.probe' }
+  | { readonly type: 'session.extend' }
   | { readonly type: 'session.end' };
 
 /** Emitted when a session ends. The messages after `acked` may or may not have been delivered. */
@@ -106,6 +110,8 @@ const actions = {
   })),
   // Pauses are added up and not read from a clock, so that a process that was stopped does not blame its peer.
   wait: act((sender) => ({ change: { stalledMs: sender.stalledMs + pauseOf(sender) } })),
+  // A window of one means that the same message is lost again and again, which patience does not cure.
+  extend: act(({ window }) => (window > 1 ? { change: { stalledMs: 0 } } : {})),
   sendClose: act(({ peer, ticket }) => ({ send: { to: peer, message: { type: 'session.Close', ticket } } })),
   tellEnded: act(() => ({ emit: { type: 'ended', by: 'host' } })),
   tellTimedOut: act(() => ({ emit: { type: 'ended', by: 'timeout' } })),
@@ -162,6 +168,7 @@ const machine = setup({ types, guards, actions, delays: { pause: delay(pauseOf) 
         'session.Ack': { guard: 'isOfSession', actions: ['confirm', 'goBack', 'transmit'] },
         'session.Reset': { guard: 'isOfSession', target: 'closed', actions: 'tellReset' },
         'session.probe': { actions: 'sendProbe' },
+        'session.extend': { actions: 'extend' },
         'session.end': { target: 'closed', actions: ['sendClose', 'tellEnded'] },
       },
       initial: 'waiting',

@@ -157,6 +157,9 @@ export class RealNodes {
 
   async #startNode(node: string): Promise<void> {
     const system = await this.#nodes.start(node, { clock: this.#clockOf(node), seed: 1 + this.#down.size });
+    // A check may lose any message, as the end of a session does. So the moves act on the messages themselves.
+    const { sessions } = (system as unknown as { post: { sessions: Record<'send' | 'bypass', unknown> } }).post;
+    sessions.send = sessions.bypass;
     for (const member of this.#plan.members)
       if (nodeOf(member.name) === node)
         this.#handles.set(member.name, await this.#settled(this.#spawn(system, member)));
