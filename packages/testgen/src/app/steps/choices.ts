@@ -28,10 +28,10 @@ import {
   typesUnhandled,
 } from '../../world/unhandled.ts';
 import { addOverhead, OVERHEAD } from '../../world/work.ts';
-import type { LazySubjectState } from '../../world/world.ts';
 import type { App } from '../model/app.ts';
 import { type AppMember, activeActorsOf, parentIn } from '../model/member.ts';
 import { type AppState, awaitsEffect } from '../model/state.ts';
+import type { ActorInState } from './actor-in-state.ts';
 import { advancesCallback, assumptionOf, canSendNow, hasCases, ordersOf, withLiteralFields } from './callbacks.ts';
 import { canFail, withPlainRejection } from './failing-actors.ts';
 import { whyKeptBack } from './only-after.ts';
@@ -175,15 +175,6 @@ function canSend(callback: () => unknown): boolean {
     (each) => each.type !== 'Property' || each.computed || propertyKeyName(each.key) === 'sendBack',
   );
   return getsSender || summaryOf(callback).sends.size > 0;
-}
-
-/** An active actor in one state. */
-export interface ActorInState {
-  readonly app: App;
-  readonly state: AppState;
-  readonly member: AppMember;
-  readonly world: LazySubjectState;
-  readonly actor: PureActorState;
 }
 
 function stepsOfActor(at: ActorInState): readonly AppStep[] {

@@ -6,7 +6,8 @@ import { typesTaken } from '../../world/unhandled.ts';
 import type { App } from '../model/app.ts';
 import { activeActorsOf, parentIn } from '../model/member.ts';
 import type { AppState } from '../model/state.ts';
-import { type ActorInState, allChoices, eventsFor, placeStep, variantsOf } from './choices.ts';
+import type { ActorInState } from './actor-in-state.ts';
+import { allChoices, eventsFor, placeStep, variantsOf } from './choices.ts';
 import { whyKeptBack } from './only-after.ts';
 
 /** Lists the steps of the search, and then those that an active state handles although the search omits them. */

@@ -2,8 +2,8 @@ import { parentOf, pathOf, systemActorKindOf } from '@synod/statechart/internal'
 import { SYSTEM_EVENT_TYPES, sendingKindOf, systemEventsOf } from '../../payloads/system-actors.ts';
 import type { AppStep } from '../../steps/app-step.ts';
 import { asRecord } from '../../values/as-record.ts';
+import type { ActorInState } from './actor-in-state.ts';
 import { canSendNow, hasCases } from './callbacks.ts';
-import type { ActorInState } from './choices.ts';
 import { hasErrorHandler } from './failing-actors.ts';
 import { titleOfActor } from './step-payload.ts';
 
