@@ -41,7 +41,7 @@ export const mistakes: readonly Mistake[] = [
   },
   {
     mistake: 'a holder ignores the drift of clocks',
-    firstSeed: 119,
+    firstSeed: 170,
     violates: 'one holder',
     inject: () => vi.spyOn(times, 'leaseEndOf').mockImplementation(({ leaseMs }, requestedAt) => requestedAt + leaseMs),
   },
