@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { type Address, type Message, sendToActor } from '@synod/protocol';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assign, createActor, createMachine, sendTo } from 'xstate';
+import { type AnyEventObject, assign, createActor, createMachine, sendTo } from 'xstate';
 import { createMemoryStorage } from '../src/index.ts';
 import { Mailbox, type MailboxEntry } from '../src/mailbox.ts';
 import { counter, crashable, ofType, traced } from './support.ts';
@@ -36,7 +36,11 @@ describe('a full mailbox', () => {
   const tripling = (to: Address) =>
     createMachine({
       on: {
-        N: { actions: range(3).map((at) => sendToActor(to, ({ event }) => ({ type: 'N', n: 3 * event.n + at }))) },
+        N: {
+          actions: range(3).map((at) =>
+            sendToActor(to, ({ event }) => ({ type: 'N', n: 3 * (event as AnyEventObject).n + at })),
+          ),
+        },
       },
     });
 
@@ -98,7 +102,7 @@ describe('a full mailbox', () => {
     const { system, log } = await crashable();
     let leaves = 0;
     const splitting = (to: Address) => {
-      const half = sendToActor(to, ({ event }) => ({ type: 'N', n: event.n - 1 }));
+      const half = sendToActor(to, ({ event }) => ({ type: 'N', n: (event as AnyEventObject).n - 1 }));
       return createMachine({
         on: { N: [{ guard: ({ event }) => event.n > 0, actions: [half, half] }, { actions: () => leaves++ }] },
       });

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { createMachine, fromPromise, setup, spawnChild } from 'xstate';
-import type { Entities, EntitiesOptions, HistoryRecord } from '../src/index.ts';
+import type { Entities, EntitiesApi, EntitiesOptions, HistoryRecord } from '../src/index.ts';
 import { sendToEntity } from '../src/index.ts';
 import { observeEntities } from '../src/observe/index.ts';
 import { range, TestInstances } from './instances.ts';
@@ -287,7 +287,7 @@ it.each(['atomic', 'final'] as const)(
   async (type) => {
     const paid = { type, entry: sendToEntity('acount', '1', { type: 'CREDIT' }, { input: {} }) };
     const machine = createMachine({ id: 'order', initial: 'cart', states: { cart: { on: { PAY: 'paid' } }, paid } });
-    const orders: Entities = (await test.open('a', machine)) as never;
+    const orders: EntitiesApi = (await test.open('a', machine)) as never;
     await create(orders);
     await test.settle(orders.get('1').send({ type: 'PAY' }));
     await test.clock.advance(120_000);

@@ -15,7 +15,7 @@ function alone() {
     defer: () => undefined,
     note: (_, code) => notes.push(code),
   });
-  const host = { node: 'n1', self: address('system', 'n1'), facts, isAlive: () => true };
+  const host = { node: 'n1', self: address('system', 'n1'), facts, isAlive: () => true, isParked: () => false };
   const topics = new FactTopics({ ...host, publish: () => undefined, send: () => undefined });
   return { notes, facts, registry: new FactRegistry(host), topics };
 }
