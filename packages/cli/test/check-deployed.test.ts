@@ -37,7 +37,7 @@ it.each([
     { address: 's@a', persist },
     { address, machine: receiver, persist: true },
   ];
-  expect(await logsOf(sender, address, { deploy, crashes: 0, drops: 0, ...faults })).toBe(logs);
+  expect(await logsOf(sender, address, { deploy, outside: [], crashes: 0, drops: 0, ...faults })).toBe(logs);
 });
 
 it('delivers the messages of entities once and in order, or tells the sender', async () => {
@@ -54,7 +54,7 @@ it('delivers the messages of entities once and in order, or tells the sender', a
     { entity: 's', id: '1' },
     { entity: 'r', machine: receiver },
   ];
-  expect(await logsOf(sender, 'r/1', { deploy })).toBe('1 12');
+  expect(await logsOf(sender, 'r/1', { deploy, outside: [] })).toBe('1 12');
   expect(await logsOf(sender, 's/1', { deploy })).toBe('ENTITY_NOT_FOUND');
 });
 
@@ -84,7 +84,7 @@ it.each([
     { entity: 's', id: '1' },
     { entity: 'r', machine },
   ];
-  expect(await logsOf(sender, 's/1', { deploy, ...(handled === 'entity.*' && { outside: [] }) })).toBe(logs);
+  expect(await logsOf(sender, 's/1', { deploy, outside: [] })).toBe(logs);
 });
 
 it.each([

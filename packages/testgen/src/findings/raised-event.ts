@@ -14,9 +14,10 @@ export async function findRaisedEvents(app: App, { failures }: AppResult): Promi
   const { machine, options } = app;
   const { seeds: _, ...others } = options;
   const members = [...app.members.values()];
+  const remote = app.roots.flatMap(machineAndDescendants).flatMap((each) => sentEventTypesOf(each).remote);
   const raised = members.flatMap(({ machine: root, outside }) => {
     const ofChildren = machineAndDescendants(root).flatMap((each) => (each === root ? [] : sentEventTypesOf(each).up));
-    return [...new Set([...sentEventTypesOf(root).self, ...ofChildren])].filter(
+    return [...new Set([...sentEventTypesOf(root).self, ...ofChildren, ...remote])].filter(
       (type) => outside.withheld.has(type) && !callbackEventTypesOf(root).includes(type),
     );
   });

@@ -1,6 +1,7 @@
 /** @module-tag slow */
 
 // biome-ignore-all lint/suspicious/noExplicitAny: the machines are written as in JavaScript
+import { sendToActor } from '@synod/protocol';
 import { describe, expect, it } from 'vitest';
 import { type AnyStateMachine, assign, createMachine, fromObservable, raise, sendParent } from 'xstate';
 import { searchLoadedMachine } from '../../src/findings/findings.ts';
@@ -150,6 +151,20 @@ describe('the verdict is unknown', () => {
     expect((await searchMachine(machine, { properties, seeds: { from: 1, to: 3 } })).verdict).toBe('unknown');
     expect((await searchMachine(machine, { properties, outside: ['PAY'] })).verdict).toBe('holds');
     expect((await searchMachine(machine, { properties, outside: ['PAY', 'CANCEL'] })).verdict).toBe('violated');
+  });
+
+  it('if a rule needs an outside event that a deployed machine sends too', async () => {
+    const sender = machineOf({
+      a: { on: { GO: { target: 'b', actions: sendToActor('order@b', { type: 'CANCEL' }) } } },
+      b: {},
+    });
+    const machine = machineOf({ cart: { on: { CANCEL: 'gone' } }, gone: {} });
+    const deploy = [{ address: 'order@b' }, { address: 'desk@a', machine: sender }];
+    const asked = always((state) => !state.matches('gone') || state.machines['desk@a'].matches('b'));
+    expect(await searchMachine(machine, { properties: asked, deploy, crashes: 0 })).toMatchObject({
+      failures: [],
+      doubts: [{ kind: 'guess' }],
+    });
   });
 
   it('also in random runs with such an event, until the cases name it', async () => {
