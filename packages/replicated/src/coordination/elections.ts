@@ -151,6 +151,8 @@ export class Elections {
     if (!isDone && stop.aborted && !retry) warn(jobAbortedWarning(name));
     if (isDone && !retry) return { value: (await this.#record(lease, call)) ? value : undefined };
     await this.#release(lease, isDone ? wallTimeOf(clock) : null);
+    // The caller of a job with a result would take undefined for a run on another node.
+    if (!retry && isResult(value)) callerSignal?.throwIfAborted();
     return { value: undefined };
   }
 

@@ -119,7 +119,10 @@ describe('an election', () => {
     expect(runs).toHaveLength(1);
   });
 
-  it("is aborted by its caller's signal", async () => {
+  it.for([
+    ['left', { reason: new Error('enough') }],
+    [undefined, { status: 'fulfilled', value: undefined }],
+  ] as const)("is aborted by its caller's signal, and returns %s", async ([result, outcome]) => {
     const world = new LeaseTestCluster();
     const a = world.node('a').coordinator;
     const b = world.node('b').coordinator;
@@ -134,9 +137,9 @@ describe('an election', () => {
     await expect(calls[1]).rejects.toThrow('enough');
     controllers[0]?.abort(new Error('enough'));
     expect(runs[0]?.signal.aborted).toBe(true);
-    runs[0]?.end('left');
+    runs[0]?.end(result);
     await world.clock.advance(10);
-    expect(await settled).toMatchObject([{ value: undefined }, { status: 'rejected' }]);
+    expect(await settled).toMatchObject([outcome, { status: 'rejected' }]);
     expect(world.state.held.size).toBe(0);
   });
 
