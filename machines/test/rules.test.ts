@@ -10,8 +10,11 @@ import type { AnyStateMachine } from 'xstate';
 
 const folder = fileURLToPath(new URL('../src/', import.meta.url));
 const isSource = (file: string) => file.endsWith('.ts') && !/(^|\/)test\/|mutants\.ts$/.test(file);
+/** The runtime runs the charts of a session, so they are in a package that it can import. */
+const SESSION = '../../packages/protocol/src/session';
 const sources = new Map(
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .concat(readdirSync(join(folder, SESSION)).map((file) => join(SESSION, file)))
     .filter(isSource)
     .map((file) => [file, readFileSync(join(folder, file), 'utf8')]),
 );
