@@ -51,7 +51,7 @@ describe('an error of the machine', () => {
     expect(err).not.toMatch(INTERNAL_ID);
   });
 
-  it.each([['broken'], ['search', '--cases', `${MODULE}#cases`]])(
+  it.each([['broken'], ['search', '--cases', `${MODULE}#realValues`]])(
     'is not blamed on invented values if the run of %s has none',
     async (name, ...flags) => {
       expect((await generate(name, ...flags)).errors).toEqual([expect.not.stringContaining('invented')]);

@@ -50,6 +50,8 @@ describe.each(releasesFrom('0.7.0'))('the files of cases that $version wrote', (
     const directory = await projectOf(release);
     const { notes } = JSON.parse(await outputOf(`check ${module} --strict --json`, directory));
     expect(notes).toContain(`The cases come from ${cases}.`);
+    const { coverage } = JSON.parse(await outputOf(`generate ${module} --out ${test} --json`, directory));
+    expect(coverage.transitions.covered).toBe(coverage.transitions.total);
     await outputOf(`generate ${module} --out ${test} --check`, directory);
   });
 
