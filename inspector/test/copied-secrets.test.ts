@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { assign, createMachine, fromPromise, toPromise } from 'xstate';
+import { assign, createMachine, fromPromise, spawnChild, toPromise } from 'xstate';
 import { observeApp } from './support/observed-app.ts';
 
 const form = createMachine({
@@ -54,7 +54,6 @@ it.each([
   ['password', 'confirm'],
   ['iban', 'repeat'],
 ])('the error of a later step loses a quoted %s that the context also has as %s', async (name, copy) => {
-  // The process remembers the texts of errors, so each case needs its own value.
   const value = crypto.randomUUID();
   const fail = () => {
     throw new Error(`rejected ${value}`);
@@ -65,4 +64,67 @@ it.each([
   actor.send({ type: 'FAIL' });
   await expect.poll(() => last('crash')?.reason).toBe('rejected (secret)');
   expect(JSON.stringify(records)).not.toContain(value);
+});
+
+const PASSWORD = 'plum-kettle-orbit';
+const keeper = createMachine({ context: ({ input }) => input as object });
+const keep = { KEEP: { actions: assign(({ event }) => event.fields) } };
+
+it.each([
+  ['a nested password', { account: { password: PASSWORD } }, PASSWORD, {}],
+  ['a short one', { account: { password: 'hunter2' } }, 'hunter2', {}],
+  ['a number', { card: { pin: 86420975 } }, 86420975, {}],
+  ['one beyond the limits', { users: [...Array(1_500).fill({}), { password: 'hunter2' }] }, 'hunter2', {}],
+  ['one under a filter', { account: { password: 'hunter2' } }, 'hunter2', { filter: () => true }],
+  ['a part of a hidden object', { form: { iban: 'GB33-X' } }, 'GB33-X', { redact: ['form'] }],
+])('%s is hidden where a child or a promise gets it under another name', async (_, context, word, options) => {
+  const actions = [keeper, fromPromise(async ({ input }) => input)].map((src) => spawnChild(src, { input: { word } }));
+  const { actor, records } = observeApp(createMachine({ context, on: { GO: { actions } } } as never), options);
+  actor.send({ type: 'GO' });
+  await expect.poll(() => records.some(({ type }) => type === 'stop')).toBe(true);
+  expect(records.filter(({ type }) => type === 'spawn').slice(1)).toMatchObject([
+    { context: { word: '(secret)' } },
+    { context: { input: { word: '(secret)' } } },
+  ]);
+  expect(JSON.stringify(records)).not.toContain(String(word));
+});
+
+it('a long secret stays hidden after it is cleared, also within texts and keys', () => {
+  const { actor, records, last } = observeApp(createMachine({ context: {}, on: keep } as never));
+  for (const password of [PASSWORD.slice(0, 9), PASSWORD, '']) actor.send({ type: 'KEEP', fields: { password } });
+  actor.send({ type: 'KEEP', fields: { note: `was ${PASSWORD}!`, seen: { [PASSWORD]: 1 } } });
+  expect(last('transition').changed).toEqual({ note: 'was (secret)!', seen: { '(secret) #1': 1 } });
+  expect(JSON.stringify(records)).not.toContain('plum');
+});
+
+it.each(['a', '1', 'admin', 'password'])('the password %j hides only equal texts, while it is held', (password) => {
+  const { actor, last } = observeApp(createMachine({ context: { login: { password, pin: 1 } }, on: keep } as never));
+  const ordinary = { title: 'a banana for admin 1', count: 1, passwordShown: true };
+  actor.send({ type: 'KEEP', fields: { ...ordinary, copy: password } });
+  expect(last('transition').changed).toEqual({ ...ordinary, copy: '(secret)' });
+  actor.send({ type: 'KEEP', fields: { login: null } });
+  actor.send({ type: 'KEEP', fields: { role: password } });
+  expect(last('transition').changed).toEqual({ role: password });
+});
+
+it("the parent's values are read once, however many children start", () => {
+  const readsFor = (length: number) => {
+    let reads = 0;
+    const rows = Array.from({ length }, (_, id) => ({ id }));
+    const actions = rows.map((input) => spawnChild(keeper, { input }));
+    const machine = createMachine({ context: { rows }, on: { GO: { actions } } } as never);
+    const { actor, last } = observeApp(machine, { redact: () => void reads++ });
+    actor.send({ type: 'GO' });
+    expect(last('spawn').startedWith).toEqual({ id: length - 1 });
+    return reads;
+  };
+  expect(readsFor(80)).toBeLessThan(4.5 * readsFor(20));
+});
+
+it('a held secret outlasts any number of others, of which only the latest are kept', () => {
+  const { actor, last } = observeApp(createMachine({ context: { password: PASSWORD }, on: keep } as never));
+  const tokenOf = (at: number) => `${at}`.padEnd(1_000, '-');
+  for (let at = 0; at < 500; at++) actor.send({ type: 'USE', token: tokenOf(at) });
+  actor.send({ type: 'KEEP', fields: { all: [PASSWORD, tokenOf(0), tokenOf(400)] } });
+  expect(last('transition').changed).toEqual({ all: ['(secret)', tokenOf(0), '(secret)'] });
 });

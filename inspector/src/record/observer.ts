@@ -28,9 +28,9 @@ import { currentLoad } from './module-load.ts';
 import { type RecordingOptions, untracked } from './options.ts';
 import { outerNamesOf } from './outer-names.ts';
 import { withPassedValue } from './passed-values.ts';
-import { withoutCopiedSecrets } from './record-encoder.ts';
 import { RecordFilter } from './record-filter.ts';
 import { AppRecorder } from './recorder.ts';
+import { SeenSecrets } from './seen-secrets.ts';
 import { callerOf } from './stack.ts';
 import { actingActor, afterSteps, latestDraws, noteOutput, type StepDraws, watchDraws } from './step-draws.ts';
 import { StepMarks } from './step-marks.ts';
@@ -56,7 +56,7 @@ export class AppObserver {
   readonly #omitted: KeptValues;
   readonly #marks = new StepMarks();
   readonly #changes = new WeakMap<ActorLike, ContextChanges>();
-  readonly #received = new WeakMap<ActorLike, EventObject>();
+  readonly #secrets = new SeenSecrets();
   /** Settings can refer to actors, so only their system keeps them alive. */
   readonly #byAddress = new Map<string | undefined, Held<Settings> | undefined>();
   readonly #actorAt = new Map<string, Held<ActorLike>>();
@@ -66,7 +66,7 @@ export class AppObserver {
   readonly #refused = new WeakSet<object>();
   readonly #references = new ActorReferences((actor) => this.#actors.addressOf(actor));
   #listener: ((record: TraceRecord) => void) | undefined;
-  #pending = new StepRecords();
+  #pending = new StepRecords(this.#secrets);
   #isInspecting = false;
   /** Whether a promise has resolved. Its records wait for its parent's step, which may hide the result. */
   #awaitsParent = false;
@@ -194,20 +194,13 @@ export class AppObserver {
       const [unmarked, withSender] = this.#marks.take(event, this.#actorAt.get(Object(event).actor)?.deref());
       const drawn = this.#withWatchedActions(this.#withDraws(unmarked));
       const encode = () => {
-        const actor = this.#actorAt.get(event.type === 'send' ? event.from : Object(event).actor)?.deref();
-        const whole = actor
-          ? withoutCopiedSecrets(
-              withPassedValue(drawn, actor as AnyActor, options),
-              actor as AnyActor,
-              this.#received.get(actor),
-              options,
-            )
-          : drawn;
-        if (actor && event.type === 'receive') this.#received.set(actor, event.event);
-        if (['receive', 'send', 'emit'].includes(event.type)) this.#pending.noteContexts(actor as AnyActor, options);
-        const encoding = { ...options, referTo: this.#references.to };
+        const owner = event.type === 'send' ? event.from : event.type === 'drop' ? event.to : Object(event).actor;
+        const actor = this.#actorAt.get(owner)?.deref() as AnyActor | undefined;
+        const whole = actor ? withPassedValue(drawn, actor, options) : drawn;
+        if (actor) this.#secrets.receive(whole, actor, options);
+        const encoding = { referTo: this.#references.to, ...options };
         for (const kept of settings?.filter?.apply(whole) ?? [whole]) {
-          const encoded = this.#pending.encode(markInexact(kept, options), encoding, this.#omitted.keep);
+          const encoded = this.#pending.encode(markInexact(kept, options), actor, encoding, this.#omitted.keep);
           const marked = kept === whole ? () => withSender(encoded(), this.#recorder.nextSeq) : encoded;
           this.#pending.publishers.push(() => this.#publish(marked, options, kept.type));
         }
@@ -244,7 +237,7 @@ export class AppObserver {
   #flush(): void {
     this.#references.settle();
     const { publishers } = this.#pending;
-    [this.#pending, this.#awaitsParent] = [new StepRecords(), false];
+    [this.#pending, this.#awaitsParent] = [new StepRecords(this.#secrets), false];
     for (const publish of publishers) publish();
   }
 

@@ -1,8 +1,9 @@
 import { assert } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
-import { type SecretCopies, SecretPolicy } from '@synod/protocol/internal/secrets';
+import { SecretPolicy } from '@synod/protocol/internal/secrets';
 import type { ActorReference } from '@synod/protocol/internal/trace';
 import type { AnyEventObject } from 'xstate';
+import type { NoteSecret, RecordSecrets } from './record-secrets.ts';
 
 /** How much of a value a record holds. The page loads the rest on demand, while the app still has it. */
 export interface ValueLimits {
@@ -41,8 +42,11 @@ export interface RecordingOptions {
 }
 
 export type EncodingOptions = RecordingOptions & {
-  /** The hidden values of the current step. An encoder adds those that it hides, and hides their copies. */
-  readonly copies?: SecretCopies;
+  /** The secrets that were seen. An encoder hides their copies. */
+  readonly secrets?: RecordSecrets;
+  readonly noteSecret?: NoteSecret;
+  /** An encoder adds the texts, keys and numbers that it shows, which may turn out to be secret later in the step. */
+  readonly shownTexts?: (string | number | bigint)[];
   /** An encoder adds the names of the fields that hold a hidden value which is not a text. */
   readonly nonTextFields?: Set<string>;
   /** Returns a reference with the actor's name. */

@@ -1,12 +1,10 @@
-import { SECRET_PLACEHOLDER, SecretCopies } from '@synod/protocol/internal/secrets';
+import { SECRET_PLACEHOLDER } from '@synod/protocol/internal/secrets';
 import type { IdleActionRecord, TracedGuard, TraceEvent } from '@synod/protocol/internal/trace';
 import { isError } from '@synod/statechart/internal';
-import type { AnyActor, EventObject } from 'xstate';
+import type { EventObject } from 'xstate';
 import { withoutCodeSecrets, withoutLiterals } from './code-secrets.ts';
 import type { RawRead } from './guard-reads.ts';
-import { type EncodingOptions, policyOf, type RecordingOptions } from './options.ts';
-import { ownValue, readable } from './quiet-reads.ts';
-import { copyTestOf, noteQuotedSecrets, withoutSecrets } from './quoted-secrets.ts';
+import { type EncodingOptions, policyOf } from './options.ts';
 import { firstAppPosition } from './stack.ts';
 import { type KeepOmitted, LARGE_SCALE, ValueEncoder } from './value-encoder.ts';
 
@@ -24,48 +22,6 @@ export function encodeGuard(
   const code = each.code && withoutCodeSecrets(each.code, options, eventType);
   const readsSecret = JSON.stringify(reads ?? []).includes(SECRET_PLACEHOLDER);
   return { ...each, ...(reads && { reads }), ...(code && { code: readsSecret ? withoutLiterals(code) : code }) };
-}
-
-function errorsIn(record: TraceEvent): readonly unknown[] {
-  if (record.type === 'crash') return [record.reason, record.error];
-  const event = record.type === 'receive' ? record.event : record.type === 'send' && record.message;
-  const holder = readable((record.type === 'transition' ? record.changed : event) || {}, false) ?? {};
-  // A promise or an observable may fail with a value of any type.
-  const field = /^xstate\.\w+\.(reject|error)$/.test(event ? String(event.type) : '') ? 'data' : 'error';
-  return Object.keys(holder)
-    .map((key) => [key, ownValue(holder, key)] as const)
-    .flatMap(([key, value]) => (key === field || isError(value) ? [value] : []));
-}
-
-/**
- * The values from which a step can take a hidden one, and their encodings: its event, the inputs,
- * and the contexts above it.
- */
-function sourcesOf(actor: AnyActor, event: unknown, changed: unknown, options: RecordingOptions) {
-  const sources: [path: string[], value: unknown][] = [
-    [['event'], event],
-    [['context'], changed],
-  ];
-  for (let each: AnyActor | undefined = actor; each; each = each.options?.parent as AnyActor | undefined)
-    sources.push([[], { input: each.options?.input }], [['context'], each.getSnapshot?.()?.context]);
-  const copies = new SecretCopies();
-  const encode = () =>
-    sources.map(([path, value]) =>
-      new ValueEncoder({ ...options, copies }, () => '', path, LARGE_SCALE).fields(Object(value)),
-    );
-  const first = encode();
-  // A copy may come before its original, and must not make that count as public.
-  const encoded = copies.size > 0 ? encode() : first;
-  return [sources.map(([, value]) => value), encoded] as const;
-}
-
-/** Finds the hidden values that a record's errors quote, and removes the parameters of actions that copy one. */
-export function withoutCopiedSecrets(record: TraceEvent, actor: AnyActor, event: unknown, options: RecordingOptions) {
-  const errors = errorsIn(record);
-  if (errors.some(Boolean)) noteQuotedSecrets(errors, ...sourcesOf(actor, event, {}, options), options);
-  if (record.type !== 'transition' || !record.params) return record;
-  const isCopy = copyTestOf(...sourcesOf(actor, event, record.changed, options));
-  return { ...record, params: record.params.map((each) => (isCopy(each.params) ? { action: each.action } : each)) };
 }
 
 /** Replaces the app's values in a record with their encoding, so that the record is plain JSON. */
@@ -123,7 +79,7 @@ export function encodeAppValues(record: TraceEvent, options: EncodingOptions, ke
       const thrownAt =
         guards.find(({ threw }) => threw)?.definedAt ?? (isError(error) && firstAppPosition(String(error.stack)));
       const details = { ...fields({ error }, []), guards: guards.map(guard), ...(thrownAt && { thrownAt }) };
-      return { ...record, reason: withoutSecrets(reason, options), ...details };
+      return { ...record, reason: new ValueEncoder(options, keep, ['error']).text(reason), ...details };
     }
     default:
       return record;

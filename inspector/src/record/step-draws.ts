@@ -13,9 +13,9 @@ const MAX_DRAWS = 2_000;
 const MAX_BYTES = 64;
 
 /** A value, and the root of its path. */
-export type Rooted = readonly [root: string, value: unknown];
+type Rooted = readonly [root: string, value: unknown];
 
-export const encodeRooted = ([root, value]: Rooted, options: RecordingOptions) =>
+const encodeRooted = ([root, value]: Rooted, options: RecordingOptions) =>
   new ValueEncoder(options, () => '', [root], LARGE_SCALE).fields(Object(value));
 
 const realNow = (): number => withTapPaused(() => Date.now());
@@ -26,7 +26,7 @@ export class StepDraws implements DrawTap {
   /** The values that the step produced, each with the root of its path. A draw may be part of any. */
   readonly outputs: Rooted[] = [];
   /** The context and the event with which the step began. */
-  readonly sources: readonly Rooted[];
+  readonly #sources: readonly Rooted[];
   readonly #options: RecordingOptions;
   /** The hidden fields of `sources` at the first random draw. No draw of this step can be part of them. */
   #hiddenBefore: ReadonlySet<string | undefined> | undefined;
@@ -41,12 +41,12 @@ export class StepDraws implements DrawTap {
   #omitted: RecordedDraws['omitted'];
 
   constructor(sources: readonly Rooted[], options: RecordingOptions) {
-    this.sources = sources;
+    this.#sources = sources;
     this.#options = options;
   }
 
   #hiddenSources(): ReadonlySet<string | undefined> {
-    const find = () => this.sources.flatMap((each) => hiddenFieldsOf(each[1], encodeRooted(each, this.#options)));
+    const find = () => this.#sources.flatMap((each) => hiddenFieldsOf(each[1], encodeRooted(each, this.#options)));
     try {
       return new Set(withTapPaused(() => untracked(this.#options, find)).filter(Boolean));
     } catch {

@@ -1,56 +1,57 @@
 import type { TraceRecord } from '@synod/protocol';
-import { SecretCopies } from '@synod/protocol/internal/secrets';
 import type { TraceEvent } from '@synod/protocol/internal/trace';
 import type { AnyActor } from 'xstate';
 import { withTapPaused } from './draw-tap.ts';
-import { type EncodingOptions, policyOf, type RecordingOptions, untracked } from './options.ts';
-import { ownValue, readable } from './quiet-reads.ts';
+import { type EncodingOptions, policyOf, untracked } from './options.ts';
+import { errorsIn, passesValues, withoutCopies } from './passed-values.ts';
 import { encodeAppValues } from './record-encoder.ts';
+import { SecretSet } from './secret-set.ts';
+import type { SeenSecrets } from './seen-secrets.ts';
 import type { KeepOmitted } from './value-encoder.ts';
+import { leavesOf } from './value-leaves.ts';
 
-/** This many characters of a hidden text are sought in a record, which may have truncated the text. */
-const SOUGHT = 16;
-
-/** The records of one step. A copy of a hidden text is hidden in all of them, whichever came first. */
+/** The records of one step. A copy of a hidden value is hidden in all of them, whichever came first. */
 export class StepRecords {
-  readonly #copies = new SecretCopies();
+  readonly #seen: SeenSecrets;
+  readonly #secrets = new SecretSet();
   /** A function for each record, which publishes it. */
   readonly publishers: (() => void)[] = [];
 
-  /** Notes the hidden fields of the contexts of an actor and its ancestors, because a step may leave them unchanged. */
-  noteContexts(actor: AnyActor | undefined, options: RecordingOptions): void {
-    const { redact } = options;
-    const policy = policyOf(options);
-    for (let each = actor; each; each = each.options?.parent as AnyActor | undefined) {
-      const context = readable(Object(each.getSnapshot?.()?.context), false) ?? {};
-      for (const key of Object.keys(context)) {
-        const value = ownValue(context, key);
-        if (typeof value !== 'string' || value === '') continue;
-        const isHidden = typeof redact === 'function' ? redact(value, ['context', key]) : undefined;
-        if (isHidden ?? policy.hides([], context, key, value)) this.#copies.add(value);
-      }
-    }
+  constructor(seen: SeenSecrets) {
+    this.#seen = seen;
   }
 
-  /**
-   * Encodes a record. The result returns that encoding, or a new one if it shows a text that the step has hidden since.
-   */
-  encode(record: TraceEvent, options: EncodingOptions, keep: KeepOmitted): () => TraceEvent {
+  /** Encodes a record. The result returns that encoding, or a new one if it shows what the step has hidden since. */
+  encode(
+    given: TraceEvent,
+    actor: AnyActor | undefined,
+    options: EncodingOptions,
+    keep: KeepOmitted,
+  ): () => TraceEvent {
+    const errors = errorsIn(given);
+    const isStrict = errors.length > 0 || passesValues(given);
+    const secrets = this.#seen.forRecord(actor, this.#secrets, options, isStrict);
+    const noteSecret = this.#seen.noterOf(given, actor, this.#secrets);
+    if (errors.length > 0)
+      for (const text of leavesOf(errors, { readsErrors: true })) secrets.noteError(text, policyOf(options).text(text));
+    const record = isStrict ? withoutCopies(given, secrets, options) : given;
+    const shownTexts: (string | number | bigint)[] = [];
     const encode = (): TraceEvent & Pick<TraceRecord, 'hidden'> => {
       const nonTextFields = new Set<string>();
-      const shown = encodeAppValues(record, { ...options, copies: this.#copies, nonTextFields }, keep);
+      // In V8, adding fields after a leading spread creates a new hidden class each time.
+      const shown = encodeAppValues(record, { secrets, noteSecret, shownTexts, nonTextFields, ...options }, keep);
       // A copied test expects a text in any other hidden field.
       return nonTextFields.size > 0 ? { ...shown, hidden: [...nonTextFields].sort() } : shown;
     };
-    const known = this.#copies.size;
+    const known = this.#secrets.size;
     const encoded = encode();
+    const isCopy = (each: string | number | bigint) =>
+      typeof each === 'string' ? secrets.has(each) || secrets.withoutParts(each) !== each : secrets.hasNumber(each);
     return () => {
-      if (this.#copies.size === known) return encoded;
-      const json = JSON.stringify({ ...encoded, step: undefined });
-      const isShown = (text: string) => json.includes(JSON.stringify(text).slice(0, SOUGHT));
-      const isShownWithin = (text: string) => json.includes(JSON.stringify(text).slice(1, -1).slice(0, SOUGHT));
-      const showsCopy = this.#copies.whole.some(isShown) || this.#copies.parts.some(isShownWithin);
-      return showsCopy ? withTapPaused(() => untracked(options, encode)) : encoded;
+      const showsCopy = this.#secrets.size > known && shownTexts.some(isCopy);
+      const latest = showsCopy ? withTapPaused(() => untracked(options, encode)) : encoded;
+      shownTexts.length = 0;
+      return latest;
     };
   }
 }

@@ -18,7 +18,6 @@ import { detachedText } from './kept-values.ts';
 import { classNameOf, encodeLeafObject, encodePrimitive } from './leaf-values.ts';
 import { type EncodingOptions, INSTANCE_LEVELS, limitsOf, policyOf, type ValueLimits } from './options.ts';
 import { errorKeys, GETTER, isVueRef, itemsOf, listOf, ownValue, readable, vueRefValue } from './quiet-reads.ts';
-import { hideValue, keyWithoutSecrets, withoutSecrets } from './quoted-secrets.ts';
 
 /** Keeps the function that encodes an omitted part of `owner`, and returns its id. */
 export type KeepOmitted = (owner: object, load: () => unknown) => string;
@@ -88,7 +87,7 @@ export class ValueEncoder {
         break;
       }
       const key = keys[at] as string;
-      const name = this.#secrecy === 'shown' ? key : keyWithoutSecrets(key, at, this.#options);
+      const name = this.#secrecy === 'shown' ? key : this.#key(key, at);
       const value = values ? values[at] : ownValue(holder, key);
       if (budget) this.#left = budget.allowance;
       fields[encodeFieldName(name)] = this.#field(holder, key, value, depth);
@@ -124,8 +123,7 @@ export class ValueEncoder {
     const secrecy = this.#policy.secrecyOf(this.#path, holder, key, value);
     this.#path.push(key);
     const isHidden = typeof redact === 'function' ? redact(value, [...this.#path]) : undefined;
-    if (isHidden ?? secrecy === 'named')
-      return (value ?? '') === '' ? value : hideValue(value, this.#options, this.#path);
+    if (isHidden ?? secrecy === 'named') return (value ?? '') === '' ? value : this.#hide(value);
     if (isHidden === false || (key === 'value' && xstate.isMachineSnapshot(holder))) this.#secrecy = 'shown';
     else if (this.#secrecy === 'default' && secrecy === 'credential') this.#secrecy = secrecy;
     return serialize ? serialize(value, [...this.#path]) : value;
@@ -150,8 +148,7 @@ export class ValueEncoder {
   #value(value: unknown, depth: number): EncodedValue {
     this.#left--;
     if (typeof value === 'string') return this.#string(value);
-    if (this.#secrecy === 'credential' && (typeof value === 'number' || typeof value === 'bigint'))
-      return hideValue(value, this.#options, this.#path);
+    if (typeof value === 'number' || typeof value === 'bigint') return this.#number(value);
     if (typeof value !== 'object' || value === null) return encodePrimitive(value);
     const raw = readable(value, this.#isUntracked);
     if (!raw) return this.#omitObject(value);
@@ -176,22 +173,64 @@ export class ValueEncoder {
     }
   }
 
+  /** Returns a text without its secrets, however long it is. */
+  text(text: string): string {
+    return this.#redacted(text);
+  }
+
   #redacted(text: string): string {
     if (this.#secrecy === 'shown' || text === '') return text;
-    if (this.#isSecret(text)) return hideValue(text, this.#options);
-    const shown = withoutSecrets(text, this.#options);
+    if (this.#secrecy === 'credential') return this.#hide(text);
+    if (this.#isSecret(text)) return SECRET_PLACEHOLDER;
+    this.#noteShown(text);
+    const { secrets } = this.#options;
+    const shown = this.#policy.text(secrets?.withoutQuotations(text) ?? text, this.#noteSecret);
     // An event's type may contain a weak password.
-    return this.#path.at(-1) === 'type' ? shown : (this.#options.copies?.text(shown) ?? shown);
+    return this.#path.at(-1) === 'type' ? shown : (secrets?.withoutParts(shown) ?? shown);
   }
 
   #isSecret(text: string): boolean {
-    return this.#secrecy === 'default' ? !!this.#options.copies?.has(text) : this.#secrecy === 'credential';
+    return this.#secrecy === 'default' ? !!this.#options.secrets?.has(text) : this.#secrecy === 'credential';
+  }
+
+  #number(value: number | bigint): EncodedValue {
+    if (this.#secrecy === 'credential') return this.#hide(value);
+    if (this.#secrecy === 'default' && this.#options.secrets?.hasNumber(value)) return this.#placeholderOf(value);
+    this.#noteShown(value);
+    return encodePrimitive(value);
+  }
+
+  #key(key: string, position: number): string {
+    const shown = this.#policy.key(key, position);
+    this.#noteShown(shown);
+    return this.#options.secrets?.key(shown, position) ?? shown;
+  }
+
+  /** Returns the placeholder for a value, and notes it, so that its copies are hidden too. */
+  #hide(value: unknown): string {
+    this.#noteSecret(value);
+    return this.#placeholderOf(value);
+  }
+
+  #placeholderOf(value: unknown): string {
+    const { nonTextFields, secrets } = this.#options;
+    if (typeof value === 'string' || !nonTextFields) return SECRET_PLACEHOLDER;
+    for (const key of this.#path.slice(1).map((each) => this.#policy.text(each)))
+      if (/\D/.test(key)) nonTextFields.add(secrets?.withoutParts(key) ?? key);
+    return SECRET_PLACEHOLDER;
+  }
+
+  readonly #noteSecret = (value: unknown): void => this.#options.noteSecret?.(value, this.#path);
+
+  #noteShown(value: string | number | bigint): void {
+    if (!this.#isOnDemand) this.#options.shownTexts?.push(value);
   }
 
   #string(value: string): EncodedValue {
     const { characters } = this.#limits;
     this.#left -= Math.floor(Math.min(value.length, characters) / CHARACTERS_PER_VALUE);
     if (value.length <= characters || this.#isSecret(value)) return this.#redacted(value);
+    this.#noteShown(value);
     // Redact beyond the cut, which may be in the middle of a credential.
     const text = `${this.#redacted(value.slice(0, characters + 2_000)).slice(0, characters)}…`;
     const kept = detachedText(value);

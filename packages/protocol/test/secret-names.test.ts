@@ -15,11 +15,18 @@ it('the built-in names follow the manual', () => {
   const endings = listed('ends in');
   const whole = listed('is');
   const others = listed('is not covered, such as');
-  expect([endings.length, whole.length, others.length]).toEqual([21, 6, 5]);
+  expect([endings.length, whole.length, others.length]).toEqual([27, 6, 3]);
   const forms = (name: string) => [name, `${name}s`, name.toUpperCase(), name.replace(/[A-Z]/, '_$&')];
   expect([...endings, ...whole].flatMap(forms).filter((name) => !isHidden(name))).toEqual([]);
   expect(endings.filter((name) => !isHidden(`my${name}`))).toEqual([]);
   expect([...whole.map((name) => `my${name}`), ...others].filter((name) => isHidden(name))).toEqual([]);
+});
+
+it('a saved trace keeps the fields that its release did not hide', () => {
+  const policy = SecretPolicy.ofSavedTraces();
+  const text = '/a?sessionId=s1 {"signingKey":"k"}';
+  expect([policy.hides([], {}, 'passwordHash', 'h'), policy.text(text)]).toEqual([false, text]);
+  expect(SecretPolicy.of().text(text)).toBe('/a?sessionId=(secret) {"signingKey":"(secret)"}');
 });
 
 it('a name in redact hides its plural, but a plural does not hide the name', () => {

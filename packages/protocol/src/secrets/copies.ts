@@ -29,6 +29,13 @@ export function percentEncodedForms(text: string): string[] {
   return forms.filter((form) => form !== text);
 }
 
+/** The forms in which a secret is sought: as it is, without a scheme such as `Bearer`, and percent-encoded. */
+export function soughtFormsOf(secret: string): readonly string[] {
+  if (/^[\w.-]*$/.test(secret)) return [secret];
+  const bare = secret.replace(SCHEME, '');
+  return [...new Set([secret, bare, ...percentEncodedForms(bare)])];
+}
+
 /**
  * Returns a pattern with one group, which matches where a text quotes one of the secrets.
  * A short secret must be a word of its own, and a very short one the whole text.

@@ -98,7 +98,7 @@ const isFormCredential = (name: string, value: unknown, scan: Scan): boolean =>
   name
     .replace(/%5[BD]/gi, (code) => decodeURIComponent(code))
     .split('.')
-    .some((part) => scan.names?.(part) || isCredentialField({}, part, value));
+    .some((part) => scan.names?.(part) || isCredentialField({}, part, value, scan.isSavedTrace));
 
 /** A word such as `token` also occurs in sentences, so it counts only at the start of a line of HTTP. */
 function isHeaderCredential(text: string, at: number, name: string, scan: Scan): boolean {
@@ -176,7 +176,9 @@ function redactJson(
   let end = start;
   let previous = '';
   const hides = (value: unknown) =>
-    current.isCredential || scan.names?.(current.key) || isCredentialField(current.labels, current.key, value);
+    current.isCredential ||
+    scan.names?.(current.key) ||
+    isCredentialField(current.labels, current.key, value, scan.isSavedTrace);
   for (let token = jsonTokenAt(text, end); token; token = jsonTokenAt(text, end)) {
     end += token.length;
     if (token === '{' || token === '[') {
@@ -210,8 +212,8 @@ function redactJson(
 /** Keeps a label. If it names a credential, hides the `value` before it among the tokens that are `shown`. */
 function addLabel({ labels, key, values }: Container, label: string, shown: string[], scan: Scan): void {
   labels[key] = label.slice(-MAX_NAME);
-  if (!isCredentialField(labels, 'value', '')) return;
-  const hidesNumbers = isCredentialField(labels, 'value', 0);
+  if (!isCredentialField(labels, 'value', '', scan.isSavedTrace)) return;
+  const hidesNumbers = isCredentialField(labels, 'value', 0, scan.isSavedTrace);
   for (const at of values.splice(0))
     if (hidesNumbers || shown[at]?.startsWith('"')) shown[at] = hiddenToken(shown[at] ?? '', scan);
 }

@@ -114,7 +114,8 @@ export class SecretPolicy {
     if (isMarkedField(this.#marks, key, value)) return 'named';
     if (this.#isPlainName(key)) return undefined;
     if ((value ?? '') !== '' && this.#isNamed(above, holder, key)) return 'named';
-    return isCredentialField(holder, key, value) && !this.#isExempt(above, key) ? 'credential' : undefined;
+    const isCredential = isCredentialField(holder, key, value, this === savedTraces);
+    return isCredential && !this.#isExempt(above, key) ? 'credential' : undefined;
   }
 
   /** An item may have its name before it: in a list of `[name, value]` entries, or in a flat list of headers. */
