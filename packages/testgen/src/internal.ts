@@ -1,6 +1,7 @@
 // For Synod's other packages. This entry is not published.
 
 export { bundlerFeatures, loadExport, loadModule, type ModuleExports, referenceOf } from '@synod/simulator/internal';
+export { INVENTED_RESULT_NOTE } from './app/guesses/invented-results.ts';
 export { App } from './app/model/app.ts';
 export type { AppSnapshot } from './app/model/options.ts';
 export { APP_OPTIONS } from './app/model/options.ts';
@@ -9,7 +10,6 @@ export { type AppState, type AppTransition, actorsIn } from './app/model/state.t
 export { adviceOnGaps } from './app/report/accepted-gaps.ts';
 export { closedGuardsOf } from './app/report/closed-guards.ts';
 export { adviceOnFindings } from './app/report/findings.ts';
-export { inspectRun, replayRun } from './app/report/replay.ts';
 export { BUILT_IN_RULES, propertyNamesOf, RULE_NOT_NEEDED } from './app/report/summary.ts';
 export { followSteps, withTimes } from './app/search/confirm.ts';
 export {
@@ -26,6 +26,7 @@ export {
   isPartialSearch,
   titleOfFinding,
 } from './app/search/describe.ts';
+export { withPromiseStarts } from './app/search/promise-starts.ts';
 export { DEFAULT_RUN_LENGTH } from './app/search/random-runs.ts';
 export { chosenInput } from './app/solve/sampled.ts';
 export { allChoices } from './app/steps/choices.ts';
@@ -60,6 +61,8 @@ export { stimulusOf } from './explore/stimuli.ts';
 export { type Blame, blameOf } from './findings/blame.ts';
 export { type AppFindings, searchLoadedMachine } from './findings/findings.ts';
 export { namedParts, partNamedIn, STUCK } from './findings/place.ts';
+export { inspectRun, replayRun } from './findings/replay.ts';
+export { isFindingName, ruleOfDoubt } from './findings/replay-finding.ts';
 export { strictFailureOf } from './findings/strict.ts';
 export { goalsOfProperties } from './generate/goals.ts';
 export { inventedCasesOf } from './generate/invented.ts';

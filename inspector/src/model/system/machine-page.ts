@@ -39,7 +39,7 @@ export interface PlayedRun {
   /** Default: the first sample. */
   readonly input?: PlayedValue | undefined;
   readonly steps: readonly PlayedStep[];
-  /** The property that the run violates, if `check` has found the run. */
+  /** If `check` has found the run: the property that it violates, or the name of its finding. */
   readonly property?: string;
 }
 

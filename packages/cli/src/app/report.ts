@@ -113,22 +113,25 @@ export const shownVerdictOf = ({ verdict, runs }: AppResult): AppResult['verdict
 function describeFindings(report: AppReport, { trace, setup, dom }: AppCommandOptions): readonly string[] {
   const globals = `${setup === undefined ? '' : ` --setup ${shellQuote(setup)}`}${dom ? ' --dom' : ''}`;
   const placeLine = ({ file, line }: { file: string; line: number }) => forTerminal(`  at ${file}:${line}`);
+  const adviceOnRun = (path: string | null | undefined) => {
+    const replay = path && `synod replay ${shellQuote(path)}${globals}`;
+    return replay ? [`  See it:  ${replay} --inspect`, `  Keep it: ${replay} --as-test race.test.ts`].map(dim) : [];
+  };
   return [
     ...report.failures.flatMap((failure) => {
       const [verdict = '', ...story] = forTerminal(describeAppFailure(failure));
-      const replay = failure.replay && `synod replay ${shellQuote(failure.replay)}${globals}`;
-      const next = replay ? [`  See it:  ${replay} --inspect`, `  Keep it: ${replay} --as-test race.test.ts`] : [];
       return [
         failureLine(verdict),
         placeLine(failure),
         ...(trace === false ? forTerminal(describePropertyExplanation(failure.property, failure)) : story),
-        ...next.map(dim),
+        ...adviceOnRun(failure.replay),
       ];
     }),
     ...[...report.defects, ...report.doubts, ...warningsOf(report)].flatMap((finding) => [
       headOf(finding),
       placeLine(finding),
       ...(trace !== false && 'story' in finding ? forTerminal(describeStory(finding.story)) : []),
+      ...adviceOnRun('replay' in finding ? finding.replay : undefined),
     ]),
   ];
 }

@@ -48,7 +48,14 @@ export async function runAppCheck(
       performance.now() - begun > 1_000 && status.update(countWithNoun(states, 'state'));
     const control = { ...random, signal, onProgress };
     const check: Check = (each, { saves = true, onSearched } = {}) =>
-      checkAppSource(module, each, { ...flags, save: saves && save }, control, output, onSearched).finally(status.stop);
+      checkAppSource(
+        module,
+        each,
+        { ...flags, save: saves && save, savesAll: wanted === save },
+        control,
+        output,
+        onSearched,
+      ).finally(status.stop);
     if (!flags.writeCases) return check(source);
     const { writeCases } = await import('./cases/write.ts');
     const written = await writeCases(source, flags, control, check).finally(status.stop);

@@ -74,7 +74,7 @@ export function addCheckCommand(program: Command): void {
     .option('--no-trace', 'do not print counterexamples')
     .option(
       '--save <file>',
-      'file for synod replay: the first counterexample of a protocol, or each violation of a machine; for a folder, each name gets that of its machine',
+      'file for synod replay: the first counterexample of a protocol, or each run that the report of a machine shows; for a folder, each name gets that of its machine',
       parseFilePath,
     )
     .option('--no-save', 'for a machine: do not save each violation as synod-check-MACHINE.json')

@@ -53,7 +53,7 @@ export async function replayMachineRun(
   const found = search();
   const failure = found ? shownAppRun(found, subject.machine, options) : null;
   const saved = shownAppRun(file, subject.machine, options);
-  const repeats = failure?.property === file.broken.property;
+  const repeats = [failure?.property, `guess:${failure?.name}`].includes(file.broken.property);
   const verdict = repeats
     ? failureLine('The run repeats: it violates the same property again.')
     : (failure ? failureLine : successLine)(

@@ -61,9 +61,12 @@ export class PromiseProbe {
   readonly #app: App;
   readonly #member: AppMember;
   readonly #choices = memoizeWeak((state: AppState) => allChoices(this.#app, state));
+  readonly #first: readonly AppStep[];
   #steps = 0;
 
-  constructor(app: App, run: TakenRun, member: AppMember, promise: PureActorState) {
+  /** `first` are steps to try before those that the app offers. */
+  constructor(app: App, run: TakenRun, member: AppMember, promise: PureActorState, first: readonly AppStep[] = []) {
+    this.#first = first;
     this.#app = app;
     this.#member = member;
     this.run = run;
@@ -97,7 +100,7 @@ export class PromiseProbe {
   /** Lists the possible steps of the promise's machine and its relatives. */
   stepsAfter(run: TakenRun): readonly AppStep[] {
     if (this.isExhausted) return [];
-    return this.#choices(lastOf(run).state).filter(({ on = '' }) => on === this.#member.name);
+    return [...this.#first, ...this.#choices(lastOf(run).state)].filter(({ on = '' }) => on === this.#member.name);
   }
 
   /** Adds a step to a run. Undefined if the step is impossible or throws. */

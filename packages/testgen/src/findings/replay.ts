@@ -4,42 +4,55 @@ import { joinEscaped } from '@synod/protocol/internal/values';
 import { withPatchedGlobals } from '@synod/statechart/internal';
 import * as v from 'valibot';
 import type { AnyStateMachine } from 'xstate';
-import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../../steps/app-step.ts';
-import { App } from '../model/app.ts';
-import { type AppOptions, appOptionsError } from '../model/options.ts';
-import type { AppFailure, AppRun } from '../model/result.ts';
-import { NO_STUCK_STATES } from '../model/waiting-states.ts';
-import { confirmSuspect, followSteps, lastOf, stepsOf } from '../search/confirm.ts';
-import { searchOn } from '../search/lookahead.ts';
-import { type RunInspector, repeatsUnderXState } from '../search/real-run.ts';
-import type { Suspect } from '../search/search.ts';
-import { withDecidingStep } from './passing.ts';
-import { findStuckStates } from './stuck.ts';
-import { propertyNamesOf } from './summary.ts';
+import { inventedResultIn, withInventedResultNote } from '../app/guesses/invented-results.ts';
+import { undescribedValueOf } from '../app/guesses/invented-values.ts';
+import { App } from '../app/model/app.ts';
+import { type AppOptions, appOptionsError } from '../app/model/options.ts';
+import type { AppFailure, AppRun } from '../app/model/result.ts';
+import { NO_STUCK_STATES } from '../app/model/waiting-states.ts';
+import { withDecidingStep } from '../app/report/passing.ts';
+import { findStuckStates } from '../app/report/stuck.ts';
+import { propertyNamesOf } from '../app/report/summary.ts';
+import { confirmSuspect, followSteps, lastOf, stepsOf, type TakenRun } from '../app/search/confirm.ts';
+import { searchOn } from '../app/search/lookahead.ts';
+import { followSavedSteps } from '../app/search/promise-starts.ts';
+import { type RunInspector, repeatsUnderXState } from '../app/search/real-run.ts';
+import type { Suspect } from '../app/search/search.ts';
+import { APP_STEP_SCHEMA, type AppStep, withoutTime } from '../steps/app-step.ts';
+import { findingInRun, isFindingName, isGuessSettled, ruleOfDoubt } from './replay-finding.ts';
 
 /** How many states are searched after the last step. */
 const LOOKAHEAD = 3_000;
 
 /**
  * Takes those steps of a run that are still possible, and then lets the pending promises, timers and messages finish in
- * every order. Returns the violation of the run's property, if there is one.
+ * every order. Returns the violation of the run's property, or the finding of that name, if there is one.
  * @throws SynodError `NOTHING_JUDGED` if no step is possible, `CHECK_INCOMPLETE`, or an error of `searchMachine`.
  */
 export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOptions = {}): AppFailure | undefined {
   const app = new App(machine, options);
   const { issues } = v.safeParse(v.object({ steps: v.array(APP_STEP_SCHEMA) }), run);
   if (issues) throw appOptionsError(describeIssues(issues as never));
-  if (!propertyNamesOf(app).includes(run.property)) throw appOptionsError(`there is no property "${run.property}"`);
+  const isFinding = isFindingName(app, run.property);
+  const rule = isFinding ? ruleOfDoubt(run.property) : run.property;
+  if (rule !== undefined && !propertyNamesOf(app).includes(rule))
+    throw appOptionsError(`there is no property "${rule}"`);
   // A changed delay moves the steps, so their order is also tried without their times.
   const untimed = run.steps.map(withoutTime);
-  const suspect = withPatchedGlobals(() => suspectOf(app, run) ?? suspectOf(app, { ...run, steps: untimed }));
+  const follow = (steps: readonly AppStep[]) => followSavedSteps(app, run.input, steps);
+  const property = rule ?? run.property;
+  const suspect = withPatchedGlobals(
+    () => suspectOf(app, follow(run.steps), property) ?? suspectOf(app, follow(untimed), property),
+  );
   // A skipped change of the context matters only if its field decides.
   if ([...app.members.values()].some(({ skippedEffects }) => skippedEffects > 0)) app.updateKeys();
-  const failure =
-    run.property === NO_STUCK_STATES ? findStuckStates(app).failures[0] : suspect && confirmSuspect(app, suspect);
-  if (failure) return withDecidingStep(machine, options, failure);
+  const failure = rule === NO_STUCK_STATES ? findStuckStates(app).failures[0] : suspect && confirmSuspect(app, suspect);
+  if (failure && isFinding && withPatchedGlobals(() => isGuessSettled(app, failure))) return undefined;
+  if (failure) return withDecidingStep(machine, options, withInventedResultNote(app, failure));
   if (suspect) throw new SynodError('CHECK_INCOMPLETE', joinEscaped([...app.gaps]));
-  const taken = followSteps(app, run.input, untimed);
+  const taken = follow(untimed);
+  const finding = isFinding && withPatchedGlobals(() => findingInRun(app, taken, run.property));
+  if (finding) return finding;
   // A guard may now refuse an event, but an event that no machine knows was probably renamed.
   const isKnown = (step: AppStep) => !('send' in step) || app.handles(step.send.type);
   if (untimed.length > 0 && !stepsOf(taken).some(isKnown))
@@ -48,10 +61,29 @@ export function replayRun(machine: AnyStateMachine, run: AppRun, options: AppOpt
   return error && confirmSuspect(app, { violation: error, input: run.input, steps: stepsOf(taken) });
 }
 
-function suspectOf(app: App, { property, input, steps }: AppRun): Suspect | undefined {
-  const whole = followSteps(app, input, steps);
-  const end = whole.findIndex(({ violations }) => violations.some((each) => each.property === property));
-  return end < 0 ? searchOn(app, whole, property, LOOKAHEAD) : searchOn(app, whole.slice(0, end + 1), property, 0);
+function suspectOf(app: App, run: TakenRun, property: string): Suspect | undefined {
+  const end = run.findIndex(({ violations }) => violations.some((each) => each.property === property));
+  return end < 0 ? suspectAfter(app, run, property) : searchOn(app, run.slice(0, end + 1), property, 0);
+}
+
+/** Searches on after a run. A violation does not count if it rests on a result that this search has invented. */
+function suspectAfter(app: App, run: TakenRun, property: string): Suspect | undefined {
+  const unfit = new Set<string | undefined>();
+  try {
+    for (;;) {
+      const found = searchOn(app, run, property, LOOKAHEAD);
+      // Without some results, a run may only seem stuck.
+      if (!found || found.isStuck) return unfit.size > 0 ? undefined : found;
+      const whole = followSteps(app, found.input, found.steps);
+      const invented = inventedResultIn(app, whole, found.violation, run.length - 1);
+      if (!invented || unfit.has(invented.cases)) return found;
+      unfit.add(invented.cases);
+      app.hooks.restrict = (state, steps) =>
+        steps.filter((step) => !('done' in step && unfit.has(undescribedValueOf(app, state, step)?.cases)));
+    }
+  } finally {
+    delete app.hooks.restrict;
+  }
 }
 
 /** Takes a run under XState, and passes on its inspection events. Returns whether it could repeat every step. */

@@ -3,10 +3,10 @@ import type { App } from '../app/model/app.ts';
 import { findingName } from '../app/model/finding-names.ts';
 import { type AppMember, activeActorsOf, parentIn } from '../app/model/member.ts';
 import type { AppState } from '../app/model/state.ts';
-import { followSteps, lastOf, withTimes } from '../app/search/confirm.ts';
+import { followSteps, lastOf, stepsOf, type TakenRun, withTimes } from '../app/search/confirm.ts';
 import { repeatsUnderXState } from '../app/search/real-run.ts';
 import type { ChartPart } from '../load/chart-source.ts';
-import type { AppStep } from '../steps/app-step.ts';
+import { type AppStep, isEventStep, withoutTime } from '../steps/app-step.ts';
 import { asRecord } from '../values/as-record.ts';
 import { findDroppedEvent } from './dropped-event.ts';
 import { invocationOf, listNames, PromiseProbe, type Suspicion } from './probe.ts';
@@ -85,6 +85,21 @@ export class PromiseSamples {
   }
 }
 
+/** Probes each promise in each state of a run, with the run's next event first. */
+export function warningsInRun(app: App, kind: WarningKind, run: TakenRun): readonly Warning[] {
+  if (app.options.ignore?.includes(kind)) return [];
+  const steps = stepsOf(run).map(withoutTime);
+  return run.flatMap(({ state: { worlds, input } }, at) => {
+    const next = steps.slice(at, at + 1).filter(isEventStep);
+    return [...worlds].flatMap(([member, world]) =>
+      activeActorsOf(world).flatMap((actor, index) => {
+        const sample = { input, steps: steps.slice(0, at), member, index };
+        return (actor.kind === 'promise' && probeSample(app, kind, sample, next)) || [];
+      }),
+    );
+  });
+}
+
 /** Merges each warning into the first one that has all of its subjects. */
 function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
   const sorted = warnings.toSorted((a, b) => b.subjects.length - a.subjects.length);
@@ -100,12 +115,17 @@ function mergeRepetitions(warnings: readonly Warning[]): readonly Warning[] {
   });
 }
 
-function probeSample(app: App, kind: WarningKind, { input, steps, member, index }: Sample): Warning | undefined {
+function probeSample(
+  app: App,
+  kind: WarningKind,
+  { input, steps, member, index }: Omit<Sample, 'similarity'>,
+  first?: readonly AppStep[],
+): Warning | undefined {
   try {
     const start = followSteps(app, input, steps);
     const world = lastOf(start).state.worlds.get(member);
     const promise = world && activeActorsOf(world)[index];
-    const probe = promise && new PromiseProbe(app, start, member, promise);
+    const probe = promise && new PromiseProbe(app, start, member, promise, first);
     const found = probe && FINDERS[kind](probe);
     if (!found) return undefined;
     const run = withTimes(app, found.run);

@@ -25,12 +25,20 @@ export type AppStep = (
   readonly draw?: number;
   /** The time of the step. Default: any possible time. */
   readonly atMs?: number;
+  /** For a saved result, the number of the step that started its promise, from 1. A replay gives it to no later call. */
+  readonly startedBy?: number;
 };
 
 const text = v.string();
 const event = v.looseObject({ type: text });
 const amount = v.pipe(v.number(), v.minValue(0));
-const common = { on: v.optional(text), nth: v.optional(amount), draw: v.optional(amount), atMs: v.optional(amount) };
+const common = {
+  on: v.optional(text),
+  nth: v.optional(amount),
+  draw: v.optional(amount),
+  atMs: v.optional(amount),
+  startedBy: v.optional(amount),
+};
 
 export const APP_STEP_SCHEMA = v.union(
   [

@@ -1,7 +1,7 @@
 import { sendToActor } from '@synod/protocol';
 import { expect, it } from 'vitest';
 import { createMachine } from 'xstate';
-import { replayRun } from '../../src/app/report/replay.ts';
+import { replayRun } from '../../src/findings/replay.ts';
 
 it('a repeated run shows and judges the message in flight, not the one that its step names', () => {
   const sender = createMachine({ entry: sendToActor('r@b', { type: 'N', n: 1 }) as never });

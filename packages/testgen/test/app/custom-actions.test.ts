@@ -4,7 +4,7 @@
 // biome-ignore-all lint/suspicious/noConsole: the actions under test log
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { assign, createMachine, enqueueActions } from 'xstate';
-import { replayRun } from '../../src/app/report/replay.ts';
+import { replayRun } from '../../src/findings/replay.ts';
 import { type AppProperty, explore, searchMachine } from '../../src/index.ts';
 
 type Action = (args: any) => unknown;

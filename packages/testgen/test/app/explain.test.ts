@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { createMachine, fromPromise } from 'xstate';
-import { replayRun } from '../../src/app/report/replay.ts';
+import { replayRun } from '../../src/findings/replay.ts';
 import { checkMachine, explore, type MachineProperty, searchMachine } from '../../src/index.ts';
 import type { MachineState } from '../../src/properties/property.ts';
 

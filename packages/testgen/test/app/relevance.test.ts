@@ -4,8 +4,8 @@
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, enqueueActions, fromPromise, raise, sendParent, sendTo } from 'xstate';
 import type { AppOptions } from '../../src/app/model/options.ts';
-import { replayRun } from '../../src/app/report/replay.ts';
 import { searchMachine } from '../../src/findings/check-machine.ts';
+import { replayRun } from '../../src/findings/replay.ts';
 
 type Code = (context: any, event: any) => unknown;
 

@@ -8,13 +8,14 @@ import {
 import type { Output } from '@synod/terminal/output';
 import type { AppOptions, AppResult } from '@synod/testgen';
 import {
-  type App,
+  App,
   type AppFindings,
   type PayloadSource,
   savedRunOf,
   searchLoadedMachine,
   shownAppRun,
   strictFailureOf,
+  withPromiseStarts,
 } from '@synod/testgen/internal';
 import type { AppSource } from '../load/app-source.ts';
 import { saveMachineRun } from '../saved-runs/save.ts';
@@ -33,6 +34,8 @@ export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | t
   readonly seed?: number;
   readonly seeds?: string;
   readonly save?: string | boolean;
+  /** Whether `save` also applies to the runs of defects, doubts and warnings. */
+  readonly savesAll?: boolean;
   readonly trace?: string | boolean;
   readonly assumptions?: boolean;
   readonly lines?: boolean;
@@ -41,11 +44,17 @@ export interface AppCommandOptions extends Pick<AppOptions, (typeof SETTINGS | t
 const pick = <T extends object, K extends keyof T>(from: T, keys: readonly K[]) =>
   Object.fromEntries(Object.entries(from).filter(([key]) => keys.includes(key as K))) as Pick<T, K>;
 
+/** A finding with the path of its saved run, if it has one. */
+type SavedFinding = AppFindings['warnings'][number] & { readonly replay?: string };
+
 /** The result of one machine, as `--json` prints it. */
 export interface AppReport extends AppFindings {
   readonly machine: string;
   readonly module: string;
   readonly failures: readonly (AppFindings['failures'][number] & { readonly replay: string | null })[];
+  readonly defects: readonly SavedFinding[];
+  readonly doubts: readonly SavedFinding[];
+  readonly warnings: readonly SavedFinding[];
   /** Why the option `strict` fails a check that has no violation. */
   readonly strictFailure?: string;
   /** Whether the user has given properties. */
@@ -87,16 +96,21 @@ export async function checkAppSource(
   const wallSeconds = (performance.now() - begun) / 1_000;
   const dom = isDomInstalled() && !source.subjects.needsDom && { dom: true };
   const about = { module, machine: machine.id, ...pick(flags, ['properties', 'cases']), ...dom, real: true };
-  const failures = result.failures.map((failure, index) => {
+  let saved = 0;
+  const saveRun = (found: Parameters<typeof savedRunOf>[1] & { readonly seed?: number }): string | null => {
+    if (typeof save !== 'string') return null;
     const run = savedRunOf(
-      { ...about, command: control.seeds ? 'sim' : 'check', seed: failure.seed ?? 1, settings: pick(flags, SETTINGS) },
-      failure,
+      { ...about, command: control.seeds ? 'sim' : 'check', seed: found.seed ?? 1, settings: pick(flags, SETTINGS) },
+      { ...found, steps: withPromiseStarts(new App(machine, options), found.input, found.steps) },
     );
-    return {
-      ...failure,
-      replay: typeof save === 'string' ? saveMachineRun(save, index, run, { machine, options }, output) : null,
-    };
-  });
+    return saveMachineRun(save, saved++, run, { machine, options }, output);
+  };
+  const failures = result.failures.map((failure) => ({ ...failure, replay: saveRun(failure) }));
+  const withSavedRun = (finding: SavedFinding): SavedFinding => {
+    const kind = finding.kind === 'stuck' ? 'stuck' : 'always';
+    const replay = flags.savesAll && finding.story.length > 0 && saveRun({ ...finding, property: finding.name, kind });
+    return replay ? { ...finding, replay } : finding;
+  };
   const hasRules = Boolean(source.options.properties?.length);
   const strictFailure = options.strict && result.verdict !== 'violated' && strictFailureOf(result);
   return {
@@ -104,6 +118,9 @@ export async function checkAppSource(
     module,
     ...result,
     failures,
+    defects: result.defects.map(withSavedRun),
+    doubts: result.doubts.map(withSavedRun),
+    warnings: result.warnings.map(withSavedRun),
     ...(strictFailure && { strictFailure }),
     hasRules,
     casesFile: source.casesFile,

@@ -5,16 +5,19 @@ import { unlessThrown } from '@synod/statechart/internal';
 import {
   type AppTransition,
   CaseCredentials,
+  isFindingName,
   NO_ERRORS,
   propertyNamesOf,
   recordModelRun,
   remarksOnSecrets,
   replayRun,
+  ruleOfDoubt,
   type Stimulus,
   savedRunOf,
   valuesOfState,
   withActorPaths,
   withChildren,
+  withPromiseStarts,
   withTimes,
   writeSystemTest,
 } from '@synod/testgen/internal';
@@ -24,7 +27,7 @@ import { destinationOf, importPath, relativeImportOf } from '../test-files/forma
 import { testOfMachineRun } from '../test-files/machine-run.ts';
 import type { PlayedMachine } from './play.ts';
 
-/** Writes a run as a test. A run that violates a rule becomes a regression test. Any other test compares each step. */
+/** Writes a run as a test. That of a finding or a broken rule is a regression test. Any other compares each step. */
 export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup?: string): Promise<CopiedTest> {
   const { source } = machine;
   const { subject, subjects } = source;
@@ -43,7 +46,13 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const { input } = (run[0] as AppTransition).state;
   const broken = new Set(untimed.flatMap(({ violations }) => violations.map(({ property }) => property)));
   // A save may have removed the rule of the played finding.
-  const found = propertyNamesOf(machine.app).filter((rule) => rule === played.property);
+  const { property: chosen = '' } = played;
+  const isKnown = (each: string) => propertyNamesOf(machine.app).includes(each);
+  const doubted = ruleOfDoubt(chosen);
+  const isFinding = isFindingName(machine.app, chosen) && (doubted === undefined || isKnown(doubted));
+  const found = isFinding || isKnown(chosen) ? [chosen] : [];
+  // The test of a doubt checks its rule, until the cases settle the guess.
+  if (isFinding && doubted !== undefined) broken.delete(doubted);
   const [violated, ...others] = new Set([...found, ...broken]);
   const stimuli = violated === undefined && !source.options.deploy ? stimuliOf(run) : undefined;
   if (stimuli && run.length === untimed.length && endsAlike(source, run, stimuli)) {
@@ -59,7 +68,8 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
     ]);
   }
   const { options } = machine.sourceToCheck;
-  const steps = untimed.flatMap(({ step }) => step ?? []);
+  const taken = untimed.flatMap(({ step }) => step ?? []);
+  const steps = withPromiseStarts(machine.app, input, taken);
   // The test also lets the pending steps finish, which may violate a rule that the run itself keeps.
   const rules = [...machine.app.properties.flatMap(({ name, kind }) => (kind === 'sometimes' ? [] : name)), NO_ERRORS];
   const passes = (property: string) =>
@@ -70,6 +80,7 @@ export async function testOfRun(machine: PlayedMachine, played: PlayedRun, setup
   const file = savedRunOf({ command: 'check', ...origin }, { property, kind: 'always', message: '', input, steps });
   const code = await testOfMachineRun({ ...source, file, run: { property, input, steps } }, { setup }, out, others);
   const names = [property, ...others].map((rule) => `“${rule}”`).join(' or ');
+  if (isFinding) return copied(code, `It fails while these steps lead to the finding ${names}.`);
   if (kept === undefined) return copied(code, `It fails while these steps lead to a violation of ${names}.`);
   return copied(code, `The run needs the model of the whole app, so the test checks only the rule “${property}”.`);
 }

@@ -9,6 +9,7 @@ import {
   describeAssumption,
   describeRule,
   followSteps,
+  INVENTED_RESULT_NOTE,
   titleOfFinding,
 } from '@synod/testgen/internal';
 import { type AppReport, checkAppSource, shownReport } from '../check/app.ts';
@@ -50,7 +51,7 @@ export async function checkForPage(
         kind: list === 'defects' ? ('violation' as const) : ('warning' as const),
         title: titleOfFinding(finding),
         detail: shown[list][at]?.message ?? '',
-        ...placed(finding),
+        ...placed(finding, finding.story.length > 0 ? finding.name : undefined),
       })),
     ),
     ...guards.map(({ message, file, line }) => ({ ...warningOf(message), file: resolve(file), line, places: [] })),
@@ -74,7 +75,9 @@ export async function checkForPage(
 
 function detailOf({ message, evidence, deciding, story }: AppReport['failures'][number]): string {
   const cause = deciding && `It goes wrong at step ${deciding.step}: ${story[deciding.step]?.[0]}.`;
-  return [message, cause ?? evidence].filter(Boolean).join(' ');
+  const invented = story.findIndex((lines) => lines.at(-1)?.startsWith(INVENTED_RESULT_NOTE));
+  const note = story[invented]?.at(-1)?.replace('this invented result', `the invented result of step ${invented}`);
+  return [message, cause ?? evidence, note].filter(Boolean).join(' ');
 }
 
 /** Returns the state that a run has entered last, and then a state of the machine that the page opens with. */

@@ -3,7 +3,7 @@ import type { AppStep } from '../../steps/app-step.ts';
 
 /** A run of an app as data. */
 export interface AppRun {
-  /** The name of the property that the run violated. */
+  /** The name of the property that the run violated, or that of its warning, defect or doubt. */
   readonly property: string;
   readonly input?: unknown;
   readonly steps: readonly AppStep[];

@@ -13,14 +13,14 @@ import type { AppState } from '../model/state.ts';
 import { followSteps, lastOf, reportOf, type TakenRun, withTimes } from '../search/confirm.ts';
 import { inventedCauseOf } from './stuck-doubts.ts';
 
-/** A part that no run fills may be filled by other code, as a ref of React is. */
-export function skippedErrorsOf(app: App): readonly AppFinding[] {
+/** A part that no run fills may be filled by other code, as a ref of React is. One run cannot tell that. */
+export function skippedErrorsOf(app: App, { mustBeFilled = true } = {}): readonly AppFinding[] {
   if (app.options.ignore?.includes('error')) return [];
   const { missingReads, sampleActors } = app.coverage;
   return [...missingReads.byPart.values()].flatMap(({ part, states }) => {
     const isFilled =
       missingReads.found.has(part.name) || sampleActors.some(({ snapshot }) => !isMissing(part, snapshot));
-    for (const state of isFilled ? states : []) {
+    for (const state of isFilled || !mustBeFilled ? states : []) {
       const defect = app.offRecord(() => defectAt(app, part, state));
       if (defect) return defect;
     }

@@ -5,6 +5,7 @@ import type { MachineViolation } from '../../properties/property.ts';
 import { distinctByValue } from '../../values/identity.ts';
 import { firstEventOf, noteOfFirstEvent } from '../guesses/first-events.ts';
 import { withInventedEventNote } from '../guesses/guesses.ts';
+import { withInventedResultNote } from '../guesses/invented-results.ts';
 import { noteLoading } from '../guesses/package-stand-ins.ts';
 import { errorAtEndOf, examineError } from '../guesses/run-error.ts';
 import { noteStandIns } from '../guesses/stand-ins.ts';
@@ -33,7 +34,7 @@ import { findStuckStates, UNDECIDED_STATES } from './stuck.ts';
 
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-const BUILT_IN = {
+export const BUILT_IN = {
   error: NO_ERRORS,
   stopped: NO_STOPPED_RECEIVERS,
   loop: NO_LOOPS,
@@ -77,6 +78,7 @@ export function summarise(app: App, outcome: SearchOutcome, extent?: Extent): Ap
     .flatMap((suspect) => (suspect.guess ? [] : (confirmSuspect(app, suspect) ?? [])))
     .concat(stuck.failures.filter(({ name }) => !app.accepts(name)))
     .map((failure) => withFirstEventNote(app, withPackageNote(app, withInventedEventNote(app, failure))))
+    .map((failure) => withInventedResultNote(app, failure))
     .sort((a, b) => names.indexOf(a.property) - names.indexOf(b.property));
   const isViolated = (name: string) => failures.some(({ property }) => property === name);
   // These only add their names to the result, and mark the rules that accepted violations break.

@@ -184,9 +184,10 @@ export function describeAssumption({ text, places }: AppAssumption, most = Infin
 
 /** Formats a failure: the violated property, the reason, the run, and its explanation. */
 export function describeAppFailure(failure: AppFailure): readonly string[] {
-  const { property, message, steps, story, seed, deciding } = failure;
+  const { name, property, message, steps, story, seed, deciding } = failure;
+  const subject = name === property ? `The finding "${name}" occurs` : `"${property}" is violated`;
   const lines = [
-    `"${property}" is violated after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
+    `${subject} after ${counted(steps.length, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}: ${message}`,
     ...describeStory(story),
     ...describePropertyExplanation(property, failure),
   ];
