@@ -1,8 +1,10 @@
 import type { TraceRecord } from '@synod/protocol';
+import { asInspectionEvent } from '@synod/protocol/internal/observer';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import {
   type AnyEventObject,
   assign,
+  createActor,
   createMachine,
   fromCallback,
   fromPromise,
@@ -11,11 +13,17 @@ import {
   sendTo,
 } from 'xstate';
 import { causesOf } from '../src/model/app/causes.ts';
+import { changeSummary, changesWithin } from '../src/model/app/changes.ts';
 import { AppLog, type AppLogEntry, isAppEvent, type LoggedRun } from '../src/model/app/log.ts';
+import { didNothing, outcomeOf } from '../src/model/app/outcome.ts';
+import { refusalCausesOf } from '../src/model/app/refusal-causes.ts';
 import { RunSteps } from '../src/model/app/run-steps.ts';
 import { valueHistoryOf } from '../src/model/app/value-history.ts';
+import { defaultSettings } from '../src/model/spacetime/settings.ts';
+import { SpaceTime } from '../src/model/spacetime/spacetime.ts';
 import { TraceStore } from '../src/model/store/trace-store.ts';
 import { NODE_UP } from '../src/model/system/state.ts';
+import { listedEvents } from './support/app-log.ts';
 import { observeApp } from './support/observed-app.ts';
 
 function stepsOf(records: readonly TraceRecord[], gapAt?: number): RunSteps {
@@ -153,4 +161,154 @@ it('keeps a history right while the run grows, and when an earlier part is asked
   const agesAfter = (count: number) =>
     history(steps, steps.run.entries[count]?.end ?? 0, 20).writes.map(({ before, after }) => `${before}>${after}`);
   expect([1, 2, 4, 3].map(agesAfter)).toEqual([['1>2'], ['1>2'], ['3>4', '2>3', '1>2'], ['2>3', '1>2']]);
+});
+
+const holder = (context: object) =>
+  createMachine({
+    id: 'holder',
+    context,
+    on: { '*': { actions: assign(({ event }) => event.fields) } },
+  } as never);
+
+/** Sends an event for each key, which assigns the fields of its value. */
+function recordedWrites(context: object, writes: Record<string, object>) {
+  const app = observeApp(holder(context));
+  for (const [type, fields] of Object.entries(writes)) app.actor.send({ type, fields });
+  return app;
+}
+
+const rowsOf = ({ writes }: ReturnType<ReturnType<typeof valueHistoryOf>>) =>
+  writes.map(
+    ({ step, path, before, after }) => `${nameOf(step)}: ${changesWithin(path, before, after, 6).map(changeSummary)}`,
+  );
+
+it.each([
+  ['a field', ({ context }: AnyEventObject) => context.form.email === 'a@b', ['EMAIL form.email "" → "nope"']],
+  ['a length', ({ context }: AnyEventObject) => context.form.tags.length > 5, ['TAG form.tags.length 0 → 1']],
+  [
+    'two fields',
+    ({ context }: AnyEventObject) => context.form.email === context.form.city,
+    ['EMAIL form.email "" → "nope"', 'CITY form.city "" → "Oslo"'],
+  ],
+  ['a field that no step set', ({ context }: AnyEventObject) => context.form.age > 1, []],
+])('a refusal links to the step that set what the guard read: %s', (_, test, expected) => {
+  const set = { actions: assign({ form: ({ context, event }) => ({ ...context.form, ...event.fields }) }) };
+  const context = { form: { email: '', city: '', tags: [], age: 0 } };
+  const on = { EMAIL: set, TAG: set, RENAME: set, CITY: set, TRY: { guard: test } };
+  const { actor, records } = observeApp(createMachine({ context, on } as never));
+  const writes = { EMAIL: { email: 'nope' }, TAG: { tags: ['a'] }, RENAME: { tags: ['b'] }, CITY: { city: 'Oslo' } };
+  for (const [type, fields] of Object.entries(writes)) actor.send({ type, fields });
+  actor.send({ type: 'TRY' });
+  const steps = stepsOf(records);
+  const causes = steps.run.entries.filter(isAppEvent).flatMap((event) => refusalCausesOf(steps, event));
+  expect(causes.map(({ step, change }) => `${step.type} ${changeSummary(change)}`)).toEqual(expected);
+});
+
+it.each(['id', 'sku'])('the history follows an item with a %s when its list changes', (key) => {
+  const item = (name: string, qty: number) => ({ [key]: name, qty });
+  const { actor, records } = recordedWrites(
+    { items: [item('a', 1)] },
+    {
+      ADD: { items: [item('a', 1), item('b', 2)] },
+      SET_B: { items: [item('a', 1), item('b', -1)] },
+      SET_A: { items: [item('a', 5), item('b', -1)] },
+      SORT: { items: [item('b', -1), item('a', 5)] },
+    },
+  );
+  const history = valueHistoryOf('holder@app', ['items', '0', 'qty'], records.length + 1);
+  for (const [type, ...items] of [
+    ['PREPEND', item('c', 9), item('b', -1), item('a', 5)],
+    ['FIX', item('c', 9), item('b', 3), item('a', 6)],
+    ['REMOVE', item('c', 9), item('a', 6)],
+    ['LATER', item('c', 8), item('a', 7)],
+  ])
+    actor.send({ type, fields: { items } });
+  const steps = stepsOf(records);
+  const found = history(steps, steps.trace.length, 20);
+  expect(rowsOf(found)).toEqual([
+    'holder REMOVE: items[1].qty removed',
+    'holder FIX: items[1].qty -1 → 3',
+    'holder SET_B: items[1].qty 2 → -1',
+    'holder ADD: items[1].qty added',
+  ]);
+  expect(found).toMatchObject({ isAdded: true });
+  expect(rowsOf(valueHistoryOf('holder@app', ['items'])(steps, steps.trace.length, 20))).toEqual(
+    expect.arrayContaining(['holder SET_B: items[1].qty 2 → -1', 'holder FIX: items[1].qty -1 → 3,items[2].qty 5 → 6']),
+  );
+});
+
+it.each([
+  ['goes on across a hot update', 52, ['holder MORE: total 52 → 60', 'holder ADD: total 0 → 52']],
+  ['does not go on in an actor with another snapshot', 7, undefined],
+])('the history %s', (_, total, expected) => {
+  const { actor, observer, records } = recordedWrites({ total: 0 }, { ADD: { total: 52 } });
+  const before = records.length + 1;
+  const snapshot = { ...actor.getPersistedSnapshot(), context: { total } };
+  actor.stop();
+  const inspect = (event: never) => observer.next(asInspectionEvent(event));
+  createActor(holder({ total: 0 }), { snapshot, inspect } as never)
+    .start()
+    .send({ type: 'MORE', fields: { total: 60 } });
+  const steps = stepsOf(records);
+  const rowsAt = (at?: number) => rowsOf(valueHistoryOf('holder@app', ['total'], at)(steps, steps.trace.length, 20));
+  expect(rowsAt()).toEqual(expected ?? ['holder MORE: total 7 → 60']);
+  expect(rowsAt(before)).toEqual(expected ?? ['holder ADD: total 0 → 52']);
+});
+
+it('a raised event is named, and so is its refusal', () => {
+  const raises = (type: string, ...more: unknown[]) => ({ actions: [raise({ type }), ...more] });
+  const on = {
+    SAVE: raises('VALIDTE'),
+    CLEAN: raises('PURGE'),
+    COUNT: raises('PURGE', assign({ count: 1 })),
+    CHECK: raises('VALIDATE'),
+    VALIDATE: { actions: function validate() {} },
+    PURGE: {
+      guard: function isOwner() {
+        return false;
+      },
+    },
+  };
+  const { actor, records } = observeApp(createMachine({ context: { count: 0 }, on } as never));
+  for (const type of ['SAVE', 'CLEAN', 'COUNT', 'CHECK']) actor.send({ type });
+  expect(
+    listedEvents(records).map((event) => [outcomeOf(event).kind, outcomeOf(event).summary, didNothing(event)]),
+  ).toEqual([
+    ['unknown', 'raised VALIDTE, did you mean VALIDATE?', true],
+    ['refused', 'raised PURGE, isOwner', true],
+    ['changed', 'count 0 → 1 (raised PURGE: refused by a guard)', false],
+    ['handled', 'ran validate; raised VALIDATE', false],
+  ]);
+});
+
+it('an event for an actor that was never started says so, until the actor receives it', async () => {
+  const { observer, records } = observeApp(form);
+  const inspect = (event: never) => observer.next(asInspectionEvent(event));
+  const late = createActor(holder({}), { inspect } as never);
+  const listed = () => listedEvents(records).map((event) => `${nameOf(event)} ${outcomeOf(event).kind}`);
+  late.send({ type: 'EARLY', fields: { iban: 'GB33' } });
+  await expect.poll(listed).toEqual(['holder EARLY unstarted']);
+  expect(JSON.stringify(records)).not.toContain('GB33');
+  late.start();
+  expect(listed()).toEqual(['holder EARLY changed']);
+});
+
+it('the sequence of a run has no record and no lane of another run', () => {
+  const first = observeApp(form);
+  first.actor.send({ type: 'LOGIN' });
+  const second = recordedWrites({}, { ADD: {} });
+  const { trace } = stepsOf([...first.records, ...second.records]);
+  const middle = first.records.length + 1;
+  const shown = (start: number, end?: number) => {
+    const diagram = new SpaceTime(trace);
+    diagram.set({ ...defaultSettings, by: 'actor', node: 'app', start, end });
+    diagram.grow();
+    const { all } = diagram.marks;
+    const labels = Array.from({ length: all.length }, (_, at) => all.at(at)).filter(
+      (at) => trace.kind(at) === 'receive',
+    );
+    return [...diagram.lanes.lanes.map(({ name }) => name), ...labels.map((at) => trace.label(at))];
+  };
+  expect(shown(0, middle)).toEqual(['form@app', 'LOGIN']);
+  expect(shown(middle)).toEqual(['holder@app', 'ADD']);
 });

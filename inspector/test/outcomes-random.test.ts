@@ -128,7 +128,7 @@ it("outcomes agree with XState's microsteps on random machines", { tags: 'exhaus
       subject.ids.includes(`m.${name}`) ? `m.${name}` : subject.ids.filter((id) => id.endsWith(`.${name}`));
     const shown = listedEvents(records).map((event) => {
       const { kind, summary } = outcomeOf(event);
-      const [from, to, via] = kind === 'moved' ? summary.split(/ → | via /) : [];
+      const [from, to, via] = kind === 'moved' ? summary.replace(/ \(raised .*\)$/, '').split(/ → | via /) : [];
       covered.add(via && from === to ? 'round trip' : kind);
       return {
         kind,

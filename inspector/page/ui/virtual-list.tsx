@@ -23,7 +23,7 @@ interface ListProps {
   readonly current: number;
   /** The row to keep in view, or -1. */
   readonly keepVisible: number;
-  /** Whether the list stays at its end as it grows. */
+  /** Whether the list stays at its end as it grows. It holds still while a mouse points at it. */
   readonly atEnd?: boolean;
   /** Called when the user scrolls up from the end. */
   readonly onLeaveEnd?: () => void;
@@ -43,6 +43,8 @@ export function VirtualList(props: ListProps) {
   const host = useRef<HTMLDivElement>(null);
   const top = useSignal(0);
   const height = useSignal(600);
+  const isPointedAt = useSignal(false);
+  const staysAtEnd = atEnd && !isPointedAt.value;
   useLayoutEffect(() => {
     const element = host.current;
     if (!element) return;
@@ -55,7 +57,7 @@ export function VirtualList(props: ListProps) {
   }, []);
   useLayoutEffect(() => {
     const element = host.current;
-    if (!element || !atEnd) return;
+    if (!element || !staysAtEnd) return;
     element.scrollTop = element.scrollHeight;
     top.value = element.scrollTop;
   });
@@ -91,6 +93,8 @@ export function VirtualList(props: ListProps) {
         event.stopPropagation();
         if (to >= 0) onMove(to);
       }}
+      onPointerEnter={({ pointerType }) => (isPointedAt.value = pointerType === 'mouse')}
+      onPointerLeave={() => (isPointedAt.value = false)}
       onScroll={({ currentTarget }) => {
         // Any upward scroll stops following the end.
         const up = currentTarget.scrollTop < top.value - ROW_HEIGHT / 2;

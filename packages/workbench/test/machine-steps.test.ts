@@ -199,3 +199,17 @@ it.each([
   expect(choices.map(({ label }) => label)).toContain(`pay ${verb}`);
   expect(machines[0]?.chart.root.transitions).toMatchObject([{ verb }]);
 });
+
+it.each([
+  ["and(['isSet', 'isLarge'])", 'isLarge was false (context.n is 1)'],
+  ["or(['isLarge', not('isSet')])", "isLarge was false (context.n is 1) and isSet was true (context.name is 'ann')"],
+  ["'isFit'", "an inline part was false (context.name is 'ann')"],
+])('names the deciding parts of the guard %s', async (guard, parts) => {
+  const machine = await load(
+    `{ context: { n: 1, name: 'ann' }, on: { GO: { guard: ${guard} } } }, { guards: {
+      isSet: ({ context }) => context.name !== '', isLarge: ({ context }) => context.n > 3,
+      isFit: and(['isSet', ({ context }) => context.name === 'bob']) } }`,
+    "import { and, not, or } from 'xstate';",
+  );
+  expect(machine.view({ steps: [{ choice: GO }] }).steps[0]?.summary.split(' was false: ')[1]).toBe(parts);
+});

@@ -7,7 +7,6 @@ import { guardsOf } from '../../../src/model/app/guard-results.ts';
 import type { AppEvent, LoggedRun } from '../../../src/model/app/log.ts';
 import {
   actorName,
-  assignmentsOf,
   didNothing,
   eventLabel,
   guardLabel,
@@ -15,11 +14,13 @@ import {
   outcomeOf,
   unseenWritesOf,
 } from '../../../src/model/app/outcome.ts';
+import { refusalCausesOf } from '../../../src/model/app/refusal-causes.ts';
+import { RunSteps } from '../../../src/model/app/run-steps.ts';
 import { decodeFieldName } from '../../../src/model/app/values.ts';
 import { handlersByRole, nearestActiveState, stateLabel, transitionsByRef } from '../../../src/model/chart/lookup.ts';
 import { isInferred } from '../../../src/model/store/record-text.ts';
 import { formatTime } from '../../../src/model/time-text.ts';
-import { appEvents, currentEvent, selectAppEntry } from '../../state/app-events.ts';
+import { currentEvent, selectAppEntry } from '../../state/app-events.ts';
 import { appRuns, isRunConnected, shownRun } from '../../state/app-runs.ts';
 import { timeUnit } from '../../state/narration.ts';
 import { following, recording, trace } from '../../state/store.ts';
@@ -104,9 +105,9 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           to <Wrapped text={actorName(event.actor)} />
           {receivingStateText(event)}
         </p>
-        {sent && <EventActions {...{ event, run, payload }} inexact={sent.inexact} />}
+        {sent && !event.isUnstarted && <EventActions {...{ event, run, payload }} inexact={sent.inexact} />}
       </header>
-      <TestCaveats event={event} />
+      {!event.isUnstarted && <TestCaveats event={event} />}
       <div class={`outcome-card outcome-${kind}`}>
         <p>
           <OutcomeIcon kind={kind} />
@@ -134,8 +135,17 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
           </Fact>
         )}
         <Actions event={event} />
+        {event.raised && (
+          <Fact name="Raised">
+            <code>{event.raised.map((each) => each.type).join(', ')}</code>
+          </Fact>
+        )}
         <Fact name="Payload">
-          <ContextTree label="Payload" isCompact node={node} value={payload} />
+          {event.isUnstarted ? (
+            'Not recorded before the start.'
+          ) : (
+            <ContextTree label="Payload" isCompact node={node} value={payload} />
+          )}
         </Fact>
         <Fact name="Context">
           {contexts ? (
@@ -149,7 +159,7 @@ function Details({ event, run, stepCount }: { event: AppEvent; run: LoggedRun; s
               loadsAll={!following.value && !recording.value && isRunConnected.value}
             />
           ) : (
-            <NoChange event={event} />
+            <NoChange event={event} run={run} />
           )}
         </Fact>
         <UnseenWrites event={event} />
@@ -177,31 +187,31 @@ function UnseenWrites({ event }: { event: AppEvent }) {
   ) : null;
 }
 
-/** A link to the event that last changed the field for which a guard refused. */
-function NoChange({ event }: { event: AppEvent }) {
+/** Links to the events that set the values for which a guard refused. */
+function NoChange({ event, run }: { event: AppEvent; run: LoggedRun }) {
+  const { decidedBy } = outcomeOf(event);
+  const causes = useMemo(() => refusalCausesOf(new RunSteps(trace.value, run), event), [event, decidedBy]);
   if (!didNothing(event)) return <>No visible change.</>;
-  const field = outcomeOf(event).decidedBy?.find(({ path }) => path[0] === 'context')?.path[1];
-  const changeIn = ({ changes }: AppEvent) => changes.find(({ path }) => path[0] === field);
-  const earlier =
-    field === undefined
-      ? undefined
-      : appEvents.value.findLast((each) => each.index < event.index && each.actor === event.actor && changeIn(each));
-  const change = earlier && changeIn(earlier);
-  if (!earlier || !change || !assignmentsOf(earlier).includes(change)) return <>No change.</>;
   return (
     <>
-      No change. Earlier,{' '}
-      <button type="button" class="text-link" onClick={() => selectAppEntry(earlier)}>
-        {eventLabel(earlier)} at {formatTime(earlier.at, timeUnit.value)}
-      </button>{' '}
-      {change.after ? 'set' : 'removed'} <code>{valuePathText(change.path)}</code>
-      {change.after && (
-        <>
+      No change.
+      {causes.map(({ step, change }, at) => (
+        <span key={at}>
           {' '}
-          to <code>{change.after}</code>
-        </>
-      )}
-      .
+          Earlier,{' '}
+          <button type="button" class="text-link" onClick={() => selectAppEntry(step)}>
+            {eventLabel(step)} at {formatTime(step.at, timeUnit.value)}
+          </button>{' '}
+          {change.after ? 'set' : 'removed'} <code>{valuePathText(change.path)}</code>
+          {change.after && (
+            <>
+              {' '}
+              to <code>{change.after}</code>
+            </>
+          )}
+          .
+        </span>
+      ))}
     </>
   );
 }

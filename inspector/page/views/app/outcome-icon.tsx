@@ -10,6 +10,7 @@ const ICONS: Readonly<Record<OutcomeKind, string>> = {
   unhandled: 'M5 8h6',
   unknown: 'M6 6.2a2 2 0 1 1 3 1.7Q8 8.4 8 9.2M8 11.8v.1',
   undelivered: 'M6 6h4v4H6zM7 8h2',
+  unstarted: 'M6.5 5.5v5M9.5 5.5v5',
   threw: 'M8 4.2v4.6M8 11.6v.1',
 };
 

@@ -31,7 +31,7 @@ function recordsOfStep({ index, actor }: AppEvent): readonly TraceRecord[] {
 
 /** The events, children, timers and draws of a step. */
 export function EffectFacts({ event, node }: { event: AppEvent; node: string }) {
-  const records = event.undelivered ? [] : recordsOfStep(event);
+  const records = event.undelivered || event.isUnstarted ? [] : recordsOfStep(event);
   const effects = recordedEffects(records.map(withPageNames), event.actor);
   const {
     params = [],

@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { causeOf } from '../../../src/model/app/causes.ts';
-import { valuePathText } from '../../../src/model/app/changes.ts';
+import { changesWithin, valuePathText } from '../../../src/model/app/changes.ts';
 import { RunSteps } from '../../../src/model/app/run-steps.ts';
-import { valueHistoryOf } from '../../../src/model/app/value-history.ts';
+import { type ValueWrite, valueHistoryOf } from '../../../src/model/app/value-history.ts';
 import { decodeFieldName } from '../../../src/model/app/values.ts';
 import { previewOf } from '../../../src/model/values/shape.ts';
 import { appRuns } from '../../state/app-runs.ts';
@@ -16,20 +16,40 @@ const valueText = (value: unknown): string => (value === undefined ? 'absent' : 
 
 export const tracedName = ({ path }: TracedValue): string => valuePathText(path.map(decodeFieldName));
 
+/** The most differences that a row lists. */
+const MAX_DIFFERENCES = 6;
+
+/** The old and the new value, or the parts of them that differ. */
+function Differences({ path, before, after }: Pick<ValueWrite, 'path' | 'before' | 'after'>) {
+  const changes = changesWithin(path.map(decodeFieldName), before, after, MAX_DIFFERENCES);
+  if (changes.every((change) => change.path.length === path.length))
+    return (
+      <code class="step-data">
+        {valueText(before)} → <strong>{valueText(after)}</strong>
+      </code>
+    );
+  return (
+    <>
+      {changes.map((change, at) => (
+        <div key={at}>
+          <code class="step-data">
+            {valuePathText(change.path)} {change.before || 'absent'} → <strong>{change.after || 'absent'}</strong>
+          </code>
+        </div>
+      ))}
+    </>
+  );
+}
+
 /** The steps that changed a value of an actor's context, the newest first. */
 export function ValueChanges({ traced }: { traced: TracedValue }) {
   const { run, actor, path, clickedAt } = traced;
   void appRuns.value;
   const most = useSignal(PAGE_SIZE);
   const store = trace.value;
-  const historyOf = useMemo(() => valueHistoryOf(actor, path), [actor, path]);
+  const historyOf = useMemo(() => valueHistoryOf(actor, path, clickedAt), [traced, store]);
   const steps = new RunSteps(store, run);
-  const moment = Math.max(clickedAt, cursor.value);
-  // A later actor may have the same address.
-  const successor = run.entries.find(
-    (each) => each.index >= moment && each.actor === actor && store.kind(each.index) === 'spawn',
-  );
-  const { writes, initial, hasMore } = historyOf(steps, successor?.index ?? run.end ?? store.length, most.value);
+  const { writes, initial, hasMore, isAdded } = historyOf(steps, run.end ?? store.length, most.value);
   const title = `Changes of ${tracedName(traced)}`;
   return (
     <section class="value-changes" aria-label={title}>
@@ -37,15 +57,13 @@ export function ValueChanges({ traced }: { traced: TracedValue }) {
         <Wrapped text={title} />
       </h2>
       <ol class="step-list">
-        {writes.map(({ step, before, after, isUncertain, places }, at) => (
+        {writes.map(({ step, places, ...write }, at) => (
           <li
             key={`${step.index} ${writes[at - 1]?.step === step && at}`}
             class={step.index < cursor.value ? '' : 'later'}
           >
-            <code class="step-data">
-              {valueText(before)} → <strong>{valueText(after)}</strong>
-            </code>
-            {isUncertain && <div class="hint">Written; hidden or omitted parts are not compared.</div>}
+            <Differences {...write} />
+            {write.isUncertain && <div class="hint">Written; hidden or omitted parts are not compared.</div>}
             <StepLink step={step} />
             <Places places={places} />
             <StepData step={step} />
@@ -67,8 +85,8 @@ export function ValueChanges({ traced }: { traced: TracedValue }) {
           Show earlier changes
         </button>
       )}
-      {!hasMore && !initial && <p class="hint">Earlier steps are not in the trace.</p>}
-      {steps.startOf(actor, moment - 1)?.filtered && <p class="hint">The app's filter may omit steps.</p>}
+      {!hasMore && !initial && !isAdded && <p class="hint">Earlier steps are not in the trace.</p>}
+      {steps.startOf(actor, clickedAt - 1)?.filtered && <p class="hint">The app's filter may omit steps.</p>}
     </section>
   );
 }

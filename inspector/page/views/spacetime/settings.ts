@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { type DiagramSettings, defaultSettings } from '../../../src/model/spacetime/settings.ts';
-import { shownRun } from '../../state/app-runs.ts';
+import { shownRun, shownRunEnd } from '../../state/app-runs.ts';
 import { showsActorsAsNodes } from '../../state/single-node.ts';
 
 /** The user's settings, kept while other views are shown. */
@@ -11,7 +11,13 @@ export const diagramSettings = computed(
   (): DiagramSettings => ({
     ...defaultSettings,
     by: showsActorsAsNodes.value ? 'actor' : 'node',
-    ...(shownRun.value && { node: shownRun.value.node, axis: 'order', isApp: true }),
+    ...(shownRun.value && {
+      node: shownRun.value.node,
+      start: shownRun.value.start,
+      end: shownRunEnd.value,
+      axis: 'order',
+      isApp: true,
+    }),
     ...chosen.value,
   }),
 );

@@ -42,6 +42,17 @@ function narrowed(path: readonly string[], before: unknown, after: unknown): Con
     : { path, before: previewOf(before, MAX_PREVIEW), after: previewOf(after, MAX_PREVIEW) };
 }
 
+/** The innermost differences within a value at `path`, or those of outer parts if there are more than `most`. */
+export function changesWithin(path: readonly string[], before: unknown, after: unknown, most: number): ContextChange[] {
+  const { kind } = shapeOf(after);
+  const isAlike = kind !== undefined && kind !== 'map' && kind === shapeOf(before).kind;
+  const parts = isAlike ? knownDifferences(before, after) : [];
+  if (parts.length === 0 || parts.length > most || parts.some((each) => isOmitted(each.after ?? each.before)))
+    return [narrowed(path, before, after)];
+  const share = Math.floor(most / parts.length);
+  return parts.flatMap((each) => changesWithin([...path, each.name], each.before, each.after, share));
+}
+
 export const contextChanges = (before: unknown, after: unknown): readonly ContextChange[] =>
   differences(before, after).map((field) => narrowed([field.name], field.before, field.after));
 

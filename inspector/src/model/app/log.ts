@@ -22,6 +22,11 @@ interface LogEntry {
   readonly actor: string;
 }
 
+/** An event that an actor raised for itself, and handled within the same step. */
+export interface RaisedEvent extends Pick<AppEvent, 'type' | 'from' | 'refusals'> {
+  readonly isTaken: boolean;
+}
+
 /** An event that was sent to an actor, and what the actor did. It grows while the step's records arrive. */
 export interface AppEvent extends LogEntry {
   readonly type: string;
@@ -51,6 +56,9 @@ export interface AppEvent extends LogEntry {
   inPlace?: readonly string[];
   /** The guards that were evaluated, if no transition was taken. */
   refusals: readonly TracedGuard[];
+  raised?: readonly RaisedEvent[];
+  /** Set if the actor had not started. */
+  isUnstarted?: true;
   /** The message of the error that the step threw. */
   error?: string;
   /** Set if the actor had already ended. */
@@ -99,6 +107,8 @@ interface ActorProgress {
   readonly parent?: ActorProgress | undefined;
   /** The time of the actor's end, as text. */
   endedAt?: string | undefined;
+  /** The listed events that were sent before its start, and that it has not received yet. */
+  readonly early?: AppEvent[] | undefined;
   /** The parent's event that stopped a child just before this actor ended. */
   endedAfter?: AppEvent | undefined;
 }
@@ -109,6 +119,8 @@ const UNLISTED: ReadonlySet<string> = new Set(['xstate.promise.resolve', 'xstate
 /** A trace does not say who stopped an actor, so a stop this soon after the parent's event counts as part of it. */
 const SAME_STEP_MS = 250;
 
+const isEventless = (ref: string): boolean => ref.includes('#always[');
+
 /** Maximum number of entries kept per run. */
 const MAX_ENTRIES = 20_000;
 
@@ -116,6 +128,8 @@ const MAX_ENTRIES = 20_000;
 export class AppLog extends TraceScan {
   runs: readonly LoggedRun[] = [];
   readonly #actors = new Map<string, ActorProgress>();
+  /** The events for the actors that have not started, by address. */
+  readonly #early = new Map<string, AppEvent[]>();
   #gaps: TraceStore['gaps'] = [];
   readonly #unit: TimeUnit;
   /** The index after the last visited record. */
@@ -163,7 +177,9 @@ export class AppLog extends TraceScan {
         name: identity?.name,
         namedActions,
         missingActions,
+        early: this.#early.get(record.actor),
       };
+      this.#early.delete(record.actor);
       this.#actors.set(record.actor, started);
       this.#joinParentStep(index, started, 'spawnChild');
       this.#remark(
@@ -172,11 +188,27 @@ export class AppLog extends TraceScan {
       );
     } else if (record.type === 'drop' && record.reason === 'dead-letter')
       this.#event(index, this.trace.label(index), actor, { endedAt: actor?.endedAt, endedAfter: actor?.endedAfter });
+    else if (record.type === 'drop' && record.reason === 'not-started') this.#unstarted(index);
     else if (actor) this.#advance(index, record, actor);
+  }
+
+  #unstarted(index: number): void {
+    const event = Object.assign(this.#event(index, this.trace.label(index), undefined), { isUnstarted: true });
+    const all = this.#early.get(event.actor) ?? [];
+    all.push(event);
+    this.#early.set(event.actor, all);
+  }
+
+  /** An event that has waited for its actor's start is listed only where the actor receives it. */
+  #unlistEarly(index: number, type: string, { early }: ActorProgress): void {
+    const run = this.#runOf(this.trace.node(index));
+    const first = early?.shift();
+    if (run && first?.type === type) run.entries = run.entries.filter((each) => each !== first);
   }
 
   #advance(index: number, record: TraceRecord, actor: ActorProgress): void {
     if (record.type === 'receive') {
+      this.#unlistEarly(index, record.event.type, actor);
       actor.step = { event: this.#event(index, record.event.type, actor), context: actor.context };
       if (record.from) actor.step.event.sender = { address: record.from, id: this.#actors.get(record.from)?.id };
     } else if (record.type === 'transition') this.#transition(index, record, actor);
@@ -226,6 +258,17 @@ export class AppLog extends TraceScan {
     // An inferred record lists the transitions of all microsteps.
     const taken = record.inferred ? record.transitions : withoutPreempted(actor.chart, event.to, record.transitions);
     const enqueued = Array.isArray(record.enqueued) && { enqueued: record.enqueued.map(Object) };
+    const guards = guardsOf(record).filter(({ transition }) => !isEventless(transition));
+    // XState reports an eventless transition with the event before it.
+    const isRaised =
+      taken.length > 0
+        ? !taken.every(isEventless)
+        : guards.length > 0 || record.event !== (event.raised?.at(-1) ?? event).type;
+    if (isRaised && event.microsteps.length > 0 && !record.inferred && !record.event.startsWith('xstate.'))
+      event.raised = [
+        ...(event.raised ?? []),
+        { type: record.event, from: event.to, refusals: guards, isTaken: taken.length > 0 },
+      ];
     event.microsteps.push({ from: event.to, to: record.state, taken, ...enqueued });
     event.to = record.state;
     event.steps.push(index);
@@ -240,8 +283,7 @@ export class AppLog extends TraceScan {
       event.idleActions = [...(event.idleActions ?? []), ...record.idleActions.map(Object)];
     if (record.inferred || event.inPlace?.length || event.written.length > 0) event.hasWritten = true;
     event.changes = contextChanges(context, actor.context);
-    event.refusals =
-      event.taken.length > 0 ? [] : guardsOf(record).filter(({ transition }) => !transition.includes('#always['));
+    event.refusals = event.taken.length > 0 ? [] : guards;
   }
 
   #note(index: number, record: TraceRecord & { type: 'note'; about?: unknown }): void {

@@ -36,6 +36,7 @@ export const OUTCOME_LABELS = {
   unhandled: 'Not handled',
   unknown: 'Unknown event',
   undelivered: 'Sent to a stopped actor',
+  unstarted: 'Sent before the start',
   threw: 'Threw',
 } as const;
 export type OutcomeKind = keyof typeof OUTCOME_LABELS;
@@ -88,7 +89,7 @@ export function outcomeOf(event: AppEvent): EventOutcome {
   const known = outcomes.get(event);
   const progress = event.end + event.steps.length;
   if (known?.progress === progress) return known.outcome;
-  const outcome = withIdleActions(withWarning(describe(event), event), event);
+  const outcome = withIdleActions(withWarning(withRaised(describe(event), event), event), event);
   outcomes.set(event, { progress, outcome });
   return outcome;
 }
@@ -107,6 +108,38 @@ function withWarning(outcome: EventOutcome, { inPlace = [] }: AppEvent): EventOu
   const warning = `${fields} ${inPlace.length > 1 ? 'were' : 'was'} changed in place, in this step or before it.`;
   const detail = [outcome.detail, warning].filter(Boolean).join(' ');
   return { ...outcome, summary: `${outcome.summary} (${inPlace.join(', ')} changed in place)`, detail, warning };
+}
+
+/** The outcomes of the events that a step raised, and for which it took no transition. */
+export function idleRaisedOf(event: AppEvent): readonly (EventOutcome & { readonly type: string })[] {
+  const { chart, raised = [] } = event;
+  return raised.flatMap(({ isTaken, ...own }) =>
+    isTaken || !chart ? [] : { ...noEffect({ ...event, ...own, taken: [], inPlace: [] }, chart), type: own.type },
+  );
+}
+
+export const idleRaisedText = ({ type, text, detail }: ReturnType<typeof idleRaisedOf>[number]): string =>
+  [`The raised event ${type} did nothing.`, text, detail].filter(Boolean).join(' ');
+
+/** A step that only raises an event which does nothing has the outcome of that event. */
+function withRaised(outcome: EventOutcome, event: AppEvent): EventOutcome {
+  const { chart, raised = [], hasWritten, microsteps } = event;
+  const idle = idleRaisedOf(event);
+  const [first] = idle;
+  if (!first || !chart) return outcome;
+  const detail = [outcome.detail, ...idle.map(idleRaisedText)].filter(Boolean).join(' ');
+  const onlyRaises =
+    actionsByResult(event).ran.every((each) => each === 'raise') &&
+    !hasWritten &&
+    exitedIn(chart, microsteps).length === 0;
+  if (outcome.kind === 'handled' && onlyRaises && raised.length === 1) {
+    const { kind, state, refused = [], decidedBy = [] } = first;
+    const summary = `raised ${first.type}, ${first.summary}`;
+    const text = `${actorName(event.actor)} only raises ${first.type}.`;
+    return { kind, summary, who: idleText(event), text, detail, state, refused, decidedBy };
+  }
+  const notes = idle.map(({ type, kind }) => `raised ${type}: ${OUTCOME_LABELS[kind].toLowerCase()}`);
+  return { ...outcome, summary: `${outcome.summary} (${notes.join(', ')})`, detail };
 }
 
 function withIdleActions(outcome: EventOutcome, { idleActions = [] }: AppEvent): EventOutcome {
@@ -130,6 +163,16 @@ export const didNothing = (event: AppEvent): boolean =>
 function describe(event: AppEvent): EventOutcome {
   const { chart, undelivered, error, type } = event;
   const who = actorName(event.actor);
+  if (event.isUnstarted) {
+    const text = `It waits, because ${who} was never started.`;
+    return {
+      kind: 'unstarted',
+      summary: 'the actor was never started',
+      who: idleText(event),
+      text,
+      detail: 'Call its start().',
+    };
+  }
   if (undelivered || !chart) {
     const summary = undelivered?.endedAt === undefined ? 'stopped earlier' : `stopped at ${undelivered.endedAt}`;
     const cause = undelivered?.endedAfter;
@@ -249,13 +292,17 @@ function stay(event: AppEvent, chart: Chart): EventOutcome {
       who: idleText(event),
       text: `${common.who} handles it in ${fullNames(chart, own)} without a change.${lackText}`,
     };
+  const raised = [...new Set(event.raised?.flatMap(({ type, isTaken }) => (isTaken ? type : [])))];
+  const others = event.raised ? ran.filter((each) => each !== 'raise') : ran;
   const did = [
     reentered.length > 0 && `re-entered ${shortNames(chart, reentered)}`,
-    ran.length > 0 && `ran ${ran.join(', ')}`,
+    others.length > 0 && `ran ${others.join(', ')}`,
+    raised.length > 0 && `raised ${raised.join(', ')}`,
   ];
   const does = [
     reentered.length > 0 && `re-enters ${fullNames(chart, reentered)}`,
-    ran.length > 0 && `runs ${fewOf(ran)}`,
+    others.length > 0 && `runs ${fewOf(others)}`,
+    raised.length > 0 && `raises ${fewOf(raised)}`,
   ];
   return {
     ...common,
@@ -314,6 +361,6 @@ function refusal({ refusals }: AppEvent, candidates: readonly PlacedTransition[]
     summary: guards.map(({ name }) => name).join(', '),
     detail: guards.map(({ sentence }) => sentence).join(' '),
     refused: guards.map(({ ref }) => ref),
-    decidedBy: guards.flatMap(({ reads }) => reads.slice(-1)),
+    decidedBy: guards.flatMap(({ reads }) => reads),
   };
 }

@@ -44,7 +44,8 @@ export function recordsOfActorTree(records: readonly TraceRecord[], index: numbe
     }
     const actor = actors.get(record.type === 'drop' ? record.to : 'actor' in record ? record.actor : undefined);
     const sender = 'from' in record ? actors.get(record.from) : undefined;
-    if (actor) all.push({ record, index: at, actor, isStimulus: isStimulus(record, actor, sender) });
+    const isWaiting = record.type === 'drop' && record.reason === 'not-started';
+    if (actor && !isWaiting) all.push({ record, index: at, actor, isStimulus: isStimulus(record, actor, sender) });
   }
   const rootIndex = all.find((each) => each.index === index)?.actor.rootIndex;
   return all.filter(({ actor }) => actor.rootIndex === rootIndex);

@@ -2,6 +2,7 @@ import type { TraceRecord } from '@synod/protocol';
 import type { ActionPlace } from '@synod/protocol/internal/trace';
 import { activeStates } from '../chart/active.ts';
 import type { TraceStore } from '../store/trace-store.ts';
+import { isKnownToDiffer } from '../values/tree.ts';
 import { ownersOf } from './actions.ts';
 import { type AppLogEntry, isAppEvent, type LoggedRun } from './log.ts';
 import type { Microstep } from './microsteps.ts';
@@ -50,6 +51,20 @@ export class RunSteps {
   startOf(actor: string, until: number): SpawnRecord | undefined {
     const index = this.startIndexOf(actor, until);
     return index === undefined ? undefined : (this.trace.record(index) as SpawnRecord);
+  }
+
+  /** The address of the actor from whose snapshot the record `index` starts another one, as a hot update does. */
+  predecessorAt(index: number): string | undefined {
+    const start = this.trace.peekRecord(index);
+    if (start.type !== 'spawn' || !start.resumed) return undefined;
+    const actorsAt = (at: number) => this.trace.systemAt(at)[this.run.node]?.actors ?? {};
+    const after = actorsAt(index + 1);
+    return Object.values(actorsAt(index)).find(
+      ({ address, phase, protocol, context, replacedBy }) =>
+        protocol === start.protocol &&
+        (address === start.actor ? phase === 'stopped' : !replacedBy && after[address]?.replacedBy === start.actor) &&
+        !isKnownToDiffer(context, start.context),
+    )?.address;
   }
 
   /** The entry of the log that begins with a record. */

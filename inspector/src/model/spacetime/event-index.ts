@@ -6,7 +6,7 @@ import type { DiagramSettings } from './settings.ts';
 import { StateHistory } from './state-history.ts';
 
 /** The settings that determine a diagram's lanes and events. */
-export type EventIndexOptions = Pick<DiagramSettings, 'by' | 'hidden' | 'timers'>;
+export type EventIndexOptions = Pick<DiagramSettings, 'by' | 'hidden' | 'timers' | 'node' | 'start' | 'end'>;
 
 /** The displayed events of one node or actor. */
 export interface DiagramLane {
@@ -123,6 +123,7 @@ export class EventIndex {
   #begin(): void {
     this.#isBegun = true;
     const { names } = this.trace;
+    if ((this.choice.start ?? -1) > this.trace.first) return;
     this.phases.begin(this.trace);
     for (const [name, { actors }] of Object.entries(this.trace.systemAt(this.trace.first)))
       for (const address of Object.keys(actors))
@@ -144,6 +145,8 @@ export class EventIndex {
 
   #add(index: number): void {
     const { trace } = this;
+    const { start, end = Infinity } = this.choice;
+    if (start !== undefined && (index < start || index >= end || trace.node(index) !== this.choice.node)) return;
     const kind = trace.number('kind', index);
     const at = trace.number('at', index);
     if (at > this.latest) this.latest = at;

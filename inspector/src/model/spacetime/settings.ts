@@ -10,6 +10,9 @@ export interface DiagramSettings {
   readonly hidesQuiet: boolean;
   /** The only node whose lanes are shown. */
   readonly node?: string | undefined;
+  /** The only records that are shown: those of `node` from `start` up to `end`, which are one run of an app. */
+  readonly start?: number | undefined;
+  readonly end?: number | undefined;
   /** Whether the run is an app's. In record order, its diagram names every event. */
   readonly isApp?: boolean;
 }

@@ -33,6 +33,9 @@ interface Anchor {
   readonly px: number;
 }
 
+/** The settings whose change needs a new index. */
+const INDEXED = ['by', 'hidden', 'timers', 'start', 'end'] as const;
+
 /** The number of messages in the initial viewport. */
 const READABLE = 90;
 /** The minimum time range of a live run's initial viewport, so that it does not scroll too fast. */
@@ -108,11 +111,10 @@ export class SpaceTime {
   /** Changes the settings. Keeps the scroll position unless the axis changes. */
   set(settings: DiagramSettings): void {
     const before = this.#settings;
-    if (before.axis !== settings.axis) this.#isUntouched = true;
+    if (before.axis !== settings.axis || before.start !== settings.start) this.#isUntouched = true;
     else this.#anchor ??= this.#anchored();
     this.#settings = settings;
-    if (before.by !== settings.by || before.hidden !== settings.hidden || before.timers !== settings.timers)
-      this.marks = this.#begin();
+    if (INDEXED.some((key) => before[key] !== settings[key])) this.marks = this.#begin();
     this.#idle = undefined;
   }
 
@@ -229,8 +231,7 @@ export class SpaceTime {
   }
 
   #begin(): EventIndex {
-    const { by, hidden, timers } = this.#settings;
-    const marks = new EventIndex(this.trace, { by, hidden, timers });
+    const marks = new EventIndex(this.trace, this.#settings);
     this.#hues = new HueCache(this.trace, marks.phases);
     this.#spans = initialFaultHistory(this.trace);
     this.#nextFault = 0;

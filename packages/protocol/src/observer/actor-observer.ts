@@ -191,7 +191,7 @@ export class ActorObserver {
     const sender = app?.describeSender(actorRef, sourceRef);
     if (!observed) {
       const early = { event, ...sender, ...(source && { from: source.address }) };
-      if (app && !isRunning(actorRef)) this.#early.set(actorRef, [...(this.#early.get(actorRef) ?? []), early]);
+      if (app && !isRunning(actorRef)) this.#keepUntilStart(actorRef, early);
       return;
     }
     if (app) for (const each of [source, observed]) this.#ends.recordFailure(each);
@@ -204,6 +204,22 @@ export class ActorObserver {
     const origin = isMessage ? this.#message(source, observed, event) : this.#host.system?.originOf(event);
     observed.waiting.push({ event, ...origin, ...sender });
     this.#ends.check(observed);
+  }
+
+  /** Keeps an event for an actor that has not started, and says so if that still holds after this turn. */
+  #keepUntilStart(actor: ActorLike, early: PendingEvent): void {
+    this.#early.set(actor, [...(this.#early.get(actor) ?? []), early]);
+    const report = () => {
+      if (this.#actors.has(actor) || isRunning(actor)) return;
+      const to = this.#names.take(this.#nameOf(actor, undefined), true);
+      this.#names.free(to);
+      const { event, sentFrom } = early;
+      // The record has no payload, because the actor's options for secrets are not known under this address.
+      this.#record({ type: 'drop', reason: 'not-started', to, message: event.type, ...(sentFrom && { sentFrom }) });
+    };
+    Promise.resolve()
+      .then(report)
+      .catch((error) => this.fail(error));
   }
 
   #message({ address: from }: ObservedActor, { address: to }: ObservedActor, event: AnyEventObject): PendingEvent {

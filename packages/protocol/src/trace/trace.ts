@@ -239,6 +239,8 @@ export type TraceEvent =
 /** The reason for a loss. */
 export type DropReason =
   | 'dead-letter'
+  /** An app's actor has not started. It receives the event if it starts later. */
+  | 'not-started'
   | 'mailbox-full'
   | 'invalid-message'
   | 'invalid-frame'

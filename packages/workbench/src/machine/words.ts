@@ -27,6 +27,7 @@ import {
   titleOfActor,
 } from '@synod/testgen/internal';
 import { asRecord } from '@synod/testgen/internal/as-record';
+import { decidingPartsOf, type GuardPart } from './guard-parts.ts';
 import { isLikePromise, shownChartOf } from './shown-chart.ts';
 import type { PageValues } from './values.ts';
 
@@ -207,29 +208,34 @@ export function refusalsOf(app: App, calls: readonly GuardCall[], values: PageVa
   return [...new Set(reasons)].join('; ');
 }
 
-/** Names a guard that was false, and the values that it has read. */
-function explainRefusal({ roots }: App, { decision, args }: GuardCall, shown: PageValues): string {
+/** Names a guard that was false, its deciding parts, and the values that they have read. */
+function explainRefusal({ roots }: App, { decision, args, snapshot }: GuardCall, shown: PageValues): string {
   const name: unknown = typeof decision.guard === 'string' ? decision.guard : asRecord(decision.guard).type;
   const machines = roots.flatMap(machineAndDescendants);
   const owner =
     machines.find(({ config }) => config === decision.machine.config) ??
     machines.find(({ id }) => id === decision.machine.id);
-  const guard: unknown = typeof name === 'string' ? owner?.implementations.guards[name] : decision.guard;
   const { context, event } = args;
-  const { params, guards: parts } = Object(decision.guard);
-  const paramsFor = (values: object) => (typeof params === 'function' ? params(values) : params);
-  const reads =
-    typeof guard === 'function'
-      ? unlessThrown(() => valuesReadBy((values) => guard(values, paramsFor(values)), { context, event }))
-      : undefined;
-  const values = (reads ?? [])
-    .slice(-MAX_READS)
-    .map(
-      ({ path, value }) => `${valuePathText(path)} is ${shown.preview(value, { context, event }, path) || 'undefined'}`,
-    );
+  const judged = owner && unlessThrown(() => decidingPartsOf(decision.guard, owner, snapshot, { context, event }));
+  const parts = judged?.outcome === false ? judged.parts : [];
+  const valuesOf = ({ test }: GuardPart) =>
+    (unlessThrown(() => test && valuesReadBy(test, { context, event })) ?? [])
+      .slice(-MAX_READS)
+      .map(
+        ({ path, value }) =>
+          `${valuePathText(path)} is ${shown.preview(value, { context, event }, path) || 'undefined'}`,
+      );
+  const withValues = (subject: string, values: readonly string[]) =>
+    values.length > 0 ? `${subject} (${values.join(', ')})` : subject;
   // The chart's label has the parameters, without the secret ones.
   const label = owner && transitionsByRef(shownChartOf(owner)).get(decision.place)?.transition.guard;
-  const title = typeof name === 'string' ? (label ?? name) : parts && label;
+  const isComposed =
+    'guards' in Object(typeof name === 'string' ? owner?.implementations.guards[name] : decision.guard);
+  const title = typeof name === 'string' ? (label ?? name) : isComposed ? label : undefined;
   const subject = `${title ?? 'the guard'} was false`;
-  return values.length > 0 ? `${subject} (${values.join(', ')})` : subject;
+  if (!isComposed || parts.length === 0) return withValues(subject, parts.flatMap(valuesOf));
+  const reasons = parts.map((part) =>
+    withValues(`${part.name ?? 'an inline part'} was ${part.outcome}`, valuesOf(part)),
+  );
+  return `${subject}: ${reasons.join(' and ')}`;
 }
