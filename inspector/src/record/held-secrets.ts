@@ -29,7 +29,7 @@ export class HeldSecrets {
     return this.#hidden;
   }
 
-  /** The further values that are hidden in errors and passed values. One that the actor also shows is not among them. */
+  /** The further values that are hidden in errors and passed values. None of them is also shown by the actor. */
   get withheld(): SecretSet {
     if (this.#withheld) return this.#withheld;
     const all = this.#all();

@@ -49,7 +49,7 @@ function indexIn(to: unknown, from: unknown, index: string): string | undefined 
   return alignItems(own, others).find(([each]) => each?.[0] === index)?.[1]?.[0] ?? otherwise;
 }
 
-/** Returns the path that a part of the value `from` has in another version of it. Undefined if its item is not there. */
+/** Returns the path that a part of the value `from` has in another version of it. Undefined if its item is absent. */
 export function pathIn(to: unknown, from: unknown, path: ValuePath): ValuePath | undefined {
   const [name, ...rest] = path;
   if (name === undefined) return path;

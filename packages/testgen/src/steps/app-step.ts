@@ -25,7 +25,7 @@ export type AppStep = (
   readonly draw?: number;
   /** The time of the step. Default: any possible time. */
   readonly atMs?: number;
-  /** For a saved result, the number of the step that started its promise, from 1. A replay gives it to no later call. */
+  /** For a saved result, the step that started its promise, from 1. A replay gives it to no later call. */
   readonly startedBy?: number;
 };
 
