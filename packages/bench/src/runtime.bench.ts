@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { protocol } from '@synod/machines/raft';
 import { type Address, type Message, type SendEvent, senderOf } from '@synod/protocol';
-import { createMemoryNetwork, createSystem } from '@synod/runtime';
+import { createMemoryNetwork, createSystem, createWebSocketTransport, type System } from '@synod/runtime';
 import { median } from 'simple-statistics';
 import { assign, createActor, emit, setup } from 'xstate';
 import { JSON_OPTION, parseArgumentsOrExit } from './arguments.ts';
@@ -70,14 +70,26 @@ async function actor(): Promise<number> {
 }
 
 /** Messages per second between two actors that keep a hundred messages in flight. */
-async function actors(): Promise<number> {
-  const system = await createSystem({ node: 'n1' });
-  const one = await system.spawn('one', player);
-  const two = await system.spawn('two', player);
+async function between(here: System, there: System): Promise<number> {
+  const one = await here.spawn('one', player);
+  const two = await there.spawn('two', player);
   const begun = performance.now();
   for (let ball = 0; ball < 100; ball++) one.send({ type: 'Serve', to: two.address, left: EVENTS / 100 } as Message);
   while (one.getSnapshot().context.balls + two.getSnapshot().context.balls < EVENTS) await new Promise(setImmediate);
   return (EVENTS / (performance.now() - begun)) * 1_000;
+}
+
+async function actors(): Promise<number> {
+  const system = await createSystem({ node: 'n1' });
+  return between(system, system);
+}
+
+/** The same between two nodes of this process, which are connected by a WebSocket. */
+async function sockets(): Promise<number> {
+  const listener = createWebSocketTransport({ cluster: 'bench' });
+  const there = await createSystem({ node: 'n2', transport: listener });
+  const transport = createWebSocketTransport({ cluster: 'bench', peers: { n2: listener.url as string } });
+  return between(await createSystem({ node: 'n1', transport }), there);
 }
 
 /** The same two machines as plain XState actors, with a queue between them. */
@@ -107,7 +119,7 @@ function xstate(): Promise<number> {
 
 /** Writes per second of a cluster of five with several concurrent clients. */
 async function raft(): Promise<number> {
-  const network = createMemoryNetwork();
+  const network = createMemoryNetwork({ serialise: false });
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const systems = await Promise.all(
     nodes.map((node) => createSystem({ node, transport: network.transport(), seed: 1 })),
@@ -137,7 +149,7 @@ async function raft(): Promise<number> {
   return ((CLIENTS * WRITES) / (performance.now() - begun)) * 1_000;
 }
 
-const cases = { xstate, actor, xstatePair, actors, raft };
+const cases = { xstate, actor, xstatePair, actors, sockets, raft };
 
 const { json, only, ...sizes } = parseArgumentsOrExit({
   name: 'runtime',
@@ -170,24 +182,26 @@ const rounds = Array.from({ length: ROUNDS }, () => ({
   plain: alone('xstate'),
   hosted: alone('actor'),
   plainPair: alone('xstatePair'),
-  between: alone('actors'),
+  local: alone('actors'),
+  remote: alone('sockets'),
 }));
 const plain = median(rounds.map((round) => round.plain));
 const hosted = median(rounds.map((round) => round.hosted));
 const ratio = median(rounds.map((round) => round.hosted / round.plain));
 const plainPair = median(rounds.map((round) => round.plainPair));
-const between = median(rounds.map((round) => round.between));
+const local = median(rounds.map((round) => round.local));
+const remote = median(rounds.map((round) => round.remote));
 const writes = alone('raft');
 const restore = await measureRestore(Number(sizes.actors), Math.min(ROUNDS, 3));
 if (json)
   process.stdout.write(
-    `${JSON.stringify({ xstate: plain, actor: hosted, ratio, xstatePair: plainPair, actors: between, raft: writes, restore })}\n`,
+    `${JSON.stringify({ xstate: plain, actor: hosted, ratio, xstatePair: plainPair, actors: local, sockets: remote, raft: writes, restore })}\n`,
   );
 else {
   const line = (what: string, perSecond: number, unit: string) =>
     `${what.padEnd(32)}${perSecond.toFixed(0).padStart(10)} ${unit}\n`;
   process.stdout.write(
-    `${line('XState actor', plain, 'events/s')}${line('Synod actor', hosted, 'events/s')}${'ratio'.padEnd(32)}${ratio.toFixed(2).padStart(10)}\n${line('Between two XState actors', plainPair, 'messages/s')}${line('Between two Synod actors', between, 'messages/s')}${line(`Raft, 5 nodes, ${CLIENTS} clients`, writes, 'writes/s')}`,
+    `${line('XState actor', plain, 'events/s')}${line('Synod actor', hosted, 'events/s')}${'ratio'.padEnd(32)}${ratio.toFixed(2).padStart(10)}\n${line('Between two XState actors', plainPair, 'messages/s')}${line('Between two Synod actors', local, 'messages/s')}${line('The same over a WebSocket', remote, 'messages/s')}${line(`Raft, 5 nodes, ${CLIENTS} clients`, writes, 'writes/s')}`,
   );
   process.stdout.write(`\nRestore of ${sizes.actors} orders with a timer, for each:\n`);
   const [{ micros, bytes }] = Object.values(restore) as [RestoreCost];

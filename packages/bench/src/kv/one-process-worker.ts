@@ -9,7 +9,7 @@ const VALUE = 'x'.repeat(64);
 
 const [outstanding, seconds] = process.argv.slice(2).map(Number) as [number, number];
 const names = ['n1', 'n2', 'n3'];
-const network = createMemoryNetwork();
+const network = createMemoryNetwork({ serialise: false });
 const nodes = await Promise.all(
   names.map(async (node) => {
     const system = await createSystem({ node, transport: network.transport(), storage: createMemoryStorage() });
