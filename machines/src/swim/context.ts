@@ -112,6 +112,7 @@ export interface SwimSettings {
   readonly updatesPerMessage: number;
   /**
    * Minimum duration of a suspicion, in milliseconds (§4.2; Lifeguard §IV-B). Default: 4 periods for each digit of n.
+   * With `swim()`, if neither bound nor `splitBrain` is set, a suspicion lasts from 12 to 24 periods.
    */
   readonly suspicionMinMs: number | null;
   /**

@@ -1,6 +1,6 @@
 import { assert, type Membership } from '@synod/protocol';
 import { isName } from '@synod/protocol/internal/define';
-import { checkNodeOptions, type Metadata } from '@synod/protocol/internal/host';
+import { checkNodeOptions } from '@synod/protocol/internal/host';
 import { type GossipOptions, gossipRecipe } from '../gossip/index.ts';
 import { GOSSIP_OPTIONS } from '../gossip/recipe.ts';
 import { DEFAULT_PERIOD_MS, type SwimSettings } from './context.ts';
@@ -36,12 +36,16 @@ export function swim(options: SwimOptions = {}): Membership {
   const { periodMs = DEFAULT_PERIOD_MS, pushPullMs = Number.POSITIVE_INFINITY } = settings;
   // The host searches for dead members by calls, so the table keeps them only until the news has spread.
   const { retentionMs = 600 * Math.max(periodMs, DEFAULT_PERIOD_MS) } = settings;
+  // A death ends sessions and watches, so a member outlasts a pause of ten periods unless the app has set a time.
+  const hasOwnTime = (settings.suspicionMinMs ?? settings.suspicionMaxMs ?? null) !== null;
+  const patience = hasOwnTime ? {} : { suspicionMinMs: 12 * periodMs, suspicionMaxMs: 24 * periodMs };
   return {
     member: {
       name: 'swim',
       protocol: swimProtocol,
-      input: ({ cluster, metadata }: { readonly cluster: string; readonly metadata: Metadata }) => ({
+      input: ({ cluster, metadata, confirmsDeaths }) => ({
         ...settings,
+        ...(confirmsDeaths ? {} : patience),
         retentionMs,
         seeds: names,
         cluster,

@@ -95,7 +95,8 @@ export class NodeCluster implements ClusterHandle {
     const published = this.#metadata(metadata);
     this.#members.describe(published);
     this.#learn(node, published);
-    const about = { node, cluster: this.name, metadata: published };
+    const confirmsDeaths = this.#options.splitBrain !== undefined;
+    const about = { node, cluster: this.name, metadata: published, confirmsDeaths };
     const onGossip = (event: Message) => this.#onGossip(event as FactChanged);
     await spawn(membership.gossip, membership.gossip.input(about), onGossip, () => this.#facts.gossipRestarted());
     await spawn(membership.member, membership.member.input(about), (event) => this.#onMember(event as MembershipEvent));

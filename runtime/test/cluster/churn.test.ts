@@ -106,7 +106,9 @@ describe('the registry', () => {
     const { clock, n1, n2 } = await pair();
     n1.add('web');
     const request = { type: 'gossip.forget', node: 'n9' };
-    for (let count = 0; count < 11_000; count++) n1.system.send('gossip@n1', request);
+    expect(() => {
+      for (let count = 0; count < 11_000; count++) n1.system.send('gossip@n1', request);
+    }).toThrow(/mailbox of gossip@n1 is full/);
     for (let id = 0; id < 900; id++) n1.add(`s${id}`);
     await clock.advance(5_000);
     expect(n2.find('s899')).toEqual(['a@n1']);

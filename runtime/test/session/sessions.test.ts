@@ -77,6 +77,18 @@ describe('a session', () => {
     expect([taken, codes('a')]).toEqual([['first', 'new'], ['SESSION_ENDED']]);
   });
 
+  it('outlasts ten silent seconds in a cluster with the default settings', async () => {
+    const { send, taken, clock, partition, heal, codes } = await start({ membership: swim({ seeds: ['a', 'b'] }) });
+    partition(['a']);
+    send('during');
+    await clock.advance(10_000);
+    heal();
+    send('after');
+    await clock.advance(20_000);
+    expect(taken).toEqual(['during', 'after']);
+    expect(codes('a')).not.toContain('SESSION_ENDED');
+  });
+
   it('ends when its peer is declared dead', async () => {
     const { nodes, send, taken, clock, partition, heal, restart, codes } = await start({
       membership: swim({ seeds: ['a', 'b'] }),

@@ -21,7 +21,9 @@ export async function startMember(
   changed: (node: string, member: string, status: MemberStatus) => void,
 ): Promise<RealMember> {
   const transport = createWebSocketTransport({ cluster });
-  const system = await createSystem({ node, cluster, transport, membership: swim({ seeds }), log: false });
+  // The protocol's own time, which the simulated members of this benchmark have too.
+  const membership = swim({ seeds, suspicionMinMs: 4_000 });
+  const system = await createSystem({ node, cluster, transport, membership, log: false });
   system.cluster.events$.subscribe((event) => {
     if ('member' in event && event.member.node !== node) changed(node, event.member.node, event.member.status);
   });

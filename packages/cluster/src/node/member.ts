@@ -188,6 +188,7 @@ const membershipOf = ({ periodMs }: SwimRun, seeds: readonly SeedMember[]) =>
     seeds,
     periodMs,
     pingTimeoutMs: Math.round(periodMs * PING_TIMEOUT),
+    suspicionMinMs: 4 * periodMs,
     pushPullMs: PUSH_PULL * periodMs,
     // A member keeps no data on disk. Without a new epoch, facts that it published before a restart would look forged.
     gossip: { epoch: Date.now() },

@@ -102,7 +102,13 @@ export interface ServiceRecipe {
   readonly name: string;
   readonly protocol: Protocol;
   /** Builds the machine's input for a node. The runtime adds the fields of `HostInput`. */
-  input(node: { readonly node: string; readonly cluster: string; readonly metadata: Metadata }): object;
+  input(node: {
+    readonly node: string;
+    readonly cluster: string;
+    readonly metadata: Metadata;
+    /** Whether the runtime waits further before it announces a death, as it does with `splitBrain`. */
+    readonly confirmsDeaths?: boolean;
+  }): object;
 }
 
 /** The settings with which the runtime calls nodes through a membership machine. Times are in milliseconds. */
